@@ -84,9 +84,9 @@ def _find_invitations(told: Mapping[str, Notice], record: Record) -> Iterator[tu
             continue
         notice, before = find_notice(record._replace(event=attended)), told.get(email)
         known = before and before.last_known
-        if before and before[:7] == notice[:7]:
+        if before and not before.is_canceled and (before.uid, before.facts) == (notice.uid, notice.facts):
             notice = before
-        elif known == list(notice[1:6]):  # a slip that was taken back
+        elif known == notice.facts:  # a slip that was taken back
             notice = notice._replace(is_sent=True)
         else:
             clocks = (zones.get(each.email, each.timezone) for each in own.values())  # with an `email`, the user's

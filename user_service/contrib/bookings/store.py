@@ -1,7 +1,7 @@
 """Mail to send: the events and bookings that people may have to hear of, and what each person was last told.
 
-Every change of one that people hear of makes it due (`events.py`). One process at a time has the lease to send mail
-about it, and moves its due time to the end of the lease. If it is another one later, the event has changed meanwhile.
+Each change of an event makes its mail due (`events/store.py`). One process at a time has the lease to send it, and
+moves the due time to the end of the lease. If it finds another due time later, the event has changed meanwhile.
 """
 
 import hashlib
@@ -16,7 +16,7 @@ from user_service.contrib.events.store import LeaseLost
 from user_service.store import connection, keys
 from user_service.store.connection import run, run_all, write
 
-LEASE_SECONDS = 100  # longer than sending one mail takes
+LEASE_SECONDS = 100  # the sender extends it while a slow server takes a mail
 _OTHERS = ("lease", "until")  # fields beside the notices
 _KEPT_SECONDS = int(KEPT.total_seconds())
 

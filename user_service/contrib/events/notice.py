@@ -9,8 +9,8 @@ class Notice(NamedTuple):
     """A meeting as one person is told about it. `start` and `end` are minutes since 1970.
 
     A `series` has how it repeats, the time zone, and each start. A whole day is one of the time zone `day_in`. Another
-    mail than an invitation has no `start`, and only matters until its `end`. `known` has the fields from `start` to
-    `series` that the person surely knows from earlier mail, and `news` says what has changed since.
+    mail than an invitation has no `start`, and only matters until its `end`. `known` has the `facts` that the
+    person surely knows from earlier mail, and `news` says what has changed since.
     """
 
     uid: str
@@ -36,9 +36,14 @@ class Notice(NamedTuple):
     is_coming: bool = False  # the person has said so
 
     @property
+    def facts(self) -> list[Any]:
+        """The time, title and place. People get a mail if one of them changes."""
+        return [self.start, self.end, self.title, self.place, self.series]
+
+    @property
     def last_known(self) -> list[Any] | None:
-        """What the next notice has as `known`."""
-        return list(self[1:6]) if self.is_sent else self.known
+        """The `known` of the next notice."""
+        return self.facts if self.is_sent else self.known
 
     @property
     def until(self) -> int:

@@ -4,7 +4,7 @@ A hash changes in one step and expires as a whole, so nothing of an event can st
 
 Changing an event and the records of its users takes several steps. So each change that makes users busy or free also
 queues the event. Then one process at a time has a lease to make the records follow. A new lease ends the previous one,
-whose process may have died, and goes on where it ended. Mail about an event has a queue of its own (`mail.py`).
+whose process may have died, and goes on where it ended. Mail has a queue of its own (`bookings/store.py`).
 """
 
 import secrets
