@@ -14,7 +14,7 @@ from common.domain.timezones import MINUTE, rfc3339
 from common.meetings.answers import join_names, name_people
 from common.meetings.question import SettledQuestion
 from common.pages.words import BRITISH, name_weekday, write_date, write_time
-from suggestion_service.series import Series
+from suggestion_service.series import FoundSeries
 from suggestion_service.services import Suggestions
 
 MOST_DATES = 6  # in one sentence
@@ -52,7 +52,7 @@ def represent_suggestions(suggestions: Suggestions) -> dict[str, Any]:
     return answer | question.represent_reason(people, suggestions.empty_reason, suggestions.group.calendars)
 
 
-def _represent_series(suggestions: Suggestions, series: Series) -> dict[str, Any]:
+def _represent_series(suggestions: Suggestions, series: FoundSeries) -> dict[str, Any]:
     """Return the first meeting of a series, how many there are, and who misses which."""
     question, people, meetings = suggestions.group.question, suggestions.group.people, series.meetings
     required = people.bits(question.attendees)
