@@ -84,6 +84,18 @@ def test_event_needs_dates_that_exist(organizer: Client, day: str) -> None:
     assert "Choose another one" in refused.content.decode()
 
 
+def test_thousands_of_dates_are_refused_without_drawing_their_weeks(organizer: Client) -> None:
+    days = [str(DAY + timedelta(weeks=number)) for number in range(2_500)]
+    form = read_form(organizer.get("/event/new")) | {"kind": "dates", "dates": days}
+
+    refused = organizer.post("/event/new", form)
+    filled_in = organizer.get("/event/new", {"month": "", "dates": days})
+
+    assert refused.status_code == 400
+    assert "Choose at most 60 days." in refused.content.decode()
+    assert [page.content.count(b'name="dates"') < 1_500 for page in (refused, filled_in)] == [True, True]
+
+
 def test_event_can_last_all_day(organizer: Client, call: Any) -> None:
     path = create(organizer, all_day="on", start="", end="", timezone="UTC")  # each day has 24 hours there
 
