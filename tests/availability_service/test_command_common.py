@@ -97,6 +97,7 @@ def test_each_invalid_option_and_unknown_attendee_is_printed() -> None:
     assert unknown.err.endswith("\nunknown_attendees: x@example.org, y@example.org\n")
 
 
+@pytest.mark.long
 def test_error_about_user_service_says_where_it_should_be() -> None:
     port = free_port()
 

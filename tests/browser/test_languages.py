@@ -59,9 +59,8 @@ def test_pages_for_people_with_a_week_have_no_word_of_english(
         assert (address, find_english(page, known)) == (address, [])
 
 
-@pytest.mark.parametrize(
-    "language", ["de", pytest.param("fr", marks=pytest.mark.long), pytest.param("es", marks=pytest.mark.long)]
-)
+@pytest.mark.long
+@pytest.mark.parametrize("language", ["de", "fr", "es"])
 def test_guests_meet_without_a_word_of_english(open_page: Open, system: System, language: str) -> None:
     known = texts.read(texts.FOLDER / language / "LC_MESSAGES/django.po")
 

@@ -25,10 +25,11 @@ GRID = [[int(day < 5 and 9 <= hour < 12) for hour in range(24)] for day in range
 ANN, BOB = "ann@example.org", "bob@example.org"
 ADDED = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login")
 PACKAGES = ("common", *map(run.module, run.SERVICES))
+LONG = pytest.mark.long
 OF_SERVICES = sorted(suite for suite, settings in SUITES.items() if settings)
 
 
-@pytest.fixture(scope="module", params=["without the folders", "with ADDITIONS=none"])
+@pytest.fixture(scope="module", params=["without the folders", pytest.param("with ADDITIONS=none", marks=LONG)])
 def code(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """Return a copy of the project without additions. Their tests are missing, too."""
     copy = tmp_path_factory.mktemp("core")
@@ -51,7 +52,7 @@ class Core(NamedTuple):
     headers: dict[str, str]
 
 
-@pytest.fixture(scope="module", params=["open", "token"])
+@pytest.fixture(scope="module", params=["open", pytest.param("token", marks=LONG)])
 def core(request: pytest.FixtureRequest, code: Path) -> Iterator[Core]:
     """Start the services with each kind of access."""
     with redis.Redis.from_url(os.environ["REDIS_URL"]) as store:

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+import pytest
 from rest_framework.test import APIClient
 
 from tests.availability_service.test_common import Ask
@@ -10,6 +11,7 @@ from tests.support.commands import run
 from tests.support.servers import Service
 
 
+@pytest.mark.long
 def test_an_abbreviation_is_refused_unless_a_group_has_stored_it(
     client: APIClient, common: Ask, users: Service, tmp_path: Path
 ) -> None:

@@ -311,6 +311,7 @@ def test_event_with_an_unreadable_rule_is_busy_once(rule):
 
 
 @pytest.mark.parametrize("rule", ["FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30", "FREQ=HOURLY;BYMONTH=2;BYMONTHDAY=30"])
+@pytest.mark.long
 def test_rule_that_never_recurs_does_not_delay_other_events(rule):
     content = calendar(event(FIVE, "DURATION:PT1H", f"RRULE:{rule}"), event(NINE, uid="2"))
 

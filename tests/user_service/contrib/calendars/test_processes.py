@@ -31,6 +31,7 @@ def fail() -> None:
     raise ValueError("secret")
 
 
+@pytest.mark.long
 def test_hanging_work_is_ended() -> None:
     with pytest.raises(Failing, match=r"^It took longer than 0\.2 s\.$"):
         processes.run(0.2, Failing, hang)
@@ -41,6 +42,7 @@ def test_unexpected_error_is_reported_without_its_text() -> None:
         processes.run(30, Failing, fail)
 
 
+@pytest.mark.long
 def test_reader_ends_whenever_a_signal_comes(tmp_path: Path) -> None:
     """Also in the microseconds in which its main thread has the lock that others need to end it."""
     program = tmp_path / "signals.py"

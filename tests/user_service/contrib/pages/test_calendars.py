@@ -309,6 +309,7 @@ def test_a_file_over_the_body_limit_returns_a_page_with_413(server: Service) -> 
     assert "This is too large to be sent." in answer.text
 
 
+@pytest.mark.long
 def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
     session = requests.Session()
     token = FormReader(session.get(f"{without_redis.url}/week", timeout=30).text).fields["csrfmiddlewaretoken"]

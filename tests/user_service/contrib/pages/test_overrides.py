@@ -234,6 +234,7 @@ def test_exceptions_of_an_unknown_user_return_404(visitor: Client) -> None:
     assert "There is no user with the email eve@example.org." in answer.content.decode()
 
 
+@pytest.mark.long
 def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
     session = requests.Session()
     token = FormReader(session.get(f"{without_redis.url}/week", timeout=30).text).fields["csrfmiddlewaretoken"]
