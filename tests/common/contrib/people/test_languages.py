@@ -3,12 +3,13 @@
 import filecmp
 import re
 import shutil
+from datetime import date
 from pathlib import Path
 
 import pytest
 from django.utils.translation import override
 
-from common.pages.words import translate
+from common.pages.words import translate, write_day
 from tests import texts
 
 LANGUAGES = sorted(folder.name for folder in texts.FOLDER.iterdir())
@@ -69,3 +70,9 @@ def test_each_sentence_of_the_api_is_translated_by_itself() -> None:
     with override("de"):
         assert translate(text) == "a.example.org wurde nicht gefunden. Verbinde ihn noch einmal."
     assert translate(text) == text
+
+
+def test_french_months_are_shortened_as_browsers_do() -> None:
+    """Scripts write dates on the same page."""
+    with override("fr"):
+        assert [write_day(date(2030, month, 4), "fr") for month in (1, 2)] == ["ven. 4 janv.", "lun. 4 févr."]
