@@ -30,7 +30,9 @@ def test_unknown_path_returns_404(client: APIClient) -> None:
 
 @pytest.mark.parametrize("method", ["post", "put", "patch", "delete", "options"])
 def test_unknown_path_returns_404_for_every_method(client: APIClient, method: str) -> None:
-    assert getattr(client, method)("/nowhere").status_code == 404
+    answer = getattr(client, method)("/nowhere")
+
+    assert (answer.status_code, answer["Allow"]) == (404, "OPTIONS")
 
 
 @pytest.mark.parametrize("path", ["/nowhere/", "/%00", "/a%0d%0aX: y", "/health/live/more", "/ünknown", "/%ff"])
