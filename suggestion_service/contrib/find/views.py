@@ -88,6 +88,7 @@ class FindForm(QuestionForm):
     step = forms.IntegerField(required=False, widget=forms.HiddenInput)
     limit = forms.IntegerField(required=False, widget=forms.HiddenInput)
     seed = forms.IntegerField(required=False, widget=forms.HiddenInput)
+    title = forms.CharField(required=False, widget=forms.HiddenInput)
 
     @property
     def has_more_errors(self) -> bool:
@@ -166,7 +167,7 @@ def describe_answer(form: QuestionForm, suggestions: Suggestions, own: str, lang
     question, names = suggestions.group.question, suggestions.group.names
     answer, window = answers.represent_suggestions(suggestions), question.window
     others = [name for email, name in name_people(question.all_attendees, names).items() if email != own]
-    title = name_meeting(others or ["me"])
+    title = form.values.get("title") or name_meeting(others or ["me"])
     return {
         "asked": question,
         "criteria": suggestions.criteria,
@@ -246,13 +247,16 @@ def describe_stretch(
         ],
         # A window that is as long as the meeting has no other one, even if the attendees change their weeks.
         "calendar": _link_calendar(form, question, first.start, first.end, title=title),
-        "booking": _write_booking(question, people.names(stretch.present), times),
+        "booking": _write_booking(form, question, people.names(stretch.present), times),
     }
 
 
-def _write_booking(question: SettledQuestion, attendees: list[str], times: Mapping[str, Any]) -> str:
+def _write_booking(
+    form: QuestionForm, question: SettledQuestion, attendees: list[str], times: Mapping[str, Any]
+) -> str:
     """Return the query that books a meeting, with the fields of the API, or "" if it is too long for a link."""
     fields = {"attendees": attendees, **times, "timezone": question.window.zone.key, "buffer": question.buffer}
+    fields |= {"title": form.values["title"]} if "title" in form.values else {}
     query = urlencode(fields, doseq=True, safe="@:/")
     return query if len(query) <= MAX_LINK else ""
 
@@ -313,6 +317,7 @@ def describe_series(
                 form, question, window.start, window.end, title=title, first_meeting=series["start"]
             ),
             "booking": _write_booking(
+                form,
                 question,
                 [each for each in question.all_attendees if len(series["absences"].get(each, ())) < count],
                 {"repeat": answer["repeat"], **{name: series[name] for name in ("start", "end", "until", "skipped")}},

@@ -82,7 +82,7 @@ class BookView(PeopleView):
             "event": event,
             "time": describe_agreed(event, timezones.zone(event.timezone), timezone.now(), find_language(self.request)),
             "people": join_words([answer.name for answer in people]),
-            "typed": self.request.POST,
+            "typed": self.request.POST or self.request.GET,
             "key": key,
             "missing": missing,
             "question": urlencode(question, doseq=True),
@@ -116,8 +116,9 @@ def plan(request: HttpRequest, key: str) -> Record:
     """
     caller, sent, language, now = caller_of(request), request.GET.copy(), find_language(request), timezone.now()
     check_may_create(caller)
-    typed = request.POST.get("title", "").strip()
-    sent["title"], sent["place"] = typed or "-", request.POST.get("place", "")
+    form = request.POST or request.GET  # a link may fill it in
+    typed = form.get("title", "").strip()
+    sent["title"], sent["place"] = typed or "-", form.get("place", "")
     fields = validate(MeetingSerializer, sent)
     people = find_people(caller, {*fields["attendees"], *filter(None, [caller.email])}, language, now)
     own = next((name for name, each in people.items() if each.email == (caller.email or recall_visitor(request))), None)

@@ -438,6 +438,18 @@ def test_a_suggestion_can_be_booked_for_those_who_can_come(two: list[str], find:
     assert parse_qs(urlsplit(alone).query)["attendees"] == [BOB]
 
 
+@pytest.mark.parametrize("more", [{}, {"repeat": "weekly"}])
+def test_title_in_a_link_names_the_booking_and_the_calendar_file(
+    two: list[str], find: Find, settings: Settings, more: dict[str, str]
+) -> None:
+    settings.PUBLIC_URLS = PUBLIC
+
+    page = find(attendees=two, title="Lunch & more", **WEEK, **more)
+
+    for name in ("Book", "Add to my calendar"):
+        assert parse_qs(urlsplit(links(page, name)[0]).query)["title"] == ["Lunch & more"]
+
+
 def test_answer_speaks_the_language_of_the_browser(person: Store, availability: Service) -> None:
     query = {"attendees": [person("ann", "monday 09-12"), person("bob", "monday 11-12")], **WEEK}
 

@@ -83,6 +83,14 @@ def test_title_has_the_names_unless_one_is_typed(organizer: Client, people: Any,
     assert call("GET", path.replace("event", "events")).json()["title"] == "Ann, Ben and Cleo"
 
 
+def test_link_fills_in_title_and_place_and_the_form_decides(organizer: Client, people: Any, call: Any) -> None:
+    done = send(organizer, link(people, title='"Plans" & more', place="Room 5"), place="")
+
+    event = call("GET", done["Location"].replace("event", "events")).json()
+
+    assert (event["title"], event["place"]) == ('"Plans" & more', None)
+
+
 def test_opening_the_link_books_nothing(organizer: Client, people: Any, call: Any) -> None:
     page = read_markup(organizer.get(link(people)))
 
