@@ -92,7 +92,7 @@ def test_mail_is_in_the_language_of_the_page_and_has_a_link_that_ends_it(
     weekday = ["Mo", "Di", "Mi", "Do", "Fr", "Sa", "So"][DAY.weekday()]
     assert text.startswith(f"{weekday}"), text
     assert "09:00 bis 10:00 (Europe/Berlin)" in text
-    assert "keine E-Mails mehr?" in text
+    assert "E-Mails abbestellen?" in text
     [event] = Calendar.from_ical(found.get_body(("calendar",)).get_content()).events
     assert "mail?stop" not in str(event["DESCRIPTION"]), "whoever sees the calendar could end the mail"
     end = find_path(text)
