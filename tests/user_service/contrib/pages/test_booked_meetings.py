@@ -16,6 +16,7 @@ from tests.user_service.contrib.visits import create, save
 ANN, BEN, CLEO = (f"{name}@example.org" for name in ("ann", "ben", "cleo"))
 # 7 January 2030 is a Monday.
 TEN = {"start": "2030-01-07T10:00:00+01:00", "end": "2030-01-07T11:00:00+01:00", "timezone": "Europe/Berlin"}
+SHOWN = '<span class="phrase">Mon 7 Jan,</span> <span class="phrase">10:00 to 11:00</span>'
 MONDAYS = {"repeat": "weekly", "until": "2030-01-28"}
 EARLY = {"start": "2030-01-07T06:00:00+01:00", "end": "2030-01-07T07:00:00+01:00"}
 
@@ -71,7 +72,7 @@ def test_all_are_busy_and_the_organizer_sees_the_page(organizer: Client, people:
 
     assert "<bdi>Plans</bdi>" in page
     assert "Room 5" in page
-    assert '<p class="time">Mon 7 Jan, 10:00 to 11:00</p>' in page
+    assert f'<p class="time">{SHOWN}</p>' in page
     assert "Who is invited" in page
     assert "Choose another time" in page
     assert [find_busy(call, email) for email in people] == 3 * [["07 09:00"]]
@@ -94,7 +95,7 @@ def test_link_fills_in_title_and_place_and_the_form_decides(organizer: Client, p
 def test_opening_the_link_books_nothing(organizer: Client, people: Any, call: Any) -> None:
     page = read_markup(organizer.get(link(people)))
 
-    assert "<h1>Mon 7 Jan, 10:00 to 11:00</h1>" in page
+    assert f"<h1>{SHOWN}</h1>" in page
     assert "For Ann, Ben and Cleo. All of them are busy then, and can still say no." in page
     assert find_busy(call, ANN) == []
     assert organizer.get("/event/book")["Location"] == "/start"

@@ -87,7 +87,9 @@ def test_agreed_event_asks_nothing_more(organizer: Client, guest: Client) -> Non
     for browser in (organizer, guest):
         page = read(browser, path)
         assert [text for text in questions if text in page] == []
-        assert f'<p class="time">Agreed: {DAY:%a %-d %b}, 12:30 to 13:30</p>' in page
+        assert (
+            f'Agreed: <span class="phrase">{DAY:%a %-d %b},</span> <span class="phrase">12:30 to 13:30</span>' in page
+        )
         assert f'"og:description" content="Agreed: {DAY:%a %-d %b}, 12:30 to 13:30 (Europe/Berlin time)"' in page
 
 
