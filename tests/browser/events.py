@@ -80,6 +80,12 @@ def stop_updates(page: Page, event: Event) -> None:
     page.route(event.api, lambda route: route.abort())
 
 
+def take_clock(page: Page) -> None:
+    """Load a page again with a clock that the test can advance. Timers that were set before would keep the real one."""
+    page.clock.install()
+    page.reload()
+
+
 def hour(page: Page, time: str, day: date = DAY) -> Locator:
     """Return the cell of an hour."""
     return page.get_by_role("gridcell", name=re.compile(rf"^{day:%A %-d %b} {time}"))

@@ -10,7 +10,7 @@ import requests
 from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.conftest import PHONE, ZONE, Open, center
-from tests.browser.events import DAY, Event, answer, choose_start, now, stop_updates
+from tests.browser.events import DAY, Event, answer, choose_start, now, stop_updates, take_clock
 from tests.support import people
 from tests.support.servers import System, eventually
 
@@ -74,12 +74,11 @@ def test_new_answers_keep_the_time_that_an_organizer_types(open_page: Open, syst
 def test_new_answers_keep_the_start_that_an_organizer_has_chosen(open_page: Open, event: Event) -> None:
     event.answer("Ben", "09:00", "17:00")
     page = open_page(event.organizer_link, timezone_id=ZONE)
+    take_clock(page)
     choose_start(page, "11:15")
-    page.clock.install()
 
     event.answer("Cleo", "10:00", "13:00")
     page.clock.fast_forward(90_000)
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
     expect(page.get_by_role("radio", name="11:15").first).to_be_checked()
     page.get_by_role("button", name="Agree", exact=True).click()
@@ -138,17 +137,16 @@ def test_new_answers_keep_unsaved_ticks_with_their_people(open_page: Open, event
     for name in ("Ben", "Cleo", "Dan"):
         event.answer(name, "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=ZONE)
+    take_clock(page)
     page.get_by_text("Who must come", exact=True).click()
     for name in ("Cleo", "Dan"):
         page.get_by_label(name, exact=True).check()
-    page.clock.install()
 
     for name in ("Anna", "Eve"):
         event.answer(name, "10:00", "12:00")
     removed = requests.delete(f"{event.api}/people/Dan", headers={"Authorization": f"Bearer {event.key}"}, timeout=30)
     assert removed.status_code == 204
     page.clock.fast_forward(90_000)
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
 
     expect(page.get_by_role("heading", name="4 people have answered")).to_be_visible()
     expect(page.locator("#answers label", has=page.locator(":checked"))).to_have_text("Cleo")
@@ -160,8 +158,8 @@ def test_part_in_use_holds_back_no_other_one_and_only_for_a_minute(open_page: Op
     for name in ("Ann", "Ben"):
         event.answer(name, "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=ZONE)
+    take_clock(page)
     expect(page.locator("#best li").first).to_be_visible()
-    page.clock.install()
     page.get_by_text("Who must come", exact=True).click()
     page.get_by_label("Ann", exact=True).check()
 
