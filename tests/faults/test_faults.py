@@ -10,6 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -166,6 +167,26 @@ def test_stopping_service_answers_every_accepted_request(redis: Redis) -> None:
 
     assert set(clients.answers) == {201}
     assert clients.cut_off == []
+    assert stored(redis) == set(clients.done)
+
+
+@pytest.mark.long
+def test_stopping_service_answers_the_connections_in_its_queue(redis: Redis) -> None:
+    """An upload that does not end takes the only connection of the worker, so the others wait in the kernel."""
+    narrow = {
+        "WEB_CONCURRENCY": "1",
+        "GUNICORN_CMD_ARGS": f"--worker-connections 1 --graceful-timeout {PATIENCE_SECONDS}",
+    }
+    with Service("user-service", None, REDIS_URL=redis.url, **narrow) as users, ExitStack() as stack:
+        connect = partial(http.client.HTTPConnection, urlsplit(users.url).netloc, timeout=PATIENCE_SECONDS)
+        upload, *waiting = (stack.enter_context(closing(connect())) for _ in range(4))
+        upload.request("POST", "/users", "{", {"Content-Type": "application/json", "Content-Length": "2"})
+        for connection, name in zip(waiting, ("ann", "bob", "eve"), strict=True):
+            create_user(connection, name)
+        assert users.process
+        users.process.terminate()
+
+        assert [connection.getresponse().status for connection in waiting] == [201] * 3
 
 
 @pytest.mark.long

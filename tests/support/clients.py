@@ -1,5 +1,6 @@
 """Clients that repeat requests on persistent connections, and record the results."""
 
+import errno
 import http.client
 import json
 import threading
@@ -21,10 +22,20 @@ def create_user(connection: http.client.HTTPConnection, name: str) -> None:
     connection.request("POST", "/users", body, {"Content-Type": "application/json"})
 
 
+def _connect(connection: http.client.HTTPConnection) -> bool:
+    """Open a connection, and return whether the port is open."""
+    try:
+        connection.connect()
+    except (ConnectionRefusedError, ConnectionResetError):
+        return False
+    return True
+
+
 class Clients:
     """`answers` counts statuses, and `refused` has the bodies of all errors.
 
-    `cut_off` has the exceptions of requests that were sent and got no response.
+    `cut_off` has the exceptions of requests that were sent and got no response. A connection that arrives just when the
+    port closes is reset before a server can accept it. That counts as a refusal.
     """
 
     def __init__(self, url: str, send: Send) -> None:
@@ -47,23 +58,24 @@ class Clients:
         connection = http.client.HTTPConnection(self.address, timeout=30)
         number = 0
         while not self._over.is_set():
-            try:
-                connection.connect() if connection.sock is None else None
-            except (ConnectionRefusedError, ConnectionResetError):
+            is_new = connection.sock is None
+            if is_new and not _connect(connection):
                 return
             number += 1
-            self._once(connection, f"{name}-{number}")
+            try:
+                self._once(connection, f"{name}-{number}")
+            except (OSError, http.client.HTTPException) as fault:
+                connection.close()
+                is_unread = isinstance(fault, OSError) and fault.errno in {errno.ECONNRESET, errno.EPIPE}
+                if is_new and is_unread and not _connect(connection):
+                    return
+                self.cut_off.append(fault)
         connection.close()
 
     def _once(self, connection: http.client.HTTPConnection, name: str) -> None:
-        try:
-            self.send(connection, name)
-            answer = connection.getresponse()
-            body = answer.read()
-        except (OSError, http.client.HTTPException) as fault:
-            self.cut_off.append(fault)
-            connection.close()
-            return
+        self.send(connection, name)
+        answer = connection.getresponse()
+        body = answer.read()
         self.answers[answer.status] += 1
         if answer.status < 300:
             self.done.append(name)
