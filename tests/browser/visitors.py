@@ -19,6 +19,9 @@ from selenium.webdriver.support.wait import WebDriverWait
 from tests.browser.conftest import PATIENCE_MILLISECONDS, center
 from tests.browser.events import DAY
 
+# Not every driven browser tells a page that its tab is in front again. The page would then look only every 20 s.
+COME_BACK = "document.dispatchEvent(new Event('visibilitychange'))"
+
 
 class Visitor(Protocol):
     """Somebody who uses pages with a mouse and a keyboard."""
@@ -91,6 +94,7 @@ class SeleniumVisitor:
         yield
         self.browser.close()
         self.browser.switch_to.window(before)
+        self.browser.execute_script(COME_BACK)
 
     def see(self, path: str) -> WebElement:
         is_visible = expected_conditions.visibility_of_element_located((By.XPATH, path))
@@ -129,6 +133,7 @@ class ChromiumVisitor:
         yield
         self.page.close()
         self.page = before
+        self.page.evaluate(COME_BACK)
 
     def see(self, path: str) -> None:
         self.page.locator(path).first.wait_for()
