@@ -16,6 +16,9 @@ PATIENCE_MILLISECONDS = 20_000
 
 PHONE = {"viewport": {"width": 390, "height": 844}, "has_touch": True, "is_mobile": True}
 
+# Not every driven browser tells a page that its tab is left, or in front again.
+SWITCH_TAB = "document.dispatchEvent(new Event('visibilitychange'))"
+
 Open = Callable[..., Page]
 
 expect.set_options(timeout=PATIENCE_MILLISECONDS)

@@ -7,7 +7,7 @@ import pytest
 import requests
 from playwright.sync_api import Locator, Page, Route, expect
 
-from tests.browser.conftest import ZONE, Open, center
+from tests.browser.conftest import SWITCH_TAB, ZONE, Open, center
 from tests.browser.events import DAY, Event, hour, paint
 from tests.support.servers import System, eventually
 
@@ -55,7 +55,7 @@ def test_name_is_not_stored_while_it_is_typed(open_page: Open, event: Event) -> 
     expect(state(page)).to_have_text("Write your name.")
     name(page).press_sequentially("Be")
     expect(state(page)).to_have_text("Not saved yet")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
     name(page).press_sequentially("n")
 
     name(page).blur()
@@ -194,7 +194,7 @@ def test_tab_stays_with_its_person_when_another_answers_in_the_same_browser(page
     name(tab).fill("Carl")
     paint(tab, "14:00")
 
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
     expect(page.locator("#people")).to_contain_text("Carl")
     expect(name(page)).to_have_value("Ben")
     paint(page, "11:00")
@@ -218,7 +218,7 @@ def test_tab_of_a_removed_answer_is_blank_and_never_becomes_that_of_another_pers
 
     for other in ("Dan", "Eva"):  # each has the page look again
         event.answer(other, "12:00", "13:00")
-        page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+        page.evaluate(SWITCH_TAB)
         expect(page.locator("#people")).to_contain_text(other)
         expect(hour(page, "10:00")).to_have_attribute("aria-selected", "false")
         expect(name(page)).to_have_value("")
@@ -230,7 +230,7 @@ def test_tab_of_a_removed_answer_is_blank_and_never_becomes_that_of_another_pers
     assert event.hours("Carl") == ["14:00-15:00"]
     assert event.hours("Ben") == ["11:00-12:00"]
     for each, person in ((tab, "Carl"), (page, "Ben")):
-        each.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+        each.evaluate(SWITCH_TAB)
         expect(each.locator("#people")).to_contain_text("Ben")
         expect(name(each)).to_have_value(person)
 
@@ -311,7 +311,7 @@ def test_day_that_is_added_appears_in_the_open_page(page: Page, event: Event) ->
     headers = {"Authorization": f"Bearer {event.key}"}
     assert requests.patch(event.api, json={"dates": days}, headers=headers, timeout=30).ok
 
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     expect(hour(page, "10:00", DAY + timedelta(days=1))).to_be_visible()
     expect(hour(page, "10:00")).to_have_attribute("aria-selected", "true")

@@ -9,7 +9,7 @@ import requests
 from playwright.sync_api import Page, expect
 
 from tests.browser.accessibility import find_contrast
-from tests.browser.conftest import PHONE, ZONE, Fingers, Open, center
+from tests.browser.conftest import PHONE, SWITCH_TAB, ZONE, Fingers, Open, center
 from tests.browser.events import DAY, Event, answer, at, hour, paint
 from tests.support.servers import System
 
@@ -141,7 +141,7 @@ def test_cells_say_how_many_others_can_come(open_page: Open, system: System) -> 
     paint(page, "11:00", "12:00")
 
     event.answer("Cleo", "11:00", "13:00")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     expect(hour(page, "11:00")).to_have_attribute("data-others", "2")
     expect(hour(page, "12:00")).to_have_attribute("data-others", "1")

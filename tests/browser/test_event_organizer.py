@@ -9,7 +9,7 @@ import pytest
 import requests
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.conftest import PHONE, ZONE, Open, center
+from tests.browser.conftest import PHONE, SWITCH_TAB, ZONE, Open, center
 from tests.browser.events import DAY, Event, answer, choose_start, now, stop_updates, take_clock
 from tests.support import people
 from tests.support.servers import System, eventually
@@ -29,7 +29,7 @@ def test_new_answers_appear_without_a_reload(open_page: Open, event: Event) -> N
     expect(page.locator("#best li").first).to_contain_text("10:00 to 12:00")
 
     event.answer("Ben", "11:00", "13:00")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")  # as on coming back to the tab
+    page.evaluate(SWITCH_TAB)  # as on coming back to the tab
 
     expect(page.get_by_role("heading", name="2 people have answered")).to_be_visible()
     expect(page.locator("#best li").first).to_contain_text("11:00 to 12:00")
@@ -49,7 +49,7 @@ def test_new_answers_keep_the_week_that_the_heat_map_shows(open_page: Open, syst
     page.get_by_role("heading", level=1).click()  # the page waits while a part is in use
 
     event.answer("Ben", "10:00", "12:00", days[-1])
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     both = page.locator("#heatmap").get_by_role("button", name=re.compile("2 of 2 who have answered can come"))
     expect(both.first).to_be_visible()
@@ -65,7 +65,7 @@ def test_new_answers_keep_the_time_that_an_organizer_types(open_page: Open, syst
     page.get_by_role("heading", level=1).click()
 
     event.answer("Cleo", "10:00", "12:00")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     expect(page.get_by_text("2 have answered so far")).to_be_visible()
     expect(start).to_have_value(f"{DAY}T18:00")
@@ -164,7 +164,7 @@ def test_part_in_use_holds_back_no_other_one_and_only_for_a_minute(open_page: Op
     page.get_by_label("Ann", exact=True).check()
 
     event.answer("Cleo", "11:00", "13:00")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     expect(page.locator("#best li").first).to_contain_text("All 3 people who answered can come")
     expect(page.get_by_label("Ann", exact=True)).to_be_checked()
@@ -317,7 +317,7 @@ def test_weekdays_can_also_have_a_single_time(open_page: Open, practice: Event) 
     expect(page.locator("#best li").first).not_to_contain_text("Mondays")
 
     practice.answer("Dan", "10:30", "12:00", "monday")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     expect(page.locator("#best li").first).to_contain_text("10:30 to 12:00")
     expect(page.get_by_label("Repeat")).to_be_focused()
@@ -467,7 +467,7 @@ def test_table_stays_open_when_answers_arrive(open_page: Open, event: Event) -> 
     page.get_by_role("heading", level=1).click()
 
     event.answer("constructor", "11:00", "12:00")  # what each object of JavaScript has
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
     expect(page.locator(".who tbody th")).to_have_text(["Ben", "constructor"])
     expect(page.locator(".who td").last).to_have_text(re.compile("^11:00.12:00$"))

@@ -8,7 +8,7 @@ import requests
 from playwright.sync_api import Browser, Locator, Page, expect
 
 from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import PHONE, Fingers, Open, center
+from tests.browser.conftest import PHONE, SWITCH_TAB, Fingers, Open, center
 from tests.support.servers import Service, System, eventually
 
 long = pytest.mark.long
@@ -334,7 +334,7 @@ def test_hours_painted_without_a_connection_are_there_on_the_next_visit(
 def hide(page: Page, is_hidden: str = "true") -> None:
     """Have the page believe that another one is in front of it, or is not any more."""
     page.evaluate(f"Object.defineProperty(document, 'hidden', {{ value: {is_hidden}, configurable: true }})")
-    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    page.evaluate(SWITCH_TAB)
 
 
 @long

@@ -16,11 +16,8 @@ from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support import expected_conditions
 from selenium.webdriver.support.wait import WebDriverWait
 
-from tests.browser.conftest import PATIENCE_MILLISECONDS, center
+from tests.browser.conftest import PATIENCE_MILLISECONDS, SWITCH_TAB, center
 from tests.browser.events import DAY
-
-# Not every driven browser tells a page that its tab is in front again. The page would then look only every 20 s.
-COME_BACK = "document.dispatchEvent(new Event('visibilitychange'))"
 
 
 class Visitor(Protocol):
@@ -94,7 +91,7 @@ class SeleniumVisitor:
         yield
         self.browser.close()
         self.browser.switch_to.window(before)
-        self.browser.execute_script(COME_BACK)
+        self.browser.execute_script(SWITCH_TAB)
 
     def see(self, path: str) -> WebElement:
         is_visible = expected_conditions.visibility_of_element_located((By.XPATH, path))
@@ -133,7 +130,7 @@ class ChromiumVisitor:
         yield
         self.page.close()
         self.page = before
-        self.page.evaluate(COME_BACK)
+        self.page.evaluate(SWITCH_TAB)
 
     def see(self, path: str) -> None:
         self.page.locator(path).first.wait_for()
