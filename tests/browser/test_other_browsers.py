@@ -143,7 +143,7 @@ def test_tab_of_a_removed_answer_never_becomes_that_of_another_person(arrive: Ar
 
     ann.see(f"{hour('10 AM')}[@aria-selected='false']")
     assert ann.read(field("Your name")) == ""
-    answer(ann, "Ann", "11 AM", "12 PM")  # the page may still say that the first answer is saved
+    answer(ann, "Ann", "11 AM", "12 PM")
 
     eventually(lambda: event.people == ["Ann", "Carl"], "a new answer of Ann")
     assert event.hours("Ann") == ["11:00-13:00"]

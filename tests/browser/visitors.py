@@ -1,15 +1,17 @@
 """People in any browser: the same steps for Selenium (Firefox, the engine of Safari) and for Playwright (Chromium).
 
 Elements are named by XPath, which both understand, and pages are in American English. Each step waits until its element
-is visible.
+is visible. A click on a link, or on the button of a form, also waits for the next page: drivers return before the old
+one is gone, and would aim the next step at that.
 """
 
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from datetime import date
 from typing import Protocol
 
 from playwright.sync_api import Page
+from selenium.common import JavascriptException
 from selenium.webdriver import ActionChains, Remote
 from selenium.webdriver.common.by import By
 from selenium.webdriver.remote.webelement import WebElement
@@ -18,6 +20,8 @@ from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.browser.conftest import PATIENCE_MILLISECONDS, SWITCH_TAB, center
 from tests.browser.events import DAY
+
+_LEADS_AWAY = "(element) => element.matches('a[href], button:not([type=button])')"
 
 
 class Visitor(Protocol):
@@ -82,6 +86,8 @@ class SeleniumVisitor:
     def __init__(self, browser: Remote) -> None:
         self.browser = browser
         self.open, self.back = browser.get, browser.back
+        # A script fails if its page goes away meanwhile.
+        self._wait = WebDriverWait(browser, PATIENCE_MILLISECONDS / 1000, 0.1, [JavascriptException])
 
     @contextmanager
     def use_tab(self, address: str) -> Iterator[None]:
@@ -95,14 +101,25 @@ class SeleniumVisitor:
 
     def see(self, path: str) -> WebElement:
         is_visible = expected_conditions.visibility_of_element_located((By.XPATH, path))
-        return WebDriverWait(self.browser, PATIENCE_MILLISECONDS / 1000).until(is_visible, f"{path} is not visible")
+        return self._wait.until(is_visible, f"{path} is not visible")
 
     def click(self, path: str) -> None:
-        self.see(path).click()
+        with self._follow(path) as element:
+            element.click()
 
     def confirm(self, path: str) -> None:
-        self.click(path)
-        self.browser.switch_to.alert.accept()
+        with self._follow(path) as element:
+            element.click()
+            self._wait.until(expected_conditions.alert_is_present(), f"{path} asks nothing").accept()
+
+    @contextmanager
+    def _follow(self, path: str) -> Iterator[WebElement]:
+        """Yield an element to click on. If it leads to another page, wait until that is loaded."""
+        element = self.see(path)
+        self.browser.execute_script(f"document.isLeft = ({_LEADS_AWAY})(arguments[0])", element)
+        yield element
+        is_loaded = "return !document.isLeft && document.readyState === 'complete'"
+        self._wait.until(lambda browser: browser.execute_script(is_loaded), f"no page follows {path}")
 
     def write(self, path: str, text: str) -> None:
         self.see(path).clear()
@@ -136,7 +153,9 @@ class ChromiumVisitor:
         self.page.locator(path).first.wait_for()
 
     def click(self, path: str) -> None:
-        self.page.locator(path).first.click()
+        element = self.page.locator(path).first
+        with self.page.expect_event("load") if element.evaluate(_LEADS_AWAY) else nullcontext():
+            element.click()
 
     def confirm(self, path: str) -> None:
         with self.page.expect_event("dialog") as asked:
