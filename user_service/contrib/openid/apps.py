@@ -16,12 +16,12 @@ class OpenIDConfig(AppConfig):
     def ready(self) -> None:
         from user_service.access import authentication  # noqa: PLC0415  needs the settings
         from user_service.access.callers import signed_up  # noqa: PLC0415
-        from user_service.contrib.openid import provider_tokens, store  # noqa: PLC0415
+        from user_service.contrib.openid import backends, store  # noqa: PLC0415
         from user_service.store import users  # noqa: PLC0415
 
         register(check_settings)
-        authentication.identify_other = provider_tokens.identify
-        signed_up.connect(provider_tokens.keep_account)
+        authentication.identify_other = backends.identify
+        signed_up.connect(backends.keep_account)
         users.deleted.connect(store.forget)
 
 

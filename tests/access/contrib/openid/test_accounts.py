@@ -14,7 +14,7 @@ from tests.access.conftest import ANN, BOB, Ask
 from tests.support import commands
 from user_service.access.authentication import begin_session, identify
 from user_service.access.callers import Caller
-from user_service.contrib.openid.provider_tokens import Claims, make_caller
+from user_service.contrib.openid.backends import Claims, make_caller
 from user_service.contrib.openid.store import OtherAccount
 from user_service.store import keys, users
 

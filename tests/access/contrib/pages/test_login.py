@@ -21,8 +21,8 @@ from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
 from tests.support.servers import HOST, Service, free_port
 from user_service.access.authentication import begin_session, issue_token
-from user_service.contrib.openid import provider_login
-from user_service.contrib.openid.provider_tokens import Claims, make_caller
+from user_service.contrib.openid import services
+from user_service.contrib.openid.backends import Claims, make_caller
 
 OWN = "http://testserver"
 FOREIGN = "http://testserver:8002"
@@ -423,7 +423,7 @@ def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, brows
         return {html.unescape(text).strip(" .…") for text in texts}
 
     stranger, known = Client(), browser(ann)
-    stranger.cookies[provider_login.ASKS] = "1"
+    stranger.cookies[services.ASKS] = "1"
     pages = [(stranger, "/login"), (stranger, "/login/provider"), (stranger, "/login/callback")]
     with closed_port() as settings.OIDC_ISSUER:
         for client, path in [*pages, (known, "/login"), (known, "/login/tokens")]:

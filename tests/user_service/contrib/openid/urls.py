@@ -3,7 +3,7 @@
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.urls import path
 
-from user_service.contrib.openid.provider_login import begin, complete
+from user_service.contrib.openid.services import begin, complete
 
 NEXT = "/me?day=monday"
 

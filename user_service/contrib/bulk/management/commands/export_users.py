@@ -4,7 +4,7 @@ import json
 from typing import Any
 
 from common.management.base import ServiceCommand
-from user_service.contrib.bulk.lines import represent_lines
+from user_service.contrib.bulk.services import represent_lines
 from user_service.store import users
 from user_service.users import MAX_PAGE
 

@@ -17,9 +17,9 @@ from rest_framework.exceptions import APIException
 
 from common.api.exceptions import format_error
 from common.management.base import ServiceCommand
-from user_service.contrib.bulk import files
-from user_service.contrib.bulk.files import INTERVALS_EXAMPLE, FileError, Record
-from user_service.contrib.bulk.lines import Line, Preview, edit, upsert_lines
+from user_service.contrib.bulk.readers import files
+from user_service.contrib.bulk.readers.files import INTERVALS_EXAMPLE, FileError, Record
+from user_service.contrib.bulk.services import Line, Preview, edit, upsert_lines
 
 BATCH = 1000  # users, stored in one round trip
 INTERVALS = 100  # of a calendar: storing them takes as long as a user

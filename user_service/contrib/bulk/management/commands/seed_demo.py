@@ -9,7 +9,7 @@ from common.api.serializers import validate
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.week import day_to_hex
 from common.management.base import ServiceCommand
-from user_service.contrib.bulk.lines import Line, LineSerializer, edit, upsert_lines
+from user_service.contrib.bulk.services import Line, LineSerializer, edit, upsert_lines
 from user_service.models.user import decode
 from user_service.store import users
 from user_service.weeks.fields import parse_ranges

@@ -17,8 +17,8 @@ from rest_framework.exceptions import APIException, ParseError, ValidationError
 
 from common.api.exceptions import list_errors
 from common.api.serializers import MAX_BODY_BYTES, JSONParser, check_new_zone, validate
-from user_service.contrib.bulk.cards import find_email, parse_card, read_cards, tidy
-from user_service.contrib.bulk.lines import LineSerializer, MemberSerializer
+from user_service.contrib.bulk.readers.vcard import find_email, parse_card, read_cards, tidy
+from user_service.contrib.bulk.services import LineSerializer, MemberSerializer
 from user_service.users import PLAIN_FIELDS
 from user_service.weeks.fields import parse_ranges
 from user_service.weeks.ical.components import find_zone

@@ -30,9 +30,9 @@ from tests.support.provider import (
     make_key,
 )
 from tests.support.servers import PATIENCE_SECONDS, ROOT
-from user_service.contrib.openid import provider_tokens
+from user_service.contrib.openid import backends
 from user_service.contrib.openid.apps import check_settings
-from user_service.contrib.openid.provider_tokens import verify
+from user_service.contrib.openid.backends import verify
 from user_service.contrib.outbound import MAX_ANSWER_BYTES
 
 DAY = 24 * 60 * 60
@@ -44,8 +44,8 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
         settings.OIDC_ISSUER = started.issuer
         settings.OIDC_AUDIENCE = AUDIENCE
         # An earlier provider may have had the same port.
-        provider_tokens.provider_of.cache_clear()
-        monkeypatch.setattr(provider_tokens, "FETCH_SECONDS", PATIENCE_SECONDS)
+        backends.provider_of.cache_clear()
+        monkeypatch.setattr(backends, "FETCH_SECONDS", PATIENCE_SECONDS)
         yield started
 
 
@@ -127,7 +127,7 @@ def test_oidc_trust_email_accepts_emails_unless_they_are_unverified(provider: Pr
 def test_entra_id_verifies_the_domains_of_emails(settings: Any, xms_edov: object, email: str | None) -> None:
     settings.OIDC_ISSUER = "https://login.microsoftonline.com/7bd5/v2.0"
 
-    assert provider_tokens.find_verified_email({"email": "ann@example.org", "xms_edov": xms_edov}) == email
+    assert backends.find_verified_email({"email": "ann@example.org", "xms_edov": xms_edov}) == email
 
 
 @pytest.mark.parametrize("jti", [None, "", "two\nlines", "x" * 65])
@@ -342,7 +342,7 @@ def test_new_key_is_found(provider: Provider, algorithm: str, has_old_id: bool) 
     new = make_key(algorithm, 2)
     provider.keys = [Key(algorithm, new.private, provider.key.id) if has_old_id else new]
 
-    with time_machine.travel(time.time() + provider_tokens.PAUSE_SECONDS + 1):
+    with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
         assert verify(provider.token()).subject == "ann"
 
 
@@ -351,7 +351,7 @@ def test_withdrawn_key_is_refused_after_five_minutes(provider: Provider) -> None
     verify(provider.token())
     provider.keys = [make_key("RS256", 2)]
 
-    with time_machine.travel(time.time() + provider_tokens.FRESH_SECONDS + 1):
+    with time_machine.travel(time.time() + backends.FRESH_SECONDS + 1):
         assert_refused(provider.sign(provider.claims(), withdrawn))
 
 
@@ -360,7 +360,7 @@ def test_200_unknown_key_ids_cause_one_fetch(provider: Provider) -> None:
     provider.received.clear()
 
     with (
-        time_machine.travel(time.time() + provider_tokens.PAUSE_SECONDS + 1, tick=False),
+        time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1, tick=False),
         ThreadPoolExecutor(16) as pool,
     ):
         tokens = [provider.sign(provider.claims(), kid=f"made up {number}") for number in range(200)]
@@ -404,7 +404,7 @@ def test_keys_are_cached_for_a_day_during_an_outage(provider: Provider, outage: 
     with time_machine.travel(now + DAY + 60), pytest.raises(Unavailable):
         verify(provider.token())
     provider.instead.clear()
-    with time_machine.travel(now + DAY + 60 + 2 * provider_tokens.PAUSE_SECONDS):
+    with time_machine.travel(now + DAY + 60 + 2 * backends.PAUSE_SECONDS):
         assert verify(provider.token()).subject == "ann"
 
 
@@ -412,14 +412,14 @@ def test_keys_are_cached_for_a_day_during_an_outage(provider: Provider, outage: 
 def test_missing_keys_mean_that_the_provider_is_unavailable(provider: Provider, path: str) -> None:
     token = provider.token()
     for outage in OUTAGES.values():
-        provider_tokens.provider_of.cache_clear()
+        backends.provider_of.cache_clear()
         provider.instead[path] = outage
 
         with pytest.raises(Unavailable, match=r"Your login provider does not answer|to check OIDC_ISSUER"):
             verify(token)
 
     provider.instead.clear()
-    with time_machine.travel(time.time() + provider_tokens.PAUSE_SECONDS + 1):
+    with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
         assert verify(token).subject == "ann"
 
 
@@ -434,7 +434,7 @@ def test_unreachable_provider_is_unavailable(provider: Provider, settings: Any) 
 def test_parallel_requests_share_one_wait_for_a_hanging_provider(
     provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(provider_tokens, "FETCH_SECONDS", 0.2)
+    monkeypatch.setattr(backends, "FETCH_SECONDS", 0.2)
     provider.instead[DISCOVERY] = provider.hang
     token = provider.token()
 
@@ -458,7 +458,7 @@ def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provide
         hangs_up(connection)
 
     provider.instead[DISCOVERY] = hang
-    with time_machine.travel(now + provider_tokens.PAUSE_SECONDS + 1), ThreadPoolExecutor(1) as pool:
+    with time_machine.travel(now + backends.PAUSE_SECONDS + 1), ThreadPoolExecutor(1) as pool:
         waiting = pool.submit(assert_refused, provider.sign(provider.claims(), kid="made up"))
         assert asked.wait(PATIENCE_SECONDS)
 
@@ -513,7 +513,7 @@ def test_answer_has_a_size_limit(provider: Provider) -> None:
         verify(provider.token())
 
     provider.instead[DISCOVERY] = answers(body.ljust(MAX_ANSWER_BYTES))
-    with time_machine.travel(time.time() + provider_tokens.PAUSE_SECONDS + 1):
+    with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
         assert verify(provider.token()).subject == "ann"
 
 
@@ -531,7 +531,7 @@ def test_keys_of_an_https_issuer_need_https(address: object) -> None:
     issuer = "https://login.example.org"
 
     with pytest.raises(ValueError, match="jwks_uri"):
-        provider_tokens.check_description({"issuer": issuer, "jwks_uri": address}, issuer)
+        backends.check_description({"issuer": issuer, "jwks_uri": address}, issuer)
 
 
 def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from user_service.contrib.bulk.files import COLUMNS, FileError, Record, decode_file, parse_row, read, read_table
+from user_service.contrib.bulk.readers.files import COLUMNS, FileError, Record, decode_file, parse_row, read, read_table
 
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}

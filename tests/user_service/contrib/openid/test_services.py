@@ -29,9 +29,9 @@ from tests.support.provider import (
 )
 from tests.support.servers import PATIENCE_SECONDS
 from tests.user_service.contrib.openid.urls import NEXT
-from user_service.contrib.openid import provider_login, provider_tokens
-from user_service.contrib.openid.provider_login import LoginFailed
-from user_service.contrib.openid.provider_tokens import NotSetUp
+from user_service.contrib.openid import backends, services
+from user_service.contrib.openid.backends import NotSetUp
+from user_service.contrib.openid.services import LoginFailed
 from user_service.contrib.outbound import MAX_ANSWER_BYTES
 
 pytestmark = pytest.mark.urls("tests.user_service.contrib.openid.urls")
@@ -45,8 +45,8 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
         settings.OIDC_AUDIENCE = AUDIENCE
         settings.OIDC_CLIENT_ID = CLIENT_ID
         # An earlier provider may have had the same port.
-        provider_tokens.provider_of.cache_clear()
-        for module, limit in ((provider_login, "REQUEST_SECONDS"), (provider_tokens, "FETCH_SECONDS")):
+        backends.provider_of.cache_clear()
+        for module, limit in ((services, "REQUEST_SECONDS"), (backends, "FETCH_SECONDS")):
             monkeypatch.setattr(module, limit, PATIENCE_SECONDS)
         yield started
 
@@ -391,7 +391,7 @@ def test_apple_gets_the_secret_in_the_body_and_returns_a_form(
 ) -> None:
     settings.OIDC_CLIENT_SECRET = "secret"
     provider.description["token_endpoint_auth_methods_supported"] = ["client_secret_post"]
-    monkeypatch.setattr(provider_login, "APPLE", provider.issuer)
+    monkeypatch.setattr(services, "APPLE", provider.issuer)
 
     asked = ask(browser)
     answer = browser.get(grant(provider, asked, email_verified="true"))
@@ -445,7 +445,7 @@ def test_errors_of_the_token_endpoint(
 
 
 def test_hanging_provider_is_unavailable(provider: Provider, browser: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(provider_login, "REQUEST_SECONDS", 0.2)
+    monkeypatch.setattr(services, "REQUEST_SECONDS", 0.2)
     callback = grant(provider, ask(browser))
     provider.instead[TOKEN] = provider.hang
 
@@ -462,7 +462,7 @@ def test_login_begins_with_cached_metadata(provider: Provider, browser: Client) 
     ask(browser)
     provider.instead[DISCOVERY] = provider.instead[KEYS] = hangs_up
 
-    with time_machine.travel(time.time() + provider_tokens.FRESH_SECONDS + 1):
+    with time_machine.travel(time.time() + backends.FRESH_SECONDS + 1):
         ask(browser)
 
 
@@ -474,7 +474,7 @@ def test_provider_without_login_endpoints(provider: Provider, browser: Client, n
 
 
 def test_login_needs_redis(provider: Provider, browser: Client, settings: Any) -> None:
-    provider_tokens.provider_of(provider.issuer).describe()
+    backends.provider_of(provider.issuer).describe()
     django_redis.get_redis_connection().config_set("maxmemory", "1")
     try:
         assert issubclass(problem_at(browser, "/login/provider"), Unavailable)

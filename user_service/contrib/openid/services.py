@@ -24,8 +24,8 @@ from common.api import bearer
 from common.api.exceptions import BadGateway, Problem, Unavailable
 from common.server import monitoring
 from common.server.middleware import YEAR_SECONDS
-from user_service.contrib.openid import provider_tokens
-from user_service.contrib.openid.provider_tokens import Claims
+from user_service.contrib.openid import backends
+from user_service.contrib.openid.backends import Claims
 from user_service.contrib.outbound import bound, is_outage
 from user_service.store import tokens
 
@@ -118,19 +118,19 @@ def complete(request: HttpRequest) -> tuple[Claims, str]:
     if back is None or request.GET.get("iss", settings.OIDC_ISSUER) != settings.OIDC_ISSUER:
         raise LoginFailed
     (next_path, nonce), code = back
-    with monitoring.measure_downstream(provider_tokens.NAME):
+    with monitoring.measure_downstream(backends.NAME):
         try:
             return _redeem(description, code, nonce, request.GET.get("error")), next_path
         except OAuthError as fault:
             logger.warning("The OpenID provider refused a login: %.100r", fault.error)
             if fault.error in ("invalid_client", "unauthorized_client"):
-                raise provider_tokens.NotSetUp("OIDC_CLIENT_ID, OIDC_CLIENT_SECRET") from None
+                raise backends.NotSetUp("OIDC_CLIENT_ID, OIDC_CLIENT_SECRET") from None
             if fault.error in ("access_denied", "user_cancelled_authorize"):  # the second is Apple's
                 raise LoginFailed(gettext("The login was canceled, or your account may not log in here.")) from None
             raise LoginFailed(gettext("Your login provider has refused the login. Try again.")) from None
         except (requests.RequestException, jwt.PyJWTError, ValueError, TypeError, KeyError, RecursionError) as fault:
             if is_outage(fault):
-                raise Unavailable(str(provider_tokens.NO_ANSWER)) from None
+                raise Unavailable(str(backends.NO_ANSWER)) from None
             logger.warning("Invalid answer of the OpenID provider at a login: %s", type(fault).__name__)
             raise BadGateway(gettext("Your login provider sent an invalid answer.")) from None
 
@@ -139,7 +139,7 @@ def _describe_provider() -> dict[str, Any]:
     """Return the current metadata of the provider. Raise NotFound without one, and BadGateway if it offers no login."""
     if settings.IS_OPEN or not settings.OIDC_CLIENT_ID:
         raise NotFound(gettext("This site has no login provider. Log in with a token."))
-    description = provider_tokens.provider_of(settings.OIDC_ISSUER).describe()
+    description = backends.provider_of(settings.OIDC_ISSUER).describe()
     if not description.keys() >= {"authorization_endpoint", "token_endpoint"}:
         raise BadGateway(gettext("Your login provider has no page for logging in."))
     return description
@@ -153,7 +153,7 @@ def ask_next_time(request: HttpRequest, response: HttpResponse) -> None:
 def find_logout() -> str:
     """Return the URL of the provider's page for logging out, or "" if it names none."""
     with suppress(Unavailable):
-        return str(provider_tokens.provider_of(settings.OIDC_ISSUER).describe().get("end_session_endpoint", ""))
+        return str(backends.provider_of(settings.OIDC_ISSUER).describe().get("end_session_endpoint", ""))
     return ""
 
 
@@ -183,8 +183,8 @@ def _redeem(description: Mapping[str, Any], code: Mapping[str, str], nonce: str,
         raise OAuthError(error)
     client = _make_client(description)
     token = client.fetch_token(description["token_endpoint"], **code)
-    claims = provider_tokens.verify_id_token(token["id_token"], nonce)
-    is_settled = "email_verified" in claims or provider_tokens.find_verified_email(claims)
+    claims = backends.verify_id_token(token["id_token"], nonce)
+    is_settled = "email_verified" in claims or backends.find_verified_email(claims)
     if not ("email" in claims and is_settled) and "userinfo_endpoint" in description:
         response = client.get(description["userinfo_endpoint"])
         response.raise_for_status()
@@ -194,7 +194,7 @@ def _redeem(description: Mapping[str, Any], code: Mapping[str, str], nonce: str,
         if "email" in userinfo:
             # The email and its verification must come from the same answer.
             claims = {name: value for name, value in claims.items() if name not in _ABOUT_EMAIL} | userinfo
-    found = provider_tokens.make_claims(claims, token["id_token"], settings.OIDC_CLIENT_ID)
+    found = backends.make_claims(claims, token["id_token"], settings.OIDC_CLIENT_ID)
     if found.email is None:
         sent = {name: claims[name] for name in _ABOUT_EMAIL if name in claims and name != "email"}
         logger.warning("The OpenID provider sent no verified email: %s", sent or "no claim says that it is verified")
