@@ -18,6 +18,7 @@ from rest_framework import parsers, renderers, serializers
 from rest_framework.exceptions import APIException, UnsupportedMediaType
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
+from rest_framework.utils.serializer_helpers import ReturnDict
 
 from common.api.bearer import is_same_origin
 from common.api.emails import MAX_EMAILS
@@ -35,8 +36,10 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
     def render(self, data: Any, accepted_media_type: str | None = None, renderer_context: Context | None = None) -> str:
         """Render the page. Redirect from a query with empty parameters. Show a form, not an error, without a query."""
         assert renderer_context is not None
+        if isinstance(data, ReturnDict):
+            data = dict(data)  # otherwise REST framework would draw the output serializer as the form
         request, response = renderer_context["request"], renderer_context["response"]
-        parameters = getattr(renderer_context["view"], "parameters", None)
+        parameters = getattr(renderer_context["view"], "query_serializer_class", None)
         if parameters is not None and request.method == "GET":
             query = tidy(request.query_params, parameters)
             if query != request.query_params:
@@ -55,7 +58,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if is_problem(data):
             context["response_headers"]["Content-Type"] = CONTENT_TYPE
         method = [] if request.method == "GET" else ["-X", str(request.method)]
-        parameters = getattr(view, "parameters", None)
+        parameters = getattr(view, "query_serializer_class", None)
         return context | {
             "service": settings.SERVICE_NAME,
             "curl": shlex.join(["curl", *method, request.build_absolute_uri()]),
@@ -79,7 +82,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         refused = _read_refused(view, request, method, data)
         if isinstance(refused, QueryDict):
             return self._draw_form(view.serializer_class, refused)
-        parameters = getattr(view, "parameters", None)
+        parameters = getattr(view, "query_serializer_class", None)
         if parameters and view.serializer_class and issubclass(parameters, view.serializer_class):
             return None  # the form of the parameters has the same fields
         return super().get_rendered_html_form(data, view, method, request)

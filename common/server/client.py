@@ -54,7 +54,7 @@ class ServiceClient:
         self._adapter = HTTPAdapter(pool_maxsize=settings.MAX_IN_FLIGHT)
         self._verify = os.environ.get("REQUESTS_CA_BUNDLE") or True
 
-    def ask(
+    def request(
         self, method: str, path: str, body: dict[str, Any] | None = None, seconds: float | None = None
     ) -> dict[str, Any]:
         """Return the JSON object of a response, on behalf of our caller. The request must change nothing.
@@ -80,6 +80,8 @@ class ServiceClient:
                 headers = {name: response.headers[name] for name in _RELAYED_HEADERS if name in response.headers}
                 raise Relayed(status, answer, headers)
             raise BadGateway(f"{self.name} answered with status {status}.")
+
+    ask = request  # BRIDGE: request
 
     def check_health(self) -> dict[str, Any]:
         """Return version and dependencies of the service. If it is unhealthy, raise a Problem with these in `extra`."""

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from common.domain.intervals import list_days
 from common.domain.timezones import EPOCH, MINUTE, first_minute, local, next_hour, rfc3339, span_day, zone
-from common.domain.window import Window, WindowError, parse_moment, resolve
+from common.domain.window import Window, WindowError, WindowRequest, parse_moment, resolve
 from tests.support.domain import DAY, ZONES, changing_clocks, minute, minutes_of_history, quarters, shown
 
 NOW = datetime(2026, 11, 23, 8, 20, tzinfo=UTC)
@@ -486,3 +486,33 @@ def test_days_follow_each_other_also_without_a_midnight(name: str) -> None:
         assert len(days) >= 363
         assert all(before[1] == after[0] for before, after in pairwise(days.values()))
         assert all(span == span_day(day, zone(name)) for day, span in days.items())
+
+
+@pytest.mark.parametrize("name", ["Etc/GMT+12", "America/Los_Angeles", "UTC", "Asia/Tokyo", "Pacific/Kiritimati"])
+@pytest.mark.parametrize(
+    ("start", "end"),
+    [
+        (date(2030, 1, 7), date(2030, 1, 8)),
+        (datetime(2030, 1, 7, tzinfo=UTC), date(2030, 1, 9)),
+        (date(2030, 1, 7), datetime(2030, 1, 9, tzinfo=UTC)),
+        (date(2030, 1, 7), None),
+        (None, None),
+    ],
+)
+def test_bounds_of_a_request_cover_its_first_morning_and_last_evening_in_every_time_zone(
+    name: str, start: date | None, end: date | None
+) -> None:
+    request = WindowRequest(start, end, NOW)
+    window = request.resolve(zone(name))
+
+    earliest, latest = request.find_reach()
+
+    assert earliest <= window.start
+    assert window.end <= latest
+
+
+def test_bounds_of_a_request_with_two_times_are_exact() -> None:
+    request = WindowRequest(datetime(2030, 1, 7, tzinfo=UTC), datetime(2030, 1, 8, tzinfo=UTC), NOW)
+    window = request.resolve(zone("UTC"))
+
+    assert request.find_reach() == (window.start, window.end)

@@ -198,8 +198,8 @@ class OverridesView(ServiceView):
     example = {"from": "2030-08-05", "to": "2030-08-23", "intervals": []}
     scopes = {"GET": (SELF, WRITE_USERS), "POST": (SELF, WRITE_USERS), "DELETE": (SELF, WRITE_USERS)}
 
-    def find_parameters(self) -> type[StrictSerializer] | None:
-        return RangeSerializer if self.request.method == "DELETE" else super().find_parameters()
+    def get_query_serializer_class(self) -> type[StrictSerializer] | None:
+        return RangeSerializer if self.request.method == "DELETE" else super().get_query_serializer_class()
 
     @extend_schema(operation_id="list_overrides", responses=OverridesSerializer)
     def get(self, request: Request, email: str) -> Response:

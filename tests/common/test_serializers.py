@@ -1,0 +1,168 @@
+"""The base serializers keep REST framework's hooks working, and add `validate_partial`."""
+
+from collections.abc import Mapping
+from datetime import UTC, datetime
+from types import SimpleNamespace
+from typing import Any
+from zoneinfo import ZoneInfo
+
+import pytest
+from django.http import QueryDict
+from django.utils import translation
+from rest_framework import serializers
+from rest_framework.exceptions import ErrorDetail, ValidationError
+
+from common.api.exceptions import list_errors
+from common.api.serializers import (
+    Errors,
+    IntegerField,
+    ListField,
+    OffsetDateTimeField,
+    ServiceSerializer,
+    StrictSerializer,
+    TextField,
+)
+
+
+class PrefixedField(TextField):
+    """A text that gets the prefix from the context."""
+
+    def to_internal_value(self, data: Any) -> str:
+        return self.context.get("prefix", "") + super().to_internal_value(data)
+
+
+class TagSerializer(StrictSerializer):
+    """A nested serializer."""
+
+    text = PrefixedField()
+
+
+class RangeSerializer(StrictSerializer):
+    """A serializer that uses every hook."""
+
+    name = TextField(required=False, source="title")
+    low = IntegerField(default=0, min_value=0)
+    high = IntegerField(default=10)
+    tags = ListField(child=TagSerializer(), required=False)
+
+    def validate_name(self, value: str) -> str:
+        if value == "root":
+            raise ValidationError("This name is reserved.", code="reserved")
+        return value.upper()
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        if {"low", "high"} <= attrs.keys() and attrs["high"] < attrs["low"]:
+            return {"high": [ErrorDetail("Too low.", code="order")]}
+        return {}
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        if attrs["low"] == attrs["high"]:
+            raise ValidationError("The range is empty.", code="empty")
+        return attrs | {"width": attrs["high"] - attrs["low"]}
+
+
+def get_error_codes(data: Any) -> list[tuple[str, str]]:
+    with pytest.raises(ValidationError) as exc_info:
+        RangeSerializer(data=data).is_valid(raise_exception=True)
+    return [(error["field"], error["code"]) for error in list_errors(exc_info.value.detail)]
+
+
+def get_validated_data(data: Any, **kwargs: Any) -> dict[str, Any]:
+    serializer = RangeSerializer(data=data, **kwargs)
+    assert serializer.is_valid(raise_exception=True)
+    return serializer.validated_data
+
+
+def test_is_valid_returns_false_and_sets_errors() -> None:
+    serializer = RangeSerializer(data={"low": "one"})
+
+    assert not serializer.is_valid()
+    assert list(serializer.errors) == ["low"]
+
+
+def test_field_hook_can_reject_a_value() -> None:
+    assert get_error_codes({"name": "root"}) == [("name", "reserved")]
+
+
+def test_result_of_field_hook_is_stored_under_the_source() -> None:
+    validated_data = get_validated_data({"name": "ann"})
+
+    assert validated_data["title"] == "ANN"
+    assert "name" not in validated_data
+
+
+def test_validate_can_add_values() -> None:
+    assert get_validated_data({"low": 4}) == {"low": 4, "high": 10, "width": 6}
+
+
+def test_validate_can_reject_the_input() -> None:
+    assert get_error_codes({"low": 10}) == [("", "empty")]
+
+
+def test_validate_is_skipped_after_an_error() -> None:
+    assert get_error_codes({"low": 10, "typo": 1}) == [("typo", "unknown")]
+
+
+def test_validate_partial_runs_although_another_field_is_invalid() -> None:
+    errors = get_error_codes({"name": 1, "low": 11, "typo": 1})
+
+    assert errors == [("name", "invalid"), ("typo", "unknown"), ("high", "order")]
+
+
+def test_each_instance_passes_its_own_context_to_nested_fields() -> None:
+    first, second = (RangeSerializer(data={"tags": [{"text": "x"}]}, context={"prefix": text}) for text in "ab")
+    assert first.fields.keys() == second.fields.keys()  # both are bound before either validates
+
+    assert first.is_valid()
+    assert second.is_valid()
+    assert first.validated_data["tags"] == [{"text": "ax"}]
+    assert second.validated_data["tags"] == [{"text": "bx"}]
+
+
+def test_changing_a_field_does_not_affect_other_instances() -> None:
+    RangeSerializer().fields["name"].required = True
+
+    assert RangeSerializer(data={}).is_valid()
+
+
+def test_empty_parameter_is_an_error_and_gets_no_default() -> None:
+    assert get_error_codes(QueryDict("high=&low=11&name=root")) == [("name", "reserved"), ("high", "invalid")]
+
+
+def test_errors_of_empty_parameters_are_in_field_order() -> None:
+    assert get_error_codes(QueryDict("high=x&low=")) == [("low", "invalid"), ("high", "invalid")]
+
+
+def test_parameter_without_values_counts_as_absent() -> None:
+    query = QueryDict(mutable=True)
+    query.setlist("tags", [])
+
+    assert "tags" not in get_validated_data(query)
+
+
+def test_messages_follow_the_active_language() -> None:
+    messages = []
+    for language in ("de", "en"):
+        with translation.override(language):
+            serializer = RangeSerializer(data={"low": -1})
+            assert not serializer.is_valid()
+            messages.append(serializer.errors["low"][0])
+
+    assert messages[1] == "Ensure this value is greater than or equal to 0."
+    assert messages[0] != messages[1]
+
+
+def test_none_is_omitted_unless_the_field_is_nullable() -> None:
+    class NoteSerializer(ServiceSerializer):
+        optional = serializers.CharField(required=False)
+        nullable = serializers.CharField(required=False, allow_null=True)
+        text = serializers.CharField(source="body")
+
+    note = SimpleNamespace(optional=None, nullable=None, body="a")
+
+    assert NoteSerializer(note).data == {"nullable": None, "text": "a"}
+
+
+@pytest.mark.parametrize(("tz", "offset"), [(UTC, "+00:00"), (ZoneInfo("Europe/Berlin"), "+01:00")])
+def test_datetime_keeps_its_offset(tz: Any, offset: str) -> None:
+    assert OffsetDateTimeField().to_representation(datetime(2030, 1, 7, 9, tzinfo=tz)) == f"2030-01-07T09:00:00{offset}"
