@@ -105,12 +105,12 @@ def mail_server(settings: Any) -> Iterator[MailServer]:
 @pytest.fixture
 def send(mail_server: MailServer) -> Callable[[], list[tuple[str, str]]]:
     """Return a function that sends what is due, and returns the recipients and methods of the new mails."""
-    from user_service.contrib.bookings import invitations  # noqa: PLC0415  needs the settings
-    from user_service.contrib.bookings import store as mail  # noqa: PLC0415
+    from user_service.contrib.notifications import store as mail  # noqa: PLC0415
+    from user_service.contrib.notifications import tasks  # noqa: PLC0415  needs the settings
 
     def send() -> list[tuple[str, str]]:
-        while mail.find_due():
-            invitations.send_due(threading.Event())
+        while mail.get_due_event_ids():
+            tasks.send_due(threading.Event())
         return [(str(each["To"]), str(list(each.walk())[3].get_param("method"))) for each in mail_server.take()]
 
     return send
@@ -119,12 +119,12 @@ def send(mail_server: MailServer) -> Callable[[], list[tuple[str, str]]]:
 @pytest.fixture
 def take(mail_server: Any, time_machine: Any) -> Any:
     """Return a function that sends what is due after a while, and returns each new mail with its text."""
-    from user_service.contrib.bookings import invitations  # noqa: PLC0415  needs the settings
+    from user_service.contrib.notifications import tasks  # noqa: PLC0415  needs the settings
 
     def take(seconds: float = 11) -> list[tuple[Any, str]]:
         time_machine.move_to(datetime.now(UTC) + timedelta(seconds=seconds))
         for _ in range(3):  # the last round has nothing to send
-            invitations.send_due(threading.Event())
+            tasks.send_due(threading.Event())
         return [(each, each.get_body(("plain",)).get_content()) for each in mail_server.take()]
 
     return take

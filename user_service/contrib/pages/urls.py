@@ -2,16 +2,16 @@
 
 from django.urls import path
 
-from user_service.contrib.pages.calendars import CalendarsPageView, ConnectedView, ConnectView
-from user_service.contrib.pages.event import AnswerPageView
-from user_service.contrib.pages.event_book import BookView, InvitePageView
-from user_service.contrib.pages.event_forms import ChangeEventView, NewEventView, StartView
-from user_service.contrib.pages.event_mail import MailPageView
-from user_service.contrib.pages.event_organizer import AbsencePageView, EventFileView, PeoplePageView, SlotPageView
-from user_service.contrib.pages.event_visitor import KeyPageView
-from user_service.contrib.pages.login import CallbackView, LoginView, LogoutView, ProviderLoginView, TokensPageView
-from user_service.contrib.pages.overrides import OverridesPageView
-from user_service.contrib.pages.week import JoinView, WeekView
+from user_service.contrib.pages.cookies import KeyPageView
+from user_service.contrib.pages.views.auth import CallbackView, LoginView, LogoutView, ProviderLoginView, TokensPageView
+from user_service.contrib.pages.views.bookings import BookView, InvitePageView
+from user_service.contrib.pages.views.calendars import CalendarsPageView, ConnectedView, ConnectView
+from user_service.contrib.pages.views.events import ChangeEventView, NewEventView, StartView
+from user_service.contrib.pages.views.overrides import OverridesPageView
+from user_service.contrib.pages.views.participants import AnswerPageView
+from user_service.contrib.pages.views.schedule import AbsencePageView, EventFileView, PeoplePageView, SlotPageView
+from user_service.contrib.pages.views.subscriptions import MailPageView
+from user_service.contrib.pages.views.week import JoinView, WeekView
 
 urlpatterns = [
     path("event/book", BookView.as_view(), name="event-book"),

@@ -17,7 +17,7 @@ from tests.support.servers import Service
 from user_service.access.authentication import begin_session, identify
 from user_service.access.callers import FREEBUSY, READ_USERS, SELF, WRITE_USERS
 from user_service.contrib.bookings.lists import renew_feed
-from user_service.contrib.pages.event_visitor import COOKIE
+from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import keys, users
 
 EVERYONE, WITH_LINK, ORGANIZER, PERSON, TOKEN = (
@@ -89,8 +89,8 @@ def callers(ask: Ask, ann: str, issue: Issue, others: dict[str, str]) -> list[Ca
         Caller("nobody", {}, others),
         Caller("an old session", {"cookies": {bearer.COOKIE: f"w2m_{'0' * 36}"}}, others),
         # Pages keep the key in a cookie.
-        Caller(PERSON, {"headers": bear(guest), "cookies": {COOKIE: guest}}, others | {"name": "Ben"}),
-        Caller(ORGANIZER, {"headers": bear(others["key"]), "cookies": {COOKIE: others["key"]}}, others),
+        Caller(PERSON, {"headers": bear(guest), "cookies": {KEY_COOKIE: guest}}, others | {"name": "Ben"}),
+        Caller(ORGANIZER, {"headers": bear(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
     ]
     tokens = {scope: issue(ANN, scope) for scope in SCOPES}
     session = begin_session(identify(tokens[SELF]), tokens[SELF]).secret

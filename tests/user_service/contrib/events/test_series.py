@@ -17,7 +17,7 @@ from tests.support.pages import read_form
 from tests.user_service.contrib.visits import create, press, save
 from user_service.contrib.events import store as events
 from user_service.contrib.events.reservations import free_strays, hold
-from user_service.contrib.pages.event_visitor import COOKIE
+from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 
 CHOIR = {
@@ -80,7 +80,7 @@ def test_whole_days_stay_whole_when_the_clocks_change(organizer: Client, call: A
     assert call("GET", event).json()["slot"] == last
 
     series = {"start": "2030-03-24T00:00:00+01:00", "end": "2030-03-25T00:00:00+01:00", "repeat": "weekly"}
-    key = organizer.cookies[COOKIE].value
+    key = organizer.cookies[KEY_COOKIE].value
     assert call("PUT", f"{event}/slot", series | {"until": "2030-03-31"}, key).status_code == 200
     with time_machine.travel("2030-03-30T12:00:00Z", tick=False):
         assert call("GET", event).json()["slot"] == last

@@ -12,7 +12,7 @@ from django.test import Client
 
 from common.contrib.people.visitor import ZONE_COOKIE
 from tests.support.pages import read_form
-from user_service.contrib.pages.event_grid import find_usual_week
+from user_service.contrib.pages.grid import find_usual_week
 
 WEEK = timedelta(weeks=1)
 # The event, the visitor, a day between two clock changes, and the visitor's hour when the event begins at 15:00.

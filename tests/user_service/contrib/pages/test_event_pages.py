@@ -13,7 +13,7 @@ from time_machine import TimeMachineFixture
 from common.contrib.people.visitor import ZONE_COOKIE
 from tests.support.pages import loaded, read_form
 from tests.user_service.contrib.visits import DAY, confirm, create, save
-from user_service.contrib.pages.event_visitor import COOKIE
+from user_service.contrib.pages.cookies import KEY_COOKIE
 
 
 def test_event_needs_only_a_day(organizer: Client) -> None:
@@ -318,7 +318,7 @@ def test_user_can_answer_with_the_stored_week(organizer: Client, ann: Any, call:
 def test_keys_are_hidden_from_scripts_referrers_and_other_events(organizer: Client) -> None:
     path = create(organizer)
 
-    cookie = organizer.cookies[COOKIE]
+    cookie = organizer.cookies[KEY_COOKIE]
 
     assert (cookie["httponly"], cookie["samesite"], cookie["path"]) == (True, "Lax", path)
     assert cookie["max-age"] >= 396 * 24 * 3600  # 30 days longer than the longest series on which the group may agree

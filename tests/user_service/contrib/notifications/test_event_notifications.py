@@ -11,8 +11,8 @@ from icalendar import Calendar
 from tests.support.pages import read_form
 from tests.support.servers import eventually
 from tests.support.threads import at_once
-from tests.user_service.contrib.bookings.test_event_mail import find_path
 from tests.user_service.contrib.events.test_series import CHOIR, SERIES
+from tests.user_service.contrib.notifications.test_subscriptions import find_path
 
 NOON, ONE = (
     {"start": f"2030-01-08T{hour}:00:00+01:00", "end": f"2030-01-08T{hour + 1}:00:00+01:00"} for hour in (12, 13)

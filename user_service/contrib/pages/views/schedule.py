@@ -29,7 +29,7 @@ from user_service.contrib.events.models import Event, Record, Series, Slot
 from user_service.contrib.events.representations import find_address, write_appointment
 from user_service.contrib.events.views import change_event
 from user_service.contrib.events.words import describe_agreed, shorten, write_meetings, write_slot
-from user_service.contrib.pages.event_visitor import LEFT, EventPageView, set_cookie
+from user_service.contrib.pages.cookies import LEFT, EventPageView, set_cookie
 
 
 class AskingView(EventPageView):

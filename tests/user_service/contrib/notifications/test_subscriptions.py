@@ -10,8 +10,8 @@ from icalendar import Calendar
 
 from tests.support.pages import read_form
 from tests.user_service.contrib.visits import DAY, confirm, create, save
-from user_service.contrib.bookings import store as mail
 from user_service.contrib.events.store import MAX_PEOPLE
+from user_service.contrib.notifications import store as mail
 
 EVE = "eve@example.org"
 GERMAN = {"Accept-Language": "de"}
@@ -183,5 +183,5 @@ def test_refused_question_is_forgotten(organizer: Client, mail_server: Any, take
         time_machine.shift(60 * minutes + 1)
         assert take() == []
 
-    assert mail.count_waiting() == 0
+    assert mail.count_queued_events() == 0
     assert mail.fetch_told(path.rpartition("/")[2]) == {}

@@ -20,8 +20,6 @@ from rest_framework.exceptions import ValidationError
 from common.api.emails import parse_email
 from common.api.exceptions import Conflict, RefusedRequest
 from common.pages.views import find_language
-from user_service.contrib.bookings import store as mail
-from user_service.contrib.bookings.notices import read_token, write_time, write_token
 from user_service.contrib.events import store as events
 from user_service.contrib.events.access import Credentials
 from user_service.contrib.events.answers import UnknownPerson, remove_answer
@@ -29,8 +27,10 @@ from user_service.contrib.events.models import Record
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.representations import find_address
 from user_service.contrib.events.store import MAX_PEOPLE, TooManyPeople
-from user_service.contrib.pages.event_organizer import AskingView
-from user_service.contrib.pages.event_visitor import keep_key
+from user_service.contrib.notifications import store as mail
+from user_service.contrib.notifications.services.pending import read_token, write_time, write_token
+from user_service.contrib.pages.cookies import keep_key
+from user_service.contrib.pages.views.schedule import AskingView
 
 QUESTION_MINUTES = 24 * 60  # after an outage of the mail server, it may still be welcome
 

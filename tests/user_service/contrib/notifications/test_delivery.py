@@ -13,8 +13,8 @@ from tests.support.servers import eventually
 from tests.support.threads import at_once
 from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, SEMINAR, book
 from tests.user_service.contrib.events.test_agreeing import hour
-from user_service.contrib.bookings import invitations
-from user_service.contrib.bookings import store as mail
+from user_service.contrib.notifications import store as mail
+from user_service.contrib.notifications import tasks
 from user_service.store import connection, keys
 from user_service.store.connection import run
 
@@ -36,10 +36,10 @@ def test_password_may_have_any_character(mail_server: Any, has_plain: bool) -> N
             encode("Grüße"): "235 welcome",
         } | mail_server.answers
     with smtplib.SMTP(*mail_server.server_address) as connection:
-        invitations.log_in(connection, "jörg", "Grüße")
+        tasks.log_in(connection, "jörg", "Grüße")
         mail_server.answers = {"AUTH": "535 wrong"}
         with pytest.raises(smtplib.SMTPAuthenticationError):
-            invitations.log_in(connection, "jörg", "Gruesse")
+            tasks.log_in(connection, "jörg", "Gruesse")
 
 
 def test_certificates_are_trusted_although_the_system_has_none(monkeypatch: Any) -> None:
@@ -48,31 +48,31 @@ def test_certificates_are_trusted_although_the_system_has_none(monkeypatch: Any)
     for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
         monkeypatch.setenv(name, "/nowhere")
 
-    assert len(invitations.create_context(is_secret=True).get_ca_certs()) > 100
+    assert len(tasks.create_context(is_secret=True).get_ca_certs()) > 100
 
 
 def test_slow_server_gets_a_mail_once(book: Any, mail_server: Any, monkeypatch: Any, time_machine: Any) -> None:
     """It may look for spam for longer than the first lease of the process that sends."""
-    monkeypatch.setattr(invitations, "EXTEND_SECONDS", 0.05)
+    monkeypatch.setattr(tasks, "EXTEND_SECONDS", 0.05)
     book("one", hour(10), invite=[ANN])
-    [event_id] = mail.find_due()
+    [event_id] = mail.get_due_event_ids()
     time_machine.move_to(datetime.now(UTC))
     mail_server.is_awake.clear()
 
     def find_end() -> float:
         return float(run(connection.command("HGET", keys.told(event_id), "until")) or 0)
 
-    with at_once([lambda: invitations.send_due(threading.Event())], threading.Event()):
+    with at_once([lambda: tasks.send_due(threading.Event())], threading.Event()):
         eventually(lambda: mail_server.mails, "the mail")
         for _ in range(3):
             time_machine.shift(50)
             eventually(lambda: find_end() > time.time() + 90, "a longer lease")
-            invitations.send_due(threading.Event())
+            tasks.send_due(threading.Event())
         mail_server.is_awake.set()
-    invitations.send_due(threading.Event())
+    tasks.send_due(threading.Event())
 
     assert [each["To"] for each in mail_server.take()] == [ANN]
-    assert mail.count_waiting() == 0
+    assert mail.count_queued_events() == 0
 
 
 def test_no_mail_is_lost_in_a_day_on_which_all_is_refused(
@@ -85,7 +85,7 @@ def test_no_mail_is_lost_in_a_day_on_which_all_is_refused(
     for _ in range(48):
         send()
         time_machine.shift(1800)
-    assert mail.count_waiting() == 1
+    assert mail.count_queued_events() == 1
 
     mail_server.answers.clear()
     found = []
@@ -94,16 +94,16 @@ def test_no_mail_is_lost_in_a_day_on_which_all_is_refused(
         time_machine.shift(1800)
 
     assert sorted(found) == [(ANN, "REQUEST"), (BEN, "REQUEST")]
-    assert mail.count_waiting() == 0
+    assert mail.count_queued_events() == 0
 
 
 def test_mail_after_one_that_is_refused_halfway_arrives(book: Any, mail_server: Any, time_machine: Any) -> None:
     mail_server.answers["data"] = "451 later"
     book("one", hour(10), invite=[ANN, BEN])
-    invitations.send_due(threading.Event())
+    tasks.send_due(threading.Event())
     mail_server.answers.clear()
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61))
-    invitations.send_due(threading.Event())
+    tasks.send_due(threading.Event())
 
     assert [each["To"] for each in mail_server.take()] == [ANN, BEN]
 
@@ -111,7 +111,7 @@ def test_mail_after_one_that_is_refused_halfway_arrives(book: Any, mail_server: 
 def test_line_that_begins_with_from_stays_as_it_is(call: Any, book: Any, mail_server: Any) -> None:
     call("PATCH", f"/users/{BEN}", {"timezone": "America/New_York"})
     book("seminar", FIRST, **SEMINAR, invite=[BEN])
-    invitations.send_due(threading.Event())
+    tasks.send_due(threading.Event())
 
     [found] = mail_server.take()
 

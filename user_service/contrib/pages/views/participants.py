@@ -34,7 +34,8 @@ from user_service.contrib.events.group import fetch_availability, find_absence, 
 from user_service.contrib.events.keys import new_key
 from user_service.contrib.events.models import OPEN, Answer, Event, Record, find_minutes
 from user_service.contrib.events.representations import find_address
-from user_service.contrib.pages import event_grid, event_visitor
+from user_service.contrib.pages import cookies
+from user_service.contrib.pages import grid as pages_grid
 
 
 class AnswerFormSerializer(StrictSerializer):
@@ -70,12 +71,12 @@ class Sheet(NamedTuple):
     """The answer that a visitor fills in: the form, the marks in the grid, and the time zone in which it is shown."""
 
     form: AnswerForm
-    marks: event_grid.Marks
+    marks: pages_grid.Marks
     zone: ZoneInfo
     answer: Answer | None = None
 
 
-class AnswerPageView(event_visitor.EventPageView):
+class AnswerPageView(cookies.EventPageView):
     """An event, with the answer of the visitor to change."""
 
     template_name = "user_service/event.html"
@@ -89,27 +90,27 @@ class AnswerPageView(event_visitor.EventPageView):
         credentials = self.find_person(record, request.GET.get("as"))
         answer = _find_answer(record, credentials, request.GET.get("person"))
         zone = self.find_zone(record)
-        marks = _read_marks(record, answer, zone) if answer else event_grid.NO_MARKS
+        marks = _read_marks(record, answer, zone) if answer else pages_grid.NO_MARKS
         name = answer.name if answer else ""
         before = name or request.GET.get("as", "")  # a tab whose answer was removed stays blank
         initial = {"name": name, "before": before, "timezone": zone.key, "asked_in": record.event.timezone}
-        form = AnswerForm(initial=initial | {"shown": " ".join(event_grid.write_cells(record.event, marks))})
+        form = AnswerForm(initial=initial | {"shown": " ".join(pages_grid.write_cells(record.event, marks))})
         response = self._show(record, credentials, Sheet(form, marks, zone, answer))
-        if event_visitor.read_key(request) is None:
+        if cookies.read_key(request) is None:
             # Set it with the first page, so that sending the form twice does not add a second person.
-            event_visitor.keep_key(request, response, record.event.id, new_key())
-        event_visitor.keep_opened(request, response, event_id)
+            cookies.keep_key(request, response, record.event.id, new_key())
+        cookies.keep_opened(request, response, event_id)
         if "clock" in request.GET:
-            event_visitor.set_cookie(request, response, event_visitor.CLOCK, request.GET["clock"][:5], request.path)
-        if request.COOKIES.get(event_visitor.SAVED):  # say it only once
-            response.delete_cookie(event_visitor.SAVED, path=request.path, samesite="Lax")
+            cookies.set_cookie(request, response, cookies.CLOCK, request.GET["clock"][:5], request.path)
+        if request.COOKIES.get(cookies.SAVED):  # say it only once
+            response.delete_cookie(cookies.SAVED, path=request.path, samesite="Lax")
         return response
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         record, form = events.get(event_id), AnswerForm(request.POST)
         credentials = self.find_person(record, request.POST.get("before") or None)
         answer = _find_answer(record, credentials, request.GET.get("person"))
-        marks = event_grid.read_cells(request.POST.getlist("free"))
+        marks = pages_grid.read_cells(request.POST.getlist("free"))
         sheet = Sheet(form, marks, self.find_zone(record), answer)
         saved = form.save(lambda: self._save(record, credentials, sheet))
         if saved is None:
@@ -119,15 +120,15 @@ class AnswerPageView(event_visitor.EventPageView):
         is_other = "person" in request.GET and credentials.is_organizer(record.event)
         response = HttpResponseRedirect(f"?{urlencode({'person': saved.answer.name})}" if is_other else request.path)
         if saved.key:
-            event_visitor.keep_key(request, response, event_id, saved.key)
+            cookies.keep_key(request, response, event_id, saved.key)
         if "by_itself" not in request.POST:  # that page stays open, see event-answer.js
-            event_visitor.set_cookie(request, response, event_visitor.SAVED, "1", request.path, seconds=60)
+            cookies.set_cookie(request, response, cookies.SAVED, "1", request.path, seconds=60)
         return response
 
     def _save(self, record: Record, credentials: Credentials, sheet: Sheet) -> answers.SavedAnswer:
         """Store the answer. Raise Unsure about a new name, which may be that of another person."""
         request, sent, marks, stored = self.request, sheet.form.cleaned_data, sheet.marks, sheet.answer
-        name, shown = sent["name"], event_grid.read_cells(sent["shown"].split())
+        name, shown = sent["name"], pages_grid.read_cells(sent["shown"].split())
         if stored and name and not record.find(name) and "sure" not in request.POST:
             names = {"before": stored.name, "name": name}
             raise Unsure(gettext("Is %(before)s now called %(name)s?") % names)
@@ -140,7 +141,7 @@ class AnswerPageView(event_visitor.EventPageView):
                 marks = marks.merge(shown, _read_marks(record, stored, sheet.zone))
             fields = {**marks._asdict(), "timezone": sent["timezone"]}
         if fields and sent["asked_in"] in timezones.names():
-            fields |= {"asked": event_grid.read_asked(request.POST.getlist("asked")), "asked_in": sent["asked_in"]}
+            fields |= {"asked": pages_grid.read_asked(request.POST.getlist("asked")), "asked_in": sent["asked_in"]}
         is_new = request.GET.get("person") == "" and credentials.is_organizer(record.event)
         before = None if is_new else sent["before"]
         return answers.save_form(record.event.id, name, fields, credentials, before=before)
@@ -152,7 +153,7 @@ class AnswerPageView(event_visitor.EventPageView):
         """
         if record.event.is_about_days:
             return timezones.zone(record.event.timezone)
-        clock = self.request.GET.get("clock", self.request.COOKIES.get(event_visitor.CLOCK))
+        clock = self.request.GET.get("clock", self.request.COOKIES.get(cookies.CLOCK))
         own = "" if clock == "event" else recall_zone(self.request)
         sent = self.request.POST.get("timezone")
         return timezones.zone(next(zone for zone in (sent, own, record.event.timezone) if zone in timezones.names()))
@@ -162,8 +163,8 @@ class AnswerPageView(event_visitor.EventPageView):
         event, now, language = record.event, timezone.now(), views.find_language(self.request)
         is_organizer = credentials.is_organizer(event)
         is_other = is_organizer and "person" in self.request.GET
-        span, link = event_grid.find_span(record, sheet.zone, now), find_address(event, self.request)
-        grid = event_grid.build_grid(event, span, sheet.zone, sheet.marks, now, language)
+        span, link = pages_grid.find_span(record, sheet.zone, now), find_address(event, self.request)
+        grid = pages_grid.build_grid(event, span, sheet.zone, sheet.marks, now, language)
         people, own_name = list_people(record, credentials), sheet.answer and sheet.answer.name
         has_marks = any(cell and cell.is_marked for _, cells in grid.rows for cell in cells)
         context = {
@@ -174,7 +175,7 @@ class AnswerPageView(event_visitor.EventPageView):
             "link": link,
             "grid": grid,
             "people": people,
-            "saved": bool(self.request.COOKIES.get(event_visitor.SAVED)),
+            "saved": bool(self.request.COOKIES.get(cookies.SAVED)),
             "is_organizer": is_organizer,
             "is_other": is_other,
             "is_shown_answer": grid.rows and (event.state(now) == OPEN or is_other),
@@ -220,7 +221,7 @@ class AnswerPageView(event_visitor.EventPageView):
         return {
             "agreement": describe_agreement(record.event, sheet.zone, language, link),
             "left": left,
-            "has_left": self.request.COOKIES.get(event_visitor.LEFT, "") in map(quote, left),
+            "has_left": self.request.COOKIES.get(cookies.LEFT, "") in map(quote, left),
             "absences": words.describe_absences(record, sheet.zone, timezone.now(), language) if is_organizer else [],
             "own_absences": sheet.answer and [*map(str, sheet.answer.absences)],
             "names": people and words.shorten([each["name"] for each in people]),
@@ -237,7 +238,7 @@ class AnswerPageView(event_visitor.EventPageView):
         own_week = find_week(record.event, visitor, span, now) if has_offer else None
         if own_week and not sheet.answer:
             sheet.form.initial["name"] = own_week["name"].replace("/", " ")[:NAME_MAX_LENGTH]
-        others = event_visitor.find_others(self.request, record, credentials.caller)
+        others = cookies.find_others(self.request, record, credentials.caller)
         own_name = sheet.answer and sheet.answer.name
         return {"own_week": own_week, "others_here": [name for name in others if name != own_name]}
 
@@ -262,12 +263,12 @@ def _find_answer(record: Record, credentials: Credentials, name: str | None) -> 
     return None if name is not None and is_organizer else credentials.find_own(record)
 
 
-def _read_marks(record: Record, answer: Answer, zone: ZoneInfo) -> event_grid.Marks:
+def _read_marks(record: Record, answer: Answer, zone: ZoneInfo) -> pages_grid.Marks:
     """Return the marks of an answer. Those of a stored week are the hours in which the user is free."""
     event, now = record.event, timezone.now()
-    span = event_grid.find_span(record, zone, now)
+    span = pages_grid.find_span(record, zone, now)
     own = find_week(event, answer, span, now) if answer.email else None
-    return event_grid.read_answer(event, answer, span, zone, now, own["free"] if own else ())
+    return pages_grid.read_answer(event, answer, span, zone, now, own["free"] if own else ())
 
 
 def find_week(event: Event, answer: Answer, span: tuple[int, int], now: datetime) -> dict[str, Any] | None:

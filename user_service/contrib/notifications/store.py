@@ -66,7 +66,7 @@ redis.call('ZADD', KEYS[2], ARGV[5], ARGV[1])
 """
 
 
-def find_due() -> list[str]:
+def get_due_event_ids() -> list[str]:
     """Return events that people may have to hear of, at most one of each bucket. The first has waited longest."""
     return [event_id for _, event_id, _ in sorted(connection.find_due(keys.unmailed, time.time()))]
 
@@ -108,7 +108,7 @@ def ask(event_id: str, email: str, name: str, question: Notice, wish: str = "") 
         write(connection.change(_QUEUE, _list_keys(event_id), *values))
 
 
-def count_waiting() -> int:
+def count_queued_events() -> int:
     """Return how many events people still have to hear of."""
     counts: list[int] = run_all([connection.command("ZCARD", keys.unmailed(tag)) for tag in keys.TAGS])
     return sum(counts)

@@ -36,8 +36,8 @@ from user_service.contrib.events.fields import (
 from user_service.contrib.events.models import Event, Record
 from user_service.contrib.events.views import change_event, create_event, delete_event
 from user_service.contrib.events.words import describe_days, describe_length
-from user_service.contrib.pages.event_organizer import AskingView
-from user_service.contrib.pages.event_visitor import keep_key, list_opened, read_caller
+from user_service.contrib.pages.cookies import keep_key, list_opened, read_caller
+from user_service.contrib.pages.views.schedule import AskingView
 from user_service.weeks.fields import MIDNIGHT
 
 DEFAULT_TITLE = gettext_lazy("Meeting")

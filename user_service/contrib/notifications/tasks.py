@@ -27,11 +27,11 @@ from requests.utils import DEFAULT_CA_BUNDLE_PATH
 
 from common.api.exceptions import Unavailable
 from common.server import monitoring
-from user_service.contrib.bookings import store as mail
-from user_service.contrib.bookings.notices import find_changes, identify, write_message
 from user_service.contrib.events import store as events
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.store import LeaseLost
+from user_service.contrib.notifications import store as mail
+from user_service.contrib.notifications.services.pending import find_changes, identify, write_message
 
 IDLE_SECONDS, LONGEST_PAUSE = 1.0, 300.0
 EXTEND_SECONDS = 30
@@ -63,7 +63,7 @@ def send_until(stop: threading.Event) -> None:
 
 def send_due(stop: threading.Event) -> None:
     """Tell people what has changed. Raise OSError if the mail server is down, and Unavailable."""
-    for event_id in mail.find_due():
+    for event_id in mail.get_due_event_ids():
         if stop.is_set() or not (token := mail.claim(event_id)):
             continue
         due: float | None = time.time()

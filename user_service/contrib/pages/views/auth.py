@@ -21,7 +21,7 @@ from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller, ca
 from user_service.access.views import DEFAULT_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, NewTokenSerializer
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import make_caller
-from user_service.contrib.pages.event_visitor import forget_events
+from user_service.contrib.pages.cookies import forget_events
 from user_service.store import tokens
 
 UNVERIFIED = gettext_lazy(

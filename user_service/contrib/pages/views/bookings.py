@@ -33,7 +33,7 @@ from user_service.contrib.events.fields import NAME_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.events.keys import ID_LENGTH, NO_KEY, derive_key, digest_key, fold_name, is_key, new_key
 from user_service.contrib.events.models import Answer, Event, Record
 from user_service.contrib.events.words import describe_agreed, shorten
-from user_service.contrib.pages.event_visitor import EventPageView, keep_key
+from user_service.contrib.pages.cookies import EventPageView, keep_key
 from user_service.store import users
 
 

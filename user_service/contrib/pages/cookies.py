@@ -22,7 +22,7 @@ from user_service.contrib.events.access import Credentials, find_client
 from user_service.contrib.events.keys import ID_LENGTH, KEY_LENGTH, is_key, new_key
 from user_service.contrib.events.models import Event, Record
 
-COOKIE = "w2meet_event"  # the key in use, of the organizer or of one person
+KEY_COOKIE = "w2meet_event"  # the key in use, of the organizer or of one person
 OTHERS = "w2meet_event_others"  # those of others who have used this browser
 _OPENED = "w2meet_events"  # the ids, for the start page. Safari deletes what scripts store after a week without a visit
 LEFT = "w2meet_event_left"  # the name of the last answer that was removed here, as `quote` writes it
@@ -37,7 +37,7 @@ _LINK = re.compile(rf"(/event/[0-9a-z]{{{ID_LENGTH}}}(?:/[a-z]+)?)[^0-9a-z/].*",
 
 def read_key(request: HttpRequest) -> str | None:
     """Return the key that this browser uses for the event of the current path."""
-    key = request.COOKIES.get(COOKIE, "")
+    key = request.COOKIES.get(KEY_COOKIE, "")
     return key if is_key(key) else None
 
 
@@ -75,7 +75,7 @@ def keep_key(request: HttpRequest, response: HttpResponse, event_id: str, key: s
     """
     before = read_key(request)
     others = [other for other in dict.fromkeys([before, *_read_others(request)]) if other and other != key]
-    for name, value in ((COOKIE, key), (OTHERS, ".".join(others[:_MOST]))):
+    for name, value in ((KEY_COOKIE, key), (OTHERS, ".".join(others[:_MOST]))):
         if value or name in request.COOKIES:
             set_cookie(request, response, name, value, f"/event/{event_id}")
 
@@ -94,7 +94,7 @@ def keep_opened(request: HttpRequest, response: HttpResponse, event_id: str) -> 
 def forget_events(request: HttpRequest, response: HttpResponse) -> None:
     """Forget the events that this browser has opened, and the keys of all who have answered in it."""
     for event_id in list_opened(request):
-        for name in (COOKIE, OTHERS, LEFT, CLOCK):
+        for name in (KEY_COOKIE, OTHERS, LEFT, CLOCK):
             gone: Morsel[str] = Morsel()
             gone.set(name, "", "")
             gone.update({"path": f"/event/{event_id}", "max-age": "0", "samesite": "Lax"})

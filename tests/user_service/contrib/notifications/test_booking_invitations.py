@@ -10,9 +10,9 @@ from icalendar import Calendar
 
 from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, RED, SEMINAR, book
 from tests.user_service.contrib.events.test_agreeing import hour
-from user_service.contrib.bookings import invitations
-from user_service.contrib.bookings import store as mail
 from user_service.contrib.events import store as events
+from user_service.contrib.notifications import store as mail
+from user_service.contrib.notifications import tasks
 
 __all__ = ["book"]
 
@@ -32,13 +32,13 @@ def test_people_hear_of_what_changes_for_them(call: Any, book: Any, send: Any) -
     assert send() == [(ANN, "REQUEST"), (RED, "REQUEST")]
     call("DELETE", "/bookings/one")
     assert send() == [(ANN, "CANCEL"), (RED, "CANCEL")]
-    assert mail.count_waiting() == 0
+    assert mail.count_queued_events() == 0
 
 
 def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any) -> None:
     for skipped in ([], ["2030-03-18"]):
         book("seminar", FIRST, **SEMINAR, skipped=skipped, invite=[EVE])
-        invitations.send_due(threading.Event())
+        tasks.send_due(threading.Event())
 
         [found] = mail_server.take()
         text = found.get_body(("plain",)).get_content()
@@ -84,7 +84,7 @@ def test_booking_under_the_id_of_a_canceled_one_is_another_meeting(call: Any, bo
 def test_mail_names_the_time_by_the_clock_of_its_reader(call: Any, book: Any, mail_server: Any, send: Any) -> None:
     call("PATCH", f"/users/{BEN}", {"timezone": "Europe/Berlin"})
     book("one", hour(10), title="Ärger\u2028Bcc: all@example.org", place="Room 1", invite=[BEN, EVE])
-    invitations.send_due(threading.Event())
+    tasks.send_due(threading.Event())
 
     for each in mail_server.take():
         text, calendar = each.get_body(("plain",)), each.get_body(("calendar",))
@@ -122,7 +122,7 @@ def test_refused_address_is_given_up_after_four_days(
     time_machine.move_to(datetime.now(UTC))
     for attempt, minutes in enumerate((0, 1, 2, 4, 8, 16, 32, 64, *47 * (120,)), 1):
         time_machine.shift(60 * minutes + 1)
-        assert (send(), mail.count_waiting()) == ([], int(attempt < 55))
+        assert (send(), mail.count_queued_events()) == ([], int(attempt < 55))
 
     assert caplog.text.count("refuses mail") == 55
     mail_server.answers.clear()
@@ -150,7 +150,7 @@ def test_outage_is_no_refusal(book: Any, mail_server: Any, send: Any, fault: dic
     first = mail_server.take()
     mail_server.answers.clear()
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61 * len(first)))
-    invitations.send_due(threading.Event())
+    tasks.send_due(threading.Event())
     mails = mail_server.take()
 
     assert [each["To"] for each in mails] == [ANN, BEN]

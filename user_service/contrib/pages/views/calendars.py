@@ -26,7 +26,7 @@ from user_service.contrib.calendars.connect.services import CAN_CHOOSE, KINDS, a
 from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
 from user_service.contrib.calendars.reading.accounts import NAMES
 from user_service.contrib.calendars.serializers import BAD_NAME, NAME, NewCalendarSerializer, read_calendar_file
-from user_service.contrib.pages.week import find_owner, link_week, week_path
+from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 
 SOURCES = {
     models.BUSY: gettext_lazy("Sent by an app"),

@@ -17,7 +17,7 @@ from common.domain import timezones
 from common.pages.views import PeopleView, find_language
 from common.pages.words import write_day
 from user_service.contrib.events.words import describe_day
-from user_service.contrib.pages.week import find_owner, link_week, week_path
+from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 from user_service.models.user import User, overrides_version
 from user_service.store import users
 from user_service.weeks.fields import parse_times

@@ -1,0 +1,1 @@
+"""Email notifications about events and bookings."""

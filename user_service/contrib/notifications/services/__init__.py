@@ -1,0 +1,1 @@
+"""Use cases: compute pending notifications, and manage subscriptions."""
