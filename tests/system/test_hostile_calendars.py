@@ -14,7 +14,7 @@ import requests
 
 from tests.support import people
 from tests.support.servers import System, eventually
-from user_service.contrib.calendars.processes import CPU_SECONDS
+from user_service.contrib.calendars.sandbox.runner import CPU_SECONDS
 
 pytestmark = pytest.mark.long
 

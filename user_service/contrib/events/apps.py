@@ -23,8 +23,8 @@ class EventsConfig(AppConfig):
         register_converter(EventConverter, "event")
         document: dict[str, Any] = settings.SPECTACULAR_SETTINGS
         document["ENUM_NAME_OVERRIDES"]["EventStateEnum"] = f"{self.name}.models.STATES"
-        from user_service.contrib.calendars import background  # noqa: PLC0415  needs the settings
         from user_service.contrib.events import reservations  # noqa: PLC0415  needs the settings
+        from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
-        background.due.connect(reservations.settle_due)
-        background.repair.connect(reservations.free_strays)
+        worker.due.connect(reservations.settle_due)
+        worker.repair.connect(reservations.free_strays)

@@ -36,12 +36,12 @@ class NotificationsConfig(AppConfig):
     name = "user_service.contrib.notifications"
 
     def ready(self) -> None:
-        from user_service.contrib.calendars import background  # noqa: PLC0415  needs the settings
+        from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
         register(check_settings)
         if settings.MAIL_URL:
             monitoring.collectors.append(MailMetrics())
-            background.began.connect(start_mail)
+            worker.began.connect(start_mail)
 
 
 def start_mail(stop: threading.Event, *, is_short: bool, **_: Any) -> None:

@@ -26,8 +26,8 @@ from common.api.exceptions import Unavailable
 from common.server import monitoring
 from user_service.access import authentication
 from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller
+from user_service.contrib.lib.http import fetch_object, is_outage
 from user_service.contrib.openid import store
-from user_service.contrib.outbound import fetch_object, is_outage
 from user_service.models.user import User
 from user_service.store import tokens
 

@@ -24,9 +24,9 @@ from common.api import bearer
 from common.api.exceptions import BadGateway, Problem, Unavailable
 from common.server import monitoring
 from common.server.middleware import YEAR_SECONDS
+from user_service.contrib.lib.http import bound, is_outage
 from user_service.contrib.openid import backends
 from user_service.contrib.openid.backends import Claims
-from user_service.contrib.outbound import bound, is_outage
 from user_service.store import tokens
 
 COOKIE = "w2meet_login"

@@ -12,10 +12,10 @@ from tests.support.caldav_servers import PASSWORD, USERNAME, CalDAVServer, Cyrus
 from tests.support.calendar_providers import calendar, multistatus, response
 from tests.support.calendar_reader import Account, fetch_caldav
 from tests.support.neighbour import Behaviour, Neighbour, answers, closed_port, hangs_up, in_turn
-from user_service.contrib.calendars import reader
-from user_service.contrib.calendars.faults import Failing, Refused
-from user_service.contrib.calendars.reading import caldav, fetching
-from user_service.contrib.calendars.reading.fetching import NOT_OF_THE_WEB, NOT_PUBLIC
+from user_service.contrib.calendars import sync
+from user_service.contrib.calendars.sandbox.clients import caldav, http
+from user_service.contrib.calendars.sandbox.clients.http import NOT_OF_THE_WEB, NOT_PUBLIC
+from user_service.contrib.calendars.sandbox.exceptions import Failing, Refused
 
 pytestmark = pytest.mark.long
 
@@ -299,8 +299,8 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
     hostile.says |= {"REPORT /dav/a/": stored(SERIES), "REPORT /dav/b/": hostile.hang, "REPORT /dav/c/": stored(SERIES)}
 
     def read(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
-        credentials, days = fetching.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
-        found, _ = caldav.read_account(reader.find_rules(), hostile.url, credentials, state, days)
+        credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
+        found, _ = caldav.read_account(sync.find_rules(), hostile.url, credentials, state, days)
         assert {reason for _, reason, _ in found["faults"].values()} <= {"127.0.0.1 does not answer in time."}
         return found["state"], [url[-2] for url in found["faults"]]
 

@@ -16,7 +16,7 @@ from rest_framework.test import APIClient
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
 from tests.support.other_fakes import Emulate, MyWorld, Relay, install, pip_install
 from tests.user_service.contrib.calendars.test_calendars import WORK, read_due
-from user_service.contrib.calendars.reading.accounts import App, Period, read_account
+from user_service.contrib.calendars.sandbox.clients.oauth import App, Period, read_account
 
 pytestmark = pytest.mark.long
 

@@ -21,8 +21,10 @@ from requests.utils import parse_dict_header
 
 from tests.support.calendar_reader import Fetched, fetch_feed
 from tests.support.neighbour import Behaviour, Neighbour, answers, closed_port, hangs_up, in_turn, says
-from user_service.contrib.calendars import processes
-from user_service.contrib.calendars.faults import (
+from user_service.contrib.calendars.sandbox import runner
+from user_service.contrib.calendars.sandbox.clients import http
+from user_service.contrib.calendars.sandbox.clients.http import NOT_PUBLIC, Rules
+from user_service.contrib.calendars.sandbox.exceptions import (
     MAX_RETRY_AFTER,
     CalendarFault,
     Failing,
@@ -30,9 +32,7 @@ from user_service.contrib.calendars.faults import (
     Refused,
     read_retry_after,
 )
-from user_service.contrib.calendars.reading import fetching
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES
-from user_service.contrib.calendars.reading.fetching import NOT_PUBLIC, Rules
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 CALENDAR = b"BEGIN:VCALENDAR\r\nEND:VCALENDAR\r\n"
 SECRET = "private-7c1d"
@@ -62,7 +62,7 @@ def _private_networks(settings: Any) -> None:
 @pytest.fixture
 def short_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """Limit each fetch to half a second."""
-    monkeypatch.setattr(fetching, "FETCH_SECONDS", 0.5)
+    monkeypatch.setattr(http, "FETCH_SECONDS", 0.5)
 
 
 def calendar(*headers: str, content: bytes = CALENDAR) -> Behaviour:
@@ -160,7 +160,7 @@ def test_proxies_and_netrc_are_ignored(
     for name in ("http_proxy", "HTTP_PROXY", "all_proxy", "ALL_PROXY"):
         monkeypatch.setenv(name, other.url)
 
-    content = fetching.read_feed(OPEN, neighbour.url, "", "")[1][0]
+    content = http.read_feed(OPEN, neighbour.url, "", "")[1][0]
 
     assert content == CALENDAR
     assert "Authorization" not in neighbour.received[0].headers
@@ -235,7 +235,7 @@ def test_connection_uses_the_address_that_was_checked(neighbour: Neighbour, reso
     resolver.answers = ["127.0.0.1", "127.0.0.2"]
 
     with Neighbour("127.0.0.2", port(neighbour)) as private:
-        assert fetching.read_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")[1] == [CALENDAR]
+        assert http.read_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")[1] == [CALENDAR]
         assert not private.received
     assert resolver.answers == ["127.0.0.2"]
     assert neighbour.received[0].headers["Host"] == f"{resolver.name}:{port(neighbour)}"
@@ -246,7 +246,7 @@ def test_address_is_checked_again_after_a_redirect(neighbour: Neighbour, resolve
     neighbour.behave = redirect("/again")
 
     with Neighbour("127.0.0.2", port(neighbour)) as private, pytest.raises(Refused, match=NOT_PUBLIC):
-        fetching.read_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")
+        http.read_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")
     assert not private.received
     assert len(neighbour.received) == 1
 
@@ -263,7 +263,7 @@ def test_unknown_host_is_named_unless_it_may_be_private(
     resolver: Resolver, host: str, kind: type[CalendarFault], reason: str
 ) -> None:
     with pytest.raises(kind) as raised:
-        fetching.read_feed(OPEN, f"https://{host}/", "", "")
+        http.read_feed(OPEN, f"https://{host}/", "", "")
     assert str(raised.value) == reason
 
 
@@ -421,7 +421,7 @@ def test_decompression_bomb_takes_little_memory(neighbour: Neighbour) -> None:
     packed = b"".join(packer.compress(bytes(1 << 20)) for _ in range(128)) + packer.flush()
     neighbour.behave = calendar("Content-Encoding: gzip", content=packed)
 
-    grown, _ = processes.run(10, Failing, measure_growth, OPEN, neighbour.url)
+    grown, _ = runner.run(10, Failing, measure_growth, OPEN, neighbour.url)
 
     assert grown < 64 << 10
 
@@ -430,7 +430,7 @@ def measure_growth(rules: Rules, url: str) -> tuple[int, list[bytes]]:
     """Return how many KiB this process grows while it fails to fetch a feed."""
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with contextlib.suppress(Failing):
-        fetching.read_feed(rules, url, "", "")
+        http.read_feed(rules, url, "", "")
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before, []
 
 
@@ -525,9 +525,9 @@ def test_certificate_must_name_the_host(secure: Neighbour, certificate: Path, re
     resolver.answers = ["127.0.0.1"]
     rules = Rules((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
 
-    assert fetching.read_feed(rules, f"https://{resolver.name}:{port(secure)}/", "", "")[1] == [CALENDAR]
+    assert http.read_feed(rules, f"https://{resolver.name}:{port(secure)}/", "", "")[1] == [CALENDAR]
     with pytest.raises(Failing, match="has no valid certificate"):
-        fetching.read_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
+        http.read_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
 
 
 def test_certificate_must_be_trusted(secure: Neighbour) -> None:

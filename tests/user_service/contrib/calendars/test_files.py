@@ -17,8 +17,8 @@ from tests.support.calendar_files import (
     read_busy,
 )
 from tests.support.calendar_reader import read_file
-from user_service.contrib.calendars.faults import UnreadableCalendar
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES, MAX_FILES, looks_like_calendar
+from user_service.contrib.calendars.sandbox.exceptions import UnreadableCalendar
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_FILES, looks_like_calendar
 
 # The zone and the title have letters that encodings write differently.
 TEXT = calendar(event(NINE.replace("Europe/Berlin", "Zürich/W. Europe Standard Time"), "SUMMARY:Füße")).decode()

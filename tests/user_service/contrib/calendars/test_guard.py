@@ -7,8 +7,7 @@ from typing import Any
 import pytest
 import requests
 
-from user_service.contrib.calendars.faults import Refused
-from user_service.contrib.calendars.reading.fetching import (
+from user_service.contrib.calendars.sandbox.clients.http import (
     NOT_ENCRYPTED,
     NOT_OF_THE_WEB,
     NOT_PUBLIC,
@@ -17,6 +16,7 @@ from user_service.contrib.calendars.reading.fetching import (
     read_address,
     resolve,
 )
+from user_service.contrib.calendars.sandbox.exceptions import Refused
 
 NAME = "calendar.example.org"
 

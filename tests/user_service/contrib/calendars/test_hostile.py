@@ -26,11 +26,10 @@ from tests.support.calendar_files import (
     minutes,
 )
 from tests.support.calendar_reader import read_file
-from user_service.contrib.calendars import processes
-from user_service.contrib.calendars.faults import UnreadableCalendar
 from user_service.contrib.calendars.models import Calendar
-from user_service.contrib.calendars.reading import calendar_file
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES, MAX_EVENTS, PARSE_SECONDS
+from user_service.contrib.calendars.sandbox import files, runner
+from user_service.contrib.calendars.sandbox.exceptions import UnreadableCalendar
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_EVENTS, PARSE_SECONDS
 
 pytestmark = pytest.mark.long
 
@@ -73,7 +72,7 @@ REFUSED: dict[str, tuple[bytes, str]] = {
 @pytest.fixture(autouse=True)
 def _patience(monkeypatch):
     """Let a busy machine take longer. The limit of CPU time stays."""
-    monkeypatch.setattr(calendar_file, "PARSE_SECONDS", 10 * PARSE_SECONDS)
+    monkeypatch.setattr(files, "PARSE_SECONDS", 10 * PARSE_SECONDS)
 
 
 @pytest.mark.parametrize("name", REFUSED)
@@ -132,8 +131,8 @@ def test_kept_part_may_not_expand_beyond_the_largest_file():
         read_file(known=Calendar(name="work", kind="upload", kept=bomb))
 
 
-def run(work: processes.Work, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
-    return processes.run(seconds, UnreadableCalendar, work, *arguments)
+def run(work: runner.Work, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
+    return runner.run(seconds, UnreadableCalendar, work, *arguments)
 
 
 def sleep() -> None:
@@ -149,7 +148,7 @@ def leave() -> None:
 
 
 def allocate() -> tuple[None, list[bytes]]:
-    return None, [bytes(processes.MEMORY_BYTES)]
+    return None, [bytes(runner.MEMORY_BYTES)]
 
 
 def fail() -> None:
@@ -157,7 +156,7 @@ def fail() -> None:
 
 
 def return_too_much() -> tuple[None, list[bytes]]:
-    return None, 5 * [bytes(processes.MAX_ANSWER_BYTES // 4)]
+    return None, 5 * [bytes(runner.MAX_ANSWER_BYTES // 4)]
 
 
 def return_no_json() -> tuple[object, list[bytes]]:
@@ -179,7 +178,7 @@ def return_no_json() -> tuple[object, list[bytes]]:
     ],
 )
 def test_failed_process_makes_the_calendar_unreadable(work, reason, capfd, monkeypatch):
-    monkeypatch.setattr(processes, "GRACE_SECONDS", 60)  # a busy machine starts processes late
+    monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a busy machine starts processes late
 
     with pytest.raises(UnreadableCalendar, match=reason):
         run(work, seconds=1 if work is sleep else PARSE_SECONDS)
@@ -211,7 +210,7 @@ def take_over(*pieces: bytes) -> None:
     ],
 )
 def test_process_that_was_taken_over_keeps_nobody_waiting(pieces, monkeypatch):
-    monkeypatch.setattr(processes, "GRACE_SECONDS", 0.5)
+    monkeypatch.setattr(runner, "GRACE_SECONDS", 0.5)
 
     with pytest.raises(UnreadableCalendar, match=f"{UNREAD}|{TOO_SLOW}"):
         run(take_over, *pieces, seconds=0.5)

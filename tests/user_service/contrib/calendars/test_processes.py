@@ -19,8 +19,8 @@ from tests.support.oauth_calendars import CLIENT, Google
 from tests.support.servers import ROOT, eventually
 from tests.user_service.contrib.calendars.test_calendars import CALENDARS, put
 from tests.user_service.contrib.calendars.test_connect import give_consent
-from user_service.contrib.calendars import processes
-from user_service.contrib.calendars.faults import Failing
+from user_service.contrib.calendars.sandbox import runner
+from user_service.contrib.calendars.sandbox.exceptions import Failing
 
 
 def hang() -> None:
@@ -34,12 +34,12 @@ def fail() -> None:
 @pytest.mark.long
 def test_hanging_work_is_ended() -> None:
     with pytest.raises(Failing, match=r"^It took longer than 0\.2 s\.$"):
-        processes.run(0.2, Failing, hang)
+        runner.run(0.2, Failing, hang)
 
 
 def test_unexpected_error_is_reported_without_its_text() -> None:
     with pytest.raises(Failing, match=r"^It cannot be read \(ValueError\)\.$"):
-        processes.run(30, Failing, fail)
+        runner.run(30, Failing, fail)
 
 
 @pytest.mark.long
@@ -49,13 +49,13 @@ def test_reader_ends_whenever_a_signal_comes(tmp_path: Path) -> None:
     program.write_text(
         "import os, signal, threading, time\nimport django\ndjango.setup()\n"
         "from django.core.management import call_command\n"
-        "from user_service.contrib.calendars import background\n"
+        "from user_service.contrib.lib import worker\n"
         "def wait_often(stop, **_):\n"
         "    kill = lambda: [os.kill(os.getpid(), signal.SIGTERM) or time.sleep(0.001) for _ in range(50)]\n"
         "    sender = threading.Thread(target=kill)\n"
         "    sender.start()\n"
         "    while sender.is_alive():\n        stop.wait(0.00001)\n"
-        "background.began.connect(wait_often)\n"
+        "worker.worker_started.connect(wait_often)\n"
         "call_command('read_calendars')\nprint('ended')\n"
     )
     environment = os.environ | {"DJANGO_SETTINGS_MODULE": "user_service.settings", "PYTHONPATH": str(ROOT)}
@@ -67,9 +67,9 @@ def test_reader_ends_whenever_a_signal_comes(tmp_path: Path) -> None:
 def test_work_ends_in_time_even_if_its_parent_was_killed() -> None:
     """Otherwise a slow server could keep the process alive forever."""
     program = (
-        "import time\nfrom user_service.contrib.calendars import faults, processes\n"
+        "import time\nfrom user_service.contrib.calendars.sandbox import exceptions, runner\n"
         "if __name__ == '__main__':\n    print(flush=True)\n"
-        "    processes.run(5, faults.Failing, time.sleep, 3600)\n"
+        "    runner.run_in_sandbox(5, exceptions.RetryableSyncError, time.sleep, 3600)\n"
     )
     environment = os.environ | {"W2MEET_TEST_MARK": str(os.getpid())}
     with subprocess.Popen(
@@ -132,5 +132,5 @@ def test_processes_load_neither_settings_nor_store(
     assert read.code == 0, read.err
     assert {each["state"] for each in client.get(CALENDARS).json()["calendars"]} == {"ok"}
     loaded = set(log.read_text().split())
-    assert "user_service.contrib.calendars.processes" in loaded
+    assert "user_service.contrib.calendars.sandbox.runner" in loaded
     assert [name for name in loaded if name.startswith(OURS_ALONE)] == []

@@ -16,7 +16,7 @@ from tests.support.calendar_providers import (
     Outlook,
 )
 from tests.support.calendar_reader import fetch_caldav, fetch_feed
-from user_service.contrib.calendars.faults import Failing, Refused
+from user_service.contrib.calendars.sandbox.exceptions import Failing, Refused
 
 DAYS = {"start": 29_000_000, "end": 31_000_000}
 

@@ -17,8 +17,8 @@ from tests.support.calendar_files import (
     read_busy,
 )
 from tests.support.calendar_reader import read_file
-from user_service.contrib.calendars.faults import UnreadableCalendar
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES
+from user_service.contrib.calendars.sandbox.exceptions import UnreadableCalendar
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 DAILY = f"{NINE}RRULE:FREQ=DAILY;COUNT=3\n"
 ALL_THREE = [f"2026-11-{day} 08:00/09:00" for day in (23, 24, 25)]

@@ -13,8 +13,8 @@ from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE
 from tests.support.calendar_files import ANN, calendar, event
 from tests.support.domain import ZONES, changes, shown
-from user_service.contrib.calendars.reading.calendar_file import scan
-from user_service.contrib.calendars.reading.events import find_busy
+from user_service.contrib.calendars.sandbox.files import scan
+from user_service.contrib.calendars.sandbox.recurrence import find_busy
 
 pytestmark = pytest.mark.long
 

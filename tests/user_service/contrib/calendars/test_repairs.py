@@ -9,8 +9,8 @@ import pytest
 
 from common.api.exceptions import Unavailable
 from tests.support.commands import call
-from user_service.contrib.calendars import background
 from user_service.contrib.calendars.management.commands import read_calendars
+from user_service.contrib.lib import worker
 from user_service.models.user import User
 
 
@@ -34,11 +34,11 @@ def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list
         if (seen.count("repair") == 3 and seen[-3:] == ["chore"] * 3) or len(seen) == 1000:
             os.kill(os.getpid(), signal.SIGTERM)
 
-    background.repair.connect(repair, weak=False)
-    background.due.connect(chore, weak=False)
+    worker.repair.connect(repair, weak=False)
+    worker.due.connect(chore, weak=False)
     yield seen
-    background.repair.disconnect(repair)
-    background.due.disconnect(chore)
+    worker.repair.disconnect(repair)
+    worker.due.disconnect(chore)
 
 
 def test_all_users_are_read_at_the_start_and_once_more(steps: list[str]) -> None:

@@ -12,8 +12,8 @@ from cryptography.fernet import Fernet
 from common.api.exceptions import Problem
 from common.server.env import HOW_TO_MAKE_A_KEY
 from tests.support.calendar_reader import USER
-from user_service.contrib.calendars.faults import Refused
 from user_service.contrib.calendars.models import Calendar
+from user_service.contrib.calendars.sandbox.exceptions import Refused
 from user_service.contrib.calendars.services import LOST_KEY, close_secret, open_secret
 from user_service.models.user import User
 

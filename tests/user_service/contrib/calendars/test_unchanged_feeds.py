@@ -25,7 +25,7 @@ from tests.user_service.contrib.calendars.test_calendars import (  # noqa: F401 
     put,
     read_due,
 )
-from user_service.contrib.calendars import reader
+from user_service.contrib.calendars import sync
 from user_service.store import keys
 
 pytestmark = pytest.mark.usefixtures("calendar_keys", "ann")
@@ -79,13 +79,13 @@ def versioned(request: pytest.FixtureRequest, feed: Feed) -> Feed:
 def parsed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Return a list that gets the name of each calendar that is parsed."""
     names: list[str] = []
-    read_file = reader.read_file
+    read_file = sync.read_file
 
     def read(calendar: Any, *arguments: Any) -> Any:
         names.append(calendar.name)
         return read_file(calendar, *arguments)
 
-    monkeypatch.setattr(reader, "read_file", read)
+    monkeypatch.setattr(sync, "read_file", read)
     return names
 
 

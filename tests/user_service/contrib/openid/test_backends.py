@@ -30,10 +30,10 @@ from tests.support.provider import (
     make_key,
 )
 from tests.support.servers import PATIENCE_SECONDS, ROOT
+from user_service.contrib.lib.http import MAX_ANSWER_BYTES
 from user_service.contrib.openid import backends
 from user_service.contrib.openid.apps import check_settings
 from user_service.contrib.openid.backends import verify
-from user_service.contrib.outbound import MAX_ANSWER_BYTES
 
 DAY = 24 * 60 * 60
 

@@ -29,10 +29,10 @@ from tests.support.provider import (
 )
 from tests.support.servers import PATIENCE_SECONDS
 from tests.user_service.contrib.openid.urls import NEXT
+from user_service.contrib.lib.http import MAX_ANSWER_BYTES
 from user_service.contrib.openid import backends, services
 from user_service.contrib.openid.backends import NotSetUp
 from user_service.contrib.openid.services import LoginFailed
-from user_service.contrib.outbound import MAX_ANSWER_BYTES
 
 pytestmark = pytest.mark.urls("tests.user_service.contrib.openid.urls")
 

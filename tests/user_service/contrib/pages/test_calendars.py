@@ -20,7 +20,7 @@ from tests.support.commands import call
 from tests.support.neighbour import Neighbour, answers
 from tests.support.pages import BROWSER, FormReader, read_form, read_markup
 from tests.support.servers import HOST, Service
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 CALENDARS = "/users/ann@example.org/calendars"
 PAGE = "/week/ann@example.org/calendars"

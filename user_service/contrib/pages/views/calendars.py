@@ -24,7 +24,7 @@ from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.connect import services as connections
 from user_service.contrib.calendars.connect.services import CAN_CHOOSE, KINDS, available_kinds, find_login_hosts
 from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
-from user_service.contrib.calendars.reading.accounts import NAMES
+from user_service.contrib.calendars.sandbox.clients.oauth import NAMES
 from user_service.contrib.calendars.serializers import BAD_NAME, NAME, NewCalendarSerializer, read_calendar_file
 from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 

@@ -12,7 +12,8 @@ from django.conf import settings
 
 from common.api.exceptions import Unavailable
 from common.management.base import ServiceCommand
-from user_service.contrib.calendars import background, reader
+from user_service.contrib.calendars import sync
+from user_service.contrib.lib import worker
 from user_service.store import users
 
 IDLE_SECONDS = 0.5
@@ -50,12 +51,12 @@ class Command(ServiceCommand):
             due = self.repairs.pop(0)  # the next chores begin before these are done
             try:
                 for page in takewhile(lambda _: not stop.is_set(), users.fetch_pages(PAGE)):
-                    reader.resume_ended(page)
-                    background.repair.send(Command, page=page)
+                    sync.resume_ended(page)
+                    worker.repair.send(Command, page=page)
             except Unavailable:
                 self.repairs.insert(0, due)
                 raise
-        background.due.send(Command)
+        worker.due.send(Command)
 
     def work(self, options: dict[str, Any]) -> None:
         """Finish running reads after SIGTERM or SIGINT. Wait while Redis is down, except with `--once`."""
@@ -63,7 +64,7 @@ class Command(ServiceCommand):
         for number in (signal.SIGTERM, signal.SIGINT):
             # Not in this thread: it may have the lock of `stop` at that moment, and would wait for itself.
             signal.signal(number, lambda *_: threading.Thread(target=stop.set).start())
-        background.began.send(Command, stop=stop, is_short=options["once"])
+        worker.began.send(Command, stop=stop, is_short=options["once"])
         running: set[Future[None]] = set()
         chores_due = time.monotonic()
         self.repairs = [chores_due, chores_due + REPAIR_SECONDS]
@@ -78,14 +79,14 @@ class Command(ServiceCommand):
                     if len(running) < settings.CALENDAR_READERS and time.monotonic() >= chores_due:
                         chores_due = time.monotonic() + CHORES_SECONDS
                         running.add(pool.submit(self.do_chores, stop))
-                    claim = None if len(running) == settings.CALENDAR_READERS else reader.claim_next()
+                    claim = None if len(running) == settings.CALENDAR_READERS else sync.claim_next()
                 except Unavailable:
                     if options["once"]:
                         raise
                     stop.wait(DOWN_SECONDS)
                     continue
                 if claim:
-                    running.add(pool.submit(reader.read, claim))
+                    running.add(pool.submit(sync.read, claim))
                 elif not running and options["once"]:
                     return
                 elif len(running) < settings.CALENDAR_READERS:

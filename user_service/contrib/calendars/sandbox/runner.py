@@ -17,7 +17,7 @@ from typing import Any
 
 import orjson
 
-from user_service.contrib.calendars.faults import CalendarFault
+from user_service.contrib.calendars.sandbox.exceptions import CalendarFault
 
 # Returns a JSON value, and files beside it.
 Work = Callable[..., tuple[Any, Sequence[bytes]]]
@@ -28,7 +28,7 @@ MEMORY_BYTES = 384 << 20
 MAX_ANSWER_BYTES = 64 << 20
 
 _CONTEXT = multiprocessing.get_context("forkserver")
-_CONTEXT.set_forkserver_preload(["user_service.contrib.calendars.preloaded"])
+_CONTEXT.set_forkserver_preload(["user_service.contrib.calendars.sandbox.preload"])
 _LIMITS = {
     resource.RLIMIT_CPU: (CPU_SECONDS, CPU_SECONDS + 1),  # SIGXCPU comes first, and names the reason
     resource.RLIMIT_CORE: (0, 0),  # a core file would contain the calendar

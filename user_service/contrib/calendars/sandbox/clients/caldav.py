@@ -15,15 +15,15 @@ import orjson
 from urllib3.util import parse_url
 
 from common.domain.timezones import DAY, EPOCH
-from user_service.contrib.calendars.faults import CalendarFault, Failing, Refused
-from user_service.contrib.calendars.reading import fetching, webdav
-from user_service.contrib.calendars.reading.fetching import Credentials, Fetcher, Rules, find_origin, resolve
-from user_service.contrib.calendars.reading.webdav import DAV, HREF, Properties, contains, find_path
+from user_service.contrib.calendars.sandbox.clients import http, webdav
+from user_service.contrib.calendars.sandbox.clients.http import Credentials, Fetcher, Rules, find_origin, resolve
+from user_service.contrib.calendars.sandbox.clients.webdav import DAV, HREF, Properties, contains, find_path
+from user_service.contrib.calendars.sandbox.exceptions import CalendarFault, Failing, Refused
 
 MAX_ADDRESSES = 20
 MAX_CALENDARS = 50
 MAX_NAME = 100
-CALDAV_SECONDS = 2 * fetching.FETCH_SECONDS  # so that others are read after one that does not answer
+CALDAV_SECONDS = 2 * http.FETCH_SECONDS  # so that others are read after one that does not answer
 REQUEST_SECONDS = CALDAV_SECONDS - 4  # after that, what has been read is returned
 BATCH = 200  # events
 RECENT_SECONDS = 60
@@ -86,7 +86,7 @@ def read_account(
     has changed, that costs one request. `days` count from 1970-01-01 in UTC. `chosen` has the URLs of the calendars
     that count, if the user has chosen. Raise a CalendarFault if none counts.
     """
-    address, _ = fetching.read_address(text)
+    address, _ = http.read_address(text)
     fetcher = Fetcher(rules, address, credentials, time.monotonic() + REQUEST_SECONDS)
     # The user may have changed the address or the name since the state was stored.
     account = hashlib.sha256(orjson.dumps((address, credentials.username))).hexdigest()

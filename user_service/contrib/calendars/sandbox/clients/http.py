@@ -17,9 +17,9 @@ from requests_hardened.ip_filter import InvalidIPAddress, get_ip_address
 from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, parse_url
 
-from user_service.contrib.calendars.faults import CalendarFault, Failing, Refused, explain_status
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES
-from user_service.contrib.outbound import TrustingAdapter
+from user_service.contrib.calendars.sandbox.exceptions import CalendarFault, Failing, Refused, explain_status
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES
+from user_service.contrib.lib.http import TrustingAdapter
 
 MAX_REDIRECTS = 5
 MAX_HEADER_CHARACTERS = 1024

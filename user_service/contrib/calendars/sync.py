@@ -19,15 +19,17 @@ from django.conf import settings
 
 from common.domain.intervals import FOREVER, Intervals, cut, merge, pack, unpack
 from common.domain.timezones import DAY, DAY_MINUTES, MINUTE
-from user_service.contrib.calendars import faults, models
+from user_service.contrib.calendars import models
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.connect.services import NotConfigured, find_app
-from user_service.contrib.calendars.faults import CalendarFault, Failing, Refused, UnreadableCalendar
 from user_service.contrib.calendars.models import Calendar, Missing
-from user_service.contrib.calendars.processes import run
-from user_service.contrib.calendars.reading import accounts, caldav, calendar_file, fetching
-from user_service.contrib.calendars.reading.calendar_file import MAX_BYTES, read_calendars
-from user_service.contrib.calendars.reading.events import MAX_BUSY_TIMES
+from user_service.contrib.calendars.sandbox import exceptions
+from user_service.contrib.calendars.sandbox import files as sandbox_files
+from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
+from user_service.contrib.calendars.sandbox.exceptions import CalendarFault, Failing, Refused, UnreadableCalendar
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES, read_calendars
+from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
+from user_service.contrib.calendars.sandbox.runner import run
 from user_service.contrib.calendars.services import close_secret, now, open_secret, refresh
 from user_service.contrib.calendars.store import Claim, UnknownCalendar
 from user_service.models.user import User
@@ -103,9 +105,9 @@ def _postpone(calendar: Calendar, fault: CalendarFault) -> Calendar:
     """Return a calendar that could not be read, with the reason and the time of the next attempt."""
     if calendar.kind == models.UPLOAD:  # the file stays as it is
         return replace(calendar, state=models.REFUSED, reason=fault.reason, next_read=None, kept=b"")
-    first = 1 if isinstance(fault, faults.Passing) else settings.CALENDAR_SECONDS / 60
+    first = 1 if isinstance(fault, exceptions.Passing) else settings.CALENDAR_SECONDS / 60
     pause = DAY_MINUTES if isinstance(fault, Refused) else min(first * 2**calendar.failures, MAX_PAUSE)
-    if isinstance(fault, faults.Misconfigured):
+    if isinstance(fault, exceptions.Misconfigured):
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, fault.reason)
     return replace(
         calendar,
@@ -139,7 +141,7 @@ def read_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     known = "" if calendar.kept else calendar.digest
     validators = calendar.validators if known.startswith(question) else ("", "")
     url = open_secret(calendar, user)["url"]
-    found, contents = run(fetching.FETCH_SECONDS, Failing, fetching.read_feed, find_rules(), url, *validators)
+    found, contents = run(http.FETCH_SECONDS, Failing, http.read_feed, find_rules(), url, *validators)
     if not contents:
         return calendar
     digest = question + hashlib.sha256(_STAMP.sub(b"", contents[0])).hexdigest()
@@ -154,7 +156,7 @@ def read_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     # All-day events begin at another time in another time zone.
     state = notes["state"] if notes.get("timezone") == user.timezone else {}
     days = range(start * MINUTE // DAY, -(-end * MINUTE // DAY))
-    credentials = fetching.Credentials(secret["username"], secret["password"])
+    credentials = http.Credentials(secret["username"], secret["password"])
     arguments = find_rules(), secret["url"], credentials, state, days, secret.get("calendars", [])
     found, texts = run(caldav.CALDAV_SECONDS, Failing, caldav.read_account, *arguments)
     state, counts = found["state"], found["counts"]
@@ -191,14 +193,14 @@ def read_connected(calendar: Calendar, user: User, start: int, end: int) -> Cale
     try:
         app = find_app(calendar.kind)
     except NotConfigured as fault:
-        raise faults.Misconfigured(str(fault.detail)) from None
+        raise exceptions.Misconfigured(str(fault.detail)) from None
     seconds, notes = int(time.time()), stored.get("notes", {})
-    known, are_all_read = find_parts(calendar, stored, secret.get("calendars", [accounts.PRIMARY]))
+    known, are_all_read = find_parts(calendar, stored, secret.get("calendars", [oauth.PRIMARY]))
     before = {name: busy for name, (busy, _) in known.items()}
     is_near = calendar.kind == models.GOOGLE and are_all_read and seconds < notes.get("far_due", 0)
-    until = start + accounts.GOOGLE_MINUTES if is_near else end
-    window = accounts.Period(start, until, user.timezone, calendar.tentative != models.FREE)
-    found, _ = run(accounts.ACCOUNT_SECONDS, Failing, accounts.read_account, app, secret, seconds, before, window)
+    until = start + oauth.GOOGLE_MINUTES if is_near else end
+    window = oauth.Period(start, until, user.timezone, calendar.tentative != models.FREE)
+    found, _ = run(oauth.ACCOUNT_SECONDS, Failing, oauth.read_account, app, secret, seconds, before, window)
     calendar = replace(calendar, secret=close_secret(found["secret"], calendar, user))
     missing = {name: CalendarFault.unpack(*fault) for name, fault in found["faults"].items()}
     if not found["read"]:
@@ -224,9 +226,9 @@ SOURCES: dict[str, Callable[..., Calendar]] = {
 }
 
 
-def find_rules() -> fetching.Rules:
+def find_rules() -> http.Rules:
     """Return the settings that limit which servers calendars are fetched from."""
-    return fetching.Rules(tuple(settings.CALENDAR_PRIVATE_NETWORKS), os.environ.get("REQUESTS_CA_BUNDLE"))
+    return http.Rules(tuple(settings.CALENDAR_PRIVATE_NETWORKS), os.environ.get("REQUESTS_CA_BUNDLE"))
 
 
 def _read_calendars(
@@ -235,7 +237,7 @@ def _read_calendars(
     """Return what `read_calendars` does. `addresses` are emails under which the server knows the user."""
     emails = [user.email, *filter(None, calendar.owner.split(",")), *addresses]
     arguments = files, emails, user.timezone, start, end, calendar.tentative != models.FREE
-    return run(calendar_file.PARSE_SECONDS, UnreadableCalendar, read_calendars, *arguments)
+    return run(sandbox_files.PARSE_SECONDS, UnreadableCalendar, read_calendars, *arguments)
 
 
 def _to_intervals(busy: list[list[int]]) -> Intervals:

@@ -18,11 +18,17 @@ from authlib.integrations.requests_client import OAuth2Session
 
 from common.domain.intervals import FOREVER, Intervals, cut, merge
 from common.domain.timezones import EPOCH, MINUTE, first_minute
-from user_service.contrib.calendars import faults
-from user_service.contrib.calendars.faults import CalendarFault, Failing, Passing, explain_status, read_retry_after
 from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
-from user_service.contrib.calendars.reading.fetching import find_origin
-from user_service.contrib.outbound import bound
+from user_service.contrib.calendars.sandbox import exceptions
+from user_service.contrib.calendars.sandbox.clients.http import find_origin
+from user_service.contrib.calendars.sandbox.exceptions import (
+    CalendarFault,
+    Failing,
+    Passing,
+    explain_status,
+    read_retry_after,
+)
+from user_service.contrib.lib.http import bound
 from user_service.weeks.ical.components import find_zone
 
 NAMES = {GOOGLE: "Google Calendar", MICROSOFT: "Microsoft 365"}
@@ -153,7 +159,7 @@ def explain_token_fault(app: App, fault: Exception) -> CalendarFault:
     """Translate an error of the token endpoint."""
     name = NAMES[app.kind]
     if isinstance(fault, OAuthError):
-        return faults.explain_code(faults.TOKEN, fault.error, name)
+        return exceptions.explain_code(exceptions.TOKEN, fault.error, name)
     response = getattr(fault, "response", None)
     retry_after = 0 if response is None else read_retry_after(response.headers)
     return Passing(f"{name} does not answer.", retry_after=retry_after)
@@ -254,7 +260,7 @@ def _find_busy(answer: dict[str, Any], name: str) -> tuple[list[tuple[int, int]]
     readable = [part["busy"] for part in parts if "busy" in part and not part.get("errors")]
     codes = [error.get("reason") for part in (group, *parts) for error in part.get("errors", [])]
     is_whole = readable and not codes and len(readable) == len(parts)
-    fault = None if is_whole else faults.explain_code(faults.CODES, codes[0] if codes else "", NAMES[GOOGLE])
+    fault = None if is_whole else exceptions.explain_code(exceptions.CODES, codes[0] if codes else "", NAMES[GOOGLE])
     times = ((each["start"], each["end"]) for each in chain(*readable))
     busy = [_to_interval(*map(datetime.fromisoformat, sides)) for sides in times]
     return busy if readable else None, fault

@@ -7,8 +7,8 @@ from xml.etree.ElementTree import Element, ParseError, TreeBuilder, XMLParser
 
 from urllib3.util import parse_url
 
-from user_service.contrib.calendars.faults import Failing
-from user_service.contrib.calendars.reading.fetching import Answer, Dropped, Fetcher, resolve
+from user_service.contrib.calendars.sandbox.clients.http import Answer, Dropped, Fetcher, resolve
+from user_service.contrib.calendars.sandbox.exceptions import Failing
 
 MAX_ELEMENTS = 200_000
 

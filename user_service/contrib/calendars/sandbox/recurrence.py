@@ -14,7 +14,7 @@ from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Interval, Intervals, cut, merge
 from common.domain.timezones import DAY, EPOCH, MINUTE, first_minute
-from user_service.contrib.calendars.reading.times import LAST_YEAR, Clocks, Moment, Nominal, Rule, read_rule, to_utc
+from user_service.contrib.calendars.sandbox.times import LAST_YEAR, Clocks, Moment, Nominal, Rule, read_rule, to_utc
 from user_service.weeks.ical.components import CalendarError, Component, Property, read_duration
 
 MAX_BUSY_TIMES = 20_000

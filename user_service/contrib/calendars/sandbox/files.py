@@ -18,7 +18,7 @@ import idna
 from common.domain import timezones
 from common.domain.intervals import Intervals
 from common.domain.timezones import DAY, EPOCH, MINUTE
-from user_service.contrib.calendars.reading.events import TRAVEL, find_busy
+from user_service.contrib.calendars.sandbox.recurrence import TRAVEL, find_busy
 from user_service.weeks.ical import components as ical
 from user_service.weeks.ical.components import CalendarError, Component, Property, build, unfold, write
 

@@ -5,10 +5,10 @@ import os
 from contextlib import suppress
 
 import common.management.cli  # noqa: F401  of manage.py, which each process runs
-import user_service.contrib.calendars.processes  # noqa: F401
-from user_service.contrib.calendars.reading import accounts, caldav  # noqa: F401
-from user_service.contrib.calendars.reading.calendar_file import read_calendars
-from user_service.contrib.outbound import trust
+import user_service.contrib.calendars.sandbox.runner  # noqa: F401
+from user_service.contrib.calendars.sandbox.clients import caldav, oauth  # noqa: F401
+from user_service.contrib.calendars.sandbox.files import read_calendars
+from user_service.contrib.lib.http import trust
 
 _EVENT = b"BEGIN:VEVENT\nDTSTART;TZID=Europe/Berlin:20260105T190000\nRRULE:FREQ=DAILY\nEND:VEVENT\n"
 

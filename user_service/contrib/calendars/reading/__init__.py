@@ -1,1 +1,0 @@
-"""Reading calendars of others, in processes that a bad file may take over: nothing here loads settings or the store."""

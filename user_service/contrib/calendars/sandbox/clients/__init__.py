@@ -1,0 +1,1 @@
+"""Clients for feeds, CalDAV servers, Google and Microsoft."""

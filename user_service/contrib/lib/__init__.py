@@ -1,0 +1,1 @@
+"""Code that several optional apps share. This is a library, not a Django app."""
