@@ -70,3 +70,15 @@ def test_get_is_not_allowed(client: APIClient) -> None:
     answer = client.get(f"{PATH}?attendees=a@b.cd")
 
     assert (answer.status_code, answer["Allow"]) == (405, "POST, OPTIONS")
+
+
+@pytest.mark.parametrize(("end", "is_found"), [("08:59", False), ("09:00", False), ("09:01", True)])
+def test_common_time_may_run_over_only_if_it_starts_before_the_end(
+    end: str, is_found: bool, group: list[str], client: APIClient
+) -> None:
+    body = {"attendees": group, "start": "2026-11-23T07:00Z", "end": f"2026-11-23T{end}Z", "run_over": 90}
+
+    result = client.post(PATH, body, format="json").json()
+
+    assert segments(result) == ([(120, 180, set(group))] if is_found else [])
+    assert (result["empty_reason"] is None) == is_found
