@@ -16,9 +16,9 @@ from common.contrib.people.forms import AddressesField, DateInput, SerializerFor
 from common.domain import timezones
 from common.domain.timezones import DAY, MINUTE
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS, MAX_WINDOW_DAYS, parse_moment
-from common.meetings.question import Question
-from common.meetings.views import MAX_ATTENDEES_IN_QUERY, QuestionSerializer
 from common.pages.views import NEXT, PeopleView, explain_fault, find_page
+from common.scheduling.models import Question
+from common.scheduling.views import MAX_ATTENDEES_IN_QUERY, QuestionSerializer
 
 MAX_LINK = 32_000  # characters; servers accept request lines of up to 64 kB
 FEWEST_PEOPLE = 2  # in a meeting

@@ -23,14 +23,14 @@ from common.contrib.people.visitor import recall_visitor, recall_zone
 from common.domain import timezones
 from common.domain.group import Segment
 from common.domain.timezones import DAY, local, next_hour, rfc3339
-from common.meetings.answers import explain, explain_blockers, explain_calendars, join_names, name_people
-from common.meetings.question import Question, SettledQuestion
-from common.meetings.views import MAX_ATTENDEES_IN_QUERY
 from common.pages.views import find_language
 from common.pages.words import describe_slot, write_date, write_day, write_moment, write_time
-from suggestion_service import answers
+from common.scheduling.formatting import explain, explain_blockers, explain_calendars, join_names, name_people
+from common.scheduling.models import Question, SettledQuestion
+from common.scheduling.views import MAX_ATTENDEES_IN_QUERY
+from suggestion_service import formatting
+from suggestion_service.domain.selection import Criteria
 from suggestion_service.ical import name_meeting
-from suggestion_service.selection import Criteria
 from suggestion_service.services import Suggestions, suggest_meetings
 from suggestion_service.views import STEP_OF_STRETCHES, SuggestionRequestSerializer
 
@@ -165,7 +165,7 @@ class FindView(QuestionView):
 def describe_answer(form: QuestionForm, suggestions: Suggestions, own: str, language: str) -> dict[str, Any]:
     """Return the template context. `own` is the email of the visitor, if it is known."""
     question, names = suggestions.group.question, suggestions.group.names
-    answer, window = answers.represent_suggestions(suggestions), question.window
+    answer, window = formatting.represent_suggestions(suggestions), question.window
     others = [name for email, name in name_people(question.all_attendees, names).items() if email != own]
     title = form.values.get("title") or name_meeting(others or ["me"])
     return {
@@ -185,7 +185,7 @@ def describe_answer(form: QuestionForm, suggestions: Suggestions, own: str, lang
         "blockers": explain_blockers(answer, names),
         "alternatives": [
             (
-                answers.describe_alternative(answer, alternative, names),
+                formatting.describe_alternative(answer, alternative, names),
                 write_moment(local(meeting.start, window.zone), language),
                 link_alternative(form, suggestions, meeting),
             )
@@ -286,7 +286,7 @@ def describe_series(
 
     def link_dates(dates: list[str]) -> list[tuple[str, str]]:
         found = []
-        for day in map(date.fromisoformat, dates[: answers.MOST_DATES]):
+        for day in map(date.fromisoformat, dates[: formatting.MOST_DATES]):
             monday = day - day.weekday() * DAY
             week = write_question(form, question, start=f"{monday}", end=f"{monday + 7 * DAY}")
             query = QueryDict(week, mutable=True)
@@ -299,19 +299,19 @@ def describe_series(
             others = sorted({*question.all_attendees} - {email})
             second = replace(question, attendees=[email], optional_attendees=others, quorum=1)
             return {"name": name, "second": write_question(form, second, repeat="fortnightly")}
-        return {"name": name, "dates": link_dates(dates), "more": max(len(dates) - answers.MOST_DATES, 0)}
+        return {"name": name, "dates": link_dates(dates), "more": max(len(dates) - formatting.MOST_DATES, 0)}
 
     return [
         {
-            "name": answers.name_series(answer["repeat"], series, language),
-            "attendance": answers.describe_attendance(series),
+            "name": formatting.name_series(answer["repeat"], series, language),
+            "attendance": formatting.describe_attendance(series),
             "is_complete": series["complete_count"] == series["meetings_count"],
             "absences": [
                 describe_absence(email, name, series["absences"][email], count)
                 for email, name in [*name_people(series["absences"], suggestions.group.names).items()][:MOST_PEOPLE]
             ],
             "skipped": link_dates(series["skipped"]),
-            "clocks": answers.describe_clocks(answer["timezone"], series, language),
+            "clocks": formatting.describe_clocks(answer["timezone"], series, language),
             # `first_meeting` finds this series, wherever it is in the list later.
             "calendar": _link_calendar(
                 form, question, window.start, window.end, title=title, first_meeting=series["start"]

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 from hypothesis import given
 from hypothesis import strategies as st
 
-from availability_service.contrib.heatmap.hours import HourSegment, split_into_hours
+from availability_service.contrib.heatmap.services import HourSegment, split_into_hours
 from availability_service.domain import Person, build_timeline
 from common.domain.group import People, Quorum, Segment
 from common.domain.timezones import zone

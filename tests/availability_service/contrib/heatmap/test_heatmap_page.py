@@ -11,7 +11,7 @@ from django.http import QueryDict
 from django.test import override_settings
 from rest_framework.test import APIClient
 
-from availability_service.contrib.heatmap.hours import (
+from availability_service.contrib.heatmap.services import (
     FEWEST_NAMES,
     MOST_NAMES,
     NAMES,
@@ -23,7 +23,7 @@ from availability_service.contrib.heatmap.hours import (
 from common.domain.group import People, Quorum, Segment
 from common.domain.timezones import zone
 from common.domain.window import Window
-from common.meetings.question import CommonTime, SettledQuestion
+from common.scheduling.models import CommonTime, SettledQuestion
 from tests.availability_service.test_common import WEEK
 from tests.support.pages import BROWSER, loaded, read_markup
 from tests.support.people import ALWAYS, Store

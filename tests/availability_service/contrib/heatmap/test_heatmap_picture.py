@@ -13,7 +13,7 @@ import pytest
 from rest_framework.test import APIClient
 
 import common.contrib.people
-from availability_service.contrib.heatmap.picture import HEAD, LEFT, ROW
+from availability_service.contrib.heatmap.svg import HEAD, LEFT, ROW
 from tests.availability_service.test_common import WEEK
 from tests.support.people import ALWAYS, Store
 from tests.support.servers import Service

@@ -13,9 +13,9 @@ from common.domain.intervals import Offset, list_days, offsets
 from common.domain.repeats import FORTNIGHTLY, WEEKLY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, find_end, local
 from common.domain.window import Window
-from common.meetings.question import CommonTime
+from common.scheduling.models import CommonTime
 from common.server.pauses import yield_often
-from suggestion_service.selection import Criteria, attend
+from suggestion_service.domain.selection import Criteria, attend
 
 _CYCLES = {WEEKLY: 7, FORTNIGHTLY: 14}  # days
 _MORNING, _EVENING = 9 * 60, 19 * 60  # it is a burden to start earlier or to end later

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import groupby
 from typing import NamedTuple
 
-from availability_service.contrib.heatmap import hours
+from availability_service.contrib.heatmap import services
 from common.server.pauses import yield_often
 
 ROW, LEFT, HEAD, FOOT = 20, 40, 36, 14
@@ -29,7 +29,7 @@ class Box(NamedTuple):
     y: float
     width: float
     height: float
-    cell: hours.Cell
+    cell: services.Cell
 
 
 class Picture(NamedTuple):
@@ -46,12 +46,12 @@ class Picture(NamedTuple):
     swatches: list[tuple[float, float, int, str]]
 
 
-def draw_picture(heatmap: hours.Heatmap, *, has_note: bool) -> Picture:
+def draw_picture(heatmap: services.Heatmap, *, has_note: bool) -> Picture:
     """Lay out the hours of the day in which anyone is free, with room for a note below the legend."""
-    days = hours.build_cells(heatmap)
-    first, last = hours.find_free_hours(days)
+    days = services.build_cells(heatmap)
+    first, last = services.find_free_hours(days)
     shown = range(first, last + 1)
-    weeks = hours.split_into_weeks(days)
+    weeks = services.split_into_weeks(days)
     height = HEAD + len(shown) * ROW + FOOT
     width = min(_WIDEST, (WIDTH - LEFT) / len(weeks[0]))
     labels: list[Label] = []
@@ -69,7 +69,7 @@ def draw_picture(heatmap: hours.Heatmap, *, has_note: bool) -> Picture:
     legend_y = len(weeks) * height
     swatches: list[tuple[float, float, int, str]] = []
     people = len(heatmap.group.people.emails)
-    for nth, (level, fewest, most) in enumerate(hours.list_levels(people)):
+    for nth, (level, fewest, most) in enumerate(services.list_levels(people)):
         left = LEFT + nth * _SWATCH_WIDTH
         # Where a color stands for several numbers, only the first and the last are shown.
         words = str(most) if most in (fewest, people) else str(fewest) if fewest == 1 else ""
@@ -77,7 +77,7 @@ def draw_picture(heatmap: hours.Heatmap, *, has_note: bool) -> Picture:
     return Picture(WIDTH, legend_y + LEGEND + NOTE * has_note, legend_y, labels, boxes, swatches)
 
 
-def _draw_day(cells: list[hours.Cell], left: float, top: float, width: float) -> Iterator[Box]:
+def _draw_day(cells: list[services.Cell], left: float, top: float, width: float) -> Iterator[Box]:
     """Yield the hours of a day in a column. Midnight is at `top`.
 
     A shorter hour is drawn lower. Hours with the same number share a row.

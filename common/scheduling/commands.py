@@ -9,7 +9,7 @@ from django.core.management.base import CommandError
 from common.api import bearer
 from common.api.exceptions import Relayed
 from common.management.base import ServiceCommand
-from common.meetings.answers import explain, explain_blockers
+from common.scheduling.formatting import explain, explain_blockers
 from common.server import env
 
 # The members with a column. `available` has none: these are all others.

@@ -31,7 +31,7 @@ from common.api.serializers import (
 from common.api.views import ServiceView
 from common.domain import timezones, window
 from common.domain.window import WindowError, WindowRequest
-from common.meetings.question import NAMED_BY_DEFAULT
+from common.scheduling.models import NAMED_BY_DEFAULT
 
 MAX_ATTENDEES = 10_000
 MAX_ATTENDEES_IN_QUERY = 50

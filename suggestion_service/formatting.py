@@ -11,10 +11,10 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 from common.domain.group import People, Segment
 from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY, find_number
 from common.domain.timezones import MINUTE, rfc3339
-from common.meetings.answers import join_names, name_people
-from common.meetings.question import SettledQuestion
 from common.pages.words import BRITISH, name_weekday, write_date, write_time
-from suggestion_service.series import FoundSeries
+from common.scheduling.formatting import join_names, name_people
+from common.scheduling.models import SettledQuestion
+from suggestion_service.domain.series import FoundSeries
 from suggestion_service.services import Suggestions
 
 MOST_DATES = 6  # in one sentence

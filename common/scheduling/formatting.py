@@ -13,8 +13,8 @@ from rest_framework import serializers
 from common.api.serializers import described
 from common.domain import group
 from common.domain.week import DAYS
-from common.meetings.views import PoolSerializer
 from common.pages.words import BRITISH, join_words, write_day, write_time
+from common.scheduling.views import PoolSerializer
 
 MOST_JOINED = 4  # people in a heading
 MOST_NAMED = 5  # people in a list of notes

@@ -14,9 +14,9 @@ from common.domain.group import People, Quorum, Segment, are_enough
 from common.domain.intervals import offsets
 from common.domain.timezones import local, rfc3339
 from common.domain.window import Window
-from common.meetings.answers import name_people
-from common.meetings.question import CommonTime
 from common.pages.words import BRITISH, write_day, write_time
+from common.scheduling.formatting import name_people
+from common.scheduling.models import CommonTime
 from common.server.pauses import yield_often
 
 LEVELS = 9  # of color

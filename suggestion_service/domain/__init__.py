@@ -1,0 +1,1 @@
+"""Pure functions that choose meetings from the common time of a group."""
