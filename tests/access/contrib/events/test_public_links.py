@@ -12,6 +12,8 @@ from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access import authentication
 from user_service.access.authentication import identify
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.access import Credentials
 from user_service.contrib.events.keys import new_key
 from user_service.store import keys
 
@@ -117,6 +119,22 @@ def test_answers_belong_to_the_user_and_not_to_the_address(
     assert ask("GET", path, key).status_code == 404
     assert ask("GET", f"/events/{lunch}").json()["people"] == []
     assert ask("PUT", path, later, {"intervals": []}).status_code == 201  # the name is free
+
+
+def test_next_owner_of_an_email_is_not_the_participant_in_an_event_that_was_already_loaded(
+    lunch: str, ann: str, root: str, ask: Ask, add: Any, issue: Issue
+) -> None:
+    """The store hides deleted users, but an email can change hands between loading an event and checking access."""
+    aggregate = event_store.get(lunch)
+    [participant] = aggregate.answers.values()
+    assert Credentials(caller=identify(ann)).is_person(participant)
+
+    assert ask("DELETE", f"/users/{ANN}", root).status_code == 204
+    add(ANN, name="Another Ann")
+    next_owner = Credentials(caller=identify(issue(ANN)))
+
+    assert not next_owner.is_person(participant)
+    assert next_owner.find_own(aggregate) is None
 
 
 def test_organizer_does_not_read_the_address_of_a_deleted_user(

@@ -99,6 +99,21 @@ def test_bad_answer_is_refused_with_the_field_to_correct(call: Any, lunch: Any, 
     assert call("GET", lunch.path).json()["people"] == []
 
 
+@pytest.mark.parametrize(
+    ("day", "status"), [("2030-01-06", 400), ("2030-01-07", 201), ("2030-01-11", 201), ("2030-01-12", 400)]
+)
+def test_response_may_have_dates_from_one_day_before_to_two_days_after_the_event(
+    call: Any, lunch: Any, day: str, status: int
+) -> None:
+    """The event is on 8 and 9 January. Its hours can fall on these dates in another time zone."""
+    intervals = [TUESDAY_NOON | {"date": day, "if_needed": False}]
+
+    response = call("PUT", f"{lunch.path}/people/Ben", {"intervals": intervals})
+
+    assert response.status_code == status
+    assert response.json().get("intervals") == (intervals if status == 201 else None)
+
+
 @pytest.mark.long
 def test_parallel_answers_do_not_exceed_250_people(call: Any, lunch: Any, answer: Any) -> None:
     for number in range(245):

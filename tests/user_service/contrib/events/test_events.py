@@ -164,6 +164,14 @@ def test_closed_event_accepts_answers_from_the_organizer_only(call: Any, make: A
         assert call("PUT", f"{event.path}/people/Ben", body, event.key).status_code == 201
 
 
+@pytest.mark.parametrize(("now", "state"), [("2030-01-07T16:59:59Z", "open"), ("2030-01-07T17:00:00Z", "closed")])
+def test_event_closes_exactly_at_its_deadline(call: Any, make: Any, now: str, state: str) -> None:
+    event = make(closes_at="2030-01-07T18:00:00+01:00")
+
+    with time_machine.travel(datetime.fromisoformat(now), tick=False):
+        assert call("GET", event.path).json()["state"] == state
+
+
 def test_event_is_closed_while_it_has_an_agreed_time(call: Any, lunch: Any) -> None:
     slot = {"start": "2030-01-08T11:30:00Z", "end": "2030-01-08T12:30:00Z"}
 

@@ -1,6 +1,6 @@
 """Events on weekdays that agree on a series of meetings."""
 
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import Any
 
 import django_redis
@@ -14,6 +14,7 @@ from time_machine import TimeMachineFixture
 from common.contrib.people.visitor import ZONE_COOKIE
 from common.domain.week import DAYS
 from tests.support.pages import read_form
+from tests.support.problems import faults
 from tests.user_service.contrib.visits import create, press, save
 from user_service.contrib.events import store as events
 from user_service.contrib.events.reservations import free_strays, hold
@@ -96,6 +97,16 @@ def test_slot_is_the_next_meeting_and_the_event_outlives_the_last(choir, call):
     assert event["expires_at"] == "2030-05-09T18:30:00Z"
 
 
+@pytest.mark.parametrize(
+    ("now", "next_date"), [("2030-03-12T19:29:59Z", "2030-03-12"), ("2030-03-12T19:30:00Z", "2030-03-19")]
+)
+def test_slot_moves_to_the_next_meeting_exactly_when_one_ends(choir, call, now, next_date):
+    call("PUT", f"{choir.path}/slot", SERIES, choir.key)
+
+    with time_machine.travel(datetime.fromisoformat(now), tick=False):
+        assert call("GET", choir.path).json()["slot"]["start"] == f"{next_date}T19:00:00+01:00"
+
+
 def test_calendar_has_one_entry_that_repeats(choir, call):
     call("PUT", f"{choir.path}/slot", SERIES, choir.key)
 
@@ -172,6 +183,45 @@ def test_series_that_cannot_be_is_refused_and_changes_nothing(choir, call, chang
     assert answer.status_code == 400
     assert (answer.json()["errors"][0]["field"], answer.json()["errors"][0]["code"]) == (field, code)
     assert call("GET", choir.path).json()["slot"] is None
+
+
+@pytest.mark.parametrize(
+    ("first", "second"), [("2030-01-22", "2030-02-26"), ("2030-05-28", "2030-06-25"), ("2030-05-21", "2030-06-18")]
+)
+def test_monthly_series_can_start_up_to_the_28th(choir, call, first, second):
+    body = {"start": f"{first}T18:00:00Z", "end": f"{first}T19:00:00Z", "repeat": "monthly", "until": second}
+
+    response = call("PUT", f"{choir.path}/slot", body, choir.key)
+
+    assert response.status_code == 200, response.content
+    busy = call("GET", f"/users/ann@example.org/busy?start={first}&end={second}T23:00:00Z").json()["busy"]
+    assert [interval["start"][:10] for interval in busy] == [first, second]
+
+
+def test_monthly_series_cannot_start_on_the_29th(choir, call):
+    body = {"start": "2030-01-29T18:00:00Z", "end": "2030-01-29T19:00:00Z", "repeat": "monthly", "until": "2030-04-30"}
+
+    assert faults(call("PUT", f"{choir.path}/slot", body, choir.key)) == [("start", "fifth_week")]
+
+
+@pytest.mark.parametrize(
+    ("local_time", "expected"),
+    [
+        ("01:45", ["2030-03-24T00:45Z", "2030-03-31T00:45Z", "2030-04-06T23:45Z"]),
+        ("02:00", ["2030-03-24T01:00Z", "2030-04-07T00:00Z"]),
+        ("02:45", ["2030-03-24T01:45Z", "2030-04-07T00:45Z"]),
+        ("03:00", ["2030-03-24T02:00Z", "2030-03-31T01:00Z", "2030-04-07T01:00Z"]),
+    ],
+)
+def test_series_omits_a_local_time_that_dst_skips(choir, call, local_time, expected):
+    """On 31 March 2030, Berlin goes from 02:00 to 03:00."""
+    start = datetime.fromisoformat(f"2030-03-24T{local_time}+01:00")
+    end = start + timedelta(minutes=15)
+    body = {"start": start.isoformat(), "end": end.isoformat(), "repeat": "weekly", "until": "2030-04-07"}
+
+    assert call("PUT", f"{choir.path}/slot", body, choir.key).status_code == 200
+
+    assert busy_starts(call) == [datetime.fromisoformat(text) for text in expected]
 
 
 def test_event_on_dates_has_no_series(lunch, call):
