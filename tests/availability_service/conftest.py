@@ -8,6 +8,14 @@ from rest_framework.test import APIClient
 
 from tests.support.neighbour import Neighbour
 from tests.support.servers import Service
+from tests.support.service_settings import use_service_settings
+
+
+@pytest.fixture(scope="package", autouse=True)
+def service_settings() -> Iterator[None]:
+    """Run this package with the settings of availability-service."""
+    with use_service_settings("availability_service.settings"):
+        yield
 
 
 @pytest.fixture
@@ -22,14 +30,14 @@ def common(client: APIClient, users: Service) -> Callable[..., Any]:
     return ask
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def neighbour() -> Iterator[Neighbour]:
     """Stand in for user-service."""
     with Neighbour() as started:
         yield started
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def service(neighbour: Neighbour) -> Iterator[Service]:
     """A running availability-service that calls the neighbour."""
     with Service("availability-service", USER_SERVICE_URL=neighbour.url) as running:

@@ -57,7 +57,7 @@ class Fingers:
         self._send("touchEnd")
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def browser() -> Iterator[Browser]:
     """Chromium."""
     with sync_playwright() as playwright:
@@ -66,7 +66,7 @@ def browser() -> Iterator[Browser]:
         running.close()
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def system(browser: Browser, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
     """The system, with one worker per service and a key to encrypt the addresses of calendars."""
     settings = {"WEB_CONCURRENCY": "1", "CALENDAR_KEYS": Fernet.generate_key().decode()}

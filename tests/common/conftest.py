@@ -8,9 +8,17 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.neighbour import Neighbour
+from tests.support.service_settings import use_service_settings
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package", autouse=True)
+def service_settings() -> Iterator[None]:
+    """Run this package with the settings of a minimal service."""
+    with use_service_settings("tests.common.settings"):
+        yield
+
+
+@pytest.fixture(scope="package")
 def _client() -> APIClient:
     """A client that checks no schemas: the views of these tests have none."""
     return APIClient(raise_request_exception=False)

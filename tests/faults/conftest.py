@@ -7,7 +7,7 @@ import pytest
 from tests.support.servers import Redis, Service, eventually
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def running_redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
     with Redis(tmp_path_factory.mktemp("redis")) as running:
         yield running
@@ -21,7 +21,7 @@ def redis(running_redis: Redis) -> Redis:
     return running_redis
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def running_users(running_redis: Redis) -> Iterator[Service]:
     with Service("user-service", REDIS_URL=running_redis.url) as service:
         yield service

@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def program() -> Callable[[str], str]:
     """A function that returns the path of a program, and skips the test without it."""
 

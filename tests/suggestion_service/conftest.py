@@ -9,9 +9,17 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.servers import Service
+from tests.support.service_settings import use_service_settings
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package", autouse=True)
+def service_settings() -> Iterator[None]:
+    """Run this package with the settings of suggestion-service."""
+    with use_service_settings("suggestion_service.settings"):
+        yield
+
+
+@pytest.fixture(scope="package")
 def availability(users: Service) -> Iterator[Service]:
     """Start availability-service at the URL in the settings of this suite."""
     with Service("availability-service", urlsplit(os.environ["AVAILABILITY_SERVICE_URL"]).port) as service:

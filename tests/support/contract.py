@@ -27,23 +27,24 @@ class CheckedClient(APIClient):
         path = (
             "/" + re.sub(r"<(\w+:)?(\w+)>", r"{\2}", response.resolver_match.route) if response.resolver_match else ""
         )
+        service = settings.SERVICE_NAME
         if media_type == _ERROR:
-            _validator("components/schemas/Problem").validate(orjson.loads(response.content))
-        elif path in _document()["paths"]:
+            _validator(service, "components/schemas/Problem").validate(orjson.loads(response.content))
+        elif path in _document(service)["paths"]:
             call = f"paths/{quote(path.replace('/', '~1'))}/{method}/responses/{response.status_code}"
-            _validator(f"{call}/content/application~1json/schema").validate(orjson.loads(response.content))
+            _validator(service, f"{call}/content/application~1json/schema").validate(orjson.loads(response.content))
         return response
 
 
 @functools.cache
-def _validator(place: str) -> jsonschema_rs.Draft202012Validator:
-    return jsonschema_rs.Draft202012Validator(_document() | {"$ref": f"#/{place}"}, validate_formats=True)
+def _validator(service: str, place: str) -> jsonschema_rs.Draft202012Validator:
+    return jsonschema_rs.Draft202012Validator(_document(service) | {"$ref": f"#/{place}"}, validate_formats=True)
 
 
 @functools.cache
-def _document() -> dict[str, Any]:
+def _document(service: str) -> dict[str, Any]:
     """Return the document. An object may have no member that it does not describe."""
-    folder = settings.SERVICE_NAME.replace("-", "_")
+    folder = service.replace("-", "_")
     document = yaml.load(Path(__file__).parent.parent.joinpath(folder, "openapi.yml").read_text(), yaml.CSafeLoader)
     for schema in document["components"]["schemas"].values():
         if "properties" in schema:

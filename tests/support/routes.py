@@ -40,7 +40,7 @@ def routes_of(service: str) -> list[Route]:
 @cache
 def _read_paths() -> dict[str, list[str]]:
     """Return the paths of each service. The process that runs the tests may have other settings, or none."""
-    env = os.environ | {"DJANGO_SETTINGS_MODULE": "tests.support.every_setting"}
+    env = os.environ | {"DJANGO_SETTINGS_MODULE": "tests.support.combined_settings"}
     printed = subprocess.run(
         [sys.executable, "-m", __name__], env=env, cwd=ROOT, capture_output=True, text=True, check=True
     ).stdout

@@ -17,28 +17,28 @@ exit 1
 """
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def container_engine() -> None:
     """Skip a test that needs Docker where there is none."""
     if reason := engine.why_none():
         pytest.skip(reason)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
     """The Redis of `system`. It accepts any password."""
     with Redis(tmp_path_factory.mktemp("redis")) as running:
         yield running
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def system(redis: Redis) -> Iterator[System]:
     """A system on `redis`, with a password."""
     with System(REDIS_URL=f"redis://default:{PASSWORD}@{HOST}:{redis.port}/0") as running:
         yield running
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
     """A system with one worker per service, behind a proxy, where a Redis that is too old comes first on the PATH."""
     script = tmp_path_factory.mktemp("bin") / "redis-server"
@@ -49,13 +49,13 @@ def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
         yield system
 
 
-@pytest.fixture(scope="session", params=OVERLAYS)
+@pytest.fixture(scope="package", params=OVERLAYS)
 def cluster(request: pytest.FixtureRequest) -> Cluster:
     """The manifests of each overlay in compose/kubernetes."""
     return Cluster(request.param)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def one_redis() -> Cluster:
     """The manifests of the overlay with a Redis in the cluster."""
     return Cluster("one-redis")

@@ -15,7 +15,6 @@ import redis
 import requests
 
 from compose import run
-from tests.environment import SUITES
 from tests.support.commands import command
 from tests.support.problems import assert_problem
 from tests.support.servers import ROOT, Service
@@ -26,7 +25,7 @@ ANN, BOB = "ann@example.org", "bob@example.org"
 ADDED = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login")
 PACKAGES = ("common", *map(run.module, run.SERVICES))
 LONG = pytest.mark.long
-OF_SERVICES = sorted(suite for suite, settings in SUITES.items() if settings)
+OF_SERVICES = ["access", "availability_service", "common", "suggestion_service", "user_service"]
 
 
 @pytest.fixture(scope="module", params=["without the folders", pytest.param("with ADDITIONS=none", marks=LONG)])
@@ -139,7 +138,7 @@ def test_import_contracts_hold(code: Path) -> None:
 def test_all_tests_of_the_core_pass(code: Path, suite: str) -> None:
     """The suite `access` has ACCESS=token."""
     done = subprocess.run(
-        [sys.executable, "-m", "tests", suite, "-q", "-p", "no:cacheprovider"],
+        [sys.executable, "-m", "pytest", f"tests/{suite}", "-q", "-p", "no:cacheprovider"],
         cwd=code,
         capture_output=True,
         text=True,

@@ -11,7 +11,7 @@ from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.node import DataNode
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import RedisWithSentinels
-from tests.support.servers import Service
+from tests.support.servers import RELAXED_TIMEOUTS, Service
 
 BUCKETS = 64
 KEY = "{07}"  # the bucket whose node fails or moves
@@ -53,40 +53,49 @@ def choose_master(nodes: Nodes, emails: Iterable[str]) -> tuple[DataNode, Callab
     return master, lambda email: key_of(email) in buckets
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package", autouse=True)
+def _production_timeouts() -> Iterator[None]:
+    """Use the default timeouts, because these tests measure how long requests wait for a lost node."""
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        for name in RELAXED_TIMEOUTS:
+            monkeypatch.delenv(name)
+        yield
+
+
+@pytest.fixture(scope="package")
 def cluster() -> Iterator[Cluster]:
     """Three masters with one replica each."""
     with Cluster() as running:
         yield running
 
 
-@pytest.fixture(scope="session", params=ENGINES)
+@pytest.fixture(scope="package", params=ENGINES)
 def engine(request: pytest.FixtureRequest) -> str:
     """The name of each engine."""
     return str(request.param)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def nodes(engine: str) -> Iterator[Nodes]:
     """The nodes of an engine, with two replicas for each master."""
     with ENGINES[engine]() as running:
         yield running
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def users(nodes: Nodes) -> Iterator[Service]:
     """user-service on these nodes with REDIS_REPLICAS=1. It runs through all faults."""
     with Service("user-service", None, **nodes.env, REDIS_REPLICAS="1") as running:
         yield running
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def stored(users: Service) -> list[str]:
     """Store people in all buckets, and return their emails."""
     return [people.store(users.url, email.partition("@")[0]) for email in people.emails(150)]
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def table(pytestconfig: pytest.Config) -> list[Row]:
     """The rows of the table, which is printed at the end."""
     return pytestconfig.stash.setdefault(TABLE, [])

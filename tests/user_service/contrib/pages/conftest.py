@@ -14,7 +14,7 @@ def visitor() -> Client:
     return Client(enforce_csrf_checks=True)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def without_redis() -> Iterator[Service]:
     """A running user-service that cannot reach Redis."""
     with Service("user-service", REDIS_URL=f"redis://{HOST}:{free_port()}/0", WEB_CONCURRENCY="1") as running:
