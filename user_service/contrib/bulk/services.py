@@ -13,9 +13,10 @@ from common.api.serializers import BooleanField, Errors, ParsedField, TextField,
 from common.domain import week, window
 from user_service.contrib.calendars import services
 from user_service.contrib.calendars import store as calendars
-from user_service.contrib.calendars.models import AGREED_TIMES, BUSY, Calendar
-from user_service.contrib.calendars.serializers import PushedCalendar, PushedCalendarsField
-from user_service.contrib.calendars.store import TooManyCalendars, are_too_many
+from user_service.contrib.calendars.exceptions import TooManyCalendars
+from user_service.contrib.calendars.models import BUSY, RESERVATIONS_CALENDAR, Calendar, PushedCalendar
+from user_service.contrib.calendars.serializers import PushedCalendarsField
+from user_service.contrib.calendars.store import exceeds_calendar_limit
 from user_service.models import user as models
 from user_service.models.user import User
 from user_service.store import users
@@ -41,10 +42,10 @@ def represent_lines(page: Iterable[User]) -> Iterator[dict[str, Any]]:
         user, stored = listed, dict[str, Calendar]()
         if listed.calendars:
             try:
-                user, stored = calendars.fetch(listed.email)
+                user, stored = calendars.get_user_calendars(listed.email)
             except UnknownUser:  # deleted since the page was read
                 continue
-        stored.pop(AGREED_TIMES, None)  # it follows the events, which are not in the file
+        stored.pop(RESERVATIONS_CALENDAR, None)  # it follows the events, which are not in the file
         pushed = {
             name: {"intervals": each.busy} | ({} if each.tentative == BUSY else {"tentative": each.tentative})
             for name, each in stored.items()
@@ -146,7 +147,7 @@ def upsert_lines(
     and stores nothing.
     """
     before: dict[str, Calendars] = {email: {} for email, line in lines.items() if line.calendars}
-    for _, user, stored in calendars.fetch_many(list(before), ""):
+    for _, user, stored in calendars.iter_user_calendars(list(before), ""):
         before[user.email] = {
             name: PushedCalendar(each.busy, each.tentative) if each.kind == BUSY else None
             for name, each in stored.items()
@@ -154,7 +155,9 @@ def upsert_lines(
     if preview:
         before |= {email: known for email, known in preview.calendars.items() if email in before}
     after = {email: known | dict(lines[email].calendars) for email, known in before.items()}
-    faults = {email: TooManyCalendars() for email, known in before.items() if are_too_many(after[email], known)}
+    faults = {
+        email: TooManyCalendars() for email, known in before.items() if exceeds_calendar_limit(after[email], known)
+    }
     noted: dict[str, set[str]] = {}
 
     def note_changes(email: str, before: User | None) -> User:
@@ -177,5 +180,5 @@ def upsert_lines(
             preview.calendars[email] = after[email]
         else:
             for name, calendar in changes.items():
-                services.put_busy(email, name, calendar.busy, calendar.tentative)
+                services.save_busy_times(email, name, calendar.busy, calendar.tentative)
     return outcomes, faults, noted

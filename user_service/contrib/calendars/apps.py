@@ -1,40 +1,41 @@
-"""The Django application of calendars."""
+"""App configuration."""
 
 from typing import Any
 
 from django.apps import AppConfig
-from django.conf import settings
-from django.core.checks import CheckMessage, Error, register
+from django.core.checks import register
 
+from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.models import Calendar
 
 
 class CalendarsConfig(AppConfig):
-    """Revokes the access to calendars of deleted users. Agreed times of events are in a calendar, too."""
+    """Calendars as a source of busy times. Other apps store their reservations in a calendar, too."""
 
     name = "user_service.contrib.calendars"
 
     def ready(self) -> None:
-        from user_service.store import users  # noqa: PLC0415  needs the settings
+        from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
+        from user_service.store import users  # noqa: PLC0415
         from user_service.users import UserView  # noqa: PLC0415
 
         register(check_settings)
-        users.deleted.connect(disconnect)
+        users.deleted.connect(on_user_deleted)
+        worker.repair_due.connect(on_repair_due)
         UserView.related = {**UserView.related, "Calendars": "calendars"}
 
 
-def disconnect(*, user: Any, calendars: list[bytes], **_: Any) -> None:
-    """Revoke the access to the calendars of a deleted user."""
-    from user_service.contrib.calendars.connect import services  # noqa: PLC0415  needs the settings
-
-    services.disconnect(user=user, calendars=map(Calendar.decode, calendars))
+# The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.
 
 
-def check_settings(**kwargs: Any) -> list[CheckMessage]:
-    """Refuse settings that are for tests only: users choose the addresses of calendars, and URLs get their tokens."""
-    numbers = {"CALENDAR_PRIVATE_NETWORKS": "E005", "GOOGLE_URL": "E007", "MICROSOFT_URL": "E007"}
-    return [
-        Error(f"{name} is for tests only.", hint=f"Unset {name}.", id=f"user_service.{number}")
-        for name, number in numbers.items()
-        if settings.PRODUCTION and getattr(settings, name)
-    ]
+def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None:
+    """Revoke W2Meet's access to the calendars of a deleted user."""
+    from user_service.contrib.calendars.connect import services  # noqa: PLC0415
+
+    services.revoke_access(user=user, calendars=map(Calendar.decode, calendars))
+
+
+def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
+    from user_service.contrib.calendars import tasks  # noqa: PLC0415
+
+    tasks.resume_abandoned_calendars(page)

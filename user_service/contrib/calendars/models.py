@@ -1,111 +1,307 @@
-"""Calendars and busy time. Minutes are counted since 1970 in UTC."""
+"""Calendars and their stored form. Times are minutes since the Unix epoch."""
 
 import base64
 import secrets
+import zlib
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field, fields, replace
-from typing import Any, Self
+from dataclasses import dataclass, field, replace
+from enum import StrEnum
+from typing import Any, NamedTuple, Self, TypedDict
 
 import orjson
 
 from common.domain.completeness import Known
-from common.domain.intervals import Intervals, pack, unpack
+from common.domain.intervals import Interval, Intervals, pack, unpack
 
+# The reserved name of the calendar that holds a user's reservations for events and bookings.
+RESERVATIONS_CALENDAR = "w2meet-events"
+MAX_CALENDARS = 20  # per user
+MAX_SELECTED_CALENDARS = 50  # per account: the limit of one free/busy query at Google
+
+_REDACTED_NAME = "a calendar of this account"
+
+
+class CalendarKind(StrEnum):
+    """The source of a calendar's busy times."""
+
+    BUSY = "busy"  # pushed through the API
+    UPLOAD = "upload"
+    FEED = "feed"
+    CALDAV = "caldav"
+    GOOGLE = "google"
+    MICROSOFT = "microsoft"
+
+
+class SyncStatus(StrEnum):
+    """The outcome of a calendar's last sync."""
+
+    WAITING = "waiting"  # not synced or not connected yet
+    OK = "ok"
+    FAILING = "failing"  # retried automatically
+    REFUSED = "refused"  # the user has to act
+
+
+class TentativePolicy(StrEnum):
+    """How tentative events are treated."""
+
+    BUSY = "busy"
+    FREE = "free"
+
+
+OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
+# Accounts contain several calendars, and the user can select which of them to sync.
+ACCOUNT_KINDS = (*OAUTH_KINDS, CalendarKind.CALDAV)
+
+# BRIDGE: CalendarKind.*, SyncStatus.*, TentativePolicy.*
 ALL_KINDS = BUSY, UPLOAD, FEED, CALDAV, GOOGLE, MICROSOFT = "busy", "upload", "feed", "caldav", "google", "microsoft"
 STATES = WAITING, OK, FAILING, REFUSED = "waiting", "ok", "failing", "refused"
 FREE = "free"
-AGREED_TIMES = "w2meet-events"  # the calendar with the agreed times of all events. No other may have this name.
-_FOR_READING = ("kept", "progress")
-_UNNAMED = "a calendar of this account"
+
+
+class CalendarCredentials(TypedDict, total=False):
+    """The decrypted content of `Calendar.secret`."""
+
+    # Feeds and CalDAV
+    url: str
+    username: str
+    password: str
+    # Google and Microsoft
+    refresh_token: str
+    access_token: str
+    expires_at: int  # of the access token, in seconds since the epoch
+    scope: str
+    names: dict[str, str]  # the display names of the selected calendars, by id
+    # The selected calendars of an account: URLs for CalDAV, otherwise ids
+    calendars: list[str]
+
+
+class PushedCalendar(NamedTuple):
+    """The content of a calendar of the kind `busy`, as exported and imported."""
+
+    busy: Intervals
+    tentative: str
 
 
 @dataclass(frozen=True, slots=True)
-class Missing:
-    """One of the calendars of an account that cannot be read."""
+class MissingCalendar:
+    """A calendar of an account that failed to sync while others succeeded."""
 
     name: str
     reason: str
 
 
+class RemoteBusyTimes(NamedTuple):
+    """The result of the last successful sync of one calendar of an account."""
+
+    busy: Intervals
+    unread_events: int
+
+
+@dataclass(frozen=True, slots=True)
+class SyncState:
+    """What the sync of an account stores for its next run.
+
+    Attributes:
+        remote_calendars: The busy times of each calendar of the account, by a hash of its id or URL.
+        caldav_state: The discovery result and the sync tokens of the CalDAV client.
+        timezone: The user's time zone when `caldav_state` was stored.
+        encrypted_names: The names of all calendars of a CalDAV account.
+        full_sync_due: When Google is next queried for the whole window, in seconds since the epoch.
+
+    """
+
+    remote_calendars: Mapping[str, RemoteBusyTimes] = field(default_factory=dict)
+    caldav_state: dict[str, Any] | None = None
+    timezone: str | None = None
+    encrypted_names: str | None = None
+    full_sync_due: int | None = None
+
+    def encode(self) -> bytes:
+        parts = {key: (pack(busy), unread) for key, (busy, unread) in self.remote_calendars.items()}
+        notes = {
+            "state": self.caldav_state,
+            "timezone": self.timezone,
+            "names": self.encrypted_names,
+            "far_due": self.full_sync_due,
+        }
+        stored: dict[str, Any] = {"parts": parts} if parts else {}
+        stored["notes"] = {key: value for key, value in notes.items() if value is not None}
+        return orjson.dumps(stored)
+
+    @classmethod
+    def decode(cls, data: bytes) -> Self:
+        stored = orjson.loads(data or b"{}")
+        parts, notes = stored.get("parts", {}), stored.get("notes", {})
+        return cls(
+            remote_calendars={key: RemoteBusyTimes(unpack(part[0]), part[1]) for key, part in parts.items()},
+            caldav_state=notes.get("state"),
+            timezone=notes.get("timezone"),
+            encrypted_names=notes.get("names"),
+            full_sync_due=notes.get("far_due"),
+        )
+
+
+# The stored JSON key of each attribute, in stored order. The keys are a released format and must not change.
+_RECORD_KEYS = {
+    "name": "name",
+    "kind": "kind",
+    "generation": "generation",
+    "state": "state",
+    "tentative": "tentative",
+    "reason": "reason",
+    "host": "host",
+    "owner": "owner",
+    "account": "account",
+    "as_of": "as_of",
+    "next_read": "next_read",
+    "covers": "covers",
+    "busy": "busy",
+    "unread_events": "unread_events",
+    "missing": "missing",
+    "failures": "failures",
+    "secret": "secret",
+    "validators": "validators",
+    "digest": "digest",
+}
+# These can hold megabytes, so they are stored in a separate hash, the sync cache.
+_SYNC_CACHE_KEYS = {"kept": "kept", "progress": "progress"}
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Calendar:
-    """A calendar as it is stored: without titles, places and people.
+    """A source of busy times. Event titles, locations and attendees are never stored.
 
-    - `owner`: the email of its owner there, if it is not the user's
-    - `account`: the email of a connected account at Google or Microsoft
-    - `missing`: the calendars of an account that cannot be read, while others can
-    - `generation`: changes with each PUT; results of reading an older one are dropped
-    - `secret`: the address and password, or the refresh token, encrypted
-    - `kept`: times and rules of a file's events, from which the busy time of later days is computed
-    - `validators`: sent to the server of a feed so that it can answer that nothing has changed
-    - `digest`: the settings with which a feed was read last, and a hash of its content
-    - `progress`: what the last read of an account found in each of its calendars
-    - `unknown`: the fields that only a later release knows: they are stored again, and shown to nobody
+    Attributes:
+        kind: A CalendarKind, unless a later release wrote the record.
+        generation: Changes whenever the calendar is replaced. Sync results of an older generation are discarded.
+        state: A SyncStatus.
+        tentative: A TentativePolicy.
+        reason: The error message of the last sync.
+        owner: The user's addresses in this calendar, comma-separated, if they differ from the user's email.
+        account: The email of the connected Google or Microsoft account.
+        as_of: The time of the last successful sync.
+        covers: The interval for which the busy times are known.
+        unread_events: The number of events that could not be parsed completely.
+        failures: The number of consecutive failed or incomplete syncs.
+        secret: The encrypted CalendarCredentials.
+        kept: Use `get_file` or `reservations`, depending on the calendar.
+        validators: The ETag and Last-Modified headers of a feed, for conditional requests.
+        digest: The parameters of a feed's last sync, followed by a hash of its content.
+        progress: Use `sync_state`.
+        unknown: Fields of a later release. They are stored again but never shown.
+
     """
 
     name: str
     kind: str
     generation: str = field(default_factory=lambda: secrets.token_hex(8))
-    state: str = WAITING
-    tentative: str = BUSY
+    state: str = SyncStatus.WAITING
+    tentative: str = TentativePolicy.BUSY
     reason: str = ""
     host: str = ""
     owner: str = ""
     account: str = ""
     as_of: int | None = None
     next_read: int | None = None
-    covers: tuple[int, int] | None = None
+    covers: Interval | None = None
     busy: Intervals = ()
     unread_events: int = 0
-    missing: tuple[Missing, ...] = ()
+    missing: tuple[MissingCalendar, ...] = ()
     failures: int = 0
     secret: str = ""
-    kept: bytes = b""
+    kept: bytes = b""  # BRIDGE: outside this app, use `reservations` and `for_reservations`
     validators: tuple[str, str] = ("", "")
     digest: str = ""
     progress: bytes = b""
     unknown: Mapping[str, Any] = field(default_factory=dict)
 
-    def encode(self) -> bytes:
-        """Return the calendar as JSON, without the large fields that only its next reading needs."""
-        values = {name: getattr(self, name) for name in self.__slots__ if name not in (*_FOR_READING, "unknown")}
-        return orjson.dumps({**values, "busy": pack(self.busy), **self.unknown})
-
-    def encode_for_reading(self) -> bytes:
-        """Return the fields that only its next reading needs as JSON: up to some megabytes."""
-        return orjson.dumps({name: base64.b64encode(getattr(self, name)).decode() for name in _FOR_READING})
-
     @classmethod
-    def decode(cls, text: bytes, for_reading: bytes | None = None) -> Self:
-        """Decode both JSON texts. Older versions stored all fields in the first."""
-        stored = orjson.loads(text) | (orjson.loads(for_reading) if for_reading else {})
-        values = {each.name: stored.pop(each.name) for each in fields(cls) if each.name in stored}
-        values |= {name: base64.b64decode(values.get(name, "")) for name in _FOR_READING}
-        values |= {"busy": unpack(values["busy"]), "validators": tuple(values["validators"]), "unknown": stored}
-        values["covers"] = tuple(values["covers"]) if values["covers"] else None
-        values["missing"] = tuple(Missing(each["name"], each["reason"]) for each in values.get("missing", []))
-        return cls(**values)
+    def for_reservations(cls, reservations: dict[str, Interval], *, busy: Intervals, as_of: int) -> Self:
+        """Return the reservations calendar with these reservations, by their stored key."""
+        return cls(
+            name=RESERVATIONS_CALENDAR,
+            kind=CalendarKind.BUSY,
+            state=SyncStatus.OK,
+            as_of=as_of,
+            busy=busy,
+            kept=orjson.dumps(reservations),
+        )
+
+    @property
+    def reservations(self) -> dict[str, Interval]:
+        """The reservations by their stored key. Empty for any calendar but the reservations calendar."""
+        if not is_reservations_calendar(self):
+            return {}
+        return {key: (start, end) for key, (start, end) in orjson.loads(self.kept).items()}
+
+    @property
+    def sync_state(self) -> SyncState:
+        return SyncState.decode(self.progress)
+
+    @property
+    def tentative_is_busy(self) -> bool:
+        return self.tentative != TentativePolicy.FREE
+
+    def get_file(self, max_bytes: int) -> bytes:
+        """Return the start of the uploaded file. After the first sync, it holds only event times and rules."""
+        return zlib.decompressobj().decompress(self.kept, max_bytes)
+
+    def with_file(self, file: bytes) -> Self:
+        return replace(self, kept=zlib.compress(file))
+
+    def with_sync_state(self, sync_state: SyncState) -> Self:
+        return replace(self, progress=sync_state.encode())
 
     def hide_names(self) -> Self:
-        """Return the calendar as others see it: the names of an account's calendars are for its owner."""
-        return replace(self, missing=tuple(replace(each, name=_UNNAMED) for each in self.missing))
+        """Return the calendar as shown to others: only the owner may see the names of an account's calendars."""
+        return replace(self, missing=tuple(replace(missing, name=_REDACTED_NAME) for missing in self.missing))
+
+    def encode(self) -> bytes:
+        """Return the JSON record, without the fields of the sync cache."""
+        record = {key: getattr(self, attribute) for attribute, key in _RECORD_KEYS.items()}
+        record["busy"] = pack(self.busy)
+        record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
+        record.update(self.unknown)
+        return orjson.dumps(record)
+
+    def encode_for_reading(self) -> bytes:
+        cache = {key: getattr(self, attribute) for attribute, key in _SYNC_CACHE_KEYS.items()}
+        return orjson.dumps({key: base64.b64encode(value).decode() for key, value in cache.items()})
+
+    @classmethod
+    def decode(cls, record: bytes, sync_cache: bytes | None = None) -> Self:
+        """Decode a record and, optionally, its sync cache. Earlier releases stored all fields in the record."""
+        stored = orjson.loads(record)
+        if sync_cache:
+            stored.update(orjson.loads(sync_cache))
+        values = {attribute: stored.pop(key) for attribute, key in _RECORD_KEYS.items() if key in stored}
+        for attribute, key in _SYNC_CACHE_KEYS.items():
+            values[attribute] = base64.b64decode(stored.pop(key, ""))
+        values["busy"] = unpack(values["busy"])
+        values["validators"] = tuple(values["validators"])
+        values["covers"] = tuple(values["covers"]) if values["covers"] else None
+        values["missing"] = tuple(MissingCalendar(item["name"], item["reason"]) for item in values.get("missing", []))
+        return cls(**values, unknown=stored)
 
 
-def has_agreed_times(calendar: Calendar) -> bool:
-    """Tell the calendar with the agreed times of events from one that a user has pushed under its name."""
-    return calendar.name == AGREED_TIMES and calendar.kind == BUSY and bool(calendar.kept)
+def is_reservations_calendar(calendar: Calendar) -> bool:
+    """Distinguish the reservations calendar from one that a user pushed under its name in an earlier release.
+
+    The calendar must have been loaded with its sync cache.
+    """
+    return calendar.name == RESERVATIONS_CALENDAR and calendar.kind == CalendarKind.BUSY and bool(calendar.kept)
 
 
-def summarize(calendars: Collection[Calendar]) -> dict[str, Any]:
-    """Return the fields of Known for the calendars of a user, or an empty dict if there are none."""
-    # Agreed times are always up to date, so they say nothing about how well the others are known.
-    read = [each for each in calendars if each.name != AGREED_TIMES] or calendars
-    if not read:
+def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:
+    """Return the combined sync status of a user's calendars in its stored form, or {} if there are none."""
+    # Reservations are always current, so they would hide how stale the other calendars are.
+    synced = [calendar for calendar in calendars if calendar.name != RESERVATIONS_CALENDAR] or calendars
+    if not synced:
         return {}
     return Known(
-        as_of=min((each.as_of for each in read if each.as_of is not None), default=None),
-        is_stale=any(each.state in (FAILING, REFUSED) for each in read),
-        is_unread=any(each.as_of is None for each in read),
-        until=min((each.covers[1] for each in read if each.covers), default=None),
-        is_partial=any(each.unread_events or each.missing for each in read),
+        as_of=min((calendar.as_of for calendar in synced if calendar.as_of is not None), default=None),
+        is_stale=any(calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED) for calendar in synced),
+        is_unread=any(calendar.as_of is None for calendar in synced),
+        until=min((calendar.covers[1] for calendar in synced if calendar.covers), default=None),
+        is_partial=any(calendar.unread_events or calendar.missing for calendar in synced),
     )._asdict()

@@ -6,43 +6,31 @@ A calendar changes in one step with the busy time in the record of its user.
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from http import HTTPStatus
 from itertools import chain
 from typing import NamedTuple
 
-from common.api.exceptions import Conflict, Problem
+from common.api.exceptions import Conflict
 from common.domain.intervals import merge, pack
 from common.server.pauses import yield_often
-from user_service.contrib.calendars.models import AGREED_TIMES, BUSY, Calendar, has_agreed_times, summarize
+from user_service.contrib.calendars.exceptions import TooManyCalendars, UnknownCalendar
+from user_service.contrib.calendars.models import (
+    BUSY,
+    MAX_CALENDARS,
+    RESERVATIONS_CALENDAR,
+    Calendar,
+    is_reservations_calendar,
+    summarize_sync_status,
+)
 from user_service.models.user import User, decode
 from user_service.store import keys
 from user_service.store.connection import Command, change_if, command, find_due, run, run_all, write, write_all
 from user_service.store.users import ATTEMPTS, TooManyChanges, UnknownUser
 
-MAX_CALENDARS = 20  # of a user
-
 Edit = Callable[[User, Calendar | None], Calendar | None]
-Stored = dict[str, Calendar]  # all calendars of a user, by name
+CalendarsByName = dict[str, Calendar]  # all calendars of a user, by name
 
 # When this process last claimed a calendar of each bucket, on the monotonic clock.
 _claimed_at: dict[str, float] = {}
-
-
-class UnknownCalendar(Problem):
-    """The user has no calendar of this name."""
-
-    status_code = HTTPStatus.NOT_FOUND
-    default_code = "unknown-calendar"
-
-    def __init__(self, name: str) -> None:
-        super().__init__(f"There is no calendar {name}.")
-
-
-class TooManyCalendars(Conflict):
-    """The user has the largest allowed number of calendars."""
-
-    default_code = "too-many-calendars"
-    default_detail = f"A user has at most {MAX_CALENDARS} calendars."
 
 
 class Claim(NamedTuple):
@@ -53,23 +41,23 @@ class Claim(NamedTuple):
     token: str
 
 
-def are_too_many(after: Collection[str], before: Collection[str]) -> bool:
+def exceeds_calendar_limit(after: Collection[str], before: Collection[str]) -> bool:
     """Return whether these are too many calendars. A user who already has too many may keep that number."""
-    own, own_before = ({*names} - {AGREED_TIMES} for names in (after, before))
+    own, own_before = ({*names} - {RESERVATIONS_CALENDAR} for names in (after, before))
     return len(own) > max(MAX_CALENDARS, len(own_before))
 
 
-def fetch(email: str, name: str = "") -> tuple[User, dict[str, Calendar]]:
+def get_user_calendars(email: str, name: str = "") -> tuple[User, dict[str, Calendar]]:
     """Return a user and their calendars by name, in order. Raise UnknownUser.
 
     Only the calendar `name` has what its reading needs, which may be megabytes.
     """
-    for _, user, calendars in fetch_many([email], name):
+    for _, user, calendars in iter_user_calendars([email], name):
         return user, calendars
     raise UnknownUser(email)
 
 
-def fetch_many(emails: Sequence[str], name: str) -> Iterator[tuple[bytes, User, Stored]]:
+def iter_user_calendars(emails: Sequence[str], name: str) -> Iterator[tuple[bytes, User, CalendarsByName]]:
     """Read these users now. Yield the record, the user and the calendars of each who exists, as `fetch` does."""
     asked = (
         (
@@ -81,7 +69,9 @@ def fetch_many(emails: Sequence[str], name: str) -> Iterator[tuple[bytes, User, 
     )
     answers = iter(run_all(list(chain.from_iterable(asked))))
 
-    def read(email: str, record: bytes, texts: Mapping[bytes, bytes], kept: bytes | None) -> tuple[bytes, User, Stored]:
+    def read(
+        email: str, record: bytes, texts: Mapping[bytes, bytes], kept: bytes | None
+    ) -> tuple[bytes, User, CalendarsByName]:
         stored = {each.decode(): text for each, text in sorted(texts.items())}
         found = {each: Calendar.decode(text, kept if each == name else None) for each, text in stored.items()}
         return record, decode(email, record), found
@@ -89,45 +79,47 @@ def fetch_many(emails: Sequence[str], name: str) -> Iterator[tuple[bytes, User, 
     return (read(*each) for each in zip(emails, answers, answers, answers, strict=True) if each[1] is not None)
 
 
-def get(email: str, name: str, kinds: Collection[str] = (), *, for_reading: bool = False) -> tuple[User, Calendar]:
+def get_calendar(
+    email: str, name: str, kinds: Collection[str] = (), *, for_reading: bool = False
+) -> tuple[User, Calendar]:
     """Return a user and one of their calendars. Raise UnknownUser, and UnknownCalendar, also for another kind."""
-    user, stored = fetch(email, name if for_reading else "")
+    user, stored = get_user_calendars(email, name if for_reading else "")
     if name not in stored or (kinds and stored[name].kind not in kinds):
         raise UnknownCalendar(name)
     return user, stored[name]
 
 
-def fetch_agreed_times(emails: Sequence[str]) -> dict[str, Calendar]:
+def get_reservations_calendars(emails: Sequence[str]) -> dict[str, Calendar]:
     """Return the calendar of agreed times of those users who have one, with all of its fields."""
     places = (key(email) for email in emails for key in (keys.calendars, keys.kept))
-    found = iter(run_all([command("HGET", place, AGREED_TIMES) for place in places]))
+    found = iter(run_all([command("HGET", place, RESERVATIONS_CALENDAR) for place in places]))
     pairs = zip(emails, found, found, strict=True)
     return {email: Calendar.decode(text, kept) for email, text, kept in pairs if text}
 
 
-def change(email: str, name: str, edit: Edit, claim: Claim | None = None) -> None:
-    """Store the calendar that `edit` returns, or delete it if that is None, as `change_many` does.
+def change_calendar(email: str, name: str, edit: Edit, claim: Claim | None = None) -> None:
+    """Store the calendar that `edit` returns, or delete it if that is None, as `change_calendars` does.
 
     If the claim is lost, nothing changes. Raise UnknownUser, TooManyCalendars, what `edit` raises, and Conflict for the
     calendar of agreed times.
     """
 
-    def edit_own(user: User, calendars: Stored) -> Calendar | None:
+    def edit_own(user: User, calendars: CalendarsByName) -> Calendar | None:
         before = calendars.get(name)
         # Earlier versions let users give a calendar of their own this name.
-        if name == AGREED_TIMES and (before is None or has_agreed_times(before)):
+        if name == RESERVATIONS_CALENDAR and (before is None or is_reservations_calendar(before)):
             detail = f"The calendar {name} follows the agreed times of events. Use another name, or change the event."
             raise Conflict(detail, "reserved-calendar")
         return edit(user, before)
 
-    if not change_many([email], name, edit_own, claim=claim):
+    if not change_calendars([email], name, edit_own, claim=claim):
         raise UnknownUser(email)
 
 
-def change_many(
+def change_calendars(
     emails: Sequence[str],
     name: str,
-    edit: Callable[[User, Stored], Calendar | None],
+    edit: Callable[[User, CalendarsByName], Calendar | None],
     check: Callable[[], object] = tuple,
     claim: Claim | None = None,
 ) -> bool:
@@ -139,17 +131,17 @@ def change_many(
     held = _hold(claim) if claim else {}
     for _ in range(ATTEMPTS):
         writes = {}
-        for record, user, calendars in yield_often(fetch_many(emails, name)):
+        for record, user, calendars in yield_often(iter_user_calendars(emails, name)):
             before, new = calendars.get(name), edit(user, calendars)
             # Another source is another calendar: fields of a later release may be about the previous one.
             if before and new and (before.generation == new.generation or before.kind == new.kind == BUSY):
                 new = replace(new, unknown=before.unknown)
             after = {each: stored for each, stored in {**calendars, name: new}.items() if stored}
-            if are_too_many(after, calendars):
+            if exceeds_calendar_limit(after, calendars):
                 raise TooManyCalendars
             busy = pack(merge(interval for each in after.values() for interval in each.busy))
             # The counter makes the record differ after each change, as compare-and-set and migrations need.
-            summary = summarize(after.values()) | {"change": (user.calendars.get("change") or 0) + 1}
+            summary = summarize_sync_status(after.values()) | {"change": (user.calendars.get("change") or 0) + 1}
             changed = replace(user, busy=busy, calendars=summary)
             changes = [command("SET", keys.user(user.email), changed.encode())]
             own = keys.calendars(user.email), keys.kept(user.email)
@@ -168,11 +160,13 @@ def change_many(
     raise TooManyChanges
 
 
-def update(
+def update_calendar(
     email: str, name: str, generation: str, edit: Callable[[Calendar], Calendar], claim: Claim | None = None
 ) -> None:
     """Change a calendar, unless it was removed or replaced since it had this generation. Raise what `change` raises."""
-    change(email, name, lambda _, before: edit(before) if before and before.generation == generation else before, claim)
+    change_calendar(
+        email, name, lambda _, before: edit(before) if before and before.generation == generation else before, claim
+    )
 
 
 def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:
@@ -193,7 +187,7 @@ def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:
     return None
 
 
-def forget(claim: Claim) -> None:
+def dequeue(claim: Claim) -> None:
     """Remove a claimed calendar that no longer exists from the queue."""
     write(change_if(_hold(claim), _queue(claim.email, claim.name, None)))
 

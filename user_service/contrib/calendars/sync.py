@@ -8,8 +8,7 @@ import re
 import secrets as random_secrets
 import time
 import zlib
-from collections.abc import Callable, Collection, Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from itertools import islice
 from typing import Any
@@ -20,20 +19,24 @@ from django.conf import settings
 from common.domain.intervals import FOREVER, Intervals, cut, merge, pack, unpack
 from common.domain.timezones import DAY, DAY_MINUTES, MINUTE
 from user_service.contrib.calendars import models
-from user_service.contrib.calendars import store as calendars
-from user_service.contrib.calendars.connect.services import NotConfigured, find_app
-from user_service.contrib.calendars.models import Calendar, Missing
+from user_service.contrib.calendars.connect.providers import get_oauth_app
+from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt_credentials
+from user_service.contrib.calendars.exceptions import ProviderNotConfigured
+from user_service.contrib.calendars.models import Calendar, MissingCalendar
 from user_service.contrib.calendars.sandbox import exceptions
 from user_service.contrib.calendars.sandbox import files as sandbox_files
 from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
-from user_service.contrib.calendars.sandbox.exceptions import CalendarFault, Failing, Refused, UnreadableCalendar
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES, read_calendars
+from user_service.contrib.calendars.sandbox.exceptions import (
+    CalendarParseError,
+    RetryableSyncError,
+    SyncError,
+    UserActionRequired,
+)
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES, parse_calendars
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
-from user_service.contrib.calendars.sandbox.runner import run
-from user_service.contrib.calendars.services import close_secret, now, open_secret, refresh
-from user_service.contrib.calendars.store import Claim, UnknownCalendar
+from user_service.contrib.calendars.sandbox.runner import run_in_sandbox
+from user_service.contrib.calendars.services import current_minute
 from user_service.models.user import User
-from user_service.store import users
 
 DAYS_BACK, DAYS_AHEAD = 1, 400
 MAX_PAUSE = 6 * 60  # minutes
@@ -47,74 +50,40 @@ Part = tuple[Intervals, int]
 logger = logging.getLogger(__name__)
 
 
-def find_horizon() -> tuple[int, int]:
+def get_sync_window() -> tuple[int, int]:
     """Return the minutes between which calendars are read: whole days, so that the window moves once a day."""
-    today = now() - now() % DAY_MINUTES
+    today = current_minute() - current_minute() % DAY_MINUTES
     return today - DAYS_BACK * DAY_MINUTES, today + (DAYS_AHEAD + 1) * DAY_MINUTES
 
 
-def resume_ended(page: Iterable[User]) -> None:
-    """Make calendars of these users due that releases up to 1.2 gave up for good after one bad answer."""
-    for email in [user.email for user in page if user.calendars.get("is_stale")]:
-        with suppress(users.UnknownUser, UnknownCalendar):  # deleted meanwhile
-            for name, calendar in calendars.fetch(email)[1].items():
-                is_connected = calendar.account or calendar.kind in (models.FEED, models.CALDAV)
-                if is_connected and calendar.state == models.REFUSED and calendar.next_read is None:
-                    refresh(email, name)
-
-
-def claim_next() -> Claim | None:
-    """Claim a calendar that is due, for `read`. Return None if none is."""
-    lease = math.ceil(settings.CALENDAR_LEASE_SECONDS)
-    return calendars.claim_due(int(time.time()), lease, random_secrets.token_hex(8))
-
-
-def read(claim: Claim) -> None:
-    """Read a claimed calendar and store its busy time. If that fails, store the reason, and keep the busy time."""
-    try:
-        user, stored = calendars.fetch(claim.email, claim.name)
-        calendar = stored.get(claim.name)
-    except users.UnknownUser:
-        calendar = None
-    if calendar is None or calendar.kind == models.BUSY:
-        calendars.forget(claim)
-        return
-    if calendar.kind not in SOURCES:  # written by a later version: its reader will claim it
-        return
-    result = _read(calendar, user)
-    logger.info("%s calendar read: %s", calendar.kind, result.state)
-    with suppress(users.UnknownUser):  # deleted meanwhile
-        calendars.update(claim.email, claim.name, result.generation, lambda _: result, claim)
-
-
-def _read(calendar: Calendar, user: User) -> Calendar:
-    start, end = find_horizon()
+def sync(calendar: Calendar, user: User) -> Calendar:
+    start, end = get_sync_window()
     try:
         result = SOURCES[calendar.kind](calendar, user, start, end)
-    except CalendarFault as fault:
+    except SyncError as fault:
         return _postpone(fault.calendar or calendar, fault)
     pause = DAY_MINUTES if calendar.kind == models.UPLOAD else settings.CALENDAR_SECONDS / 60
     failures = result.failures if result.failures > calendar.failures else 0
     if failures:  # there was no time for all of it
         pause = min(2**calendar.failures, pause)
-    next_read = max(result.next_read or 0, now() + _spread(pause))
-    return replace(result, state=models.OK, reason="", failures=failures, as_of=now(), next_read=next_read)
+    next_read = max(result.next_read or 0, current_minute() + _spread(pause))
+    return replace(result, state=models.OK, reason="", failures=failures, as_of=current_minute(), next_read=next_read)
 
 
-def _postpone(calendar: Calendar, fault: CalendarFault) -> Calendar:
+def _postpone(calendar: Calendar, fault: SyncError) -> Calendar:
     """Return a calendar that could not be read, with the reason and the time of the next attempt."""
     if calendar.kind == models.UPLOAD:  # the file stays as it is
         return replace(calendar, state=models.REFUSED, reason=fault.reason, next_read=None, kept=b"")
-    first = 1 if isinstance(fault, exceptions.Passing) else settings.CALENDAR_SECONDS / 60
-    pause = DAY_MINUTES if isinstance(fault, Refused) else min(first * 2**calendar.failures, MAX_PAUSE)
-    if isinstance(fault, exceptions.Misconfigured):
+    first = 1 if isinstance(fault, exceptions.TransientSyncError) else settings.CALENDAR_SECONDS / 60
+    pause = DAY_MINUTES if isinstance(fault, UserActionRequired) else min(first * 2**calendar.failures, MAX_PAUSE)
+    if isinstance(fault, exceptions.OperatorActionRequired):
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, fault.reason)
     return replace(
         calendar,
-        state=models.REFUSED if isinstance(fault, Refused) else models.FAILING,
+        state=models.REFUSED if isinstance(fault, UserActionRequired) else models.FAILING,
         reason=fault.reason,
         failures=min(calendar.failures + 1, 10),
-        next_read=now() + _spread(max(pause, fault.retry_after / 60)),
+        next_read=current_minute() + _spread(max(pause, fault.retry_after / 60)),
     )
 
 
@@ -122,12 +91,12 @@ def _spread(minutes: float) -> int:
     return max(1, math.ceil(minutes * (1 + SPREAD * random_secrets.randbelow(100) / 100)))
 
 
-def read_file(calendar: Calendar, user: User, start: int, end: int, *contents: bytes) -> Calendar:
+def sync_file(calendar: Calendar, user: User, start: int, end: int, *contents: bytes) -> Calendar:
     """Read a calendar file or, without one, what is stored of it: an upload, or the part that the last read kept."""
     files = list(contents) or [zlib.decompressobj().decompress(calendar.kept, MAX_BYTES + 1)]
     [(fault, busy, unread, until)], [kept] = _read_calendars([files], calendar, user, start, end)
     if fault:
-        raise UnreadableCalendar(fault)
+        raise CalendarParseError(fault)
     return replace(calendar, busy=_to_intervals(busy), covers=(start, until), kept=kept, unread_events=unread)
 
 
@@ -140,39 +109,41 @@ def read_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     # Earlier releases keep the events, and leave the digest as it was.
     known = "" if calendar.kept else calendar.digest
     validators = calendar.validators if known.startswith(question) else ("", "")
-    url = open_secret(calendar, user)["url"]
-    found, contents = run(http.FETCH_SECONDS, Failing, http.read_feed, find_rules(), url, *validators)
+    url = decrypt_credentials(calendar, user)["url"]
+    found, contents = run_in_sandbox(
+        http.FETCH_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, *validators
+    )
     if not contents:
         return calendar
     digest = question + hashlib.sha256(_STAMP.sub(b"", contents[0])).hexdigest()
     calendar = replace(calendar, validators=tuple(found), digest=digest)
-    return calendar if digest == known else replace(read_file(calendar, user, start, end, *contents), kept=b"")
+    return calendar if digest == known else replace(sync_file(calendar, user, start, end, *contents), kept=b"")
 
 
 def read_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     """Read the calendars of a CalDAV account that have changed. The server is asked for whole days."""
-    secret, stored = open_secret(calendar, user), orjson.loads(calendar.progress or b"{}")
+    secret, stored = decrypt_credentials(calendar, user), orjson.loads(calendar.progress or b"{}")
     notes = stored.get("notes", {})
     # All-day events begin at another time in another time zone.
     state = notes["state"] if notes.get("timezone") == user.timezone else {}
     days = range(start * MINUTE // DAY, -(-end * MINUTE // DAY))
     credentials = http.Credentials(secret["username"], secret["password"])
-    arguments = find_rules(), secret["url"], credentials, state, days, secret.get("calendars", [])
-    found, texts = run(caldav.CALDAV_SECONDS, Failing, caldav.read_account, *arguments)
+    arguments = get_network_policy(), secret["url"], credentials, state, days, secret.get("calendars", [])
+    found, texts = run_in_sandbox(caldav.CALDAV_SECONDS, RetryableSyncError, caldav.fetch_account, *arguments)
     state, counts = found["state"], found["counts"]
     names = {url: name for url, (name, is_counted) in found["names"].items() if is_counted}
-    missing = {url: CalendarFault.unpack(*fault) for url, fault in found["faults"].items()}
+    missing = {url: SyncError.unpack(*fault) for url, fault in found["faults"].items()}
     parts, _ = find_parts(calendar, stored, names)
     left = iter(texts)
     files = [list(islice(left, count)) for count in counts.values()]
     readings, _ = _read_calendars(files, calendar, user, start, end, *state["addresses"]) if files else ([], [])
     for url, (fault, busy, unread, _) in zip(counts, readings, strict=True):
         if fault:
-            missing[url] = UnreadableCalendar(fault)
+            missing[url] = CalendarParseError(fault)
         else:
             parts[url] = _to_intervals(busy), unread
     state["seen"] = {url: version for url, version in state["seen"].items() if url not in missing}
-    notes = {"state": state, "timezone": user.timezone, "names": close_secret(found["names"], calendar, user)}
+    notes = {"state": state, "timezone": user.timezone, "names": encrypt_credentials(found["names"], calendar, user)}
     if len(missing) == len(names):  # the next read begins with another one
         fault = next(iter(missing.values()))
         fault.calendar = replace(calendar, progress=orjson.dumps(stored | {"notes": notes}))
@@ -187,22 +158,24 @@ def read_connected(calendar: Calendar, user: User, start: int, end: int) -> Cale
 
     Google limits the number of requests: the next weeks are read each time, and the far ones once a day.
     """
-    secret, stored = open_secret(calendar, user), orjson.loads(calendar.progress or b"{}")
+    secret, stored = decrypt_credentials(calendar, user), orjson.loads(calendar.progress or b"{}")
     if "refresh_token" not in secret:
-        raise Refused("It is not connected yet.")
+        raise UserActionRequired("It is not connected yet.")
     try:
-        app = find_app(calendar.kind)
-    except NotConfigured as fault:
-        raise exceptions.Misconfigured(str(fault.detail)) from None
+        app = get_oauth_app(calendar.kind)
+    except ProviderNotConfigured as fault:
+        raise exceptions.OperatorActionRequired(str(fault.detail)) from None
     seconds, notes = int(time.time()), stored.get("notes", {})
-    known, are_all_read = find_parts(calendar, stored, secret.get("calendars", [oauth.PRIMARY]))
+    known, are_all_read = find_parts(calendar, stored, secret.get("calendars", [oauth.PRIMARY_CALENDAR]))
     before = {name: busy for name, (busy, _) in known.items()}
     is_near = calendar.kind == models.GOOGLE and are_all_read and seconds < notes.get("far_due", 0)
     until = start + oauth.GOOGLE_MINUTES if is_near else end
-    window = oauth.Period(start, until, user.timezone, calendar.tentative != models.FREE)
-    found, _ = run(oauth.ACCOUNT_SECONDS, Failing, oauth.read_account, app, secret, seconds, before, window)
-    calendar = replace(calendar, secret=close_secret(found["secret"], calendar, user))
-    missing = {name: CalendarFault.unpack(*fault) for name, fault in found["faults"].items()}
+    window = oauth.SyncWindow(start, until, user.timezone, calendar.tentative != models.FREE)
+    found, _ = run_in_sandbox(
+        oauth.ACCOUNT_SECONDS, RetryableSyncError, oauth.fetch_account, app, secret, seconds, before, window
+    )
+    calendar = replace(calendar, secret=encrypt_credentials(found["secret"], calendar, user))
+    missing = {name: SyncError.unpack(*fault) for name, fault in found["faults"].items()}
     if not found["read"]:
         first = next(iter(missing.values()))
         first.calendar = calendar
@@ -218,7 +191,7 @@ def read_connected(calendar: Calendar, user: User, start: int, end: int) -> Cale
 
 # Each reads a calendar of a user between two minutes since 1970, or raises CalendarFault.
 SOURCES: dict[str, Callable[..., Calendar]] = {
-    models.UPLOAD: read_file,
+    models.UPLOAD: sync_file,
     models.FEED: read_feed,
     models.CALDAV: read_caldav,
     models.GOOGLE: read_connected,
@@ -226,9 +199,9 @@ SOURCES: dict[str, Callable[..., Calendar]] = {
 }
 
 
-def find_rules() -> http.Rules:
+def get_network_policy() -> http.NetworkPolicy:
     """Return the settings that limit which servers calendars are fetched from."""
-    return http.Rules(tuple(settings.CALENDAR_PRIVATE_NETWORKS), os.environ.get("REQUESTS_CA_BUNDLE"))
+    return http.NetworkPolicy(tuple(settings.CALENDAR_PRIVATE_NETWORKS), os.environ.get("REQUESTS_CA_BUNDLE"))
 
 
 def _read_calendars(
@@ -237,7 +210,7 @@ def _read_calendars(
     """Return what `read_calendars` does. `addresses` are emails under which the server knows the user."""
     emails = [user.email, *filter(None, calendar.owner.split(",")), *addresses]
     arguments = files, emails, user.timezone, start, end, calendar.tentative != models.FREE
-    return run(sandbox_files.PARSE_SECONDS, UnreadableCalendar, read_calendars, *arguments)
+    return run_in_sandbox(sandbox_files.PARSE_SECONDS, CalendarParseError, parse_calendars, *arguments)
 
 
 def _to_intervals(busy: list[list[int]]) -> Intervals:
@@ -257,7 +230,7 @@ def find_parts(calendar: Calendar, progress: Mapping[str, Any], names: Collectio
 def combine(
     calendar: Calendar,
     parts: Mapping[str, Part],
-    missing: Mapping[str, CalendarFault],
+    missing: Mapping[str, SyncError],
     shown: Mapping[str, str],
     notes: dict[str, Any],
 ) -> Calendar:
@@ -271,14 +244,14 @@ def combine(
     parts = {name: (tuple(cut(busy, start, FOREVER)), unread) for name, (busy, unread) in parts.items()}
     busy = merge(interval for part, _ in parts.values() for interval in part)
     if len(busy) > MAX_BUSY_TIMES:
-        raise UnreadableCalendar(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
+        raise CalendarParseError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
     packed = {_make_key(name): (pack(part), unread) for name, (part, unread) in parts.items()}
     wait = max((fault.retry_after for fault in missing.values()), default=0)
     return replace(
         calendar,
         busy=busy,
         unread_events=sum(unread for _, unread in parts.values()),
-        missing=tuple(Missing(shown.get(name, name), fault.reason) for name, fault in missing.items()),
+        missing=tuple(MissingCalendar(shown.get(name, name), fault.reason) for name, fault in missing.items()),
         next_read=math.ceil((time.time() + wait) / 60),
         progress=orjson.dumps({"parts": packed, "notes": notes}),
     )

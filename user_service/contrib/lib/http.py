@@ -1,4 +1,4 @@
-"""Requests of additions to servers of others, with limits on time and size, and without redirects."""
+"""Outgoing HTTP requests to third-party servers, with limits on time and size and without redirects."""
 
 import io
 from functools import cache
@@ -15,75 +15,85 @@ from requests.adapters import HTTPAdapter
 from requests.utils import DEFAULT_CA_BUNDLE_PATH
 from urllib3.util.ssl_ import create_urllib3_context
 
-MAX_ANSWER_BYTES = 1024 * 1024
+MAX_RESPONSE_BYTES = 1024 * 1024
 
 
 @cache
-def trust(ca_bundle: str | bool) -> SSLContext:
-    """Return a TLS context that trusts the certificates in a file or folder, or those of requests if that is True."""
-    place = ca_bundle if isinstance(ca_bundle, str) else DEFAULT_CA_BUNDLE_PATH
+def get_ssl_context(ca_bundle: str | bool) -> SSLContext:
+    """Return a TLS context that trusts a CA file or directory. `True` selects the default bundle of requests."""
+    path = ca_bundle if isinstance(ca_bundle, str) else DEFAULT_CA_BUNDLE_PATH
     context = create_urllib3_context()
-    context.load_verify_locations(**{"capath" if Path(place).is_dir() else "cafile": place})
+    if Path(path).is_dir():
+        context.load_verify_locations(capath=path)
+    else:
+        context.load_verify_locations(cafile=path)
     return context
 
 
-class TrustingAdapter(HTTPAdapter):
-    """Load trusted certificates once. requests does so for each connection, which takes longer than the request."""
+class CachedTLSAdapter(HTTPAdapter):
+    """Loads the CA certificates once. requests loads them per connection, which takes longer than the request."""
 
     def build_connection_pool_key_attributes(
         self, request: requests.PreparedRequest, verify: Any, cert: Any = None
     ) -> tuple[Any, Any]:
-        """Return where and how to connect; requests calls this before each request."""
-        found: Any = super().build_connection_pool_key_attributes(request, True, cert)
-        return found[0], found[1] | ({"ssl_context": trust(verify)} if found[0]["scheme"] == "https" else {})
+        """Add the cached TLS context. requests calls this before each request."""
+        attributes: Any = super().build_connection_pool_key_attributes(request, True, cert)
+        host_params, pool_kwargs = attributes
+        if host_params["scheme"] == "https":
+            pool_kwargs["ssl_context"] = get_ssl_context(verify)
+        return host_params, pool_kwargs
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:
-        """Leave this to the context, except for the connection to a proxy, which has none."""
+        """Leave verification to the TLS context. Only the connection to a proxy has none."""
         if self.proxy_manager:
             super().cert_verify(conn, url, verify, cert)  # type: ignore[no-untyped-call]
 
 
-class BoundedAdapter(TrustingAdapter):
-    """Limit a whole response to `seconds` and MAX_ANSWER_BYTES.
-
-    Raise requests.Timeout, requests.ConnectionError, or requests.RequestException for a longer response.
-    """
+class BoundedAdapter(CachedTLSAdapter):
+    """Limits a whole response to `seconds` and MAX_RESPONSE_BYTES."""
 
     def __init__(self, seconds: float) -> None:
         self.seconds = seconds
         super().__init__()
 
     def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:  # type: ignore[override]
-        """Return the response with its body read. Ignores `stream` and `timeout`."""
-        options |= {"stream": True, "timeout": self.seconds}
+        """Return the response with its body already read. The `stream` and `timeout` options are ignored.
+
+        Raises:
+            requests.Timeout: The response took too long.
+            requests.ConnectionError: The connection failed.
+            requests.RequestException: The response is too large.
+
+        """
+        options.update(stream=True, timeout=self.seconds)
         try:
-            # Timeouts of requests apply to each read. That of gevent, in its workers, applies to the whole response.
+            # The timeout of requests applies to each read. In gevent workers, this one covers the whole response.
             with gevent.Timeout(self.seconds):
                 response = super().send(request, **options)
-                content = response.raw.read(MAX_ANSWER_BYTES + 1, decode_content=True)
+                content = response.raw.read(MAX_RESPONSE_BYTES + 1, decode_content=True)
         except gevent.Timeout:
-            raise requests.ReadTimeout(f"No answer within {self.seconds:g} s.", request=request) from None
-        except urllib3.exceptions.HTTPError as fault:
-            raise requests.ConnectionError(fault, request=request) from fault
+            raise requests.ReadTimeout(f"No response within {self.seconds:g} s.", request=request) from None
+        except urllib3.exceptions.HTTPError as exc:
+            raise requests.ConnectionError(exc, request=request) from exc
         # Otherwise the next request on this connection could read the rest of this response.
         response.raw.close()
-        if len(content) > MAX_ANSWER_BYTES:
-            raise requests.RequestException(f"The response has more than {MAX_ANSWER_BYTES} bytes.", request=request)
+        if len(content) > MAX_RESPONSE_BYTES:
+            raise requests.RequestException(f"The response has more than {MAX_RESPONSE_BYTES} bytes.", request=request)
         response.raw = io.BytesIO(content)
         return response
 
 
-def bound(session: requests.Session, seconds: float) -> None:
+def limit_session(session: requests.Session, seconds: float) -> None:
     """Make a session use BoundedAdapter, and raise requests.TooManyRedirects instead of following a redirect."""
     session.max_redirects = 0
     for scheme in ("http://", "https://"):
         session.mount(scheme, BoundedAdapter(seconds))
 
 
-def fetch_object(url: str, seconds: float) -> dict[str, Any]:
-    """Return the JSON object at a URL. Raise requests.RequestException for anything else."""
+def fetch_json_object(url: str, seconds: float) -> dict[str, Any]:
+    """Return the JSON object at a URL. Raise requests.RequestException for any other response."""
     with requests.Session() as session:
-        bound(session, seconds)
+        limit_session(session, seconds)
         response = session.get(url, headers={"Accept": "application/json"})
     response.raise_for_status()
     try:
@@ -95,8 +105,8 @@ def fetch_object(url: str, seconds: float) -> dict[str, Any]:
     return document
 
 
-def is_outage(fault: Exception) -> bool:
-    """Return whether the provider cannot be reached or has a fault. Otherwise our settings may be wrong."""
-    if isinstance(fault, requests.HTTPError):
-        return fault.response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR
-    return isinstance(fault, requests.ConnectionError | requests.Timeout)
+def is_outage(exc: Exception) -> bool:
+    """Return whether the server is unreachable or failing. Any other error may be caused by our configuration."""
+    if isinstance(exc, requests.HTTPError):
+        return exc.response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR
+    return isinstance(exc, requests.ConnectionError | requests.Timeout)

@@ -1,8 +1,125 @@
-"""What other additions do in the process of `read_calendars`, which always runs."""
+"""The background worker: a thread pool that runs queued jobs and the periodic tasks of optional apps.
+
+The `read_calendars` command starts it. Apps connect their tasks to its signals in `AppConfig.ready()`.
+"""
+
+import logging
+import signal
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
 from django.dispatch import Signal
 
-began = Signal()  # sent once, with `stop`, an event that ends the process, and whether it `is_short`
-due = Signal()  # sent every two seconds
-# Sent with each `page` of all users, at the start and once more later: repair what earlier releases have left behind.
-repair = Signal()
+from common.api.exceptions import Unavailable
+from user_service.store import users
+
+# How long to wait before polling an empty queue again.
+IDLE_SECONDS = 0.5
+PERIODIC_SECONDS = 2.0
+# The delay of the second repair. During a rolling upgrade, containers of the previous release may write until then.
+REPAIR_SECONDS = 600.0
+# How long to wait before retrying while Redis is down.
+RETRY_SECONDS = 2.0
+REPAIR_PAGE_SIZE = 500
+
+# Sent once. Arguments: `stop`, a threading.Event that is set on shutdown, and `run_once`, true with `--once`.
+worker_started = Signal()
+# Sent every PERIODIC_SECONDS, from a thread of the pool.
+periodic_tasks_due = Signal()
+# Sent for each `page` of all users, at startup and after REPAIR_SECONDS, to repair data of earlier releases.
+repair_due = Signal()
+
+Job = Callable[[], None]
+
+logger = logging.getLogger(__name__)
+
+
+class Worker:
+    """Runs jobs until it receives SIGTERM or SIGINT, then waits for those in progress.
+
+    Args:
+        claim_job: Claims the next job that is due, or returns None.
+        threads: The maximum number of concurrent jobs.
+        run_once: Exit when no job is due, and raise instead of waiting while Redis is down.
+
+    """
+
+    def __init__(self, claim_job: Callable[[], Job | None], *, threads: int, run_once: bool = False) -> None:
+        self._claim_job = claim_job
+        self._threads = threads
+        self._run_once = run_once
+        self._stop = threading.Event()
+        self._running: set[Future[None]] = set()
+        self._next_periodic_run = 0.0
+        self._repair_times: list[float] = []
+
+    def run(self) -> None:
+        """Run the worker. Must be called in the main thread, which handles signals."""
+        for signum in (signal.SIGTERM, signal.SIGINT):
+            # The interrupted main thread may hold the event's lock, so setting the event there could deadlock.
+            signal.signal(signum, lambda *_: threading.Thread(target=self._stop.set).start())
+        # BRIDGE: receivers take `run_once` instead of `is_short`
+        worker_started.send(Worker, stop=self._stop, run_once=self._run_once, is_short=self._run_once)
+        started_at = time.monotonic()
+        self._next_periodic_run = started_at
+        self._repair_times = [started_at, started_at + REPAIR_SECONDS]
+
+        # Threads suffice because jobs mostly wait: calendars are fetched and parsed in sandbox processes.
+        with ThreadPoolExecutor(self._threads) as pool:
+            while not self._stop.is_set():
+                try:
+                    self._collect_finished()
+                    self._submit_periodic_tasks(pool)
+                    job = None if self._is_full else self._claim_job()
+                except Unavailable:
+                    if self._run_once:
+                        raise
+                    self._stop.wait(RETRY_SECONDS)
+                    continue
+                if job:
+                    self._running.add(pool.submit(job))
+                elif not self._running:
+                    if self._run_once:
+                        return
+                    self._stop.wait(IDLE_SECONDS)
+                elif not self._is_full:
+                    wait(self._running, IDLE_SECONDS, FIRST_COMPLETED)
+
+    @property
+    def _is_full(self) -> bool:
+        return len(self._running) == self._threads
+
+    def _collect_finished(self) -> None:
+        """Remove finished jobs. Re-raise a Redis outage; only log other errors, so that they do not stop the worker."""
+        timeout = IDLE_SECONDS if self._is_full else 0
+        finished, self._running = wait(self._running, timeout, FIRST_COMPLETED)
+        for future in finished:
+            exc = future.exception()
+            if isinstance(exc, Unavailable):
+                raise exc
+            if exc:
+                logger.error("A background job failed.", exc_info=exc)
+
+    def _submit_periodic_tasks(self, pool: ThreadPoolExecutor) -> None:
+        if not self._is_full and time.monotonic() >= self._next_periodic_run:
+            self._next_periodic_run = time.monotonic() + PERIODIC_SECONDS
+            self._running.add(pool.submit(self._run_periodic_tasks))
+
+    def _run_periodic_tasks(self) -> None:
+        if self._repair_times and time.monotonic() >= self._repair_times[0]:
+            # Remove it first: a repair reads all users, so the next periodic run may start before it ends.
+            repair_time = self._repair_times.pop(0)
+            try:
+                self._repair_users()
+            except Unavailable:
+                self._repair_times.insert(0, repair_time)
+                raise
+        periodic_tasks_due.send(Worker)
+
+    def _repair_users(self) -> None:
+        for page in users.fetch_pages(REPAIR_PAGE_SIZE):
+            if self._stop.is_set():
+                return
+            repair_due.send(Worker, page=page)

@@ -41,7 +41,7 @@ class NotificationsConfig(AppConfig):
         register(check_settings)
         if settings.MAIL_URL:
             monitoring.collectors.append(MailMetrics())
-            worker.began.connect(start_mail)
+            worker.worker_started.connect(start_mail)
 
 
 def start_mail(stop: threading.Event, *, is_short: bool, **_: Any) -> None:

@@ -26,7 +26,7 @@ from common.api.exceptions import Unavailable
 from common.server import monitoring
 from user_service.access import authentication
 from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller
-from user_service.contrib.lib.http import fetch_object, is_outage
+from user_service.contrib.lib.http import fetch_json_object, is_outage
 from user_service.contrib.openid import store
 from user_service.models.user import User
 from user_service.store import tokens
@@ -118,9 +118,9 @@ class Provider:
         """Fetch the metadata and the keys. Raise Unavailable."""
         with monitoring.measure_downstream(NAME):
             try:
-                description = fetch_object(f"{self.issuer.rstrip('/')}{DISCOVERY_PATH}", FETCH_SECONDS)
+                description = fetch_json_object(f"{self.issuer.rstrip('/')}{DISCOVERY_PATH}", FETCH_SECONDS)
                 check_description(description, self.issuer)
-                keys = PyJWKSet.from_dict(fetch_object(description["jwks_uri"], FETCH_SECONDS))
+                keys = PyJWKSet.from_dict(fetch_json_object(description["jwks_uri"], FETCH_SECONDS))
             # PyJWT raises these for keys with members of a wrong type, or for the algorithm "none".
             except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError, NotImplementedError) as fault:
                 self.is_down = is_outage(fault)

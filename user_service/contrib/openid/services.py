@@ -24,7 +24,7 @@ from common.api import bearer
 from common.api.exceptions import BadGateway, Problem, Unavailable
 from common.server import monitoring
 from common.server.middleware import YEAR_SECONDS
-from user_service.contrib.lib.http import bound, is_outage
+from user_service.contrib.lib.http import is_outage, limit_session
 from user_service.contrib.openid import backends
 from user_service.contrib.openid.backends import Claims
 from user_service.store import tokens
@@ -170,7 +170,7 @@ def _make_client(description: Mapping[str, Any]) -> OAuth2Session:
         code_challenge_method="S256",
         leeway=0,  # the access token is used at once or not at all, so it may end soon
     )
-    bound(client, REQUEST_SECONDS)
+    limit_session(client, REQUEST_SECONDS)
     return client
 
 

@@ -11,7 +11,7 @@ from common.api import bearer
 from tests.access.conftest import ANN, BOB, Ask, Issue
 from tests.support.oauth_calendars import CLIENT, Google
 from user_service.contrib.calendars import store as calendars
-from user_service.contrib.calendars.models import FEED, Calendar, Missing
+from user_service.contrib.calendars.models import FEED, Calendar, MissingCalendar
 
 CALENDAR = f"/users/{ANN}/calendars/google"
 
@@ -99,8 +99,8 @@ def test_programs_choose_no_calendars_of_an_account(ask: Ask, ann: str, root: st
 
 
 def test_names_of_calendars_in_an_account_are_for_its_owner(ask: Ask, ann: str, root: str) -> None:
-    private = Calendar(name="home", kind=FEED, missing=(Missing("Therapy", "It is gone."),))
-    calendars.change(ANN, "home", lambda *_: private)
+    private = Calendar(name="home", kind=FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
+    calendars.change_calendar(ANN, "home", lambda *_: private)
 
     def read(token: str) -> str:
         return str(ask("GET", f"/users/{ANN}/calendars/home", token).json()["missing"][0]["name"])

@@ -14,8 +14,8 @@ from tests.support.calendar_reader import Account, fetch_caldav
 from tests.support.neighbour import Behaviour, Neighbour, answers, closed_port, hangs_up, in_turn
 from user_service.contrib.calendars import sync
 from user_service.contrib.calendars.sandbox.clients import caldav, http
-from user_service.contrib.calendars.sandbox.clients.http import NOT_OF_THE_WEB, NOT_PUBLIC
-from user_service.contrib.calendars.sandbox.exceptions import Failing, Refused
+from user_service.contrib.calendars.sandbox.clients.http import INVALID_URL, NOT_PUBLIC
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, UserActionRequired
 
 pytestmark = pytest.mark.long
 
@@ -149,7 +149,7 @@ def test_wrong_password_is_refused() -> None:
     with Radicale() as radicale:
         radicale.add_calendar("work")
         for known in (fetch(radicale.url).state, {}):
-            with pytest.raises(Refused) as fault:
+            with pytest.raises(UserActionRequired) as fault:
                 fetch(radicale.url, known, "wrong")
             assert str(fault.value) == "127.0.0.1 does not accept this username and password."
 
@@ -271,7 +271,7 @@ def test_tasks_contacts_and_transparent_calendars_are_not_read(hostile: Hostile,
 def test_account_without_calendars_fails(hostile: Hostile) -> None:
     hostile.says["PROPFIND /dav/"] = multistatus(response("/dav/", ""))
 
-    with pytest.raises(Failing, match=r"^127\.0\.0\.1 shows no calendars of this user\.$"):
+    with pytest.raises(RetryableSyncError, match=r"^127\.0\.0\.1 shows no calendars of this user\.$"):
         fetch(hostile.url)
 
 
@@ -279,7 +279,7 @@ def test_server_without_caldav_fails(hostile: Hostile) -> None:
     for path in ("/", "/calendars"):
         hostile.says[f"PROPFIND {path}"] = answers(b"<html>", "405 Method Not Allowed", "text/html")
 
-    with pytest.raises(Failing, match="shows no calendars of this user"):
+    with pytest.raises(RetryableSyncError, match="shows no calendars of this user"):
         fetch(f"{hostile.url}/calendars")
     assert hostile.asked == ["PROPFIND /calendars", "PROPFIND /.well-known/caldav", "PROPFIND /"]
 
@@ -287,7 +287,7 @@ def test_server_without_caldav_fails(hostile: Hostile) -> None:
 def test_account_with_too_many_calendars_is_refused(hostile: Hostile) -> None:
     hostile.says["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(51)))
 
-    with pytest.raises(Refused, match="It has more than 50 calendars"):
+    with pytest.raises(UserActionRequired, match="It has more than 50 calendars"):
         fetch(hostile.url)
 
 
@@ -300,7 +300,7 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
 
     def read(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
         credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
-        found, _ = caldav.read_account(sync.find_rules(), hostile.url, credentials, state, days)
+        found, _ = caldav.fetch_account(sync.get_network_policy(), hostile.url, credentials, state, days)
         assert {reason for _, reason, _ in found["faults"].values()} <= {"127.0.0.1 does not answer in time."}
         return found["state"], [url[-2] for url in found["faults"]]
 
@@ -376,7 +376,7 @@ def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
     assert texts(fetch(hostile.url)) == [b"BEGIN:VCALENDAR"]
     hostile.says["PROPFIND /dav/"] = hangs_up
     hostile.received.clear()
-    with pytest.raises(Failing, match="cannot be reached"):
+    with pytest.raises(RetryableSyncError, match="cannot be reached"):
         fetch(f"{hostile.url}/dav/")
     assert hostile.asked == ["PROPFIND /dav/"] * 2
 
@@ -402,7 +402,7 @@ def test_calendars_of_colleagues_count_on_request(hostile: Hostile) -> None:
     assert [url.removeprefix(hostile.url) for url in chosen.names] == ["/dav/bob/work/"]
     hostile.says["PROPFIND /dav/bob/"] = answers(b"", "500 Oops")
     assert is_same(fetch(hostile.url, first.state))
-    with pytest.raises(Failing, match="answered with status 500"):
+    with pytest.raises(RetryableSyncError, match="answered with status 500"):
         fetch(hostile.url, chosen.state, chosen=[f"{hostile.url}/dav/bob/work/"])
 
 
@@ -439,7 +439,7 @@ def test_busy_time_is_read_if_events_are_hidden(hostile: Hostile) -> None:
 def test_incomplete_answer_fails(hostile: Hostile, part: Behaviour) -> None:
     hostile.says["REPORT /dav/team/"] = part
 
-    with pytest.raises(Failing, match="returned only a part of a calendar"):
+    with pytest.raises(RetryableSyncError, match="returned only a part of a calendar"):
         fetch(hostile.url)
 
 
@@ -481,7 +481,7 @@ FILE = "<!DOCTYPE a [<!ENTITY f SYSTEM 'file:///etc/hostname'>]>"
 def test_invalid_answer_fails(hostile: Hostile, content: bytes) -> None:
     hostile.says["PROPFIND /dav/"] = answers(content, "207 Multi-Status", "application/xml")
 
-    with pytest.raises(Failing) as fault:
+    with pytest.raises(RetryableSyncError) as fault:
         fetch(hostile.url)
     assert str(fault.value) == "127.0.0.1 did not answer as a CalDAV server does."
 
@@ -490,16 +490,16 @@ def test_invalid_answer_fails(hostile: Hostile, content: bytes) -> None:
 def test_invalid_reference_is_refused(hostile: Hostile, href: str) -> None:
     hostile.says["PROPFIND /ann/"] = home(href)
 
-    with pytest.raises(Refused) as fault:
+    with pytest.raises(UserActionRequired) as fault:
         fetch(hostile.url)
-    assert str(fault.value) == NOT_OF_THE_WEB
+    assert str(fault.value) == INVALID_URL
 
 
 def test_private_address_in_a_response_gets_no_request(hostile: Hostile) -> None:
     with Neighbour("127.0.0.2") as private:
         hostile.says["PROPFIND /ann/"] = home(private.url)
 
-        with pytest.raises(Refused) as fault:
+        with pytest.raises(UserActionRequired) as fault:
             fetch(hostile.url)
         assert str(fault.value) == NOT_PUBLIC
         assert not private.received
@@ -508,7 +508,7 @@ def test_private_address_in_a_response_gets_no_request(hostile: Hostile) -> None
 def test_server_error_fails(hostile: Hostile) -> None:
     for asked in reversed(list(hostile.says)):
         hostile.says[asked] = answers(b"", "503 Service Unavailable")
-        with pytest.raises(Failing, match=r"^127\.0\.0\.1 answered with status 503\.$"):
+        with pytest.raises(RetryableSyncError, match=r"^127\.0\.0\.1 answered with status 503\.$"):
             fetch(hostile.url)
 
 
@@ -526,7 +526,7 @@ def test_dripping_server_ends_in_time(hostile: Hostile, monkeypatch: pytest.Monk
     monkeypatch.setattr(caldav, "CALDAV_SECONDS", 0.5)
     hostile.says["PROPFIND /dav/"] = hostile.drip(b"HTTP/1.1 207 Multi-Status\r\nX: ")
 
-    with pytest.raises(Failing, match=r"It took longer than 0\.5 s\."):
+    with pytest.raises(RetryableSyncError, match=r"It took longer than 0\.5 s\."):
         fetch(hostile.url)
 
 
@@ -567,12 +567,12 @@ def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, 
 def test_private_address_is_refused_without_a_request(hostile: Hostile, settings: Any) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = []
 
-    with pytest.raises(Refused) as fault:
+    with pytest.raises(UserActionRequired) as fault:
         fetch(hostile.url)
     assert str(fault.value) == NOT_PUBLIC
     assert not hostile.received
 
 
 def test_unreachable_server_is_retried_later() -> None:
-    with closed_port() as url, pytest.raises(Failing, match=r"^127\.0\.0\.1 cannot be reached"):
+    with closed_port() as url, pytest.raises(RetryableSyncError, match=r"^127\.0\.0\.1 cannot be reached"):
         fetch(url)

@@ -24,7 +24,7 @@ from tests.support.neighbour import Neighbour, answers, hangs_up
 from tests.support.problems import assert_problem, faults
 from tests.support.stored import unwritable
 from user_service.contrib.calendars import store
-from user_service.contrib.calendars.services import LOST_KEY
+from user_service.contrib.calendars.crypto import DECRYPTION_FAILED
 from user_service.store import keys
 
 CALENDARS = "/users/ann@example.org/calendars"
@@ -323,7 +323,7 @@ def test_secret_is_encrypted_and_bound_to_its_user(client: APIClient, ann: dict[
         client.post(f"{WORK}/refresh")
         read_due()
 
-        assert client.get(WORK).json()["reason"] == LOST_KEY
+        assert client.get(WORK).json()["reason"] == DECRYPTION_FAILED
         assert not neighbour.received
 
 
@@ -436,15 +436,15 @@ def test_expired_claim_of_a_reader_passes_to_another(client: APIClient, ann: dic
     assert second is not None
 
     def read(claim: store.Claim) -> str:
-        store.change("ann@example.org", "work", lambda user, before: replace(before, host=claim.token), claim)
-        return store.fetch("ann@example.org")[1]["work"].host
+        store.change_calendar("ann@example.org", "work", lambda user, before: replace(before, host=claim.token), claim)
+        return store.get_user_calendars("ann@example.org")[1]["work"].host
 
     assert [read(first), read(second)] == ["", "another"]  # the first claim has expired
 
 
 def test_calendar_of_a_later_version_is_not_read(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, calendar(event(0, 1)))
-    store.change("ann@example.org", "work", lambda user, before: replace(before, kind="from the future"))
+    store.change_calendar("ann@example.org", "work", lambda user, before: replace(before, kind="from the future"))
 
     read_due()
 
@@ -459,7 +459,7 @@ def test_result_for_a_replaced_calendar_is_dropped(client: APIClient, ann: dict[
     assert claim is not None
     put(client, WORK, {"kind": "busy", "intervals": [interval(4, 5)]})
 
-    assert store.change("ann@example.org", "work", lambda user, before: None, claim) is None
+    assert store.change_calendar("ann@example.org", "work", lambda user, before: None, claim) is None
     assert busy(client) == [interval(4, 5)]
 
 

@@ -18,8 +18,9 @@ from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OA
 from tests.support.problems import assert_problem, faults
 from tests.user_service.contrib.calendars.test_calendars import BUSY, CALENDARS, NINE, WORK, busy, interval, read_due
 from user_service.contrib.calendars import store
-from user_service.contrib.calendars.apps import check_settings
-from user_service.contrib.calendars.connect.services import find_app, list_choices
+from user_service.contrib.calendars.checks import check_settings
+from user_service.contrib.calendars.connect.providers import get_oauth_app
+from user_service.contrib.calendars.connect.services import list_choices
 
 HOUR = timedelta(hours=1)
 
@@ -186,7 +187,7 @@ def test_clouds_of_microsoft_have_their_own_hosts(client: APIClient, settings: A
         ("china", "https://login.partner.microsoftonline.cn/", "https://microsoftgraph.chinacloudapi.cn/"),
     ):
         settings.MICROSOFT_CLOUD = cloud
-        app = find_app("microsoft")
+        app = get_oauth_app("microsoft")
         assert app.authorize_url.startswith(login)
         assert app.token_url.startswith(login)
         assert app.api_url.startswith(graph)
@@ -219,7 +220,9 @@ def test_connection_that_an_earlier_release_has_given_up_is_read_again(
     client: APIClient, provider: OAuthCalendars
 ) -> None:
     connect(client, provider)
-    store.change("ann@example.org", "work", lambda _, work: work and replace(work, state="refused", next_read=None))
+    store.change_calendar(
+        "ann@example.org", "work", lambda _, work: work and replace(work, state="refused", next_read=None)
+    )
     assert state(client)["next_read"] is None
 
     read_due()

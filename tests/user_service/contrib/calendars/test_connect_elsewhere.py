@@ -16,7 +16,7 @@ from rest_framework.test import APIClient
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
 from tests.support.other_fakes import Emulate, MyWorld, Relay, install, pip_install
 from tests.user_service.contrib.calendars.test_calendars import WORK, read_due
-from user_service.contrib.calendars.sandbox.clients.oauth import App, Period, read_account
+from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp, SyncWindow, fetch_account
 
 pytestmark = pytest.mark.long
 
@@ -92,7 +92,7 @@ def test_busy_times_and_errors_of_myworld() -> None:
         gateway = f"{world.url}/gw"
         token_url = f"{gateway}/oauth2.googleapis.com/token"
         api_url = f"{gateway}/www.googleapis.com/calendar/v3/freeBusy"
-        app = App("google", "w2meet", "secret", "", token_url, api_url, "", "", "")
+        app = OAuthApp("google", "w2meet", "secret", "", token_url, api_url, "", "", "")
 
         assert read(app, secret) == ({"primary": (((30007260, 30007320), (30488160, 30488220)), 0)}, {})
 
@@ -106,8 +106,8 @@ def test_busy_times_and_errors_of_myworld() -> None:
         assert "revoked or has expired" in faults["primary"]
 
 
-def read(app: App, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
+def read(app: OAuthApp, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the busy time of the calendars in a secret, and the reasons of those that cannot be read."""
     known = dict.fromkeys(secret["calendars"], ())
-    found, _ = read_account(app, dict(secret), 0, known, Period(START, END))
+    found, _ = fetch_account(app, dict(secret), 0, known, SyncWindow(START, END))
     return found["read"], {name: reason for name, (_, reason, _) in found["faults"].items()}

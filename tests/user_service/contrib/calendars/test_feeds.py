@@ -23,20 +23,20 @@ from tests.support.calendar_reader import Fetched, fetch_feed
 from tests.support.neighbour import Behaviour, Neighbour, answers, closed_port, hangs_up, in_turn, says
 from user_service.contrib.calendars.sandbox import runner
 from user_service.contrib.calendars.sandbox.clients import http
-from user_service.contrib.calendars.sandbox.clients.http import NOT_PUBLIC, Rules
+from user_service.contrib.calendars.sandbox.clients.http import NOT_PUBLIC, NetworkPolicy
 from user_service.contrib.calendars.sandbox.exceptions import (
     MAX_RETRY_AFTER,
-    CalendarFault,
-    Failing,
-    Passing,
-    Refused,
-    read_retry_after,
+    RetryableSyncError,
+    SyncError,
+    TransientSyncError,
+    UserActionRequired,
+    parse_retry_after,
 )
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 CALENDAR = b"BEGIN:VCALENDAR\r\nEND:VCALENDAR\r\n"
 SECRET = "private-7c1d"
-OPEN = Rules((ip_network("127.0.0.1/32"),))
+OPEN = NetworkPolicy((ip_network("127.0.0.1/32"),))
 HEAD = b"HTTP/1.1 200 OK\r\n"
 
 
@@ -77,21 +77,21 @@ def port(neighbour: Neighbour) -> int:
     return int(neighbour.url.rpartition(":")[2])
 
 
-def fault(url: str) -> CalendarFault:
-    with pytest.raises(CalendarFault) as raised:
+def fault(url: str) -> SyncError:
+    with pytest.raises(SyncError) as raised:
         fetch_feed(url)
     return raised.value
 
 
 def refusal(url: str) -> str:
     found = fault(url)
-    assert isinstance(found, Refused), found
+    assert isinstance(found, UserActionRequired), found
     return found.reason
 
 
 def failure(url: str) -> str:
     found = fault(url)
-    assert isinstance(found, Failing), found
+    assert isinstance(found, RetryableSyncError), found
     return found.reason
 
 
@@ -160,7 +160,7 @@ def test_proxies_and_netrc_are_ignored(
     for name in ("http_proxy", "HTTP_PROXY", "all_proxy", "ALL_PROXY"):
         monkeypatch.setenv(name, other.url)
 
-    content = http.read_feed(OPEN, neighbour.url, "", "")[1][0]
+    content = http.fetch_feed(OPEN, neighbour.url, "", "")[1][0]
 
     assert content == CALENDAR
     assert "Authorization" not in neighbour.received[0].headers
@@ -235,7 +235,7 @@ def test_connection_uses_the_address_that_was_checked(neighbour: Neighbour, reso
     resolver.answers = ["127.0.0.1", "127.0.0.2"]
 
     with Neighbour("127.0.0.2", port(neighbour)) as private:
-        assert http.read_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")[1] == [CALENDAR]
+        assert http.fetch_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")[1] == [CALENDAR]
         assert not private.received
     assert resolver.answers == ["127.0.0.2"]
     assert neighbour.received[0].headers["Host"] == f"{resolver.name}:{port(neighbour)}"
@@ -245,8 +245,8 @@ def test_address_is_checked_again_after_a_redirect(neighbour: Neighbour, resolve
     resolver.answers = ["127.0.0.1", "127.0.0.2"]
     neighbour.behave = redirect("/again")
 
-    with Neighbour("127.0.0.2", port(neighbour)) as private, pytest.raises(Refused, match=NOT_PUBLIC):
-        http.read_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")
+    with Neighbour("127.0.0.2", port(neighbour)) as private, pytest.raises(UserActionRequired, match=NOT_PUBLIC):
+        http.fetch_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")
     assert not private.received
     assert len(neighbour.received) == 1
 
@@ -254,29 +254,29 @@ def test_address_is_checked_again_after_a_redirect(neighbour: Neighbour, resolve
 @pytest.mark.parametrize(
     ("host", "kind", "reason"),
     [
-        ("calendar.invalid", Failing, "calendar.invalid is not found."),
+        ("calendar.invalid", RetryableSyncError, "calendar.invalid is not found."),
         # The same message as for a private host that exists.
-        ("intranet", Refused, NOT_PUBLIC),
+        ("intranet", UserActionRequired, NOT_PUBLIC),
     ],
 )
 def test_unknown_host_is_named_unless_it_may_be_private(
-    resolver: Resolver, host: str, kind: type[CalendarFault], reason: str
+    resolver: Resolver, host: str, kind: type[SyncError], reason: str
 ) -> None:
     with pytest.raises(kind) as raised:
-        http.read_feed(OPEN, f"https://{host}/", "", "")
+        http.fetch_feed(OPEN, f"https://{host}/", "", "")
     assert str(raised.value) == reason
 
 
 @pytest.mark.parametrize(
     ("status", "kind", "reason"),
     [
-        ("401 Unauthorized", Failing, "127.0.0.1 asks for a password."),
-        ("403 Forbidden", Failing, "127.0.0.1 denies access to this address."),
-        ("404 Not Found", Failing, "127.0.0.1 has nothing at this address."),
-        ("410 Gone", Refused, "127.0.0.1 no longer has this calendar."),
-        ("429 Too Many Requests", Passing, "127.0.0.1 answered with status 429."),
-        ("503 Service Unavailable", Passing, "127.0.0.1 answered with status 503."),
-        ("302 Found", Failing, "127.0.0.1 answered with status 302."),
+        ("401 Unauthorized", RetryableSyncError, "127.0.0.1 asks for a password."),
+        ("403 Forbidden", RetryableSyncError, "127.0.0.1 denies access to this address."),
+        ("404 Not Found", RetryableSyncError, "127.0.0.1 has nothing at this address."),
+        ("410 Gone", UserActionRequired, "127.0.0.1 no longer has this calendar."),
+        ("429 Too Many Requests", TransientSyncError, "127.0.0.1 answered with status 429."),
+        ("503 Service Unavailable", TransientSyncError, "127.0.0.1 answered with status 503."),
+        ("302 Found", RetryableSyncError, "127.0.0.1 answered with status 302."),
     ],
 )
 def test_status_decides_whether_to_retry(neighbour: Neighbour, status: str, kind: type[Exception], reason: str) -> None:
@@ -301,7 +301,7 @@ def test_status_decides_whether_to_retry(neighbour: Neighbour, status: str, kind
     ],
 )
 def test_retry_after_is_parsed(value: str, seconds: int) -> None:
-    assert read_retry_after({"Retry-After": value}) == seconds
+    assert parse_retry_after({"Retry-After": value}) == seconds
 
 
 def with_password(url: str) -> str:
@@ -421,16 +421,16 @@ def test_decompression_bomb_takes_little_memory(neighbour: Neighbour) -> None:
     packed = b"".join(packer.compress(bytes(1 << 20)) for _ in range(128)) + packer.flush()
     neighbour.behave = calendar("Content-Encoding: gzip", content=packed)
 
-    grown, _ = runner.run(10, Failing, measure_growth, OPEN, neighbour.url)
+    grown, _ = runner.run_in_sandbox(10, RetryableSyncError, measure_growth, OPEN, neighbour.url)
 
     assert grown < 64 << 10
 
 
-def measure_growth(rules: Rules, url: str) -> tuple[int, list[bytes]]:
+def measure_growth(rules: NetworkPolicy, url: str) -> tuple[int, list[bytes]]:
     """Return how many KiB this process grows while it fails to fetch a feed."""
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    with contextlib.suppress(Failing):
-        http.read_feed(rules, url, "", "")
+    with contextlib.suppress(RetryableSyncError):
+        http.fetch_feed(rules, url, "", "")
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before, []
 
 
@@ -523,11 +523,11 @@ def test_webcal_falls_back_to_http_where_there_is_no_tls(neighbour: Neighbour) -
 
 def test_certificate_must_name_the_host(secure: Neighbour, certificate: Path, resolver: Resolver) -> None:
     resolver.answers = ["127.0.0.1"]
-    rules = Rules((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
+    rules = NetworkPolicy((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
 
-    assert http.read_feed(rules, f"https://{resolver.name}:{port(secure)}/", "", "")[1] == [CALENDAR]
-    with pytest.raises(Failing, match="has no valid certificate"):
-        http.read_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
+    assert http.fetch_feed(rules, f"https://{resolver.name}:{port(secure)}/", "", "")[1] == [CALENDAR]
+    with pytest.raises(RetryableSyncError, match="has no valid certificate"):
+        http.fetch_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
 
 
 def test_certificate_must_be_trusted(secure: Neighbour) -> None:

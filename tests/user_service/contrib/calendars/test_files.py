@@ -17,7 +17,7 @@ from tests.support.calendar_files import (
     read_busy,
 )
 from tests.support.calendar_reader import read_file
-from user_service.contrib.calendars.sandbox.exceptions import UnreadableCalendar
+from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_FILES, looks_like_calendar
 
 # The zone and the title have letters that encodings write differently.
@@ -81,7 +81,7 @@ def test_all_calendars_of_a_zip_file_are_read():
     ],
 )
 def test_zip_file_that_cannot_be_read_says_why(content, reason):
-    with pytest.raises(UnreadableCalendar, match=reason):
+    with pytest.raises(CalendarParseError, match=reason):
         read_file(content)
 
 

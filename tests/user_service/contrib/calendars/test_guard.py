@@ -8,22 +8,22 @@ import pytest
 import requests
 
 from user_service.contrib.calendars.sandbox.clients.http import (
+    INVALID_URL,
     NOT_ENCRYPTED,
-    NOT_OF_THE_WEB,
     NOT_PUBLIC,
     PublicAdapter,
-    choose_address,
-    read_address,
-    resolve,
+    normalize_url,
+    resolve_public_address,
+    resolve_url,
 )
-from user_service.contrib.calendars.sandbox.exceptions import Refused
+from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 
 NAME = "calendar.example.org"
 
 
 def find_destination(url: str, *networks: str, **headers: str) -> tuple[str, dict[str, Any], str]:
     """Return the host to connect to, TLS options, and the Host header of a request that is never sent."""
-    request = requests.Request("GET", read_address(url)[0], headers=headers).prepare()
+    request = requests.Request("GET", normalize_url(url)[0], headers=headers).prepare()
     adapter = PublicAdapter(tuple(map(ip_network, networks)))
     where, how = adapter.build_connection_pool_key_attributes(request, verify=True)
     return where["host"], how, request.headers["Host"]
@@ -100,7 +100,7 @@ PRIVATE = [
 @pytest.mark.parametrize("host", PRIVATE)
 def test_private_addresses_are_refused_in_every_spelling(resolver: dict[str, str], host: str) -> None:
     for url in (f"http://{host}/", f"https://{host}:8443/"):
-        with pytest.raises(Refused) as fault:
+        with pytest.raises(UserActionRequired) as fault:
             find_destination(url)
         assert fault.value.reason == NOT_PUBLIC
 
@@ -109,7 +109,7 @@ def test_private_addresses_are_refused_in_every_spelling(resolver: dict[str, str
 def test_localhost_is_refused(resolver: dict[str, str], url: str) -> None:
     resolver["localhost"] = "127.0.0.1"
 
-    with pytest.raises(Refused, match=NOT_PUBLIC):
+    with pytest.raises(UserActionRequired, match=NOT_PUBLIC):
         find_destination(url)
 
 
@@ -129,17 +129,17 @@ def test_public_host_is_connected_to_by_the_address_that_was_checked(
 def test_private_networks_can_be_allowed(resolver: dict[str, str]) -> None:
     assert find_destination("http://10.1.2.3/", "10.0.0.0/8", "fd00::/8")[0] == "10.1.2.3"
     assert find_destination("http://[fd00::1]/", "10.0.0.0/8", "fd00::/8")[0] == "[fd00::1]"
-    with pytest.raises(Refused):
+    with pytest.raises(UserActionRequired):
         find_destination("http://127.0.0.1/", "10.0.0.0/8", "fd00::/8")
 
 
 def test_unknown_host_has_no_address(resolver: dict[str, str]) -> None:
     with pytest.raises(socket.gaierror):
-        choose_address("calendar.invalid", 443, ())
+        resolve_public_address("calendar.invalid", 443, ())
 
 
 def test_password_needs_https_on_a_public_network(resolver: dict[str, str]) -> None:
-    with pytest.raises(Refused) as fault:
+    with pytest.raises(UserActionRequired) as fault:
         find_destination("http://1.1.1.1/", Authorization="Basic YTpi")
     assert fault.value.reason == NOT_ENCRYPTED
 
@@ -172,9 +172,9 @@ NOT_WEB = [
 
 @pytest.mark.parametrize("url", NOT_WEB)
 def test_only_web_addresses_are_accepted(url: str) -> None:
-    with pytest.raises(Refused) as fault:
-        read_address(url)
-    assert fault.value.reason == NOT_OF_THE_WEB
+    with pytest.raises(UserActionRequired) as fault:
+        normalize_url(url)
+    assert fault.value.reason == INVALID_URL
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_only_web_addresses_are_accepted(url: str) -> None:
     ],
 )
 def test_invalid_host_names_are_refused(resolver: dict[str, str], url: str) -> None:
-    with pytest.raises((Refused, requests.exceptions.InvalidURL, UnicodeError, socket.gaierror)):
+    with pytest.raises((UserActionRequired, requests.exceptions.InvalidURL, UnicodeError, socket.gaierror)):
         find_destination(url)
 
 
@@ -195,6 +195,6 @@ def test_invalid_host_names_are_refused(resolver: dict[str, str], url: str) -> N
     "target", ["file:///etc/passwd", "gopher://127.0.0.1:6379/_FLUSHALL", "http://a b/", "http://[::1/"]
 )
 def test_invalid_references_are_refused(target: str) -> None:
-    with pytest.raises(Refused) as fault:
-        resolve("https://calendar.example.org/a.ics", target)
-    assert fault.value.reason == NOT_OF_THE_WEB
+    with pytest.raises(UserActionRequired) as fault:
+        resolve_url("https://calendar.example.org/a.ics", target)
+    assert fault.value.reason == INVALID_URL

@@ -28,7 +28,7 @@ from tests.support.calendar_files import (
 from tests.support.calendar_reader import read_file
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox import files, runner
-from user_service.contrib.calendars.sandbox.exceptions import UnreadableCalendar
+from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_EVENTS, PARSE_SECONDS
 
 pytestmark = pytest.mark.long
@@ -79,7 +79,7 @@ def _patience(monkeypatch):
 def test_file_beyond_the_limits_is_refused_and_the_next_one_read(name):
     content, reason = REFUSED[name]
 
-    with pytest.raises(UnreadableCalendar, match=reason):
+    with pytest.raises(CalendarParseError, match=reason):
         read_file(content)
 
     assert read_file(calendar(event(NINE))).busy == (minutes(NINE_IS_BUSY),)
@@ -127,12 +127,12 @@ def test_unreadable_events_do_not_affect_the_others(name):
 def test_kept_part_may_not_expand_beyond_the_largest_file():
     bomb = zlib.compress(b"\n" * (1 << 26))
 
-    with pytest.raises(UnreadableCalendar, match="larger than 10 MiB"):
+    with pytest.raises(CalendarParseError, match="larger than 10 MiB"):
         read_file(known=Calendar(name="work", kind="upload", kept=bomb))
 
 
-def run(work: runner.Work, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
-    return runner.run(seconds, UnreadableCalendar, work, *arguments)
+def run(work: runner.SandboxTask, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
+    return runner.run_in_sandbox(seconds, CalendarParseError, work, *arguments)
 
 
 def sleep() -> None:
@@ -156,7 +156,7 @@ def fail() -> None:
 
 
 def return_too_much() -> tuple[None, list[bytes]]:
-    return None, 5 * [bytes(runner.MAX_ANSWER_BYTES // 4)]
+    return None, 5 * [bytes(runner.MAX_RESULT_BYTES // 4)]
 
 
 def return_no_json() -> tuple[object, list[bytes]]:
@@ -180,7 +180,7 @@ def return_no_json() -> tuple[object, list[bytes]]:
 def test_failed_process_makes_the_calendar_unreadable(work, reason, capfd, monkeypatch):
     monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a busy machine starts processes late
 
-    with pytest.raises(UnreadableCalendar, match=reason):
+    with pytest.raises(CalendarParseError, match=reason):
         run(work, seconds=1 if work is sleep else PARSE_SECONDS)
 
     assert "secret" not in capfd.readouterr().err
@@ -212,7 +212,7 @@ def take_over(*pieces: bytes) -> None:
 def test_process_that_was_taken_over_keeps_nobody_waiting(pieces, monkeypatch):
     monkeypatch.setattr(runner, "GRACE_SECONDS", 0.5)
 
-    with pytest.raises(UnreadableCalendar, match=f"{UNREAD}|{TOO_SLOW}"):
+    with pytest.raises(CalendarParseError, match=f"{UNREAD}|{TOO_SLOW}"):
         run(take_over, *pieces, seconds=0.5)
 
 

@@ -20,7 +20,7 @@ from tests.support.servers import ROOT, eventually
 from tests.user_service.contrib.calendars.test_calendars import CALENDARS, put
 from tests.user_service.contrib.calendars.test_connect import give_consent
 from user_service.contrib.calendars.sandbox import runner
-from user_service.contrib.calendars.sandbox.exceptions import Failing
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
 
 
 def hang() -> None:
@@ -33,13 +33,13 @@ def fail() -> None:
 
 @pytest.mark.long
 def test_hanging_work_is_ended() -> None:
-    with pytest.raises(Failing, match=r"^It took longer than 0\.2 s\.$"):
-        runner.run(0.2, Failing, hang)
+    with pytest.raises(RetryableSyncError, match=r"^It took longer than 0\.2 s\.$"):
+        runner.run_in_sandbox(0.2, RetryableSyncError, hang)
 
 
 def test_unexpected_error_is_reported_without_its_text() -> None:
-    with pytest.raises(Failing, match=r"^It cannot be read \(ValueError\)\.$"):
-        runner.run(30, Failing, fail)
+    with pytest.raises(RetryableSyncError, match=r"^It cannot be read \(ValueError\)\.$"):
+        runner.run_in_sandbox(30, RetryableSyncError, fail)
 
 
 @pytest.mark.long

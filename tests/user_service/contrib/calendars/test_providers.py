@@ -16,7 +16,7 @@ from tests.support.calendar_providers import (
     Outlook,
 )
 from tests.support.calendar_reader import fetch_caldav, fetch_feed
-from user_service.contrib.calendars.sandbox.exceptions import Failing, Refused
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, UserActionRequired
 
 DAYS = {"start": 29_000_000, "end": 31_000_000}
 
@@ -39,7 +39,7 @@ def test_icloud_calendars_are_read_from_their_own_host() -> None:
         assert list(first.texts.values()) == [as_stored(EVENT)]
         assert second.texts == {}
         assert first.state["addresses"] == second.state["addresses"] == ["ann@icloud.example"]
-        with pytest.raises(Refused, match="does not accept this username and password"):
+        with pytest.raises(UserActionRequired, match="does not accept this username and password"):
             fetch_caldav(icloud.url, USERNAME, "the Apple password", **DAYS)
 
 
@@ -50,23 +50,23 @@ def test_nextcloud_calendars_are_found(path: str) -> None:
 
         assert list(first.texts.values()) == [as_stored(EVENT)]
         nextcloud.begin_maintenance()
-        with pytest.raises(Failing, match="answered with status 503"):
+        with pytest.raises(RetryableSyncError, match="answered with status 503"):
             fetch_caldav(nextcloud.url + path, USERNAME, PASSWORD, state=first.state, **DAYS)
 
 
 def test_published_calendar_of_microsoft_365_is_read() -> None:
     with Outlook() as outlook:
         assert fetch_feed(outlook.calendar).content == EVENT.encode()
-        with pytest.raises(Failing, match="has nothing at this address"):
+        with pytest.raises(RetryableSyncError, match="has nothing at this address"):
             fetch_feed(f"{outlook.url}/owa/calendar/gone/calendar.ics")
 
 
 def test_secret_address_of_a_google_calendar_is_read() -> None:
     with Google() as google:
         assert fetch_feed(google.url + google.path).content == EVENT.encode()
-        with pytest.raises(Failing, match="has nothing at this address"):
+        with pytest.raises(RetryableSyncError, match="has nothing at this address"):
             fetch_feed(google.url + google.path.replace("7c1d", "reset"))
         google.is_busy = True
-        with pytest.raises(Failing, match="answered with status 429") as fault:
+        with pytest.raises(RetryableSyncError, match="answered with status 429") as fault:
             fetch_feed(google.url + google.path)
         assert fault.value.retry_after == 3600

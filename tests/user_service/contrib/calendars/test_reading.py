@@ -17,7 +17,7 @@ from tests.support.calendar_files import (
     read_busy,
 )
 from tests.support.calendar_reader import read_file
-from user_service.contrib.calendars.sandbox.exceptions import UnreadableCalendar
+from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 DAILY = f"{NINE}RRULE:FREQ=DAILY;COUNT=3\n"
@@ -533,7 +533,7 @@ def test_kept_part_is_expanded_again_as_time_goes_on():
     ],
 )
 def test_file_that_is_not_a_calendar_is_refused(content, reason):
-    with pytest.raises(UnreadableCalendar, match=reason):
+    with pytest.raises(CalendarParseError, match=reason):
         read_file(content)
 
 

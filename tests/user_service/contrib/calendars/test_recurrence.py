@@ -13,8 +13,8 @@ from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE
 from tests.support.calendar_files import ANN, calendar, event
 from tests.support.domain import ZONES, changes, shown
-from user_service.contrib.calendars.sandbox.files import scan
-from user_service.contrib.calendars.sandbox.recurrence import find_busy
+from user_service.contrib.calendars.sandbox.files import extract_calendars
+from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
 
 pytestmark = pytest.mark.long
 
@@ -113,7 +113,9 @@ def stamp(moment: date) -> str:
 
 def assert_busy(content: bytes, home: ZoneInfo, window: tuple[int, int], expected: set[int]) -> None:
     """Check that exactly the expected minutes of the window are busy. Show the first differences only."""
-    intervals, unread = find_busy(scan(content, [ANN], window[0]), home, *window, tentative_is_busy=True)
+    intervals, unread = compute_busy_times(
+        extract_calendars(content, [ANN], window[0]), home, *window, tentative_is_busy=True
+    )
     found = {at for first, last in intervals for at in range(first, last)}
     assert not unread
     assert sorted(found ^ (expected & {*range(*window)}))[:9] == []
@@ -250,7 +252,9 @@ def test_event_with_a_readable_start_is_always_busy(odd):
     )
     first = (datetime(2026, 11, 1, tzinfo=UTC) - EPOCH) // MINUTE
 
-    busy, unread = find_busy(scan(content, [ANN], first), UTC_ZONE, first, first + 60 * 24 * 60, tentative_is_busy=True)
+    busy, unread = compute_busy_times(
+        extract_calendars(content, [ANN], first), UTC_ZONE, first, first + 60 * 24 * 60, tentative_is_busy=True
+    )
 
     assert 0 < unread <= len(starts)
     for start in starts:

@@ -9,7 +9,6 @@ import pytest
 
 from common.api.exceptions import Unavailable
 from tests.support.commands import call
-from user_service.contrib.calendars.management.commands import read_calendars
 from user_service.contrib.lib import worker
 from user_service.models.user import User
 
@@ -18,10 +17,10 @@ from user_service.models.user import User
 def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list[str]]:
     """Note what the reader lets others do, and end it after three chores that follow the last repair."""
     seen: list[str] = []
-    monkeypatch.setattr(read_calendars, "CHORES_SECONDS", 0.01)
-    monkeypatch.setattr(read_calendars, "REPAIR_SECONDS", 0.5)
-    monkeypatch.setattr(read_calendars, "IDLE_SECONDS", 0.01)
-    monkeypatch.setattr(read_calendars, "DOWN_SECONDS", 0.01)
+    monkeypatch.setattr(worker, "PERIODIC_SECONDS", 0.01)
+    monkeypatch.setattr(worker, "REPAIR_SECONDS", 0.5)
+    monkeypatch.setattr(worker, "IDLE_SECONDS", 0.01)
+    monkeypatch.setattr(worker, "RETRY_SECONDS", 0.01)
 
     def repair(page: list[User], **_: Any) -> None:
         assert [user.email for user in page] == [ann["email"]]
@@ -34,11 +33,11 @@ def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list
         if (seen.count("repair") == 3 and seen[-3:] == ["chore"] * 3) or len(seen) == 1000:
             os.kill(os.getpid(), signal.SIGTERM)
 
-    worker.repair.connect(repair, weak=False)
-    worker.due.connect(chore, weak=False)
+    worker.repair_due.connect(repair, weak=False)
+    worker.periodic_tasks_due.connect(chore, weak=False)
     yield seen
-    worker.repair.disconnect(repair)
-    worker.due.disconnect(chore)
+    worker.repair_due.disconnect(repair)
+    worker.periodic_tasks_due.disconnect(chore)
 
 
 def test_all_users_are_read_at_the_start_and_once_more(steps: list[str]) -> None:

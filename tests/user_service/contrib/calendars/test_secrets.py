@@ -12,9 +12,9 @@ from cryptography.fernet import Fernet
 from common.api.exceptions import Problem
 from common.server.env import HOW_TO_MAKE_A_KEY
 from tests.support.calendar_reader import USER
+from user_service.contrib.calendars.crypto import DECRYPTION_FAILED, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.models import Calendar
-from user_service.contrib.calendars.sandbox.exceptions import Refused
-from user_service.contrib.calendars.services import LOST_KEY, close_secret, open_secret
+from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.models.user import User
 
 SECRET = {"url": "https://calendar.example.org/private-7c1d", "password": "sésame"}
@@ -22,11 +22,11 @@ WORK = Calendar(name="work", kind="feed")
 
 
 def encrypt(secret: dict[str, Any]) -> str:
-    return close_secret(secret, WORK, USER)
+    return encrypt_credentials(secret, WORK, USER)
 
 
 def decrypt(text: str, user: User = USER, calendar: Calendar = WORK) -> dict[str, Any]:
-    return open_secret(replace(calendar, secret=text), user)
+    return decrypt_credentials(replace(calendar, secret=text), user)
 
 
 def make_key() -> str:
@@ -63,7 +63,7 @@ def test_encrypted_secret_reveals_nothing() -> None:
 def test_secret_is_bound_to_its_user_and_calendar(other: dict[str, Any]) -> None:
     text = encrypt(SECRET)
 
-    with pytest.raises(Refused, match=LOST_KEY):
+    with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(text, **other)
 
 
@@ -75,13 +75,13 @@ def test_first_key_encrypts_and_all_decrypt(settings: Any, key: str) -> None:
     assert decrypt(old) == decrypt(new) == SECRET
     settings.CALENDAR_KEYS = settings.CALENDAR_KEYS[:1]
     assert decrypt(new) == SECRET
-    with pytest.raises(Refused, match=LOST_KEY):
+    with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(old)
 
 
 @pytest.mark.parametrize("text", ["", "nonsense", "gAAAAA==", "é"])
 def test_other_text_is_refused(text: str) -> None:
-    with pytest.raises(Refused, match=LOST_KEY):
+    with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(text)
 
 
@@ -89,7 +89,7 @@ def test_changed_secret_is_refused() -> None:
     text = encrypt(SECRET)
     changed = text[:40] + ("A" if text[40] != "A" else "B") + text[41:]
 
-    with pytest.raises(Refused, match=LOST_KEY):
+    with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(changed)
 
 
@@ -101,7 +101,7 @@ def test_missing_key_names_the_setting_and_how_to_make_one(settings: Any) -> Non
         encrypt(SECRET)
     assert "CALENDAR_KEYS" in str(raised.value.detail)
     assert HOW_TO_MAKE_A_KEY in str(raised.value.detail)
-    with pytest.raises(Refused, match=LOST_KEY):
+    with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(text)
 
 

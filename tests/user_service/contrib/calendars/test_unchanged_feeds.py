@@ -79,13 +79,13 @@ def versioned(request: pytest.FixtureRequest, feed: Feed) -> Feed:
 def parsed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Return a list that gets the name of each calendar that is parsed."""
     names: list[str] = []
-    read_file = sync.read_file
+    read_file = sync.sync_file
 
     def read(calendar: Any, *arguments: Any) -> Any:
         names.append(calendar.name)
         return read_file(calendar, *arguments)
 
-    monkeypatch.setattr(sync, "read_file", read)
+    monkeypatch.setattr(sync, "sync_file", read)
     return names
 
 

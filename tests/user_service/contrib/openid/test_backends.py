@@ -30,7 +30,7 @@ from tests.support.provider import (
     make_key,
 )
 from tests.support.servers import PATIENCE_SECONDS, ROOT
-from user_service.contrib.lib.http import MAX_ANSWER_BYTES
+from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
 from user_service.contrib.openid import backends
 from user_service.contrib.openid.apps import check_settings
 from user_service.contrib.openid.backends import verify
@@ -508,11 +508,11 @@ def test_dripping_answer_ends_in_time(provider: Provider, before: bytes) -> None
 
 def test_answer_has_a_size_limit(provider: Provider) -> None:
     body = json.dumps(provider.description).encode()
-    provider.instead[DISCOVERY] = answers(body.ljust(MAX_ANSWER_BYTES + 1))
+    provider.instead[DISCOVERY] = answers(body.ljust(MAX_RESPONSE_BYTES + 1))
     with pytest.raises(Unavailable):
         verify(provider.token())
 
-    provider.instead[DISCOVERY] = answers(body.ljust(MAX_ANSWER_BYTES))
+    provider.instead[DISCOVERY] = answers(body.ljust(MAX_RESPONSE_BYTES))
     with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
         assert verify(provider.token()).subject == "ann"
 

@@ -29,7 +29,7 @@ from tests.support.provider import (
 )
 from tests.support.servers import PATIENCE_SECONDS
 from tests.user_service.contrib.openid.urls import NEXT
-from user_service.contrib.lib.http import MAX_ANSWER_BYTES
+from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
 from user_service.contrib.openid import backends, services
 from user_service.contrib.openid.backends import NotSetUp
 from user_service.contrib.openid.services import LoginFailed
@@ -425,7 +425,7 @@ ANSWERS: dict[str, tuple[Behaviour, type[Problem]]] = {
     "no ID token": (answers({"access_token": "opaque", "token_type": "Bearer"}), BadGateway),
     "a number as ID token": (answers({"access_token": "opaque", "id_token": 1}), BadGateway),
     "deep nesting": (answers(b"[" * 100_000), BadGateway),
-    "too large": (answers(b" " * (MAX_ANSWER_BYTES + 1)), BadGateway),
+    "too large": (answers(b" " * (MAX_RESPONSE_BYTES + 1)), BadGateway),
     "302 redirect": (answers({}, "302 Found", "application/json", "Location: /elsewhere"), BadGateway),
     "307 redirect": (answers({}, "307 Temporary", "application/json", "Location: /elsewhere"), BadGateway),
     "invalid grant": (answers({"error": "invalid_grant"}, "400 Bad Request"), LoginFailed),

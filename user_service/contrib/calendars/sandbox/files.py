@@ -18,12 +18,12 @@ import idna
 from common.domain import timezones
 from common.domain.intervals import Intervals
 from common.domain.timezones import DAY, EPOCH, MINUTE
-from user_service.contrib.calendars.sandbox.recurrence import TRAVEL, find_busy
+from user_service.contrib.calendars.sandbox.recurrence import TRAVEL, compute_busy_times
 from user_service.weeks.ical import components as ical
 from user_service.weeks.ical.components import CalendarError, Component, Property, build, unfold, write
 
 MAX_BYTES = 10 << 20
-MAX_KEPT_BYTES = 1 << 20
+MAX_REDUCED_BYTES = 1 << 20
 MAX_FILES = 100
 MAX_EVENTS = 60_000
 PARSE_SECONDS = 20.0  # the CPU time is limited more strictly; on a busy machine it takes longer
@@ -74,7 +74,7 @@ _LONGEST_CHANGED = timedelta(days=400)
 timezones.names()
 
 
-def read_calendars(
+def parse_calendars(
     calendars: list[list[bytes]], emails: list[str], home: str, start: int, end: int, tentative_is_busy: bool
 ) -> tuple[list[tuple[str, Intervals, int, int]], list[bytes]]:
     """Read when calendars, each of which consists of files, make their owner busy between two minutes since 1970.
@@ -98,19 +98,19 @@ def _read_one(
     files: list[bytes], emails: list[str], home: ZoneInfo, start: int, end: int, tentative_is_busy: bool
 ) -> tuple[tuple[str, Intervals, int, int], bytes]:
     calendars, faults = [], []
-    contents = [content for file in files for content in unpack(file)]
+    contents = [content for file in files for content in extract_files(file)]
     for content in contents:
         try:
-            calendars += scan(content, emails, start)
+            calendars += extract_calendars(content, emails, start)
         except CalendarError as fault:
             faults.append(fault)
             # Counts as an unread event, also when the kept part is read again.
             calendars.append(Component("VCALENDAR", components=[Component("VEVENT")]))
     if faults and len(faults) == len(contents):
         raise faults[0]
-    busy, unread = find_busy(calendars, home, start, end, tentative_is_busy=tentative_is_busy)
+    busy, unread = compute_busy_times(calendars, home, start, end, tentative_is_busy=tentative_is_busy)
     kept = zlib.compress(write(*calendars))
-    if len(kept) > MAX_KEPT_BYTES:
+    if len(kept) > MAX_REDUCED_BYTES:
         raise CalendarError("It has too many times and rules to be stored.")
     return ("", busy, unread, min(find_last_published(calendars, start) or end, end)), kept
 
@@ -120,7 +120,7 @@ def looks_like_calendar(content: bytes) -> bool:
     return content.startswith(_ZIP) or ical.to_utf8(content[:_ENOUGH]).lstrip()[: len(_BEGIN)].upper() == _BEGIN
 
 
-def unpack(content: bytes) -> list[bytes]:
+def extract_files(content: bytes) -> list[bytes]:
     """Return the calendars of a ZIP file, such as Google's export, or the file itself. Raise CalendarError."""
     if len(content) > MAX_BYTES:
         raise CalendarError(f"It is larger than {MAX_BYTES >> 20} MiB.")
@@ -150,7 +150,7 @@ def unpack(content: bytes) -> list[bytes]:
     return files
 
 
-def scan(content: bytes, addresses: Iterable[str], start: int) -> list[Component]:
+def extract_calendars(content: bytes, addresses: Iterable[str], start: int) -> list[Component]:
     """Return the calendars of a file with what busy time from the minute `start` on needs. Raise CalendarError.
 
     `addresses` are the emails of the owner. TRANSP marks the events for which they are not busy, STATUS the tentative

@@ -31,7 +31,7 @@ _find_midnight = lru_cache(maxsize=1 << 12)(first_minute)
 _LAST = datetime(LAST_YEAR, 12, 31)  # noqa: DTZ001  local time
 
 
-def find_busy(
+def compute_busy_times(
     calendars: list[Component], home: ZoneInfo, start: int, end: int, *, tentative_is_busy: bool
 ) -> tuple[Intervals, int]:
     """Return the busy minutes from `start` to `end`, merged, and how many events could not be read, or not wholly.

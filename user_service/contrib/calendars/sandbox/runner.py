@@ -17,15 +17,15 @@ from typing import Any
 
 import orjson
 
-from user_service.contrib.calendars.sandbox.exceptions import CalendarFault
+from user_service.contrib.calendars.sandbox.exceptions import SyncError
 
 # Returns a JSON value, and files beside it.
-Work = Callable[..., tuple[Any, Sequence[bytes]]]
+SandboxTask = Callable[..., tuple[Any, Sequence[bytes]]]
 
 CPU_SECONDS = 10
 GRACE_SECONDS = 5
 MEMORY_BYTES = 384 << 20
-MAX_ANSWER_BYTES = 64 << 20
+MAX_RESULT_BYTES = 64 << 20
 
 _CONTEXT = multiprocessing.get_context("forkserver")
 _CONTEXT.set_forkserver_preload(["user_service.contrib.calendars.sandbox.preload"])
@@ -37,7 +37,9 @@ if sys.platform != "darwin":  # where a process begins with more addresses than 
     _LIMITS[resource.RLIMIT_AS] = (MEMORY_BYTES, MEMORY_BYTES)
 
 
-def run(seconds: float, fault: type[CalendarFault], work: Work, *arguments: object) -> tuple[Any, list[bytes]]:
+def run_in_sandbox(
+    seconds: float, fault: type[SyncError], work: SandboxTask, *arguments: object
+) -> tuple[Any, list[bytes]]:
     """Run a top-level function in a new process, which the kernel ends after so many seconds.
 
     Raise the CalendarFault that the function raises, and `fault` if it exceeds a limit or fails in another way.
@@ -51,14 +53,14 @@ def run(seconds: float, fault: type[CalendarFault], work: Work, *arguments: obje
             process.start()
             watch.start()
             sender.close()
-            answer = receiver.recv_bytes(MAX_ANSWER_BYTES)
-            left = MAX_ANSWER_BYTES - len(answer)
+            answer = receiver.recv_bytes(MAX_RESULT_BYTES)
+            left = MAX_RESULT_BYTES - len(answer)
             raised, value, count = orjson.loads(answer)
             files: list[bytes] = []
             for _ in range(count):
                 files.append(receiver.recv_bytes(left))
                 left -= len(files[-1])
-            found = CalendarFault.unpack(*raised) if raised else None
+            found = SyncError.unpack(*raised) if raised else None
     except (EOFError, LookupError, OSError, TypeError, ValueError):  # the process has died, or returned too much
         if process.pid:
             process.join(GRACE_SECONDS)
@@ -79,7 +81,7 @@ def run(seconds: float, fault: type[CalendarFault], work: Work, *arguments: obje
 
 
 def _work(
-    seconds: float, otherwise: type[CalendarFault], sender: Connection, work: Work, arguments: tuple[object, ...]
+    seconds: float, otherwise: type[SyncError], sender: Connection, work: SandboxTask, arguments: tuple[object, ...]
 ) -> None:
     # A timer of the kernel also ends DNS look-ups, and processes whose parent was killed.
     signal.setitimer(signal.ITIMER_REAL, seconds)
@@ -92,7 +94,7 @@ def _work(
     try:
         value, files = work(*arguments)
         pieces = [orjson.dumps((None, value, len(files))), *files]
-    except CalendarFault as fault:
+    except SyncError as fault:
         pieces = [orjson.dumps((fault.pack(), None, 0))]
     except Exception as raised:  # noqa: BLE001  its text may contain the URL or the calendar
         is_full = isinstance(raised, MemoryError)

@@ -24,7 +24,7 @@ from common.api.exceptions import UnknownEvent
 from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE, local
 from common.pages.words import describe_slot, write_day
-from user_service.contrib.calendars.services import fernet
+from user_service.contrib.calendars.crypto import get_fernet
 from user_service.contrib.events.group import find_missed, find_unconfirmed
 from user_service.contrib.events.models import OPEN, Record, find_expiry, move
 from user_service.contrib.events.notice import Notice
@@ -235,13 +235,13 @@ class _Policy(EmailPolicy):
 
 def write_token(event_id: str, *content: Any) -> str:
     """Return a text for links that only we can make and read."""
-    return fernet().encrypt(orjson.dumps([event_id, *content])).decode()
+    return get_fernet().encrypt(orjson.dumps([event_id, *content])).decode()
 
 
 def read_token(token: str, event_id: str) -> list[Any]:
     """Return the content of such a text. Raise UnknownEvent if it belongs to another event, or is incomplete."""
     try:
-        content: list[Any] = orjson.loads(fernet().decrypt(token))
+        content: list[Any] = orjson.loads(get_fernet().decrypt(token))
     except (InvalidToken, ValueError):
         content = [""]
     if content[0] != event_id:

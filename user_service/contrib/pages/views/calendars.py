@@ -19,13 +19,14 @@ from common.pages.views import PeopleView, explain_fault
 from common.server.middleware import SELF, protect
 from user_service.access.callers import is_owner
 from user_service.contrib.bookings.lists import find_feed, renew_feed
-from user_service.contrib.calendars import models, services
+from user_service.contrib.calendars import exceptions, models, services
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.connect import services as connections
-from user_service.contrib.calendars.connect.services import CAN_CHOOSE, KINDS, available_kinds, find_login_hosts
-from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
-from user_service.contrib.calendars.sandbox.clients.oauth import NAMES
-from user_service.contrib.calendars.serializers import BAD_NAME, NAME, NewCalendarSerializer, read_calendar_file
+from user_service.contrib.calendars.connect.providers import get_authorization_origins, get_configured_kinds
+from user_service.contrib.calendars.models import ACCOUNT_KINDS, GOOGLE, MICROSOFT, OAUTH_KINDS
+from user_service.contrib.calendars.parsers import read_calendar_file
+from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
+from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN, NewCalendarSerializer
 from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 
 SOURCES = {
@@ -33,7 +34,7 @@ SOURCES = {
     models.UPLOAD: gettext_lazy("Uploaded file"),
     models.FEED: gettext_lazy("Link to"),
     models.CALDAV: gettext_lazy("Account at"),
-    **NAMES,
+    **PROVIDER_NAMES,
 }
 STATES = {
     models.WAITING: gettext_lazy("Being read. This takes a few seconds"),
@@ -57,7 +58,7 @@ class CalendarForm(SerializerForm):
     kind: ClassVar[str]
     title: ClassVar[Any]
     button: ClassVar[Any] = gettext_lazy("Add")
-    taken = {services.CalendarExists: "name"}
+    taken = {exceptions.CalendarExists: "name"}
 
     name = forms.CharField(
         label=gettext_lazy("Name"),
@@ -74,8 +75,8 @@ class CalendarForm(SerializerForm):
 
     def clean_name(self) -> str:
         name: str = self.cleaned_data["name"]
-        if not NAME.fullmatch(name):
-            raise forms.ValidationError(BAD_NAME)
+        if not NAME_PATTERN.fullmatch(name):
+            raise forms.ValidationError(INVALID_NAME)
         return name
 
     def store(self, email: str) -> None:
@@ -90,8 +91,8 @@ class CalendarForm(SerializerForm):
         return models.Calendar(name=name, kind=self.kind, tentative=tentative, owner=owner)
 
     @property
-    def check(self) -> services.Check:
-        return services.allow_replacing if self.cleaned_data["may_replace"] else services.refuse_replacing
+    def check(self) -> services.Precondition:
+        return services.allow_overwrite if self.cleaned_data["may_replace"] else services.forbid_overwrite
 
 
 class ConnectForm(CalendarForm):
@@ -101,17 +102,17 @@ class ConnectForm(CalendarForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["name"].initial = NAMES[self.kind]
+        self.fields["name"].initial = PROVIDER_NAMES[self.kind]
 
     def store(self, email: str) -> None:
-        connections.put_connection(email, self.calendar, check=self.check)
+        connections.save_connection(email, self.calendar, check=self.check)
 
 
 class GoogleForm(ConnectForm):
     """Google does not say which events are tentative."""
 
     kind = GOOGLE
-    title = NAMES[GOOGLE]
+    title = PROVIDER_NAMES[GOOGLE]
     is_free = None  # type: ignore[assignment]  # Django removes the field
 
 
@@ -119,7 +120,7 @@ class MicrosoftForm(ConnectForm):
     """Work and personal accounts."""
 
     kind = MICROSOFT
-    title = f"{NAMES[MICROSOFT]} or Outlook.com"
+    title = f"{PROVIDER_NAMES[MICROSOFT]} or Outlook.com"
 
 
 class SourceForm(CalendarForm):
@@ -144,7 +145,7 @@ class SourceForm(CalendarForm):
             self.cleaned_data["owner"] = self.validate_with(NewCalendarSerializer, data).get("owner", "")
 
     def store(self, email: str) -> None:
-        services.put_source(email, self.calendar, self.secrets, check=self.check)
+        services.save_source(email, self.calendar, self.secrets, check=self.check)
 
 
 class FeedForm(SourceForm):
@@ -206,7 +207,7 @@ class UploadForm(CalendarForm):
             raise forms.ValidationError(explain_fault(fault)) from None
 
     def store(self, email: str) -> None:
-        services.put_upload(email, self.calendar, self.cleaned_data["file"], check=self.check)
+        services.save_upload(email, self.calendar, self.cleaned_data["file"], check=self.check)
 
 
 FORMS: dict[str, type[CalendarForm]] = {
@@ -222,9 +223,9 @@ class CalendarsPageView(PeopleView):
         if not (name := request.GET.get("choose")):
             return show_calendars(request, email)
         check_owner(request, email)
-        user, calendar = calendars.get(email, name, CAN_CHOOSE)
-        if calendar.kind in KINDS and not connections.may_list(calendar, user):
-            return HttpResponseRedirect(f"{connections.find_connect_path(email, calendar)}&lists")
+        user, calendar = calendars.get_calendar(email, name, ACCOUNT_KINDS)
+        if calendar.kind in OAUTH_KINDS and not connections.has_list_permission(calendar, user):
+            return HttpResponseRedirect(f"{connections.build_connect_path(email, calendar)}&lists")
         return show_calendars(request, email, choosing=(name, connections.list_choices(email, name)))
 
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
@@ -233,15 +234,15 @@ class CalendarsPageView(PeopleView):
         saved = f"{week_path(email)}/calendars#saved"
         if name := request.POST.get("choose"):
             check_owner(request, email)
-            connections.choose(email, name, request.POST.getlist("counts"))
+            connections.select_calendars(email, name, request.POST.getlist("counts"))
             return HttpResponseRedirect(saved)
         if "feed" in request.POST:
             renew_feed(email, request.POST["feed"])
             return HttpResponseRedirect(f"{week_path(email)}/calendars#bookings")
-        for action, act in (("read", services.refresh), ("remove", connections.remove)):
+        for action, act in (("read", services.refresh_calendar), ("remove", connections.remove_calendar)):
             if name := request.POST.get(action):
-                if not NAME.fullmatch(name):
-                    raise ParseError(BAD_NAME)
+                if not NAME_PATTERN.fullmatch(name):
+                    raise ParseError(INVALID_NAME)
                 act(email, name)
                 return HttpResponseRedirect(saved)
         if request.POST.get("add") not in FORMS:
@@ -250,8 +251,10 @@ class CalendarsPageView(PeopleView):
         form.save(lambda: form.store(email))
         if form.errors:
             return show_calendars(request, email, form)
-        is_connected_next = form.kind in KINDS and is_owner(request, email)
-        return HttpResponseRedirect(connections.find_connect_path(email, form.calendar) if is_connected_next else saved)
+        is_connected_next = form.kind in OAUTH_KINDS and is_owner(request, email)
+        return HttpResponseRedirect(
+            connections.build_connect_path(email, form.calendar) if is_connected_next else saved
+        )
 
 
 def check_owner(request: HttpRequest, email: str, message: Any = connections.ONLY_OWNER_CHOOSES) -> None:
@@ -264,7 +267,7 @@ def show_calendars(
     request: HttpRequest,
     email: str,
     sent: CalendarForm | None = None,
-    choosing: tuple[str, list[connections.Choice]] | None = None,
+    choosing: tuple[str, list[connections.CalendarChoice]] | None = None,
 ) -> HttpResponse:
     """Return the page, with the form and its errors. It has no list if the store is down.
 
@@ -272,12 +275,12 @@ def show_calendars(
     """
     kinds = {models.UPLOAD}
     if settings.CALENDAR_KEYS:  # links and passwords need them
-        kinds = {*FORMS} - {*KINDS} | {*available_kinds()}
+        kinds = {*FORMS} - {*OAUTH_KINDS} | {*get_configured_kinds()}
     forms = [sent if sent and sent.kind == kind else form() for kind, form in FORMS.items() if kind in kinds]
     context: dict[str, Any] = {"sent": sent, "forms": forms, "choosing": choosing, **link_week(email)}
     status = sent.status if sent else HTTPStatus.OK
     if status != HTTPStatus.SERVICE_UNAVAILABLE:
-        user, stored = calendars.fetch(email)
+        user, stored = calendars.get_user_calendars(email)
         zone = timezones.zone(user.timezone)
         is_own = is_owner(request, email)
         seen = [calendar if is_own else calendar.hide_names() for calendar in stored.values()]
@@ -287,7 +290,7 @@ def show_calendars(
     # The form may contain the URL of a feed, which is a secret.
     response.headers["Cache-Control"] = "no-store"
     # Browsers check the redirects of forms, too.
-    protect(response, forms=" ".join([SELF, *find_login_hosts()]))
+    protect(response, forms=" ".join([SELF, *get_authorization_origins()]))
     return response
 
 
@@ -296,25 +299,27 @@ def describe_calendar(email: str, calendar: models.Calendar, zone: ZoneInfo, *, 
     source = f"{SOURCES[calendar.kind]} {calendar.host or calendar.account}".strip()
     state = (FILE_STATES if calendar.kind == models.UPLOAD else STATES)[calendar.state]
     is_waiting = calendar.state == models.WAITING and calendar.next_read is None
-    needs_consent = calendar.kind in KINDS and (calendar.state == models.REFUSED or is_waiting)
-    can_be_read_again = calendar.kind in (models.FEED, models.CALDAV, *KINDS) and not needs_consent
+    needs_consent = calendar.kind in OAUTH_KINDS and (calendar.state == models.REFUSED or is_waiting)
+    can_be_read_again = calendar.kind in (models.FEED, models.CALDAV, *OAUTH_KINDS) and not needs_consent
     next_read = calendar.next_read if can_be_read_again and calendar.state != models.WAITING else None
-    is_listed = calendar.kind in KINDS or (calendar.kind == models.CALDAV and calendar.as_of is not None)
+    is_listed = calendar.kind in OAUTH_KINDS or (calendar.kind == models.CALDAV and calendar.as_of is not None)
     can_choose = is_listed and is_own and not needs_consent
     no_access = (
         gettext("Not connected") if is_own else gettext("Not connected. Only its owner can connect it, on this page")
     )
     return {
         "calendar": calendar,
-        "source": gettext("Times on which your events have agreed") if calendar.name == models.AGREED_TIMES else source,
+        "source": gettext("Times on which your events have agreed")
+        if calendar.name == models.RESERVATIONS_CALENDAR
+        else source,
         "state": no_access if needs_consent else state,
         "is_bad": calendar.state in (models.FAILING, models.REFUSED),
         "read_at": None if calendar.as_of is None else local(calendar.as_of, zone),
         "next_read": None if next_read is None else local(next_read, zone),
         "is_tentative_free": calendar.tentative == models.FREE,
         "can_be_read_again": can_be_read_again,
-        "can_be_removed": calendar.name != models.AGREED_TIMES,
-        "connect_path": connections.find_connect_path(email, calendar) if needs_consent and is_own else "",
+        "can_be_removed": calendar.name != models.RESERVATIONS_CALENDAR,
+        "connect_path": connections.build_connect_path(email, calendar) if needs_consent and is_own else "",
         "choose_path": f"?{urlencode({'choose': calendar.name})}" if can_choose else "",
     }
 
@@ -328,7 +333,7 @@ class ConnectView(PeopleView):
         kind = _check_kind(kwargs["kind"])
         email, name = find_owner(request, request.GET.get("email", "")), request.GET.get("calendar", "")
         check_owner(request, email, ONLY_OWNER_CONNECTS)
-        return connections.begin(request, email, name, kind, lists="lists" in request.GET)
+        return connections.start_consent(request, email, name, kind, lists="lists" in request.GET)
 
 
 class ConnectedView(PeopleView):
@@ -340,14 +345,14 @@ class ConnectedView(PeopleView):
     http_method_names = ["get"]
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        consent = connections.take(request, _check_kind(kwargs["kind"]))
+        consent = connections.consume_consent(request, _check_kind(kwargs["kind"]))
         email = find_owner(request, consent.email)
         check_owner(request, email, ONLY_OWNER_CONNECTS)
-        then = f"?{urlencode({'choose': consent.calendar})}" if connections.complete(consent) else "#saved"
+        then = f"?{urlencode({'choose': consent.calendar})}" if connections.complete_consent(consent) else "#saved"
         return HttpResponseRedirect(f"{week_path(email)}/calendars{then}")
 
 
 def _check_kind(kind: str) -> str:
-    if kind not in KINDS:
+    if kind not in OAUTH_KINDS:
         raise NotFound(gettext("Nothing is connected here but Google Calendar and Microsoft 365."))
     return kind

@@ -16,9 +16,15 @@ from urllib3.util import parse_url
 
 from common.domain.timezones import DAY, EPOCH
 from user_service.contrib.calendars.sandbox.clients import http, webdav
-from user_service.contrib.calendars.sandbox.clients.http import Credentials, Fetcher, Rules, find_origin, resolve
+from user_service.contrib.calendars.sandbox.clients.http import (
+    Credentials,
+    Fetcher,
+    NetworkPolicy,
+    get_origin,
+    resolve_url,
+)
 from user_service.contrib.calendars.sandbox.clients.webdav import DAV, HREF, Properties, contains, find_path
-from user_service.contrib.calendars.sandbox.exceptions import CalendarFault, Failing, Refused
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, SyncError, UserActionRequired
 
 MAX_ADDRESSES = 20
 MAX_CALENDARS = 50
@@ -76,8 +82,13 @@ Listed = dict[str, tuple[Properties, bool]]
 _STATE = {each.name for each in fields(Place)} | {"seen"}
 
 
-def read_account(
-    rules: Rules, text: str, credentials: Credentials, state: dict[str, Any], days: range, chosen: Collection[str] = ()
+def fetch_account(
+    rules: NetworkPolicy,
+    text: str,
+    credentials: Credentials,
+    state: dict[str, Any],
+    days: range,
+    chosen: Collection[str] = (),
 ) -> tuple[dict[str, Any], list[bytes]]:
     """Read the calendars of an account that have changed since the read that returned `state`.
 
@@ -86,7 +97,7 @@ def read_account(
     has changed, that costs one request. `days` count from 1970-01-01 in UTC. `chosen` has the URLs of the calendars
     that count, if the user has chosen. Raise a CalendarFault if none counts.
     """
-    address, _ = http.read_address(text)
+    address, _ = http.normalize_url(text)
     fetcher = Fetcher(rules, address, credentials, time.monotonic() + REQUEST_SECONDS)
     # The user may have changed the address or the name since the state was stored.
     account = hashlib.sha256(orjson.dumps((address, credentials.username))).hexdigest()
@@ -94,13 +105,13 @@ def read_account(
     place, listed = find_calendars(fetcher, address, known, {find_path(url) for url in chosen})
     calendars = {url: properties for url, (properties, counts) in listed.items() if counts}
     if len(calendars) > MAX_CALENDARS:
-        raise Refused(f"It has more than {MAX_CALENDARS} calendars.")
+        raise UserActionRequired(f"It has more than {MAX_CALENDARS} calendars.")
     # Begin with the calendar for which the last read had no time.
     first = [*calendars].index(known["next"]) if known.get("next") in calendars else 0
     urls = [*calendars][first:] + [*calendars][:first]
     seen: dict[str, str] = {}
     found: dict[str, dict[str, bytes]] = {}
-    faults: dict[str, CalendarFault] = {}
+    faults: dict[str, SyncError] = {}
     following, knows_rules = "", known.get("knows_rules", False)
     for url in urls:
         version = _read_version(calendars[url], days)
@@ -111,8 +122,8 @@ def read_account(
                 if not knows_rules:
                     events |= find_hidden(fetcher, url, events, "RRULE")
                     if fetcher.is_late and url != urls[0]:
-                        raise Failing(f"{parse_url(url).host} does not answer in time.")
-            except CalendarFault as fault:
+                        raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
+            except SyncError as fault:
                 faults[url] = fault
                 if fetcher.is_late and url != urls[0]:  # the first had all the time there is
                     following = following or url
@@ -165,7 +176,7 @@ def read_calendar(fetcher: Fetcher, url: str, properties: Properties, days: rang
     if unsent := [path for path, event in events.items() if not event]:
         events |= _fetch_events(fetcher, url, unsent)
     if events and not any(events.values()):
-        raise Failing(f"{parse_url(url).host} returned only a part of a calendar.")
+        raise RetryableSyncError(f"{parse_url(url).host} returned only a part of a calendar.")
     return {path: event or _UNREADABLE_EVENT for path, event in events.items()}
 
 
@@ -187,7 +198,7 @@ def find_hidden(fetcher: Fetcher, url: str, events: Collection[str], rule: str) 
             if found and _find_events(fetcher, url, query(only="")):
                 return {}  # all of them are over
         return _fetch_events(fetcher, url, sorted(found.difference(events)))
-    except Failing:
+    except RetryableSyncError:
         return {"": _UNREADABLE_EVENT} if rule == "RRULE" else {}
     finally:
         fetcher.bytes_left = left
@@ -213,7 +224,7 @@ def _find_events(
         if find_path(address) != find_path(url):  # iCloud lists the calendar itself, too
             found[urlsplit(address).path] = (data.text or "").encode() if data is not None else b""
         elif status:  # there are too many events
-            raise Failing(f"{parse_url(url).host} returned only a part of a calendar.")
+            raise RetryableSyncError(f"{parse_url(url).host} returned only a part of a calendar.")
     return found
 
 
@@ -239,7 +250,7 @@ def find_calendars(fetcher: Fetcher, url: str, known: dict[str, Any], chosen: Co
     # A server in trouble may show none for some time.
     host = parse_url(url).host
     shown = f"{host} shows none of the chosen calendars." if chosen else f"{host} shows no calendars of this user."
-    raise Failing(shown)
+    raise RetryableSyncError(shown)
 
 
 def find_places(fetcher: Fetcher, url: str, known: dict[str, Any]) -> Iterator[Place]:
@@ -293,7 +304,7 @@ def _follow(fetcher: Fetcher, here: str, properties: Properties, name: str) -> l
     iCloud, for one, keeps calendars on other hosts than users.
     """
     links = properties[name].iterfind(HREF) if name in properties else ()
-    urls = [resolve(here, link.text) for link in links if link.text][:MAX_ADDRESSES]
+    urls = [resolve_url(here, link.text) for link in links if link.text][:MAX_ADDRESSES]
     if fetcher.trusts(here):
         for url in urls:
             fetcher.trust(url)
@@ -310,7 +321,7 @@ def list_calendars(fetcher: Fetcher, place: Place, known: Collection[str], chose
     for home in place.urls + place.others:
         try:
             found = _list_resources(fetcher, home, 0 if place.is_calendar else 1, _CALENDARS)
-        except Failing:
+        except RetryableSyncError:
             if home in place.urls or any(path.startswith(find_path(home)) for path in chosen):
                 raise
             continue
@@ -318,7 +329,7 @@ def list_calendars(fetcher: Fetcher, place: Place, known: Collection[str], chose
             kinds = {kind.get("name") for kind in properties.get(f"{CALDAV}supported-calendar-component-set", ())}
             if (
                 (_is_calendar(properties) or (url in known and f"{DAV}resourcetype" not in properties))
-                and find_origin(url) == find_origin(home)
+                and get_origin(url) == get_origin(home)
                 and (not kinds or "VEVENT" in kinds)
             ):
                 is_free = contains(properties, f"{CALDAV}schedule-calendar-transp", f"{CALDAV}transparent")

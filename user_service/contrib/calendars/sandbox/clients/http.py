@@ -17,17 +17,22 @@ from requests_hardened.ip_filter import InvalidIPAddress, get_ip_address
 from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, parse_url
 
-from user_service.contrib.calendars.sandbox.exceptions import CalendarFault, Failing, Refused, explain_status
+from user_service.contrib.calendars.sandbox.exceptions import (
+    RetryableSyncError,
+    SyncError,
+    UserActionRequired,
+    error_for_status,
+)
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES
-from user_service.contrib.lib.http import TrustingAdapter
+from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5
 MAX_HEADER_CHARACTERS = 1024
 FETCH_SECONDS = 10.0
 CONNECT_SECONDS = 5.0
-PORTS = {"http": 80, "https": 443}
+DEFAULT_PORTS = {"http": 80, "https": 443}
 
-NOT_OF_THE_WEB = "Its address must begin with https:// and the name of a host."
+INVALID_URL = "Its address must begin with https:// and the name of a host."
 NOT_PUBLIC = "Its address leads to a network that is not public."
 NOT_ENCRYPTED = "Passwords are sent over https only."
 
@@ -53,7 +58,7 @@ class Credentials:
     password: str = field(repr=False)
 
 
-def read_address(text: str) -> tuple[str, Credentials | None]:
+def normalize_url(text: str) -> tuple[str, Credentials | None]:
     """Return a normalized URL without its fragment, and the credentials in it. `webcal` becomes https.
 
     Raise Refused for anything that is no http or https URL.
@@ -61,30 +66,30 @@ def read_address(text: str) -> tuple[str, Credentials | None]:
     try:
         parsed = parse_url(re.sub("^webcals?:", "https:", text.strip(), flags=re.IGNORECASE))
     except LocationParseError:
-        raise Refused(NOT_OF_THE_WEB) from None
+        raise UserActionRequired(INVALID_URL) from None
     host = (parsed.host or "").rstrip(".")
-    if parsed.scheme not in PORTS or not host:
-        raise Refused(NOT_OF_THE_WEB)
+    if parsed.scheme not in DEFAULT_PORTS or not host:
+        raise UserActionRequired(INVALID_URL)
     username, _, password = map(unquote, (parsed.auth or "").partition(":"))
     url = Url(parsed.scheme, None, host, parsed.port, parsed.path or "/", parsed.query).url
     return url, Credentials(username, password) if parsed.auth else None
 
 
-def resolve(base: str, reference: str) -> str:
+def resolve_url(base: str, reference: str) -> str:
     """Resolve a reference, such as a Location header (RFC 3986, section 5). Raise Refused."""
     try:
-        return read_address(urljoin(base, reference.strip()))[0]
+        return normalize_url(urljoin(base, reference.strip()))[0]
     except ValueError:
-        raise Refused(NOT_OF_THE_WEB) from None
+        raise UserActionRequired(INVALID_URL) from None
 
 
-def find_origin(url: str) -> tuple[str | None, str | None, int | None]:
+def get_origin(url: str) -> tuple[str | None, str | None, int | None]:
     """Return scheme, host and port of a URL (RFC 6454, section 4)."""
     parsed = parse_url(url)
-    return parsed.scheme, parsed.host, parsed.port or PORTS.get(parsed.scheme or "")
+    return parsed.scheme, parsed.host, parsed.port or DEFAULT_PORTS.get(parsed.scheme or "")
 
 
-def choose_address(host: str, port: int, networks: tuple[Network, ...]) -> IPv4Address | IPv6Address:
+def resolve_public_address(host: str, port: int, networks: tuple[Network, ...]) -> IPv4Address | IPv6Address:
     """Look up a host and return the IP address to connect to.
 
     Raise Refused unless it is public or in one of `networks`. Connect to the returned address and not to the host:
@@ -96,33 +101,33 @@ def choose_address(host: str, port: int, networks: tuple[Network, ...]) -> IPv4A
     except InvalidIPAddress as fault:
         [address] = fault.args
         is_public = False
-    if not is_public and not is_listed(address, networks):
-        raise Refused(NOT_PUBLIC)
+    if not is_public and not is_in_networks(address, networks):
+        raise UserActionRequired(NOT_PUBLIC)
     return address
 
 
-def is_listed(address: IPv4Address | IPv6Address, networks: tuple[Network, ...]) -> bool:
+def is_in_networks(address: IPv4Address | IPv6Address, networks: tuple[Network, ...]) -> bool:
     return any(address in network for network in networks)
 
 
 @dataclass(frozen=True, slots=True)
-class Rules:
+class NetworkPolicy:
     """Settings of the operator: private networks that are allowed, and a file of trusted certificates."""
 
     networks: tuple[Network, ...] = ()
     ca_bundle: str | None = None
 
 
-class Unreachable(Failing):
+class HostUnreachable(RetryableSyncError):  # noqa: N818
     """No connection, or none over TLS."""
 
 
-class Dropped(Unreachable):
+class ConnectionDropped(HostUnreachable):
     """The connection was refused, or closed before an answer."""
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class FetchResponse:
     """The response after all redirects, from `url`. `content` is empty unless the status is a success.
 
     `asked` is the URL before the redirects. `has_sent_password` is None if there is none.
@@ -141,18 +146,18 @@ class Answer:
             return
         host = parse_url(self.url).host or ""
         if self.status == HTTPStatus.UNAUTHORIZED and self.has_sent_password is None:
-            raise Failing(f"{host} asks for a password.")
+            raise RetryableSyncError(f"{host} asks for a password.")
         if self.status == HTTPStatus.UNAUTHORIZED and not self.has_sent_password:
             first = parse_url(self.asked).host
-            raise Refused(
+            raise UserActionRequired(
                 f"{first} redirects to {host}, which asks for a password. Yours is sent to {first} only: "
                 f"enter the address at {host} instead."
             )
-        raise explain_status(self.status, self.headers, host)
+        raise error_for_status(self.status, self.headers, host)
 
 
-class PublicAdapter(TrustingAdapter):
-    """Connect only to the IP address that `choose_address` has looked up and checked.
+class PublicAdapter(CachedTLSAdapter):
+    """Connect only to the IP address that `resolve_public_address` has looked up and checked.
 
     Raise Refused for other addresses, and for a password that would travel unencrypted over a public network.
     """
@@ -167,9 +172,9 @@ class PublicAdapter(TrustingAdapter):
         """Replace the host of the connection by its IP address; requests calls this before each request."""
         where, how = super().build_connection_pool_key_attributes(request, verify, cert)
         host, port, is_https = where["host"], where["port"], where["scheme"] == "https"
-        address = choose_address(host, port or PORTS[where["scheme"]], self.networks)
-        if not is_https and "Authorization" in request.headers and not is_listed(address, self.networks):
-            raise Refused(NOT_ENCRYPTED)
+        address = resolve_public_address(host, port or DEFAULT_PORTS[where["scheme"]], self.networks)
+        if not is_https and "Authorization" in request.headers and not is_in_networks(address, self.networks):
+            raise UserActionRequired(NOT_ENCRYPTED)
         name = f"[{host}]" if ":" in host else host
         request.headers["Host"] = name if port is None else f"{name}:{port}"
         if is_https:
@@ -183,7 +188,7 @@ class PublicSession(requests.Session):
     def __init__(self, networks: tuple[Network, ...]) -> None:
         super().__init__()
         self.trust_env = False
-        for scheme in PORTS:
+        for scheme in DEFAULT_PORTS:
             self.mount(f"{scheme}://", PublicAdapter(networks))
 
     def get_redirect_target(self, resp: requests.Response) -> None:
@@ -212,11 +217,11 @@ class Fetcher:
     never to where a redirect leads.
     """
 
-    def __init__(self, rules: Rules, url: str, credentials: Credentials | None, end: float = inf) -> None:
+    def __init__(self, rules: NetworkPolicy, url: str, credentials: Credentials | None, end: float = inf) -> None:
         self.bytes_left = MAX_BYTES
         self._end = end
         self._auth = PasswordAuth(credentials) if credentials else None
-        self._origins = {find_origin(url)}
+        self._origins = {get_origin(url)}
         self._session = PublicSession(rules.networks)
         self._options: dict[str, Any] = {"stream": True, "verify": rules.ca_bundle or True}
 
@@ -225,13 +230,13 @@ class Fetcher:
         return time.monotonic() >= self._end
 
     def trusts(self, url: str) -> bool:
-        return find_origin(url) in self._origins
+        return get_origin(url) in self._origins
 
     def trust(self, url: str) -> None:
         """Send the credentials to the origin of this URL as well."""
-        self._origins.add(find_origin(url))
+        self._origins.add(get_origin(url))
 
-    def fetch(self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None) -> Answer:
+    def fetch(self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None) -> FetchResponse:
         """Send a request and follow redirects, which keep the method except for a 303. Raise Refused or Failing."""
         asked = url
         for _ in range(MAX_REDIRECTS + 1):
@@ -239,39 +244,43 @@ class Fetcher:
             target = answer.headers.get("Location")
             if answer.status not in _REDIRECTS or target is None:
                 return answer
-            following = resolve(url, target)
+            following = resolve_url(url, target)
             if url.startswith("https:") and following.startswith("http:"):
-                raise Refused("Its address redirects from https to http.")
+                raise UserActionRequired("Its address redirects from https to http.")
             if answer.status == HTTPStatus.SEE_OTHER:
                 method, body = "GET", None
             url = following
-        raise Failing(f"Its address redirects more than {MAX_REDIRECTS} times.")
+        raise RetryableSyncError(f"Its address redirects more than {MAX_REDIRECTS} times.")
 
-    def _fetch_once(self, method: str, url: str, headers: Mapping[str, str], body: bytes | None, asked: str) -> Answer:
+    def _fetch_once(
+        self, method: str, url: str, headers: Mapping[str, str], body: bytes | None, asked: str
+    ) -> FetchResponse:
         host = parse_url(url).host or ""
         auth = self._auth if self.trusts(url) else None
         left = self._end - time.monotonic()
         if left <= 0:
-            raise Failing(f"{host} does not answer in time.")
+            raise RetryableSyncError(f"{host} does not answer in time.")
         timeout = min(CONNECT_SECONDS, left), min(FETCH_SECONDS, left)
         try:
             request = requests.Request(method, url, {**_HEADERS, **headers}, data=body, auth=auth).prepare()
             with self._session.send(request, timeout=timeout, **self._options) as response:
                 content = self._read(response) if response.ok and not response.is_redirect else b""
                 has_sent_password = None if self._auth is None else auth is not None
-                return Answer(url, response.status_code, response.headers, content, asked, has_sent_password)
+                return FetchResponse(url, response.status_code, response.headers, content, asked, has_sent_password)
         except socket.gaierror:
             # An error about a name without a dot would reveal which hosts our own network has.
-            raise (Failing(f"{host} is not found.") if "." in host else Refused(NOT_PUBLIC)) from None
+            raise (
+                RetryableSyncError(f"{host} is not found.") if "." in host else UserActionRequired(NOT_PUBLIC)
+            ) from None
         except requests.exceptions.SSLError:
-            raise Unreachable(f"{host} has no valid certificate.") from None
+            raise HostUnreachable(f"{host} has no valid certificate.") from None
         except requests.Timeout as fault:
-            kind = Unreachable if isinstance(fault, requests.ConnectTimeout) else Failing
+            kind = HostUnreachable if isinstance(fault, requests.ConnectTimeout) else RetryableSyncError
             raise kind(f"{host} does not answer in time.") from None
         except (requests.exceptions.InvalidURL, requests.exceptions.InvalidSchema, UnicodeError):
-            raise Refused(NOT_OF_THE_WEB) from None
+            raise UserActionRequired(INVALID_URL) from None
         except (requests.RequestException, HTTPError) as fault:
-            kind = Dropped if isinstance(fault, requests.ConnectionError) else Failing
+            kind = ConnectionDropped if isinstance(fault, requests.ConnectionError) else RetryableSyncError
             raise kind(f"{host} cannot be reached, or its answer is invalid.") from None
 
     def _read(self, response: requests.Response) -> bytes:
@@ -280,13 +289,13 @@ class Fetcher:
             content += piece
             self.bytes_left -= len(piece)
             if self.bytes_left < 0:
-                raise Failing(f"It is larger than {MAX_BYTES >> 20} MiB.")
+                raise RetryableSyncError(f"It is larger than {MAX_BYTES >> 20} MiB.")
             if self.is_late:
                 raise requests.Timeout
         return bytes(content)
 
 
-def read_feed(rules: Rules, text: str, etag: str, last_modified: str) -> tuple[list[str], list[bytes]]:
+def fetch_feed(rules: NetworkPolicy, text: str, etag: str, last_modified: str) -> tuple[list[str], list[bytes]]:
     """Return ETag and Last-Modified of a feed, and its content unless nothing has changed (RFC 9110, section 13.1).
 
     `text` is its address.
@@ -295,12 +304,12 @@ def read_feed(rules: Rules, text: str, etag: str, last_modified: str) -> tuple[l
     headers = _FEED_HEADERS | {name: value for name, value in known.items() if value}
     try:
         answer = _get(rules, text, headers)
-    except Unreachable as fault:
+    except HostUnreachable as fault:
         if not text.lower().startswith("webcal:"):
             raise
         try:
             answer = _get(rules, f"http:{text.partition(':')[2]}", headers)
-        except CalendarFault:
+        except SyncError:
             raise fault from None
     if answer.status == HTTPStatus.NOT_MODIFIED and (etag or last_modified):
         return [etag, last_modified], []
@@ -311,6 +320,6 @@ def read_feed(rules: Rules, text: str, etag: str, last_modified: str) -> tuple[l
     return [value if len(value) <= MAX_HEADER_CHARACTERS else "" for value in validators], [answer.content]
 
 
-def _get(rules: Rules, text: str, headers: Mapping[str, str]) -> Answer:
-    url, credentials = read_address(text)
+def _get(rules: NetworkPolicy, text: str, headers: Mapping[str, str]) -> FetchResponse:
+    url, credentials = normalize_url(text)
     return Fetcher(rules, url, credentials).fetch("GET", url, headers)

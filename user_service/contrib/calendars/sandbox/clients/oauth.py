@@ -20,19 +20,19 @@ from common.domain.intervals import FOREVER, Intervals, cut, merge
 from common.domain.timezones import EPOCH, MINUTE, first_minute
 from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
 from user_service.contrib.calendars.sandbox import exceptions
-from user_service.contrib.calendars.sandbox.clients.http import find_origin
+from user_service.contrib.calendars.sandbox.clients.http import get_origin
 from user_service.contrib.calendars.sandbox.exceptions import (
-    CalendarFault,
-    Failing,
-    Passing,
-    explain_status,
-    read_retry_after,
+    RetryableSyncError,
+    SyncError,
+    TransientSyncError,
+    error_for_status,
+    parse_retry_after,
 )
-from user_service.contrib.lib.http import bound
+from user_service.contrib.lib.http import limit_session
 from user_service.weeks.ical.components import find_zone
 
-NAMES = {GOOGLE: "Google Calendar", MICROSOFT: "Microsoft 365"}
-PRIMARY = "primary"  # the id of the main calendar
+PROVIDER_NAMES = {GOOGLE: "Google Calendar", MICROSOFT: "Microsoft 365"}
+PRIMARY_CALENDAR = "primary"  # the id of the main calendar
 ACCOUNT_SECONDS = 25.0
 REQUEST_SECONDS = 5.0
 # The longest window of a query is not documented; beyond 90 days errors are reported.
@@ -51,11 +51,11 @@ _LISTED = {
 }
 
 Known = Mapping[str, Intervals]
-Found = tuple[dict[str, tuple[Intervals, int]], dict[str, CalendarFault], int]
+Found = tuple[dict[str, tuple[Intervals, int]], dict[str, SyncError], int]
 
 
 @dataclass(frozen=True, slots=True)
-class App:
+class OAuthApp:
     """W2Meet at a provider. `scope` is what the user is asked for; without `needed_scope` nothing can be read.
 
     `list_url` lists the calendars of an account. Google allows that only with `list_scope`.
@@ -74,26 +74,26 @@ class App:
     list_scope: str = ""
 
 
-class NoAccess(Exception):  # noqa: N818  a state of an account
+class AccountAccessError(Exception):
     """The account as a whole cannot be read. Its argument is the CalendarFault that says why."""
 
 
-class Client(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
+class OAuthClient(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
     """An OAuth client with limits on the time and size of responses. It follows no redirects."""
 
-    def __init__(self, app: App, **options: Any) -> None:
+    def __init__(self, app: OAuthApp, **options: Any) -> None:
         super().__init__(app.client_id, app.client_secret, token_endpoint_auth_method="client_secret_post", **options)  # noqa: S106
         self.app = app
-        bound(self, REQUEST_SECONDS)
+        limit_session(self, REQUEST_SECONDS)
 
 
-class AccountClient(Client):
+class AccountClient(OAuthClient):
     """A client that reads one account. Store its `secret` afterwards, even after a fault: it may have new tokens.
 
     `now` is in seconds since 1970. After `seconds`, no request begins.
     """
 
-    def __init__(self, app: App, secret: dict[str, Any], now: int, seconds: float) -> None:
+    def __init__(self, app: OAuthApp, secret: dict[str, Any], now: int, seconds: float) -> None:
         super().__init__(app)
         self.secret = secret
         self._now = now
@@ -106,9 +106,9 @@ class AccountClient(Client):
 
     def ask(self, method: str, url: str, **options: Any) -> dict[str, Any]:
         """Send a request about a calendar, and return the JSON object. Raise NoAccess, or the fault of the calendar."""
-        name = NAMES[self.app.kind]
+        name = PROVIDER_NAMES[self.app.kind]
         if time.monotonic() > self._end:
-            raise Passing(f"{name} does not answer in time.")
+            raise TransientSyncError(f"{name} does not answer in time.")
         if not self.token:
             self._renew()
         response = self._send(method, url, options)
@@ -124,17 +124,17 @@ class AccountClient(Client):
             status, codes = response.status_code, _find_codes(error)
             if status == HTTPStatus.OK:  # the real one is in the error, if anywhere
                 status = next((int(code) for code in codes if re.fullmatch("[45][0-9]{2}", code)), 500)
-            fault = explain_status(status, response.headers, name, codes=codes)
-            raise NoAccess(fault) if status == HTTPStatus.UNAUTHORIZED else fault
+            fault = error_for_status(status, response.headers, name, codes=codes)
+            raise AccountAccessError(fault) if status == HTTPStatus.UNAUTHORIZED else fault
         if not isinstance(document, dict):
-            raise Failing(f"{name} sent an invalid answer.")
+            raise RetryableSyncError(f"{name} sent an invalid answer.")
         return document
 
     def _send(self, method: str, url: str, options: dict[str, Any]) -> requests.Response:
         try:
             response: requests.Response = self.request(method, url, **options)
         except requests.RequestException:
-            raise Passing(f"{NAMES[self.app.kind]} does not answer.") from None
+            raise TransientSyncError(f"{PROVIDER_NAMES[self.app.kind]} does not answer.") from None
         return response
 
     def _renew(self) -> None:
@@ -144,25 +144,25 @@ class AccountClient(Client):
             self.secret |= {name: str(token[name]) for name in ("access_token", "refresh_token")}
             self.secret["expires_at"] = self._now + int(token.get("expires_in", 0))
         except (OAuthError, requests.RequestException, LookupError, TypeError, ValueError) as fault:
-            explained = explain_token_fault(self.app, fault)
+            explained = translate_token_error(self.app, fault)
             explained.retry_after = max(explained.retry_after, self._wait)
-            raise NoAccess(explained) from None
+            raise AccountAccessError(explained) from None
         self._is_new = True
 
     def _note_wait(self, response: requests.Response) -> requests.Response:
         """Keep what Authlib drops: the errors that it raises have no headers."""
-        self._wait = read_retry_after(response.headers)
+        self._wait = parse_retry_after(response.headers)
         return response
 
 
-def explain_token_fault(app: App, fault: Exception) -> CalendarFault:
+def translate_token_error(app: OAuthApp, fault: Exception) -> SyncError:
     """Translate an error of the token endpoint."""
-    name = NAMES[app.kind]
+    name = PROVIDER_NAMES[app.kind]
     if isinstance(fault, OAuthError):
-        return exceptions.explain_code(exceptions.TOKEN, fault.error, name)
+        return exceptions.error_for_code(exceptions.TOKEN, fault.error, name)
     response = getattr(fault, "response", None)
-    retry_after = 0 if response is None else read_retry_after(response.headers)
-    return Passing(f"{name} does not answer.", retry_after=retry_after)
+    retry_after = 0 if response is None else parse_retry_after(response.headers)
+    return TransientSyncError(f"{name} does not answer.", retry_after=retry_after)
 
 
 def _find_codes(error: Any) -> tuple[str, ...]:
@@ -185,11 +185,11 @@ def list_calendars(client: AccountClient) -> dict[str, str]:
     for each in _read_pages(client, client.app.list_url, _LISTED[client.app.kind]):
         shown = each.get("summaryOverride") or each.get("summary") or each.get("name") or each["id"]
         is_main = each.get("primary") or each.get("isDefaultCalendar")
-        found[PRIMARY if is_main else each["id"]] = str(shown)
-    return {PRIMARY: found.get(PRIMARY, "Main calendar")} | found
+        found[PRIMARY_CALENDAR if is_main else each["id"]] = str(shown)
+    return {PRIMARY_CALENDAR: found.get(PRIMARY_CALENDAR, "Main calendar")} | found
 
 
-class Period(NamedTuple):
+class SyncWindow(NamedTuple):
     """The time to read, in minutes since 1970, and the time zone of the owner for all-day events of Microsoft."""
 
     start: int
@@ -198,8 +198,8 @@ class Period(NamedTuple):
     tentative_is_busy: bool = True
 
 
-def read_account(
-    app: App, secret: dict[str, Any], now: int, known: Known, window: Period
+def fetch_account(
+    app: OAuthApp, secret: dict[str, Any], now: int, known: Known, window: SyncWindow
 ) -> tuple[dict[str, Any], list[bytes]]:
     """Return the new `secret` with its tokens, and by id what was `read`: busy time and the number of unread events.
 
@@ -211,28 +211,28 @@ def read_account(
     until = window.start
     try:
         read, missing, until = (_read_google if app.kind == GOOGLE else _read_microsoft)(client, known, window)
-    except (NoAccess, CalendarFault) as fault:
-        missing = dict.fromkeys(known, fault.args[0] if isinstance(fault, NoAccess) else fault)
+    except (AccountAccessError, SyncError) as fault:
+        missing = dict.fromkeys(known, fault.args[0] if isinstance(fault, AccountAccessError) else fault)
     except (AttributeError, LookupError, TypeError, ValueError):
-        missing = dict.fromkeys(known, Failing(f"{NAMES[app.kind]} sent an invalid answer."))
+        missing = dict.fromkeys(known, RetryableSyncError(f"{PROVIDER_NAMES[app.kind]} sent an invalid answer."))
     packed = {name: fault.pack() for name, fault in missing.items()}
     return {"secret": client.secret, "read": read, "faults": packed, "until": until}, []
 
 
-def _read_google(client: AccountClient, known: Known, window: Period) -> Found:
+def _read_google(client: AccountClient, known: Known, window: SyncWindow) -> Found:
     """Ask about all calendars at once, for some weeks at a time. Raise the fault of the first weeks.
 
     If later weeks cannot be read, the answer ends before them.
     """
     read: dict[str, tuple[Intervals, int]] = {}
-    missing: dict[str, CalendarFault] = {}
+    missing: dict[str, SyncError] = {}
     busy, until = dict(known), window.start
     for since in range(window.start, window.end, GOOGLE_MINUTES):
         end = min(since + GOOGLE_MINUTES, window.end)
         query = {"timeMin": _format(since), "timeMax": _format(end), "items": [{"id": name} for name in known]}
         try:
             answer = client.ask("POST", client.app.api_url, json=query)
-        except CalendarFault:
+        except SyncError:
             if since == window.start:
                 raise
             break
@@ -243,14 +243,14 @@ def _read_google(client: AccountClient, known: Known, window: Period) -> Found:
             if new is None:
                 continue
             # A member of a group that cannot be read right now is as busy as before.
-            new += cut(before, since, end) if isinstance(fault, Passing) else []
+            new += cut(before, since, end) if isinstance(fault, TransientSyncError) else []
             busy[name] = merge([*cut(before, 0, since), *new, *cut(before, end, FOREVER)])
             read[name] = busy[name], 0
         until = end
     return read, missing, until
 
 
-def _find_busy(answer: dict[str, Any], name: str) -> tuple[list[tuple[int, int]] | None, CalendarFault | None]:
+def _find_busy(answer: dict[str, Any], name: str) -> tuple[list[tuple[int, int]] | None, SyncError | None]:
     """Return the busy time of a calendar, or of the members of a group, and the first fault.
 
     The busy time is None if none of them could be read.
@@ -260,17 +260,21 @@ def _find_busy(answer: dict[str, Any], name: str) -> tuple[list[tuple[int, int]]
     readable = [part["busy"] for part in parts if "busy" in part and not part.get("errors")]
     codes = [error.get("reason") for part in (group, *parts) for error in part.get("errors", [])]
     is_whole = readable and not codes and len(readable) == len(parts)
-    fault = None if is_whole else exceptions.explain_code(exceptions.CODES, codes[0] if codes else "", NAMES[GOOGLE])
+    fault = (
+        None
+        if is_whole
+        else exceptions.error_for_code(exceptions.CODES, codes[0] if codes else "", PROVIDER_NAMES[GOOGLE])
+    )
     times = ((each["start"], each["end"]) for each in chain(*readable))
     busy = [_to_interval(*map(datetime.fromisoformat, sides)) for sides in times]
     return busy if readable else None, fault
 
 
-def _read_microsoft(client: AccountClient, known: Known, window: Period) -> Found:
+def _read_microsoft(client: AccountClient, known: Known, window: SyncWindow) -> Found:
     """Read one calendar after the other, until Microsoft asks to wait."""
     read: dict[str, tuple[Intervals, int]] = {}
-    missing: dict[str, CalendarFault] = {}
-    wait: CalendarFault | None = None
+    missing: dict[str, SyncError] = {}
+    wait: SyncError | None = None
     query = {
         "startDateTime": _format(window.start),
         "endDateTime": _format(window.end),
@@ -278,13 +282,13 @@ def _read_microsoft(client: AccountClient, known: Known, window: Period) -> Foun
         "$top": PAGE_EVENTS,
     }
     for name in known:
-        path = "" if name == PRIMARY else f"/calendars/{quote(name, safe='')}"
+        path = "" if name == PRIMARY_CALENDAR else f"/calendars/{quote(name, safe='')}"
         url = f"{client.app.api_url}{path}/calendarView"
         try:
             if wait:
                 raise wait
             events = list(_read_pages(client, url, query, headers={"Prefer": 'outlook.timezone="UTC"'}))
-        except CalendarFault as fault:
+        except SyncError as fault:
             missing[name] = fault
             wait = fault if fault.retry_after else None
             continue
@@ -306,16 +310,16 @@ def _read_pages(client: AccountClient, url: str, query: dict[str, Any] | None, *
         listed = answer.get("items", []) if client.app.kind == GOOGLE else answer.get("value")
         following = answer.get("@odata.nextLink")
         # The access token must not be sent to another place.
-        if not isinstance(listed, list) or (following and find_origin(following) != find_origin(url)):
-            raise Failing(f"{NAMES[client.app.kind]} sent an invalid answer.")
+        if not isinstance(listed, list) or (following and get_origin(following) != get_origin(url)):
+            raise RetryableSyncError(f"{PROVIDER_NAMES[client.app.kind]} sent an invalid answer.")
         yield from listed
         if not following:
             return
         url, query = following, None
-    raise Failing(f"{NAMES[client.app.kind]} lists more than {MAX_PAGES} pages.")
+    raise RetryableSyncError(f"{PROVIDER_NAMES[client.app.kind]} lists more than {MAX_PAGES} pages.")
 
 
-def _weigh(event: dict[str, Any], window: Period) -> list[tuple[int, int]]:
+def _weigh(event: dict[str, Any], window: SyncWindow) -> list[tuple[int, int]]:
     shown = event.get("showAs")
     if shown in _FREE or (shown == "tentative" and not window.tentative_is_busy) or event.get("isCancelled"):
         return []

@@ -7,8 +7,8 @@ from xml.etree.ElementTree import Element, ParseError, TreeBuilder, XMLParser
 
 from urllib3.util import parse_url
 
-from user_service.contrib.calendars.sandbox.clients.http import Answer, Dropped, Fetcher, resolve
-from user_service.contrib.calendars.sandbox.exceptions import Failing
+from user_service.contrib.calendars.sandbox.clients.http import ConnectionDropped, Fetcher, FetchResponse, resolve_url
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
 
 MAX_ELEMENTS = 200_000
 
@@ -18,13 +18,13 @@ HREF = f"{DAV}href"
 Properties = Mapping[str, Element]
 
 
-def ask(fetcher: Fetcher, method: str, url: str, depth: int, body: str) -> Answer:
+def ask(fetcher: Fetcher, method: str, url: str, depth: int, body: str) -> FetchResponse:
     """Send a request at most twice. Raise Refused or Failing."""
     headers = {"Content-Type": "application/xml; charset=utf-8", "Depth": str(depth)}
     content = f'<?xml version="1.0" encoding="utf-8"?>\n{body}'.encode()
     try:
         return fetcher.fetch(method, url, headers, content)
-    except Dropped:  # SOGo closes some connections on which it has answered before
+    except ConnectionDropped:  # SOGo closes some connections on which it has answered before
         return fetcher.fetch(method, url, headers, content)
 
 
@@ -43,7 +43,7 @@ class StrictBuilder(TreeBuilder):
         return super().start(tag, attrs)
 
 
-def read_multistatus(answer: Answer) -> list[tuple[str, str, Properties]]:
+def read_multistatus(answer: FetchResponse) -> list[tuple[str, str, Properties]]:
     """Return URL, status (empty unless the whole response has one), and the properties found, for each resource.
 
     Raise Refused or Failing.
@@ -55,16 +55,16 @@ def read_multistatus(answer: Answer) -> list[tuple[str, str, Properties]]:
         parser.feed(answer.content)
         root = parser.close()
     except (ParseError, ValueError, LookupError):  # LookupError: unknown encoding
-        raise Failing(f"{host} did not answer as a CalDAV server does.") from None
+        raise RetryableSyncError(f"{host} did not answer as a CalDAV server does.") from None
     if answer.status != HTTPStatus.MULTI_STATUS or root.tag != f"{DAV}multistatus":
-        raise Failing(f"{host} did not answer as a CalDAV server does.")
+        raise RetryableSyncError(f"{host} did not answer as a CalDAV server does.")
     responses: list[tuple[str, str, Properties]] = []
     for response in root.iterfind(f"{DAV}response"):
         properties: dict[str, Element] = {}
         for group in response.iterfind(f"{DAV}propstat"):
             if " 200" in group.findtext(f"{DAV}status", ""):
                 properties |= {found.tag: found for found in group.iterfind(f"{DAV}prop/*")}
-        address = resolve(answer.url, response.findtext(HREF, ""))
+        address = resolve_url(answer.url, response.findtext(HREF, ""))
         responses.append((address, response.findtext(f"{DAV}status", ""), properties))
     return responses
 

@@ -1,0 +1,27 @@
+"""The parser for uploaded calendar files."""
+
+from typing import IO, Any
+
+from rest_framework.exceptions import ParseError
+from rest_framework.parsers import BaseParser
+
+from common.api import calendars as ical
+from common.api.serializers import read_whole
+from user_service.contrib.calendars.sandbox.files import MAX_BYTES, looks_like_calendar
+
+
+class CalendarFileParser(BaseParser):
+    """Accept a calendar file as bytes. A web worker only looks at how it begins; the reader reads it."""
+
+    media_type = ical.MEDIA_TYPE
+
+    def parse(self, stream: IO[Any], *args: Any, **kwargs: Any) -> Any:
+        return read_calendar_file(stream)
+
+
+def read_calendar_file(stream: IO[Any]) -> bytes:
+    """Return the whole file. Raise BodyTooLarge, or ParseError if it does not begin like a calendar."""
+    content = read_whole(stream, "calendar", MAX_BYTES)
+    if not looks_like_calendar(content):
+        raise ParseError("This is not a calendar file: it does not begin with BEGIN:VCALENDAR.")
+    return content

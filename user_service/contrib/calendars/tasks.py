@@ -1,0 +1,57 @@
+"""The worker's tasks for calendars."""
+
+import logging
+import math
+import secrets
+import time
+from collections.abc import Iterable
+from contextlib import suppress
+from functools import partial
+
+from django.conf import settings
+
+from user_service.contrib.calendars import store, sync
+from user_service.contrib.calendars.exceptions import UnknownCalendar
+from user_service.contrib.calendars.models import CalendarKind, SyncStatus
+from user_service.contrib.calendars.services import refresh_calendar
+from user_service.contrib.lib.worker import Job
+from user_service.models.user import User
+from user_service.store import users
+
+logger = logging.getLogger(__name__)
+
+
+def claim_sync_job() -> Job | None:
+    """Claim a calendar that is due and return the job that syncs it, or None if no calendar is due."""
+    lease_seconds = math.ceil(settings.CALENDAR_LEASE_SECONDS)
+    claim = store.claim_due(int(time.time()), lease_seconds, secrets.token_hex(8))
+    return partial(sync_calendar, claim) if claim else None
+
+
+def sync_calendar(claim: store.Claim) -> None:
+    """Sync a claimed calendar and store the result. A failed sync stores its error and keeps the last busy times."""
+    try:
+        user, calendars = store.get_user_calendars(claim.email, claim.name)
+        calendar = calendars.get(claim.name)
+    except users.UnknownUser:
+        calendar = None
+    if calendar is None or calendar.kind == CalendarKind.BUSY:
+        store.dequeue(claim)
+        return
+    if calendar.kind not in sync.SOURCES:  # a later release stored it, and that release's worker will claim it
+        return
+    synced = sync.sync(calendar, user)
+    logger.info("Synced a %s calendar: %s", calendar.kind, synced.state)
+    with suppress(users.UnknownUser):  # deleted in the meantime
+        store.update_calendar(claim.email, claim.name, synced.generation, lambda _: synced, claim)
+
+
+def resume_abandoned_calendars(page: Iterable[User]) -> None:
+    """Reschedule calendars that releases up to 1.2 stopped syncing after a single bad response."""
+    for email in [user.email for user in page if user.calendars.get("is_stale")]:
+        with suppress(users.UnknownUser, UnknownCalendar):  # deleted in the meantime
+            _, calendars = store.get_user_calendars(email)
+            for name, calendar in calendars.items():
+                is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
+                if is_connected and calendar.state == SyncStatus.REFUSED and calendar.next_read is None:
+                    refresh_calendar(email, name)
