@@ -11,9 +11,10 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 from common.domain.group import People, Segment
 from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY, find_number
 from common.domain.timezones import MINUTE, rfc3339
-from common.pages.words import BRITISH, name_weekday, write_date, write_time
 from common.scheduling.formatting import join_names, name_people
 from common.scheduling.models import SettledQuestion
+from common.web.formatting import format_date, format_time_of_day, format_weekday
+from common.web.i18n import BRITISH
 from suggestion_service.domain.series import FoundSeries
 from suggestion_service.services import Suggestions
 
@@ -109,9 +110,9 @@ def name_series(repeat: str, series: Mapping[str, Any], language: str = BRITISH)
     """Return the days and times of a series, such as `Every second Tuesday, 15:00 to 16:00`."""
     start, end = (datetime.fromisoformat(series[side]) for side in ("start", "end"))
     values = {
-        "day": name_weekday(f"{start:%A}"),
-        "start": write_time(start, language),
-        "end": write_time(end, language),
+        "day": format_weekday(f"{start:%A}"),
+        "start": format_time_of_day(start, language),
+        "end": format_time_of_day(end, language),
         "number": gettext(_ORDINALS[find_number(start) - 1]),
     }
     return gettext(_SERIES[repeat]) % values
@@ -134,16 +135,16 @@ def describe_clocks(timezone: str, series: Mapping[str, Any], language: str = BR
         if zone != timezone:
             later = (
                 gettext("from %(day)s %(time)s")
-                % {"day": write_date(moment, language), "time": write_time(moment, language)}
+                % {"day": format_date(moment, language), "time": format_time_of_day(moment, language)}
                 for moment in changes
             )
             place = zone.rpartition("/")[2].replace("_", " ")
-            found.append(", ".join([f"{place} {write_time(first, language)}", *later]))
+            found.append(", ".join([f"{place} {format_time_of_day(first, language)}", *later]))
     return found
 
 
 def join_dates(dates: Sequence[str]) -> str:
     """Return some dates in words, and how many more there are."""
-    shown = [write_date(date.fromisoformat(day)) for day in dates[:MOST_DATES]]
+    shown = [format_date(date.fromisoformat(day)) for day in dates[:MOST_DATES]]
     more = len(dates) - len(shown)
     return ", ".join(shown) + (" " + gettext("and %(count)s more") % {"count": more} if more else "")

@@ -1,1 +1,1 @@
-"""What the additions of several services share. The core never imports it."""
+"""Code that the optional apps of several services share. The core never imports it."""

@@ -13,8 +13,9 @@ from rest_framework import serializers
 from common.api.serializers import described
 from common.domain import group
 from common.domain.week import DAYS
-from common.pages.words import BRITISH, join_words, write_day, write_time
 from common.scheduling.views import PoolSerializer
+from common.web.formatting import format_day, format_time_of_day, join_words
+from common.web.i18n import BRITISH
 
 MOST_JOINED = 4  # people in a heading
 MOST_NAMED = 5  # people in a list of notes
@@ -163,7 +164,7 @@ def explain_calendars(answer: Mapping[str, Any], names: Mapping[str, str], langu
                 people = [email for email in people if readings[email]["as_of"]]
             for email, name in [*name_people(people, names).items()][:MOST_NAMED]:
                 times = {
-                    side: f"{write_day(moment, language)} {moment.year}, {write_time(moment, language)}"
+                    side: f"{format_day(moment, language)} {moment.year}, {format_time_of_day(moment, language)}"
                     for side, text in readings.get(email, {}).items()
                     if text
                     for moment in [datetime.fromisoformat(text)]

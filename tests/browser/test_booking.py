@@ -29,7 +29,7 @@ def find_busy(system: System, email: str) -> list[list[int]]:
 def test_two_people_have_a_meeting_after_three_taps(
     open_page: Open, system: System, ann: str, bob: str, language: str
 ) -> None:
-    known = {} if language == "en" else texts.read(texts.FOLDER / language / "LC_MESSAGES/django.po")
+    known = {} if language == "en" else texts.load_catalog(language)
     emails = [ann.removeprefix("/users/"), bob]
     page = open_page(f"{system.suggestions}/find", locale=language, timezone_id=ZONE, **PHONE)
     taps = 0

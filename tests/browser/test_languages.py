@@ -35,7 +35,7 @@ def find_english(page: Page, known: dict[str, list[str]]) -> list[str]:
 def test_pages_for_people_with_a_week_have_no_word_of_english(
     open_page: Open, system: System, ann: str, bob: str, language: str
 ) -> None:
-    known = texts.read(texts.FOLDER / language / "LC_MESSAGES/django.po")
+    known = texts.load_catalog(language)
     week = f"{system.users}{ann.replace('/users/', '/week/')}"
     find, heatmap = f"{system.suggestions}/find", f"{system.availability}/heatmap"
     page = open_page(week, locale=language, timezone_id=ZONE, **PHONE)
@@ -62,7 +62,7 @@ def test_pages_for_people_with_a_week_have_no_word_of_english(
 @pytest.mark.long
 @pytest.mark.parametrize("language", ["de", "fr", "es"])
 def test_guests_meet_without_a_word_of_english(open_page: Open, system: System, language: str) -> None:
-    known = texts.read(texts.FOLDER / language / "LC_MESSAGES/django.po")
+    known = texts.load_catalog(language)
 
     def say(text: str) -> str:
         return known[text][0]

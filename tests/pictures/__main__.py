@@ -23,7 +23,7 @@ def main() -> None:
         (HERE / "heatmap.svg").write_text(heatmap(system))
         event = create_event(system)
         photograph(event, HERE / "event.png", width=390, height=1080)
-        photograph(event, ROOT / "common/pages/static/common/preview.png", width=1200, height=630)
+        photograph(event, ROOT / "common/web/static/common/preview.png", width=1200, height=630)
 
 
 def heatmap(system: System) -> str:

@@ -14,10 +14,11 @@ from common.domain.group import People, Quorum, Segment, are_enough
 from common.domain.intervals import offsets
 from common.domain.timezones import local, rfc3339
 from common.domain.window import Window
-from common.pages.words import BRITISH, write_day, write_time
 from common.scheduling.formatting import name_people
 from common.scheduling.models import CommonTime
 from common.server.pauses import yield_often
+from common.web.formatting import format_day, format_time_of_day
+from common.web.i18n import BRITISH
 
 LEVELS = 9  # of color
 HOURS = 24
@@ -135,8 +136,8 @@ def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
     with_some = gettext("%(day)s %(start)s to %(end)s: %(free)s of %(people)s free, %(partly)s for a part of it")
 
     def describe(start: datetime, end: datetime, free: int, partly: int, clock: str) -> str:
-        first, last = (f"{write_time(time, language)}{time.strftime(clock)}" for time in (start, end))
-        values = {"day": write_day(start, language), "start": first, "end": last, "free": free, "people": people}
+        first, last = (f"{format_time_of_day(time, language)}{time.strftime(clock)}" for time in (start, end))
+        values = {"day": format_day(start, language), "start": first, "end": last, "free": free, "people": people}
         return (with_some if partly else label) % (values | {"partly": partly})
 
     groups: dict[Any, str] = {}

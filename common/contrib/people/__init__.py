@@ -1,1 +1,1 @@
-"""Shared parts of the pages for people: forms, painting, questions about a group, and what is known of a visitor."""
+"""Shared parts of the guest pages: forms, the availability grid, cookies and calendar links."""

@@ -1,227 +1,253 @@
-"""Forms of all pages: what the API validates, email addresses as people write them, and hours that people paint."""
+"""Base forms of the guest pages. They delegate validation to the API's serializers."""
 
 import re
 from collections.abc import Callable, Mapping
+from datetime import date, timedelta
 from http import HTTPStatus
-from typing import Any, ClassVar, TypeVar, cast
+from typing import Any, ClassVar, Self, TypeVar
 
 from django import forms
-from django.http import HttpRequest, HttpResponse, QueryDict
-from django.shortcuts import render
+from django.core.validators import MaxValueValidator
+from django.http import QueryDict
+from django.utils.translation import gettext, gettext_lazy, gettext_noop
 from rest_framework.exceptions import APIException, Throttled, ValidationError
 
-from common.api.emails import INVISIBLE, EmailListField
 from common.api.exceptions import Conflict, Problem, list_errors
-from common.api.serializers import MAX_BODY_BYTES, StrictSerializer, validate
+from common.api.serializers import StrictSerializer, validate
+from common.contrib.people.fields import MultiEmailField
+from common.contrib.people.widgets import DateInput, LastDayInput, TimeZoneSelect
 from common.domain import timezones
-from common.pages.views import explain_fault, public_origins
-from common.pages.words import translate
-from common.server.middleware import SELF, protect
+from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS, MAX_WINDOW_DAYS
+from common.scheduling.models import Question
+from common.scheduling.views import MAX_ATTENDEES_IN_QUERY, QuestionSerializer
+from common.web.i18n import translate_message
+from common.web.views import format_exception
 
-_AREAS = {"Africa", "America", "Antarctica", "Arctic", "Asia", "Atlantic", "Australia", "Europe", "Indian", "Pacific"}
-# Without names such as EST, which has no summer time.
-_PLACES = frozenset(name for name in timezones.names() if name.partition("/")[0] in _AREAS)
+MAX_QUERY_STRING_LENGTH = 32_000  # servers accept request lines of up to 64 kB
+INVALID_WINDOW_MESSAGE = gettext_noop(
+    "The last day can’t be in the past or before the first day, and at most %(days)s days after it, or %(series)s if "
+    "you meet regularly."
+)
+
+Result = TypeVar("Result")
 
 
-Saved = TypeVar("Saved")
-
-
-class Unsure(Conflict):
-    """Before a form is saved, the visitor has to answer the question in the detail."""
+class ConfirmationRequired(Conflict):
+    """The visitor must confirm before the form is saved. The detail is the prompt."""
 
 
 class SerializerForm(forms.Form):
-    """A form that leaves validation to the API's serializers, so that a page accepts what the API accepts."""
+    """A form that validates with one of the API's serializers, so that a page accepts exactly what the API accepts."""
 
-    serializer: ClassVar[type[StrictSerializer] | None] = None  # of all fields
-    api_names: ClassVar[Mapping[str, str]] = {}  # a field of the API -> its field here, where the names differ
-    taken: ClassVar[Mapping[type[APIException], str]] = {}  # a problem with a value that others have -> its field
-    is_taken = False
-    doubt = ""  # the question of Unsure
-    status: int = HTTPStatus.OK  # of a page that shows the form
+    # Validates all fields together. Without it, a subclass calls `validate_with` itself.
+    serializer_class: ClassVar[type[StrictSerializer] | None] = None
+    # The form field for each serializer field that has a different name.
+    field_name_map: ClassVar[Mapping[str, str]] = {}
+    # The form field that shows each "already taken" exception.
+    conflict_fields: ClassVar[Mapping[type[APIException], str]] = {}
+
+    # The outcome of `save`, for the view and the template.
+    has_conflict = False  # whether one of `conflict_fields` was raised
+    confirmation_prompt = ""  # the detail of `ConfirmationRequired`
+    status: int = HTTPStatus.OK  # for the response that shows the form
+
+    serializer: ClassVar[type[StrictSerializer] | None] = None  # BRIDGE: serializer_class
+    taken: ClassVar[Mapping[type[APIException], str]] = {}  # BRIDGE: conflict_fields
+    is_taken = property(lambda self: self.has_conflict)  # BRIDGE: has_conflict
+    doubt = property(lambda self: self.confirmation_prompt)  # BRIDGE: confirmation_prompt
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         kwargs.setdefault("label_suffix", "")
         super().__init__(*args, **kwargs)
 
     def clean(self) -> None:
-        if self.serializer:
-            self.cleaned_data = self.validate_with(self.serializer, self.cleaned_data)
+        if self.serializer or self.serializer_class:
+            self.cleaned_data = self.validate_with(self.serializer or self.serializer_class, self.cleaned_data)
 
-    def save(self, store: Callable[[], Saved]) -> Saved | None:
-        """Return what `store` returns, or None if the form is invalid or `store` refuses it: then it has the errors."""
+    def save(self, action: Callable[[], Result]) -> Result | None:
+        """Call `action` if the form is valid, and return its result.
+
+        Return None if the form is invalid or `action` raises an API error. The form then has the errors, or a
+        `confirmation_prompt`.
+        """
         if not self.is_valid():
             return None
         try:
-            return store()
-        except ValidationError as fault:
-            self.add_faults(fault)
-        except Unsure as fault:
-            self.doubt, self.status = str(fault.detail), fault.status_code
-        except (Problem, Throttled) as fault:
-            field = self.taken.get(type(fault))
-            self.is_taken = field is not None
-            self.add_error(field, explain_fault(fault))
-            self.status = fault.status_code
+            return action()
+        except ValidationError as exc:
+            self.add_api_errors(exc)
+        except ConfirmationRequired as exc:
+            self.confirmation_prompt = str(exc.detail)
+            self.status = exc.status_code
+        except (Problem, Throttled) as exc:
+            field = (self.taken or self.conflict_fields).get(type(exc))
+            self.has_conflict = field is not None
+            self.add_error(field, format_exception(exc))
+            self.status = exc.status_code
         return None
 
-    def validate_with(self, serializer: type[StrictSerializer], data: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the validated values; or {}, with the errors added to their fields."""
+    def validate_with(self, serializer_class: type[StrictSerializer], data: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the validated data. If `data` is invalid, add the errors to the form and return {}."""
         try:
-            return validate(serializer, data)
-        except ValidationError as fault:
-            self.add_faults(fault)
+            return validate(serializer_class, data)
+        except ValidationError as exc:
+            self.add_api_errors(exc)
             return {}
 
-    def add_faults(self, fault: ValidationError) -> None:
-        """Add the errors of a serializer to the fields that they are about, unless these have errors already."""
-        found: dict[str | None, dict[str, None]] = {}
-        for error in list_errors(fault.detail):
-            name = re.split(r"[.\[]", error["field"], maxsplit=1)[0]
-            field = self.api_names.get(name, name)
-            found.setdefault(field if field in self.fields else None, {})[self.describe_error(error)] = None
-        for known, messages in found.items():
-            if known is None or known not in self.errors:
-                self.add_error(known, list(messages))
+    def add_api_errors(self, exc: ValidationError) -> None:
+        """Add the errors of a serializer to the matching form fields, unless these already have errors."""
+        messages_by_field: dict[str | None, list[str]] = {}
+        for error in list_errors(exc.detail):
+            field = self._get_form_field_name(error["field"])
+            messages_by_field.setdefault(field, []).append(self.get_error_message(error))
+        for field, messages in messages_by_field.items():
+            if field is None or field not in self.errors:
+                self.add_error(field, list(dict.fromkeys(messages)))
 
-    def describe_error(self, error: Mapping[str, str]) -> str:
-        """Return what the form says about an error of the API: a `field`, `message` and `code`."""
+    def _get_form_field_name(self, error_path: str) -> str | None:
+        """Return the form field for the path of an API error, such as `attendees[2]`, or None if there is none."""
+        serializer_field = re.split(r"[.\[]", error_path, maxsplit=1)[0]
+        name = self.field_name_map.get(serializer_field, serializer_field)
+        return name if name in self.fields else None
+
+    def get_error_message(self, error: Mapping[str, str]) -> str:
+        """Return the message to show for an API error, which has the keys `field`, `message` and `code`."""
         return error["message"]
 
     def add_error(self, field: str | None, error: Any) -> None:
-        """Add an error in the language of the page, and focus the first field that has one."""
+        """Add an error in the language of the page, and move the focus to the first invalid field."""
         self.status = HTTPStatus.BAD_REQUEST
-        super().add_error(field, [translate(message) for message in forms.ValidationError(error).messages])
-        for place, name in enumerate(name for name in self.fields if name in self.errors):
-            self.fields[name].widget.attrs["autofocus"] = place == 0
+        super().add_error(field, [translate_message(message) for message in forms.ValidationError(error).messages])
+        invalid_fields = [name for name in self.fields if name in self.errors]
+        for index, name in enumerate(invalid_fields):
+            self.fields[name].widget.attrs["autofocus"] = index == 0
 
 
-class DateInput(forms.DateInput):
-    """A date picker. If the URL has a time, it shows the day."""
+class AvailabilityQueryForm(SerializerForm):
+    """An availability query: when can these attendees meet?
 
-    input_type = "date"
-
-    def format_value(self, value: Any) -> str | None:
-        return str(value)[:10] if value else None
-
-
-class ZoneSelect(forms.Select):
-    """Time zones by place. One template draws them all: Django's own widget takes 150 ms for 600 options."""
-
-    template_name = "common/zone_select.html"
-
-    def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
-        context = super().get_context(name, value, attrs)
-        # The first zone is what a browser preselects.
-        chosen = {text for text in context["widget"]["value"] if text in timezones.names()}
-        context["widget"]["zones"] = [timezones.DEFAULT, *sorted((_PLACES | chosen) - {timezones.DEFAULT})]
-        return context
-
-
-def render_leading_on(request: HttpRequest, template: str, context: dict[str, Any], status: int) -> HttpResponse:
-    """Render a page with a form that may redirect to another service: browsers apply `form-action` to redirects too."""
-    response = render(request, template, context, status=status)
-    protect(response, forms=" ".join([SELF, *public_origins(request)]))
-    return response
-
-
-MAX_NAMED_FAULTS = 5
-MAX_SHOWN_LENGTH = 60
-# All other text only separates: spaces and unmatched brackets.
-_TOKEN = re.compile(
-    r"""<(?P<bracketed>[^<>]*)> | (?P<comment>\([^()]*\)) | (?P<border>[,;\n]) | (?P<word>(?:"[^"]*"|[^\s,;<>])+)""",
-    re.VERBOSE,
-)
-_QUOTES = ('"', "'")
-
-
-def split_addresses(text: str) -> list[str]:
-    """Return the addresses in a text as they are spelled, and other words that stand where an address should.
-
-    Commas, semicolons, spaces and line breaks separate them. `Ann Albers <ann@example.org>` (RFC 5322) works too. The
-    name may contain a comma if it is quoted or, as in Outlook, if semicolons separate the people.
+    The form is bound to a query string with the API's parameters, so that links can be shared. Only `last_day` differs:
+    `clean` converts it to the API's exclusive `end`.
     """
-    tokens = list(_TOKEN.finditer(INVISIBLE.sub("", text)))
-    borders = ";\n" if any(token["border"] == ";" for token in tokens) else ",\n"
-    addresses: list[str] = []
-    words: list[str] = []
-    for token in tokens:
-        if token.lastgroup == "word":
-            words.append(token[0])
-        elif token.lastgroup == "bracketed":
-            # The words before it are a name, except for addresses that only a space separates from it.
-            addresses += [word for word in words if "@" in word and not _is_quoted(word)]
-            addresses.append(token["bracketed"].strip())
-            words.clear()
-        elif token[0] in borders:
-            addresses += words
-            words.clear()
-    return [address for address in map(_strip_marks, addresses + words) if address]
+
+    serializer_class: ClassVar[type[QuestionSerializer]] = QuestionSerializer
+    field_name_map = {"end": "last_day"}
+    field_order = ("attendees", "start", "last_day", "timezone")  # the remaining fields follow
+
+    attendees = MultiEmailField(
+        label=gettext_lazy("Who must come?"),
+        help_text=gettext_lazy("Email addresses, separated by commas, spaces or new lines."),
+        error_messages={"required": gettext_lazy("Enter at least one email address.")},
+    )
+    optional_attendees = MultiEmailField(
+        label=gettext_lazy("Who else, if possible?"),
+        help_text=gettext_lazy("Nice to have, but you can meet without them."),
+        rows=2,
+        required=False,
+    )
+    min_attendees = forms.IntegerField(
+        label=gettext_lazy("At least how many of them?"),
+        help_text=gettext_lazy("Leave empty for all."),
+        min_value=1,
+        required=False,
+        widget=forms.NumberInput(attrs={"inputmode": "numeric"}),
+    )
+    start = forms.CharField(
+        label=gettext_lazy("First day"), help_text=gettext_lazy("Today if empty."), required=False, widget=DateInput
+    )
+    last_day = forms.DateField(
+        label=gettext_lazy("Last day"),
+        help_text=gettext_lazy("A week later if empty."),
+        required=False,
+        widget=LastDayInput,
+        validators=[MaxValueValidator(date(LAST_YEAR, 12, 31), f"No later than the year {LAST_YEAR}.")],
+    )
+    timezone = forms.CharField(label=gettext_lazy("Time zone"), required=False, widget=TimeZoneSelect)
+    buffer = forms.IntegerField(required=False, widget=forms.HiddenInput)  # can only be set in the URL
+
+    values = property(lambda self: self.validated_data)  # BRIDGE: validated_data
+    sent = property(lambda self: self.api_params)  # BRIDGE: api_params
+    question = property(lambda self: self.query)  # BRIDGE: query
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.api_params: dict[str, Any] = {}  # the input of the serializer: the fields that are not empty
+        self.validated_data: dict[str, Any] = {}  # its output
+        if self["timezone"].value() not in timezones.names():
+            self.fields["timezone"].widget.attrs["data-own-zone"] = True
+
+    @classmethod
+    def from_query(cls, params: QueryDict) -> Self:
+        """Return a bound form if the parameters include attendees, and a prefilled one otherwise."""
+        return cls(params) if "attendees" in params else cls.prefilled(params)
+
+    @classmethod
+    def prefilled(cls, params: QueryDict) -> Self:
+        """Return an unbound form with the parameters as its initial values."""
+        values = {name: field.widget.value_from_datadict(params, {}, name) for name, field in cls.base_fields.items()}
+        return cls(initial={name: value for name, value in values.items() if value})
+
+    @property
+    def query(self) -> Question:
+        """The query of a valid form."""
+        return Question.from_validated(self.validated_data)
+
+    def to_query_dict(self) -> QueryDict:
+        """Return the query of a valid form as parameters for the API and for other pages."""
+        params = QueryDict(mutable=True)
+        for name, value in self.api_params.items():
+            if isinstance(value, list):
+                params.setlist(name, pack_emails(self.validated_data[name]))
+            else:
+                params[name] = str(value)
+        return params
+
+    def clean(self) -> None:
+        self.api_params = {}
+        for name, value in self.cleaned_data.items():
+            if not value:
+                continue
+            if name != "last_day":
+                self.api_params[name] = value
+            elif "last_day" in self.data:
+                self.api_params["end"] = (value + timedelta(days=1)).isoformat()
+            else:  # the widget derived the day from `end`, which may be more precise
+                self.api_params["end"] = self.data["end"]
+        # A script selects the browser's time zone. Without JavaScript, times are in UTC.
+        data = {"timezone": timezones.DEFAULT, **self.api_params}
+        self.validated_data = self.validate_with(self.serializer or self.serializer_class, data)
+
+    def get_error_message(self, error: Mapping[str, str]) -> str:
+        if error["code"] == "invalid_window":
+            return gettext(INVALID_WINDOW_MESSAGE) % {"days": MAX_WINDOW_DAYS, "series": MAX_SERIES_DAYS}
+        return super().get_error_message(error)
 
 
-def _is_quoted(word: str) -> bool:
-    return word.startswith(_QUOTES) and word.endswith(word[0])
+def build_query_string(form: AvailabilityQueryForm) -> str:
+    """Return the query string of a valid form, or "" if it is too long for a link."""
+    query_string = encode_params(form.to_query_dict())
+    return query_string if len(query_string) <= MAX_QUERY_STRING_LENGTH else ""
 
 
-def _strip_marks(address: str) -> str:
-    """Remove surrounding quotes and the `mailto:` of a link."""
-    if _is_quoted(address):
-        address = address[1:-1]
-    return address[7:] if address[:7].lower() == "mailto:" else address
+def build_modified_query_string(form: AvailabilityQueryForm, query: Question, **overrides: str) -> str:
+    """Return the query string of a valid form, but with the attendees and quorum of `query`, and with `overrides`."""
+    params = form.to_query_dict()
+    params.setlist("attendees", pack_emails(query.attendees))
+    params.setlist("optional_attendees", pack_emails(query.optional_attendees))
+    if query.quorum == len(query.attendees) and not params.get("repeat"):  # the default, except for a series
+        params.pop("min_attendees", None)
+    else:
+        params["min_attendees"] = str(query.quorum)
+    for name, value in overrides.items():
+        params[name] = value
+    return encode_params(params)
 
 
-class AddressesInput(forms.Textarea):
-    """Addresses, one a line, also if the query string repeats the parameter for each."""
-
-    def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> str | None:
-        texts = cast("QueryDict", data).getlist(name)
-        return "\n".join(texts) if texts else None
+def pack_emails(emails: list[str]) -> list[str]:
+    """Return the values of a query parameter. A long list is joined, because Django parses at most 1,000 parameters."""
+    return emails if len(emails) <= MAX_ATTENDEES_IN_QUERY else [", ".join(emails)]
 
 
-class AddressesField(forms.Field):
-    """Addresses, written in any usual way. The value is a sorted list of distinct emails."""
-
-    def __init__(self, *, rows: int = 4, **kwargs: Any) -> None:
-        attributes = {"rows": rows, "autocapitalize": "none", "spellcheck": "false", "autocomplete": "off"}
-        super().__init__(**kwargs, widget=AddressesInput(attributes))
-
-    def to_python(self, value: Any) -> list[str]:
-        text = value or ""
-        if len(text) > MAX_BODY_BYTES:
-            raise forms.ValidationError("That is too much text. Name fewer people.")
-        addresses = split_addresses(text)
-        try:
-            emails: list[str] = EmailListField().run_validation(addresses)
-        except ValidationError as fault:
-            detail = cast("Any", fault.detail)
-            if not isinstance(detail, Mapping):
-                raise forms.ValidationError(list(map(str, detail))) from None
-            wrong = list(dict.fromkeys(addresses[place] for place in detail))
-            shown = [f"{text[:MAX_SHOWN_LENGTH]}{'…' * (len(text) > MAX_SHOWN_LENGTH)}" for text in wrong]
-            messages = [f"“{text}” is not an email address." for text in shown[:MAX_NAMED_FAULTS]]
-            if more := len(wrong[MAX_NAMED_FAULTS:]):
-                messages.append("1 more is not either." if more == 1 else f"{more} more are not either.")
-            raise forms.ValidationError(messages) from None
-        return emails
-
-
-# A painted hour is a checkbox. Its value is the name of its cell, such as `0.9` for Monday at nine. `0.9/12` is the
-# first half of the hour: the quarters are bits, 8 is the first. `0.9/12/3` adds quarters that are free if needed.
-ALL_QUARTERS = 0b1111
-_VALUE = re.compile(r"([^/]+)(?:/(\d|1[0-5])(?:/(\d|1[0-5]))?)?", re.ASCII)
-
-
-def read_cell(value: str) -> tuple[str, int, int]:
-    """Return the name of the cell, its free quarters, and those that are free if needed. Raise ValueError."""
-    found = _VALUE.fullmatch(value)
-    if found is None:
-        raise ValueError(value[:64])
-    name, free, maybe = found.groups()
-    return name, ALL_QUARTERS if free is None else int(free), int(maybe or 0)
-
-
-def write_cell(name: str, free: int, maybe: int = 0) -> str:
-    """Return the value of a checkbox. Draw it unchecked if both are 0."""
-    if maybe:
-        return f"{name}/{free}/{maybe}"
-    return name if free in (0, ALL_QUARTERS) else f"{name}/{free}"
+def encode_params(params: QueryDict) -> str:
+    """Return a readable query string, which does not escape the characters that a query may contain."""
+    return params.urlencode(safe="@:/,")

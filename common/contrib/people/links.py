@@ -2,39 +2,53 @@
 
 from datetime import UTC, date, datetime
 from ipaddress import ip_address
+from typing import TypedDict
 from urllib.parse import urlencode, urlsplit
 
-_GOOGLE_CALENDAR = "https://calendar.google.com/calendar/render"
+_GOOGLE_CALENDAR_URL = "https://calendar.google.com/calendar/render"
 
 
-def link_google_calendar(title: str, start: date, end: date, details: str = "", location: str = "") -> str:
-    """Return the URL of a page of Google Calendar that is filled in with an appointment.
+class SubscriptionLinks(TypedDict):
+    """The ways to subscribe to a feed."""
 
-    It is between two aware times, or two dates: the second one is the day after.
+    app: str  # webcal: URL for the visitor's calendar app
+    address: str  # the plain URL to copy, because Android does not open webcal: URLs
+    google: str  # empty if Google cannot reach this site
+
+
+def build_google_calendar_url(title: str, start: date, end: date, details: str = "", location: str = "") -> str:
+    """Return the URL of Google Calendar's form for a new event, with these values filled in.
+
+    `start` and `end` are either aware datetimes or dates. An end date is exclusive.
     """
-    dates = "/".join(
-        f"{moment.astimezone(UTC):%Y%m%dT%H%M%SZ}" if isinstance(moment, datetime) else f"{moment:%Y%m%d}"
-        for moment in (start, end)
-    )
-    # Google's app for phones drops the location.
-    details = "\n".join(filter(None, (location, details)))
-    fields = {"action": "TEMPLATE", "text": title, "dates": dates, "details": details, "location": location}
-    return f"{_GOOGLE_CALENDAR}?{urlencode({name: value for name, value in fields.items() if value})}"
+    params = {
+        "action": "TEMPLATE",
+        "text": title,
+        "dates": f"{_format_google_date(start)}/{_format_google_date(end)}",
+        # Google's mobile app drops the location, so the details repeat it.
+        "details": "\n".join(line for line in (location, details) if line),
+        "location": location,
+    }
+    return f"{_GOOGLE_CALENDAR_URL}?{urlencode({name: value for name, value in params.items() if value})}"
 
 
-def link_subscription(url: str) -> dict[str, str]:
-    """Return the links that subscribe to a calendar at this URL: in the visitor's calendar app, and in Google Calendar.
-
-    Android opens no `webcal:`, so there is the `address` to copy, too. Google Calendar takes nothing else. It is left
-    out where Google cannot reach this site.
-    """
-    app = f"webcal:{url.partition(':')[2]}"
-    google = f"{_GOOGLE_CALENDAR}?{urlencode({'cid': app})}" if _is_public(urlsplit(url).hostname or "") else ""
-    return {"app": app, "address": url, "google": google}
+def _format_google_date(value: date) -> str:
+    if isinstance(value, datetime):
+        return f"{value.astimezone(UTC):%Y%m%dT%H%M%SZ}"
+    return f"{value:%Y%m%d}"
 
 
-def _is_public(host: str) -> bool:
-    """Return whether others than this network may reach a host, as far as its name tells."""
+def build_subscription_links(feed_url: str) -> SubscriptionLinks:
+    """Return the links that subscribe to an iCalendar feed."""
+    webcal_url = f"webcal:{feed_url.partition(':')[2]}"
+    google_url = ""
+    if _is_public_host(urlsplit(feed_url).hostname or ""):
+        google_url = f"{_GOOGLE_CALENDAR_URL}?{urlencode({'cid': webcal_url})}"  # Google only accepts webcal: URLs
+    return SubscriptionLinks(app=webcal_url, address=feed_url, google=google_url)
+
+
+def _is_public_host(host: str) -> bool:
+    """Guess from its name or IP address whether a host is reachable from the internet."""
     try:
         return ip_address(host).is_global
     except ValueError:

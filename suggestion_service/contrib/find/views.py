@@ -17,17 +17,23 @@ from rest_framework.settings import api_settings
 
 from common.api import calendars
 from common.api.meeting_fields import MAX_MINUTES
-from common.contrib.people.forms import split_addresses
-from common.contrib.people.questions import MAX_LINK, QuestionForm, QuestionView, write_query, write_question
-from common.contrib.people.visitor import recall_visitor, recall_zone
+from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
+from common.contrib.people.fields import split_addresses
+from common.contrib.people.forms import (
+    MAX_QUERY_STRING_LENGTH,
+    AvailabilityQueryForm,
+    build_modified_query_string,
+    encode_params,
+)
+from common.contrib.people.views import AvailabilityQueryView
 from common.domain import timezones
 from common.domain.group import Segment
 from common.domain.timezones import DAY, local, next_hour, rfc3339
-from common.pages.views import find_language
-from common.pages.words import describe_slot, write_date, write_day, write_moment, write_time
 from common.scheduling.formatting import explain, explain_blockers, explain_calendars, join_names, name_people
 from common.scheduling.models import Question, SettledQuestion
 from common.scheduling.views import MAX_ATTENDEES_IN_QUERY
+from common.web.formatting import format_date, format_day, format_day_and_time, format_slot, format_time_of_day
+from common.web.i18n import get_page_language
 from suggestion_service import formatting
 from suggestion_service.domain.selection import Criteria
 from suggestion_service.ical import name_meeting
@@ -61,7 +67,7 @@ CHANGE_MINUTES = 120
 MOST_PEOPLE = 10  # listed with their absences
 
 
-class FindForm(QuestionForm):
+class FindForm(AvailabilityQueryForm):
     """The question and what kind of meeting to suggest. Times in the past are left out."""
 
     serializer = SuggestionRequestSerializer
@@ -101,9 +107,9 @@ class FindForm(QuestionForm):
         step = self.values["step"] if "step" in self.sent else STEP_OF_STRETCHES
         return replace(Criteria.from_validated(self.values), stretches="repeat" not in self.values, step=step)
 
-    def as_query(self) -> QueryDict:
+    def to_query_dict(self) -> QueryDict:
         """Return a query string that always has the same answer."""
-        query = super().as_query()
+        query = super().to_query_dict()
         if self.values["prefer"] == "random":
             query["seed"] = str(self.values["seed"])
         query.setdefault("align", "")  # without it, the default would apply
@@ -122,13 +128,13 @@ class FindForm(QuestionForm):
                 self.add_error("last_day", gettext("That day is over. Choose another one."))
 
 
-class FindView(QuestionView):
+class FindView(AvailabilityQueryView):
     """A form, and the best meetings for its group."""
 
     template_name = "suggestion_service/find.html"
     form_class = FindForm
 
-    def make_form(self, request: HttpRequest) -> FindForm:
+    def get_form(self, request: HttpRequest) -> FindForm:
         """Return the form of the URL.
 
         A link from My week, which has one attendee and says nothing about the meeting, only fills in the form.
@@ -149,20 +155,20 @@ class FindView(QuestionView):
         return FindForm.prefilled(query)
 
     def find_own_email(self) -> str:
-        return recall_visitor(self.request) if settings.IS_OPEN else getattr(self.request.user, "email", None) or ""
+        return get_visitor_email(self.request) if settings.IS_OPEN else getattr(self.request.user, "email", None) or ""
 
     def answer(self, form: FindForm, question: Question) -> dict[str, Any]:
         suggestions = suggest_meetings(replace(question, names=True), form.criteria)
-        language, own = find_language(self.request), recall_zone(self.request)
+        language, own = get_page_language(self.request), get_visitor_timezone(self.request)
         answer = describe_answer(form, suggestions, self.find_own_email(), language)
         shown = suggestions.group.question.window.zone
         zone = timezones.zone(own) if own else shown
-        times = [[describe_slot(each[:2], clock, language) for clock in (shown, zone)] for each in suggestions.meetings]
+        times = [[format_slot(each[:2], clock, language) for clock in (shown, zone)] for each in suggestions.meetings]
         own_times = ["" if asked == here else here for asked, here in times]
         return answer | {"stretches": list(zip(answer["stretches"], own_times, strict=True)), "own_zone": own}
 
 
-def describe_answer(form: QuestionForm, suggestions: Suggestions, own: str, language: str) -> dict[str, Any]:
+def describe_answer(form: AvailabilityQueryForm, suggestions: Suggestions, own: str, language: str) -> dict[str, Any]:
     """Return the template context. `own` is the email of the visitor, if it is known."""
     question, names = suggestions.group.question, suggestions.group.names
     answer, window = formatting.represent_suggestions(suggestions), question.window
@@ -186,7 +192,7 @@ def describe_answer(form: QuestionForm, suggestions: Suggestions, own: str, lang
         "alternatives": [
             (
                 formatting.describe_alternative(answer, alternative, names),
-                write_moment(local(meeting.start, window.zone), language),
+                format_day_and_time(local(meeting.start, window.zone), language),
                 link_alternative(form, suggestions, meeting),
             )
             for alternative, meeting in zip(answer.get("alternatives", []), suggestions.alternatives, strict=True)
@@ -194,7 +200,7 @@ def describe_answer(form: QuestionForm, suggestions: Suggestions, own: str, lang
     }
 
 
-def link_alternative(form: QuestionForm, suggestions: Suggestions, meeting: Segment) -> str:
+def link_alternative(form: AvailabilityQueryForm, suggestions: Suggestions, meeting: Segment) -> str:
     """Return the query that finds this meeting: with its duration, and the missing people as optional attendees."""
     question, present = suggestions.group.question, set(suggestions.group.people.names(meeting.present))
     missing = [email for email in question.attendees if email not in present]
@@ -203,12 +209,12 @@ def link_alternative(form: QuestionForm, suggestions: Suggestions, meeting: Segm
             question.without(missing), optional_attendees=sorted([*question.optional_attendees, *missing])
         )
         question = replace(question, quorum=len(question.attendees))
-    query = write_question(form, question, duration=str(meeting.end - meeting.start))
-    return query if len(query) <= MAX_LINK else ""
+    query = build_modified_query_string(form, question, duration=str(meeting.end - meeting.start))
+    return query if len(query) <= MAX_QUERY_STRING_LENGTH else ""
 
 
 def describe_stretch(
-    form: QuestionForm, suggestions: Suggestions, stretch: Segment, title: str, language: str
+    form: AvailabilityQueryForm, suggestions: Suggestions, stretch: Segment, title: str, language: str
 ) -> dict[str, Any]:
     """Return a time in which the same people can meet, in words, and the `starts` to choose from.
 
@@ -225,9 +231,9 @@ def describe_stretch(
 
     def write(exact: str) -> str:
         moment = datetime.fromisoformat(exact)
-        return f"{write_time(moment, language)}{f' ({moment:%Z})' if is_near_change else ''}"
+        return f"{format_time_of_day(moment, language)}{f' ({moment:%Z})' if is_near_change else ''}"
 
-    day, last_day = (write_day(local(minute, zone), language) for minute in (stretch.start, stretch.end))
+    day, last_day = (format_day(local(minute, zone), language) for minute in (stretch.start, stretch.end))
     stride = math.lcm(criteria.step, criteria.align or 1)
     starts = [rfc3339(at, zone) for at in range(stretch.start, stretch.end - criteria.duration + 1, stride)]
     first = stretch._replace(end=stretch.start + criteria.duration)
@@ -252,30 +258,30 @@ def describe_stretch(
 
 
 def _write_booking(
-    form: QuestionForm, question: SettledQuestion, attendees: list[str], times: Mapping[str, Any]
+    form: AvailabilityQueryForm, question: SettledQuestion, attendees: list[str], times: Mapping[str, Any]
 ) -> str:
     """Return the query that books a meeting, with the fields of the API, or "" if it is too long for a link."""
     fields = {"attendees": attendees, **times, "timezone": question.window.zone.key, "buffer": question.buffer}
     fields |= {"title": form.values["title"]} if "title" in form.values else {}
     query = urlencode(fields, doseq=True, safe="@:/")
-    return query if len(query) <= MAX_LINK else ""
+    return query if len(query) <= MAX_QUERY_STRING_LENGTH else ""
 
 
-def _link_calendar(form: QuestionForm, question: SettledQuestion, start: int, end: int, **changes: str) -> str:
+def _link_calendar(form: AvailabilityQueryForm, question: SettledQuestion, start: int, end: int, **changes: str) -> str:
     """Return the URL of a calendar file for this window, or "" if the question has too many attendees for one."""
     if len(question.all_attendees) > MAX_ATTENDEES_IN_QUERY:
         return ""
-    query = QueryDict(write_question(form, question, **changes), mutable=True)
+    query = QueryDict(build_modified_query_string(form, question, **changes), mutable=True)
     query["start"], query["end"] = (rfc3339(minute, question.window.zone) for minute in (start, end))
     if not query["align"]:  # the API does not accept an empty one
         del query["align"]
     query["names"] = "false"  # the file would list in English who is not free
     query[str(api_settings.URL_FORMAT_OVERRIDE)] = calendars.FORMAT
-    return f"{reverse('suggestions')}?{write_query(query)}"
+    return f"{reverse('suggestions')}?{encode_params(query)}"
 
 
 def describe_series(
-    form: QuestionForm, suggestions: Suggestions, answer: dict[str, Any], title: str, language: str
+    form: AvailabilityQueryForm, suggestions: Suggestions, answer: dict[str, Any], title: str, language: str
 ) -> list[dict[str, Any]]:
     """Return the suggested series as the page shows them. `answer` is the JSON of the suggestions.
 
@@ -288,17 +294,17 @@ def describe_series(
         found = []
         for day in map(date.fromisoformat, dates[: formatting.MOST_DATES]):
             monday = day - day.weekday() * DAY
-            week = write_question(form, question, start=f"{monday}", end=f"{monday + 7 * DAY}")
+            week = build_modified_query_string(form, question, start=f"{monday}", end=f"{monday + 7 * DAY}")
             query = QueryDict(week, mutable=True)
             del query["repeat"], query["min_attendees"]
-            found.append((write_date(day, language), write_query(query)))
+            found.append((format_date(day, language), encode_params(query)))
         return found
 
     def describe_absence(email: str, name: str, dates: list[str], count: int) -> dict[str, Any]:
         if len(dates) == count and email in question.attendees:
             others = sorted({*question.all_attendees} - {email})
             second = replace(question, attendees=[email], optional_attendees=others, quorum=1)
-            return {"name": name, "second": write_question(form, second, repeat="fortnightly")}
+            return {"name": name, "second": build_modified_query_string(form, second, repeat="fortnightly")}
         return {"name": name, "dates": link_dates(dates), "more": max(len(dates) - formatting.MOST_DATES, 0)}
 
     return [

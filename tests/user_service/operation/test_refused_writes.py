@@ -6,7 +6,7 @@ import pytest
 import requests
 from redis import ResponseError
 
-from common.pages.views import explain_fault
+from common.web.views import format_exception
 from tests.support.servers import Redis, Service
 from user_service.store.connection import translate
 
@@ -44,7 +44,7 @@ def test_errors_of_all_redis_versions_are_explained(text: str, detail: str) -> N
     ],
 )
 def test_pages_say_what_people_can_do(text: str, advice: str) -> None:
-    assert explain_fault(translate(ResponseError(text))).startswith(advice)
+    assert format_exception(translate(ResponseError(text))).startswith(advice)
 
 
 @pytest.mark.long

@@ -7,4 +7,4 @@ class PagesConfig(AppConfig):
     """Shows what the other additions do."""
 
     name = "user_service.contrib.pages"
-    label = "user_pages"  # `common.pages` has the label `pages`
+    label = "user_pages"  # `common.web` has the label `pages`

@@ -12,9 +12,10 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import RefusedRequest
-from common.contrib.people.visitor import recall_visitor
-from common.pages.views import PeopleView, public_origins
+from common.contrib.people.cookies import get_visitor_email
 from common.server.middleware import protect
+from common.web.links import get_public_origins
+from common.web.views import PageView
 from user_service.access.authentication import find_caller
 from user_service.access.callers import ADMINISTRATOR, Caller
 from user_service.contrib.events import store as events
@@ -113,12 +114,12 @@ def read_caller(request: HttpRequest) -> Caller | None:
     return ADMINISTRATOR if settings.IS_OPEN else find_caller(request)
 
 
-class EventPageView(PeopleView):
+class EventPageView(PageView):
     """A page or a form of an event. The link is enough to open it."""
 
     is_open: ClassVar[bool] = True
 
-    def find_back(self) -> str:
+    def get_back_url(self) -> str:
         return f"/event/{self.kwargs['event_id']}" if self.request.method == "POST" else ""
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
@@ -130,7 +131,7 @@ class EventPageView(PeopleView):
             request.path = path
             return HttpResponseRedirect(request.get_full_path() + (f"#{find_key(key)}" if key else ""))
         response = super().dispatch(request, *args, **kwargs)
-        services = " ".join(public_origins(request))
+        services = " ".join(get_public_origins(request))
         protect(response, images=services, connections=services)
         response.headers["X-Robots-Tag"] = "noindex"
         response.headers["Cache-Control"] = "private, no-cache"
@@ -144,7 +145,7 @@ class EventPageView(PeopleView):
         # With ?new, somebody else answers in the browser of a user who is logged in.
         if "new" in self.request.GET:
             return Credentials(read_key(self.request), address=find_client(self.request))
-        caller, visitor = read_caller(self.request), recall_visitor(self.request)
+        caller, visitor = read_caller(self.request), get_visitor_email(self.request)
         return Credentials(read_key(self.request), caller, find_client(self.request), visitor=visitor)
 
     def find_person(self, record: Record, name: str | None) -> Credentials:

@@ -15,12 +15,13 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext
 
-from common.contrib.people.forms import ALL_QUARTERS, read_cell, write_cell
+from common.contrib.people.cells import ALL_QUARTERS, format_cell, parse_cell
 from common.domain import timezones, week
 from common.domain.intervals import Intervals, list_days, offsets, subtract
 from common.domain.timezones import DAY, EPOCH, MINUTE, first_minute, local, next_hour
-from common.pages.words import BRITISH, name_weekday, write_date, write_hour
 from common.server.pauses import PatientList, yield_often
+from common.web.formatting import format_date, format_hour, format_weekday
+from common.web.i18n import BRITISH
 from user_service.contrib.events.fields import MAX_DATES
 from user_service.contrib.events.group import find_absence, find_first_start
 from user_service.contrib.events.models import Answer, Event, Hours, Record, find_minutes
@@ -154,7 +155,7 @@ def read_cells(values: Iterable[str]) -> Marks:
     if_needed: dict[str, int] = {}
     for value in values:
         try:
-            name, free, maybe = read_cell(value)
+            name, free, maybe = parse_cell(value)
             day, _, hour = name.partition(".")
             free, maybe = (_fill(int(hour), bits) for bits in (free, maybe))
             known = day if day in week.DAYS else date.fromisoformat(day).isoformat()
@@ -260,9 +261,9 @@ def _day_before(day: str) -> str:
 @lru_cache(maxsize=1 << 12)
 def _make_column(day: str, language: str) -> Column:
     if day in week.DAYS:
-        return Column(day, name_weekday(day), "")
+        return Column(day, format_weekday(day), "")
     shown = date.fromisoformat(day)
-    return Column(day, name_weekday(week.DAYS[shown.weekday()]), write_date(shown, language))
+    return Column(day, format_weekday(week.DAYS[shown.weekday()]), format_date(shown, language))
 
 
 def _make_cell(day: str, hour: int, quarters: int, marks: Marks, language: str) -> Cell:
@@ -276,14 +277,14 @@ def _make_cell(day: str, hour: int, quarters: int, marks: Marks, language: str) 
 def _write_marks(day: str, hour: int, quarters: int, marks: Marks) -> str:
     maybe = _quarters(marks.if_needed.get(day, 0), hour) & quarters
     free = _quarters(marks.hours.get(day, 0), hour) & quarters & ~maybe
-    return write_cell(f"{day}.{hour:02}", free, maybe)
+    return format_cell(f"{day}.{hour:02}", free, maybe)
 
 
 def _write_start(hour: int, quarters: int, language: str) -> str:
     """Return when these quarters of an hour begin, such as `18:30`."""
     if hour == _WHOLE_DAY:
         return gettext("All day")
-    return write_hour(hour, language, (ALL_QUARTERS.bit_length() - quarters.bit_length()) * week.QUARTER_MINUTES)
+    return format_hour(hour, language, (ALL_QUARTERS.bit_length() - quarters.bit_length()) * week.QUARTER_MINUTES)
 
 
 def _quarters(bits: int, hour: int) -> int:

@@ -1,4 +1,4 @@
-"""The translations of the pages for guests."""
+"""The translation catalogs of the guest pages."""
 
 import filecmp
 import re
@@ -9,70 +9,85 @@ from pathlib import Path
 import pytest
 from django.utils.translation import override
 
-from common.pages.words import translate, write_day
+from common.web import messages
+from common.web.formatting import format_day
+from common.web.i18n import translate_message
 from tests import texts
 
-LANGUAGES = sorted(folder.name for folder in texts.FOLDER.iterdir())
-KEPT = re.compile(r'%\(\w+\)s|\{\w+\}|href="[^"]*"')
+LANGUAGES = sorted(folder.name for folder in texts.LOCALE_DIR.iterdir())
+PLACEHOLDER_OR_LINK = re.compile(r'%\(\w+\)s|\{\w+\}|href="[^"]*"')
 
 
 @pytest.mark.skipif(not shutil.which("xgettext"), reason="needs gettext")
-def test_translations_have_the_texts_of_the_pages(tmp_path: Path) -> None:
-    """If this fails, run `make texts`, and translate the new texts."""
-    folder = Path(shutil.copytree(texts.FOLDER, tmp_path / "locale"))
+def test_catalogs_are_up_to_date(tmp_path: Path) -> None:
+    """If this fails, run `make texts`, and translate the new messages."""
+    locale_dir = Path(shutil.copytree(texts.LOCALE_DIR, tmp_path / "locale"))
 
-    texts.main(folder)
+    texts.main(locale_dir)
 
     for language in LANGUAGES:
-        stored, needed = (texts.read(Path(top, language, "LC_MESSAGES/django.po")) for top in (texts.FOLDER, folder))
-        assert (needed.keys() - stored.keys(), stored.keys() - needed.keys()) == (set(), set()), language
-    for file in filter(Path.is_file, folder.rglob("*")):
-        same = filecmp.cmp(file, texts.FOLDER / file.relative_to(folder), shallow=False)
-        assert same, f"run `make texts`: {file.name}"  # pytest takes a minute to compare such long texts
+        stored, extracted = texts.load_catalog(language), texts.load_catalog(language, locale_dir)
+        assert (extracted.keys() - stored.keys(), stored.keys() - extracted.keys()) == (set(), set()), language
+    for file in filter(Path.is_file, locale_dir.rglob("*")):
+        is_unchanged = filecmp.cmp(file, texts.LOCALE_DIR / file.relative_to(locale_dir), shallow=False)
+        assert is_unchanged, f"run `make texts`: {file.name}"  # pytest takes a minute to diff files of this size
+
+
+def test_every_listed_message_occurs_in_the_source() -> None:
+    """If this fails, a sentence was reworded or removed in the code: update the module `messages` to match."""
+    listed = {sentence for name, group in vars(messages).items() if name.isupper() for sentence in group}
+    in_source = {
+        sentence
+        for file in texts.list_source_files(".py")
+        for sentence in texts.find_unmarked_sentences(file.read_text(encoding="utf-8"))
+    }
+
+    assert len(listed) > 100
+    assert listed - in_source == set()
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_each_text_is_translated_with_its_placeholders(language: str) -> None:
-    file = texts.FOLDER / language / "LC_MESSAGES/django.po"
+def test_every_message_is_translated_with_its_placeholders(language: str) -> None:
+    def is_valid(msgid: str, translation: str, *, is_singular: bool) -> bool:
+        actual, expected = PLACEHOLDER_OR_LINK.findall(translation), PLACEHOLDER_OR_LINK.findall(msgid)
+        optional = {"%(count)s"} if is_singular else set()  # "one person"
+        has_same_placeholders = set(expected) - optional <= set(actual) <= set(expected)
+        is_duplicated = len(actual) > len(expected)
+        return bool(translation) and has_same_placeholders and not is_duplicated
 
-    def is_right(text: str, form: str, *, is_singular: bool) -> bool:
-        kept, wanted = KEPT.findall(form), KEPT.findall(text)
-        spelled_out = {"%(count)s"} if is_singular else set()  # "one person"
-        are_kept = set(wanted) - spelled_out <= set(kept) <= set(wanted)
-        return bool(form) and are_kept and len(kept) <= len(wanted)  # more: a text that stands twice
-
-    wrong = [
-        text
-        for text, forms in texts.read(file).items()
-        for number, form in enumerate(forms)
-        if not is_right(text, form, is_singular=number < len(forms) - 1)
+    invalid = [
+        msgid
+        for msgid, forms in texts.load_catalog(language).items()
+        for index, form in enumerate(forms)
+        if not is_valid(msgid, form, is_singular=index < len(forms) - 1)
     ]
 
-    assert wrong == []
-    assert "#, fuzzy" not in file.read_text(encoding="utf-8")
+    assert invalid == []
+    assert "#, fuzzy" not in (texts.LOCALE_DIR / language / "LC_MESSAGES/django.po").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_what_the_api_says_is_translated_with_its_values(language: str) -> None:
-    """Also after it was stored as an English sentence."""
-    known = texts.read(texts.FOLDER / language / "LC_MESSAGES/django.po")
-    sentences = {text: form for text, [form, *_] in known.items() if re.search(r"\{\w+\}", text) and "%" not in text}
-    assert len(sentences) > 50
+def test_formatted_api_messages_are_translated_with_their_values(language: str) -> None:
+    catalog = texts.load_catalog(language)
+    templates = {
+        msgid: forms[0] for msgid, forms in catalog.items() if re.search(r"\{\w+\}", msgid) and "%" not in msgid
+    }
+    assert len(templates) > 50
 
-    for text, form in sentences.items():
-        values = {name: f"{name}.example.org" for name in re.findall(r"\{(\w+)\}", text)}
+    for msgid, translation in templates.items():
+        values = {name: f"{name}.example.org" for name in re.findall(r"\{(\w+)\}", msgid)}
         with override(language):
-            assert translate(text.format(**values)) == form.format(**values)
+            assert translate_message(msgid.format(**values)) == translation.format(**values)
 
 
-def test_each_sentence_of_the_api_is_translated_by_itself() -> None:
-    text = "a.example.org is not found. Connect it again."
+def test_api_messages_are_translated_sentence_by_sentence() -> None:
+    message = "a.example.org is not found. Connect it again."
     with override("de"):
-        assert translate(text) == "a.example.org wurde nicht gefunden. Verbinde ihn noch einmal."
-    assert translate(text) == text
+        assert translate_message(message) == "a.example.org wurde nicht gefunden. Verbinde ihn noch einmal."
+    assert translate_message(message) == message
 
 
-def test_french_months_are_shortened_as_browsers_do() -> None:
-    """Scripts write dates on the same page."""
+def test_french_months_are_abbreviated_as_in_browsers() -> None:
+    """Scripts format other dates on the same page."""
     with override("fr"):
-        assert [write_day(date(2030, month, 4), "fr") for month in (1, 2)] == ["ven. 4 janv.", "lun. 4 févr."]
+        assert [format_day(date(2030, month, 4), "fr") for month in (1, 2)] == ["ven. 4 janv.", "lun. 4 févr."]

@@ -10,8 +10,8 @@ from django.http import QueryDict
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from common.contrib.people.forms import split_addresses
-from common.contrib.people.questions import QuestionForm
+from common.contrib.people.fields import split_addresses
+from common.contrib.people.forms import AvailabilityQueryForm
 from tests.support.domain import minute
 from tests.support.people import emails
 
@@ -30,8 +30,8 @@ def _now() -> Iterator[None]:
         yield
 
 
-def form(query: str) -> QuestionForm:
-    return QuestionForm.from_query(QueryDict(query))
+def form(query: str) -> AvailabilityQueryForm:
+    return AvailabilityQueryForm.from_query(QueryDict(query))
 
 
 def errors(query: str) -> dict[str, list[str]]:
@@ -108,7 +108,7 @@ def test_text_of_more_than_two_mebibytes_is_refused() -> None:
     assert split_addresses(text)
     long = QueryDict(mutable=True)
     long["attendees"] = "a" * (2**21 + 1)
-    assert QuestionForm(long).errors["attendees"] == ["That is too much text. Name fewer people."]
+    assert AvailabilityQueryForm(long).errors["attendees"] == ["That is too much text. Name fewer people."]
 
 
 def test_first_visit_shows_a_form_without_errors() -> None:
@@ -139,7 +139,7 @@ def test_attendees_may_be_repeated_parameters_or_one_text(names: str) -> None:
     assert asked.question.attendees == [ANN, BOB]
     assert asked.question.optional_attendees == [CARL]
     assert asked.question.quorum == 1
-    assert asked.as_query() == QueryDict(
+    assert asked.to_query_dict() == QueryDict(
         f"attendees={ANN}&attendees={BOB}&optional_attendees={CARL}&min_attendees=1&timezone=Europe/Berlin"
     )
 
@@ -150,7 +150,7 @@ def test_days_follow_the_time_zone_and_include_the_last_one() -> None:
     assert asked.is_valid()
     assert asked.question.window.start == minute("2026-11-27T00:00+01:00")
     assert asked.question.window.end == minute("2026-11-29T00:00+01:00")
-    assert asked.as_query()["end"] == "2026-11-29"
+    assert asked.to_query_dict()["end"] == "2026-11-29"
 
 
 def test_empty_days_mean_the_default_window() -> None:
@@ -159,7 +159,7 @@ def test_empty_days_mean_the_default_window() -> None:
     assert asked.is_valid()
     assert asked.question.window.start == minute("2026-11-26T10:00Z")
     assert asked.question.window.end == minute("2026-12-03T10:00Z")
-    assert asked.as_query() == QueryDict(f"attendees={ANN}&timezone=UTC")
+    assert asked.to_query_dict() == QueryDict(f"attendees={ANN}&timezone=UTC")
 
 
 def test_times_in_the_query_are_kept_and_shown_as_days() -> None:
@@ -171,7 +171,7 @@ def test_times_in_the_query_are_kept_and_shown_as_days() -> None:
     assert asked.question.window.end == minute("2026-11-29T00:00+01:00")
     assert 'value="2026-11-27"' in str(asked["start"])
     assert 'value="2026-11-28"' in str(asked["last_day"])
-    assert asked.as_query() == QueryDict(f"attendees={ANN}&{window}&timezone=Europe/Berlin")
+    assert asked.to_query_dict() == QueryDict(f"attendees={ANN}&{window}&timezone=Europe/Berlin")
 
 
 @given(st.dates(date(2026, 11, 27), date(2026, 12, 27)), st.integers(0, 60), st.booleans())
@@ -179,18 +179,18 @@ def test_query_of_a_form_yields_the_same_question(start: date, days: int, whole:
     first = form(f"attendees={BOB} Ann <{ANN}>&start={start}&last_day={date.fromordinal(start.toordinal() + days)}")
     assert first.is_valid()
 
-    second = QuestionForm.from_query(first.as_query())
+    second = AvailabilityQueryForm.from_query(first.to_query_dict())
 
     assert second.is_valid()
     assert second.question == first.question
-    assert second.as_query() == first.as_query()
+    assert second.to_query_dict() == first.to_query_dict()
 
 
 def test_query_keeps_2000_attendees() -> None:
     crowd = form(f"attendees={','.join(emails(2000))}")
     assert crowd.is_valid()
 
-    again = form(crowd.as_query().urlencode())
+    again = form(crowd.to_query_dict().urlencode())
 
     assert again.is_valid()
     assert again.question == crowd.question

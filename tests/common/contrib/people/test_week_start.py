@@ -5,7 +5,7 @@ from string import ascii_uppercase
 import pytest
 from django.test import RequestFactory
 
-from common.contrib.people.visitor import begins_on_sunday
+from common.web.i18n import week_starts_on_sunday
 
 # CLDR 48. Node has the same data: new Intl.Locale("und-MX").weekInfo.firstDay
 SUNDAY = (
@@ -15,7 +15,7 @@ SUNDAY = (
 
 
 def is_sunday(accepted: str) -> bool:
-    return begins_on_sunday(RequestFactory().get("/", headers={"Accept-Language": accepted}))
+    return week_starts_on_sunday(RequestFactory().get("/", headers={"Accept-Language": accepted}))
 
 
 def test_weeks_begin_on_the_day_that_the_region_is_used_to() -> None:

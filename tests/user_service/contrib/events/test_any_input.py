@@ -9,7 +9,7 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 from rest_framework.test import APIClient
 
-from common.contrib.people.visitor import ZONE_COOKIE
+from common.contrib.people.cookies import TIMEZONE_COOKIE
 from common.domain.week import DAYS
 from tests.support.pages import BROWSER
 from user_service.contrib.pages.cookies import KEY_COOKIE
@@ -104,7 +104,7 @@ class Visitor:
 
     def open(self, path: str, key: str, zone: str, form: dict[str, Any] | None = None) -> None:
         """Open a page, or send its form."""
-        self.client.cookies[KEY_COOKIE], self.client.cookies[ZONE_COOKIE] = key, zone
+        self.client.cookies[KEY_COOKIE], self.client.cookies[TIMEZONE_COOKIE] = key, zone
         headers = {"Accept": BROWSER}
         sent = self.client.get(path, headers=headers) if form is None else self.client.post(path, form, headers=headers)
         self.check(sent, form)

@@ -7,7 +7,7 @@ import icalendar
 import pytest
 import time_machine
 
-from common.contrib.people.links import link_subscription
+from common.contrib.people.links import build_subscription_links
 from common.domain.timezones import EPOCH, MINUTE
 from common.domain.week import DAYS
 from tests.support.commands import call as run_here
@@ -134,7 +134,7 @@ def test_link_works_as_mail_programs_write_it(call: Any, lunch: Any, end: str) -
     ("host", "is_offered"), [("meet.example.org", True), ("localhost", False), ("10.0.0.5", False)]
 )
 def test_google_is_offered_only_an_address_that_it_can_reach(host: str, is_offered: bool) -> None:
-    links = link_subscription(f"https://{host}/events/1")
+    links = build_subscription_links(f"https://{host}/events/1")
 
     assert (links["app"], links["address"]) == (f"webcal://{host}/events/1", f"https://{host}/events/1")
     assert links["google"] == (

@@ -8,7 +8,7 @@ import icalendar
 import pytest
 from django.test import RequestFactory
 
-from common.contrib.people.links import link_google_calendar
+from common.contrib.people.links import build_google_calendar_url
 from user_service.contrib.events.access import find_client
 
 
@@ -55,7 +55,7 @@ def test_place_is_the_location_until_it_is_removed(call: Any, make: Any) -> None
 
 
 def test_link_to_google_has_a_whole_day_as_dates() -> None:
-    link = link_google_calendar("Hike", date(2030, 1, 12), date(2030, 1, 13))
+    link = build_google_calendar_url("Hike", date(2030, 1, 12), date(2030, 1, 13))
 
     assert parse_qs(urlsplit(link).query)["dates"] == ["20300112/20300113"]
 
@@ -63,7 +63,7 @@ def test_link_to_google_has_a_whole_day_as_dates() -> None:
 def test_link_to_google_repeats_the_place_which_its_app_for_phones_drops() -> None:
     noon = datetime(2030, 1, 8, 12, tzinfo=UTC)
 
-    link = link_google_calendar("Lunch", noon, noon, "https://example.org/event/1", "Room 5")
+    link = build_google_calendar_url("Lunch", noon, noon, "https://example.org/event/1", "Room 5")
 
     assert parse_qs(urlsplit(link).query)["details"] == ["Room 5\nhttps://example.org/event/1"]
 

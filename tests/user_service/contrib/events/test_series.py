@@ -11,7 +11,7 @@ from django.test import Client
 from icalendar import Calendar
 from time_machine import TimeMachineFixture
 
-from common.contrib.people.visitor import ZONE_COOKIE
+from common.contrib.people.cookies import TIMEZONE_COOKIE
 from common.domain.week import DAYS
 from tests.support.pages import read_form
 from tests.support.problems import faults
@@ -250,9 +250,9 @@ def test_event_on_weekdays_can_repeat(organizer: Client, guest: Client, time_mac
     assert "Tue 12 Mar, 19:00 to 20:00, then every week until Tue 9 Apr" in page
     assert "Google Calendar" not in page
     assert b"RRULE" in guest.get(f"{path}/calendar").content
-    guest.cookies[ZONE_COOKIE] = "America/New_York"
+    guest.cookies[TIMEZONE_COOKIE] = "America/New_York"
     assert "From Tue 2 Apr, 13:00 to 14:00" in guest.get(path).content.decode()
-    guest.cookies[ZONE_COOKIE] = "Asia/Tokyo"
+    guest.cookies[TIMEZONE_COOKIE] = "Asia/Tokyo"
     assert "Wed 13 Mar, 03:00 to 04:00, then every week until Wed 10 Apr" in guest.get(path).content.decode()
     time_machine.move_to("2030-03-20")
     assert "Wed 27 Mar, 03:00 to 04:00" in guest.get(path).content.decode()

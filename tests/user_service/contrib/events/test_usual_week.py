@@ -10,7 +10,7 @@ import pytest
 import time_machine
 from django.test import Client
 
-from common.contrib.people.visitor import ZONE_COOKIE
+from common.contrib.people.cookies import TIMEZONE_COOKIE
 from tests.support.pages import read_form
 from user_service.contrib.pages.grid import find_usual_week
 
@@ -55,7 +55,7 @@ def test_people_are_asked_about_a_usual_week(call, make, settings, gap) -> None:
     with time_machine.travel(f"{today}T12:00:00Z", tick=False):
         event = make(timezone=home, dates=None, weekdays=["tuesday"], start="15:00", end="16:00")
         page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
-        browser.cookies[ZONE_COOKIE] = zone
+        browser.cookies[TIMEZONE_COOKIE] = zone
 
         form = read_form(browser.get(page))
         shown = re.findall(r'name="free" value="tuesday.(\d\d)', browser.get(page).content.decode())

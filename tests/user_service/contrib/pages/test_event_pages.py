@@ -10,7 +10,7 @@ import pytest
 from django.test import Client
 from time_machine import TimeMachineFixture
 
-from common.contrib.people.visitor import ZONE_COOKIE
+from common.contrib.people.cookies import TIMEZONE_COOKIE
 from tests.support.pages import loaded, read_form
 from tests.user_service.contrib.visits import DAY, confirm, create, save
 from user_service.contrib.pages.cookies import KEY_COOKIE
@@ -280,7 +280,7 @@ def test_organizer_agrees_on_a_time_and_changes_it(organizer: Client, guest: Cli
     assert read_form(guest.get(path))["name"] == [""]
 
 
-@pytest.mark.parametrize("cookie", [ZONE_COOKIE, "w2meet_timezone"])
+@pytest.mark.parametrize("cookie", [TIMEZONE_COOKIE, "w2meet_timezone"])
 def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, guest: Client, cookie: str) -> None:
     path = create(organizer, timezone="UTC", start="12:00", end="14:00")
     guest.cookies[cookie] = "Asia/Kathmandu"
@@ -423,9 +423,9 @@ def test_a_guest_is_unconfirmed_for_days_that_were_added_or_never_in_sight(organ
 def test_time_of_the_event_is_offered_where_it_differs_and_stays(organizer: Client, guest: Client) -> None:
     path = create(organizer, start="12:00", end="14:00")  # in Berlin
     offer = "Show Europe/Berlin time"
-    guest.cookies[ZONE_COOKIE] = "Europe/Vienna"
+    guest.cookies[TIMEZONE_COOKIE] = "Europe/Vienna"
     assert offer not in guest.get(path).content.decode()
-    guest.cookies[ZONE_COOKIE] = "Europe/London"
+    guest.cookies[TIMEZONE_COOKIE] = "Europe/London"
     assert offer in guest.get(path).content.decode()
 
     assert f'value="{DAY}.12"' in guest.get(f"{path}?clock=event").content.decode()

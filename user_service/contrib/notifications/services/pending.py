@@ -23,7 +23,7 @@ from common.api.emails import write_ascii
 from common.api.exceptions import UnknownEvent
 from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE, local
-from common.pages.words import describe_slot, write_day
+from common.web.formatting import format_day, format_slot
 from user_service.contrib.calendars.crypto import get_fernet
 from user_service.contrib.events.group import find_missed, find_unconfirmed
 from user_service.contrib.events.models import OPEN, Record, find_expiry, move
@@ -123,12 +123,12 @@ def _describe_changes(known: Sequence[Any], notice: Notice, text: str, timezone_
     with override(language):
         changes = (gettext("Not on %(days)s"), before, after), (gettext("Also on %(days)s"), after, before)
         for change, starts, others in changes:
-            if days := [write_day(local(at, zone), language) for at in starts if at > now and at not in others]:
+            if days := [format_day(local(at, zone), language) for at in starts if at > now and at not in others]:
                 lines.append(change % {"days": shorten(days)})
         if not {*before} & {*after} or end - start != notice.end - notice.start:
             moved = move((start, end), next((at for at in before if at > now), start), zone)
             time, *_ = text.splitlines()
-            old = describe_slot(moved, zone, language)
+            old = format_slot(moved, zone, language)
             lines = [gettext("New time: %(time)s") % {"time": time}, gettext("Until now: %(time)s") % {"time": old}]
         if place != notice.place:
             lines.append(gettext("New place: %(place)s") % {"place": notice.place or "–"})
@@ -167,7 +167,7 @@ def _find_words(told: Mapping[str, Notice], record: Record) -> Iterator[tuple[st
         seen, _ = answer.find_seen(event)
         with override(answer.language):
             text = gettext("There are new days or hours. Until you answer for them, you count as not free then.")
-            days = [write_day(day, answer.language) for day in event.dates if str(day) not in seen]
+            days = [format_day(day, answer.language) for day in event.dates if str(day) not in seen]
         yield write(f"{answer.mailbox} +{answer.name}", answer.language, text, *days)
 
 

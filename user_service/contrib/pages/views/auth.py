@@ -14,8 +14,10 @@ from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import APIException, AuthenticationFailed, PermissionDenied
 
 from common.api import bearer
-from common.contrib.people.forms import SerializerForm, render_leading_on
-from common.pages.views import LOGIN, START, PeopleView, explain_fault, find_next
+from common.contrib.people.forms import SerializerForm
+from common.contrib.people.views import render_cross_service_form
+from common.web.links import LOGIN_PATH, START_PATH, get_next_url
+from common.web.views import PageView, format_exception
 from user_service.access import authentication
 from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller, caller_of, check_grant, check_scopes
 from user_service.access.views import DEFAULT_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, NewTokenSerializer
@@ -54,7 +56,7 @@ class TokenForm(SerializerForm):
         return token
 
 
-class LoginView(PeopleView):
+class LoginView(PageView):
     """The login or, after it, the account."""
 
     is_open = True
@@ -67,7 +69,7 @@ class LoginView(PeopleView):
         if not form.is_valid():
             return show_login(request, form, status=HTTPStatus.UNAUTHORIZED)
         session = authentication.begin_session(form.caller, form.cleaned_data["token"])
-        response = HttpResponseRedirect(find_next(request) or START)
+        response = HttpResponseRedirect(get_next_url(request) or START_PATH)
         authentication.keep_session(request, response, session)
         return response
 
@@ -82,23 +84,23 @@ def show_login(request: HttpRequest, form: TokenForm, *, fault: str = "", status
         "caller": caller,
         "has_left": has_left,
         "provider_logout": services.find_logout() if has_left else "",
-        "wanted": find_next(request),
+        "wanted": get_next_url(request),
         "is_open": settings.IS_OPEN,
         "provider": settings.OIDC_CLIENT_ID and urlsplit(settings.OIDC_ISSUER).netloc,
     }
-    response = render_leading_on(request, "user_service/login.html", context, status)
+    response = render_cross_service_form(request, "user_service/login.html", context, status)
     response.headers["Cache-Control"] = "no-store"
     return response
 
 
 def show_fault(request: HttpRequest, fault: APIException) -> HttpResponse:
-    response = show_login(request, TokenForm(), fault=explain_fault(fault), status=fault.status_code)
+    response = show_login(request, TokenForm(), fault=format_exception(fault), status=fault.status_code)
     if fault.status_code == HTTPStatus.FORBIDDEN:
         services.ask_next_time(request, response)
     return response
 
 
-class ProviderLoginView(PeopleView):
+class ProviderLoginView(PageView):
     """Redirect to the provider, which leads back to `CallbackView`."""
 
     http_method_names = ["get"]
@@ -106,13 +108,13 @@ class ProviderLoginView(PeopleView):
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         try:
-            return services.begin(request, find_next(request) or START)
+            return services.begin(request, get_next_url(request) or START_PATH)
         except APIException as fault:
             return show_fault(request, fault)
 
 
 @method_decorator(csrf_exempt, name="dispatch")  # the provider's `state` protects it
-class CallbackView(PeopleView):
+class CallbackView(PageView):
     """The provider has sent the browser back."""
 
     http_method_names = ["get", "post"]
@@ -128,7 +130,7 @@ class CallbackView(PeopleView):
             return show_fault(request, fault)
         response = HttpResponseRedirect(wanted)
         authentication.keep_session(request, response, session)
-        response.delete_cookie(services.ASKS, path=LOGIN)
+        response.delete_cookie(services.ASKS, path=LOGIN_PATH)
         return response
 
     def post(self, request: HttpRequest) -> HttpResponse:
@@ -137,14 +139,14 @@ class CallbackView(PeopleView):
         return HttpResponseRedirect(url, status=HTTPStatus.SEE_OTHER)
 
 
-class LogoutView(PeopleView):
+class LogoutView(PageView):
     """End the session, and forget the events of this browser on demand: others may use it, too."""
 
     http_method_names = ["post"]
     is_open = True
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        response = HttpResponseRedirect(LOGIN)
+        response = HttpResponseRedirect(LOGIN_PATH)
         caller = authentication.find_caller(request)
         if caller is not None:
             authentication.end_session(caller, response)
@@ -179,7 +181,7 @@ class NewTokenForm(SerializerForm):
         self.fields["scopes"].widget.choices = [(scope, gettext(SCOPES[scope])) for scope in filter(caller.may, SCOPES)]
 
 
-class TokensPageView(PeopleView):
+class TokensPageView(PageView):
     """The caller's tokens and sessions. A new token is shown once, right after it was made."""
 
     template_name = "user_service/tokens.html"
@@ -194,7 +196,7 @@ class TokensPageView(PeopleView):
             if revoked != caller.token_id:
                 tokens.revoke(email, revoked)
                 return HttpResponseRedirect(request.path)
-            response = HttpResponseRedirect(LOGIN)
+            response = HttpResponseRedirect(LOGIN_PATH)
             authentication.end_session(caller, response)
             return response
         form = NewTokenForm(caller, request.POST)

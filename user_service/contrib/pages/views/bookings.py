@@ -19,11 +19,13 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from common.api.emails import parse_email
 from common.api.exceptions import RefusedRequest
 from common.api.serializers import validate
-from common.contrib.people.visitor import recall_visitor
+from common.contrib.people.cookies import get_visitor_email
 from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE
-from common.pages.views import FORGED, START, PeopleView, find_language
-from common.pages.words import join_words
+from common.web.formatting import join_words
+from common.web.i18n import get_page_language
+from common.web.links import START_PATH
+from common.web.views import CSRF_FAILURE_MESSAGE, PageView
 from user_service.access.callers import Caller, caller_of
 from user_service.contrib.bookings.views import NewBookingSerializer
 from user_service.contrib.events import slot as slots
@@ -43,14 +45,14 @@ class MeetingSerializer(NewBookingSerializer):
     invite = if_free = booking = None  # type: ignore[assignment]
 
 
-class BookView(PeopleView):
+class BookView(PageView):
     """Ask what a meeting is about, then book it. The query has the fields of a booking, as the API takes them."""
 
     template_name = "user_service/event_book.html"
 
     def get(self, request: HttpRequest) -> HttpResponse:
         if not request.GET:
-            return HttpResponseRedirect(START)
+            return HttpResponseRedirect(START_PATH)
         key = new_key()
         return self._show(plan(request, key), key)
 
@@ -58,7 +60,7 @@ class BookView(PeopleView):
         """Book it, and show its page to the organizer. Sending the form twice makes one event."""
         key = request.POST.get("key", "")
         if not is_key(key):
-            raise RefusedRequest(str(FORGED))
+            raise RefusedRequest(str(CSRF_FAILURE_MESSAGE))
         planned = plan(request, key)
         Credentials(address=caller_of(request).email or find_client(request)).limit("mail")  # a company has one address
         try:
@@ -80,7 +82,9 @@ class BookView(PeopleView):
         question |= {"repeat": event.series.repeat} if event.series else {}
         context = {
             "event": event,
-            "time": describe_agreed(event, timezones.zone(event.timezone), timezone.now(), find_language(self.request)),
+            "time": describe_agreed(
+                event, timezones.zone(event.timezone), timezone.now(), get_page_language(self.request)
+            ),
             "people": join_words([answer.name for answer in people]),
             "typed": self.request.POST or self.request.GET,
             "key": key,
@@ -102,7 +106,7 @@ class InvitePageView(EventPageView):
         def add(record: Record) -> Record:
             if record.event.buffer is None or any(answer.email == email for answer in record.answers.values()):
                 return record  # people answer a question themselves
-            new = find_people(credentials.caller, [email], find_language(request), now, record.answers)
+            new = find_people(credentials.caller, [email], get_page_language(request), now, record.answers)
             return record._replace(answers={**record.answers, **new})
 
         slots.change_if_free(event_id, add, buffer=event.buffer or 0)
@@ -114,14 +118,16 @@ def plan(request: HttpRequest, key: str) -> Record:
 
     Raise ValidationError, PermissionDenied, and what `find_people` raises.
     """
-    caller, sent, language, now = caller_of(request), request.GET.copy(), find_language(request), timezone.now()
+    caller, sent, language, now = caller_of(request), request.GET.copy(), get_page_language(request), timezone.now()
     check_may_create(caller)
     form = request.POST or request.GET  # a link may fill it in
     typed = form.get("title", "").strip()
     sent["title"], sent["place"] = typed or "-", form.get("place", "")
     fields = validate(MeetingSerializer, sent)
     people = find_people(caller, {*fields["attendees"], *filter(None, [caller.email])}, language, now)
-    own = next((name for name, each in people.items() if each.email == (caller.email or recall_visitor(request))), None)
+    own = next(
+        (name for name, each in people.items() if each.email == (caller.email or get_visitor_email(request))), None
+    )
     if own:
         people[own] = replace(people[own], key=digest_key(key))
     event = Event(

@@ -15,8 +15,8 @@ from rest_framework.exceptions import APIException, NotFound, ParseError, Permis
 from common.contrib.people.forms import SerializerForm
 from common.domain import timezones
 from common.domain.timezones import local
-from common.pages.views import PeopleView, explain_fault
 from common.server.middleware import SELF, protect
+from common.web.views import PageView, format_exception
 from user_service.access.callers import is_owner
 from user_service.contrib.bookings.lists import find_feed, renew_feed
 from user_service.contrib.calendars import exceptions, models, services
@@ -204,7 +204,7 @@ class UploadForm(CalendarForm):
         try:
             return read_calendar_file(self.cleaned_data["file"])
         except APIException as fault:
-            raise forms.ValidationError(explain_fault(fault)) from None
+            raise forms.ValidationError(format_exception(fault)) from None
 
     def store(self, email: str) -> None:
         services.save_upload(email, self.calendar, self.cleaned_data["file"], check=self.check)
@@ -215,7 +215,7 @@ FORMS: dict[str, type[CalendarForm]] = {
 }
 
 
-class CalendarsPageView(PeopleView):
+class CalendarsPageView(PageView):
     """The calendars of one user, and the forms that add more."""
 
     def get(self, request: HttpRequest, email: str) -> HttpResponse:
@@ -324,7 +324,7 @@ def describe_calendar(email: str, calendar: models.Calendar, zone: ZoneInfo, *, 
     }
 
 
-class ConnectView(PeopleView):
+class ConnectView(PageView):
     """Send the browser to the provider, which leads back to `ConnectedView`."""
 
     http_method_names = ["get"]
@@ -336,7 +336,7 @@ class ConnectView(PeopleView):
         return connections.start_consent(request, email, name, kind, lists="lists" in request.GET)
 
 
-class ConnectedView(PeopleView):
+class ConnectedView(PageView):
     """Complete the connection. Only the browser that began it can, logged in as the owner of the calendar.
 
     Otherwise an attacker could trick others into connecting their calendars to the attacker's account.

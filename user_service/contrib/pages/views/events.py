@@ -17,13 +17,16 @@ from django.utils.safestring import SafeString
 from django.utils.translation import get_language, gettext, gettext_lazy, ngettext
 from rest_framework.exceptions import NotAuthenticated, PermissionDenied
 
-from common.contrib.people.forms import SerializerForm, ZoneSelect
-from common.contrib.people.visitor import begins_on_sunday, recall_zone
+from common.contrib.people.cookies import get_visitor_timezone
+from common.contrib.people.forms import SerializerForm
+from common.contrib.people.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.domain.timezones import DAY, local, locate
 from common.domain.window import LAST_YEAR
-from common.pages.views import START, PeopleView, find_language
-from common.pages.words import describe_slot
+from common.web.formatting import format_slot
+from common.web.i18n import get_page_language, week_starts_on_sunday
+from common.web.links import START_PATH
+from common.web.views import PageView
 from user_service.contrib.events import store as events
 from user_service.contrib.events.access import Credentials, check_may_create, find_client
 from user_service.contrib.events.fields import (
@@ -92,7 +95,7 @@ class EventForm(SerializerForm):
     weekend_end = forms.CharField(label=gettext_lazy("Sat and Sun to"), required=False, widget=_TIME)
     all_day = forms.BooleanField(label=gettext_lazy("All day"), required=False)
     timezone = forms.CharField(
-        label=gettext_lazy("Time zone"), initial=timezones.DEFAULT, widget=ZoneSelect({"data-own-zone": True})
+        label=gettext_lazy("Time zone"), initial=timezones.DEFAULT, widget=TimeZoneSelect({"data-own-zone": True})
     )
     closes_at = forms.DateTimeField(label=gettext_lazy("Answer until"), required=False, widget=_MOMENT)
     duration = forms.ChoiceField(label=gettext_lazy("How long?"), initial=60, required=False)
@@ -105,7 +108,7 @@ class EventForm(SerializerForm):
         widget=forms.NumberInput({"inputmode": "numeric"}),
     )
 
-    api_names = {"other_hours": "weekend_start"}
+    field_name_map = {"other_hours": "weekend_start"}
 
     def __init__(self, *args: Any, today: date, sunday: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -152,8 +155,8 @@ class EventForm(SerializerForm):
     def has_more_errors(self) -> bool:
         return bool(self.errors.keys() & {"place", "weekend_start", "timezone", "closes_at", "min_attendees"})
 
-    def describe_error(self, error: Mapping[str, str]) -> str:
-        return gettext("Choose a time.") if error["code"] == "blank" else super().describe_error(error)
+    def get_error_message(self, error: Mapping[str, str]) -> str:
+        return gettext("Choose a time.") if error["code"] == "blank" else super().get_error_message(error)
 
     def read_fields(self) -> dict[str, Any]:
         """Return the fields as the API takes them. Add an error if there are no days."""
@@ -293,7 +296,7 @@ class ChangeEventView(AskingView):
         event = events.get(event_id).event
         self.check_organizer(event)
         sent = request.GET if "month" in request.GET else None
-        form = ChangeEventForm(sent, event=event, sunday=begins_on_sunday(request))
+        form = ChangeEventForm(sent, event=event, sunday=week_starts_on_sunday(request))
         return self.render_to_response({"event": event, "form": form})
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
@@ -301,7 +304,7 @@ class ChangeEventView(AskingView):
         self.check_organizer(record.event)
         if "delete" in request.POST:
             return self._delete(record)
-        form = ChangeEventForm(request.POST, event=record.event, sunday=begins_on_sunday(request))
+        form = ChangeEventForm(request.POST, event=record.event, sunday=week_starts_on_sunday(request))
         if form.is_valid() and (question := self._ask_about(record, form.changes)):
             return question
         if form.save(lambda: change_event(event_id, form.changes, self.credentials())):
@@ -312,7 +315,7 @@ class ChangeEventView(AskingView):
         event, count = record.event, len(record.answers)
         if self.is_sure("delete"):
             delete_event(event.id, self.credentials())
-            return HttpResponseRedirect(START)
+            return HttpResponseRedirect(START_PATH)
         text = gettext("The event will be gone, and can’t be brought back.")
         if count:
             text = ngettext(
@@ -340,7 +343,7 @@ class ChangeEventView(AskingView):
             )
             return self.ask(event.id, other, title, text % {"count": count}, gettext("Change the days"))
         if event.slot and changes.keys() & _OF_SLOT and not self.is_sure("keep"):
-            time = describe_slot(event.slot, timezones.zone(event.timezone), find_language(self.request))
+            time = format_slot(event.slot, timezones.zone(event.timezone), get_page_language(self.request))
             text = gettext(
                 "You have agreed on %(time)s. This change doesn’t move it: for that, choose another time on the page."
             )
@@ -349,7 +352,7 @@ class ChangeEventView(AskingView):
         return None
 
 
-class NewEventView(PeopleView):
+class NewEventView(PageView):
     """Choose days and hours, and get a link. Visitors who have to log in for that are sent to the login."""
 
     template_name = "user_service/event_form.html"
@@ -357,30 +360,33 @@ class NewEventView(PeopleView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the events that this browser has opened, and when each meets or, before it agrees, the days."""
-        opened, language = [], find_language(self.request)
+        opened, language = [], get_page_language(self.request)
         for event in events.find(list_opened(self.request)):
             when = describe_days(event, language)
             if slot := event.next_meeting(timezone.now()):
-                own = "" if event.find_date(slot) else recall_zone(self.request)
-                when = describe_slot(slot, timezones.zone(own or event.timezone), language)
+                own = "" if event.find_date(slot) else get_visitor_timezone(self.request)
+                when = format_slot(slot, timezones.zone(own or event.timezone), language)
             opened.append((event, when))
         return super().get_context_data(opened=opened, **kwargs)
 
-    def make_form(self, sent: QueryDict | None) -> NewEventForm:
+    def get_form(self, sent: QueryDict | None) -> NewEventForm:
         """Return the form. With `?again=ID`, it begins with what is known from that event."""
-        today, again = find_today(recall_zone(self.request) or timezones.DEFAULT), self.request.GET.get("again")
+        today, again = (
+            find_today(get_visitor_timezone(self.request) or timezones.DEFAULT),
+            self.request.GET.get("again"),
+        )
         initial = _fill_in(events.get(again).event) if again and sent is None else None
-        return NewEventForm(sent, today=today, sunday=begins_on_sunday(self.request), initial=initial)
+        return NewEventForm(sent, today=today, sunday=week_starts_on_sunday(self.request), initial=initial)
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         check_may_create(read_caller(request))
         sent = request.GET if "month" in request.GET else None
-        return self.render_to_response(self.get_context_data(form=self.make_form(sent)))
+        return self.render_to_response(self.get_context_data(form=self.get_form(sent)))
 
     def post(self, request: HttpRequest) -> HttpResponse:
         caller = read_caller(request)
         check_may_create(caller)
-        form = self.make_form(request.POST)
+        form = self.get_form(request.POST)
 
         def create() -> HttpResponse:
             Credentials(None, caller, find_client(request)).limit("new")

@@ -12,10 +12,12 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import PreconditionFailed
-from common.contrib.people.forms import DateInput, SerializerForm
+from common.contrib.people.forms import SerializerForm
+from common.contrib.people.widgets import DateInput
 from common.domain import timezones
-from common.pages.views import PeopleView, find_language
-from common.pages.words import write_day
+from common.web.formatting import format_day
+from common.web.i18n import get_page_language
+from common.web.views import PageView
 from user_service.contrib.events.words import describe_day
 from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 from user_service.models.user import User, overrides_version
@@ -71,7 +73,7 @@ class RemovalForm(DateForm):
 class NewDatesForm(DateForm):
     """Set overrides for a range of dates."""
 
-    api_names = {"from": "first", "to": "last", "intervals": "times"}
+    field_name_map = {"from": "first", "to": "last", "intervals": "times"}
 
     first = forms.CharField(label=gettext_lazy("First day"), widget=DateInput)
     last = forms.CharField(label=gettext_lazy("Last day (optional)"), widget=DateInput, required=False)
@@ -106,7 +108,7 @@ class NewDatesForm(DateForm):
             self.edit = remove_dates(first, last) if choice == WEEK else replace_dates(first, last, values["free"])
 
 
-class OverridesPageView(PeopleView):
+class OverridesPageView(PageView):
     """The overrides of one user from today on, and a form for more."""
 
     def get(self, request: HttpRequest, email: str) -> HttpResponse:
@@ -129,7 +131,7 @@ def show_overrides(request: HttpRequest, email: str, sent: DateForm) -> HttpResp
         user = users.get(email)
         today = timezone.now().astimezone(timezones.zone(user.timezone)).date()
         form.fields["first"].widget.attrs["min"] = form.fields["last"].widget.attrs["min"] = today.isoformat()
-        runs = list(find_runs(user.overrides, find_language(request)))
+        runs = list(find_runs(user.overrides, get_page_language(request)))
         context |= {
             "timezone": user.timezone,
             "version": overrides_version(user),
@@ -144,6 +146,6 @@ def find_runs(overrides: Overrides, language: str) -> Iterator[dict[str, Any]]:
     for dates in group_dates(overrides):
         for free, group in itertools.groupby(dates, overrides.__getitem__):
             days = list(group)
-            words = [f"{write_day(day, language)} {day.year}" for day in sorted({days[0], days[-1]})]
+            words = [f"{format_day(day, language)} {day.year}" for day in sorted({days[0], days[-1]})]
             times = gettext("Free %(times)s") % {"times": describe_day(free)} if free else str(CHOICES[AWAY])
             yield {"first": days[0], "last": days[-1], "days": len(days), "words": words, "free": times}

@@ -17,15 +17,16 @@ from django.utils.translation import get_language, gettext, gettext_lazy
 from common.api import calendars
 from common.api.serializers import StrictSerializer, TimeZoneField
 from common.contrib.people import links
-from common.contrib.people.forms import SerializerForm, Unsure
-from common.contrib.people.visitor import recall_visitor, recall_zone
+from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
+from common.contrib.people.forms import ConfirmationRequired, SerializerForm
 from common.domain import timezones, week
 from common.domain.intervals import offsets, subtract
 from common.domain.repeats import WEEKLY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, first_minute, local, rfc3339
 from common.domain.window import MAX_SERIES_DAYS
-from common.pages import views
-from common.pages.words import write_moment
+from common.web import i18n
+from common.web import links as web_links
+from common.web.formatting import format_day_and_time
 from user_service.contrib.events import answers, words
 from user_service.contrib.events import store as events
 from user_service.contrib.events.access import Credentials
@@ -131,7 +132,7 @@ class AnswerPageView(cookies.EventPageView):
         name, shown = sent["name"], pages_grid.read_cells(sent["shown"].split())
         if stored and name and not record.find(name) and "sure" not in request.POST:
             names = {"before": stored.name, "name": name}
-            raise Unsure(gettext("Is %(before)s now called %(name)s?") % names)
+            raise ConfirmationRequired(gettext("Is %(before)s now called %(name)s?") % names)
         fields: dict[str, Any] = {}
         if email := sent["week"]:
             fields = {"email": email}
@@ -154,13 +155,13 @@ class AnswerPageView(cookies.EventPageView):
         if record.event.is_about_days:
             return timezones.zone(record.event.timezone)
         clock = self.request.GET.get("clock", self.request.COOKIES.get(cookies.CLOCK))
-        own = "" if clock == "event" else recall_zone(self.request)
+        own = "" if clock == "event" else get_visitor_timezone(self.request)
         sent = self.request.POST.get("timezone")
         return timezones.zone(next(zone for zone in (sent, own, record.event.timezone) if zone in timezones.names()))
 
     def _show(self, record: Record, credentials: Credentials, sheet: Sheet) -> HttpResponse:
         """Render the page, with the values that several of its parts need, and then those of each part."""
-        event, now, language = record.event, timezone.now(), views.find_language(self.request)
+        event, now, language = record.event, timezone.now(), i18n.get_page_language(self.request)
         is_organizer = credentials.is_organizer(event)
         is_other = is_organizer and "person" in self.request.GET
         span, link = pages_grid.find_span(record, sheet.zone, now), find_address(event, self.request)
@@ -199,14 +200,14 @@ class AnswerPageView(cookies.EventPageView):
 
     def _describe_facts(self, event: Event, zone: ZoneInfo, language: str) -> dict[str, Any]:
         """Return the values of the line below the title: the days, the length, and the clocks."""
-        own_zone = recall_zone(self.request) or event.timezone
+        own_zone = get_visitor_timezone(self.request) or event.timezone
         other = own_zone if zone.key == event.timezone else event.timezone
         clocks = describe_clocks(event, (zone.key, other), timezone.now())
         clock = timezones.zone(own_zone) if event.is_about_days else zone
         return {
             "days": words.describe_days(event, language),
             "length": words.describe_length(event.duration),
-            "last_answer": event.closes_at and write_moment(local(event.closes_at, clock), language),
+            "last_answer": event.closes_at and format_day_and_time(local(event.closes_at, clock), language),
             "other_zone": other if len({tuple(each[:2] for each in clock) for clock in clocks.values()}) > 1 else "",
             "clocks": json.dumps(clocks),
         }
@@ -215,7 +216,7 @@ class AnswerPageView(cookies.EventPageView):
         self, record: Record, sheet: Sheet, people: list[dict[str, Any]], link: str, *, is_organizer: bool
     ) -> dict[str, Any]:
         """Return the values of event_outcome.html: the agreed time and who misses it, or whose answer is missing."""
-        language = views.find_language(self.request)
+        language = i18n.get_page_language(self.request)
         left = [name for name in record.event.left if not record.find(name)]
         unconfirmed = [each["name"] for each in people if each["is_unconfirmed"] and not each["is_own"]]
         return {
@@ -232,7 +233,7 @@ class AnswerPageView(cookies.EventPageView):
         self, record: Record, credentials: Credentials, sheet: Sheet, span: tuple[int, int]
     ) -> dict[str, Any]:
         """Return what event_answer.html offers above the grid: the visitor's week, and others who use this browser."""
-        email = (credentials.caller.email if credentials.caller else None) or recall_visitor(self.request)
+        email = (credentials.caller.email if credentials.caller else None) or get_visitor_email(self.request)
         has_offer, now = email and all(each.email != email for each in record.answers.values()), timezone.now()
         visitor = Answer(name="", key="", answered_at=now, email=email)
         own_week = find_week(record.event, visitor, span, now) if has_offer else None
@@ -250,7 +251,7 @@ class AnswerPageView(cookies.EventPageView):
         return {
             "personal_link": f"{link}#{credentials.key}" if has_key else "",
             "has_mail": bool(settings.MAIL_URL and settings.CALENDAR_KEYS),
-            "subscription": links.link_subscription(urljoin(link, f"/events/{record.event.id}?{feed}")),
+            "subscription": links.build_subscription_links(urljoin(link, f"/events/{record.event.id}?{feed}")),
         }
 
 
@@ -308,7 +309,7 @@ def describe_agreement(event: Event, zone: ZoneInfo, language: str, link: str) -
     values = {"title": event.title, "time": words.describe_agreed(event, own, now, language), "zone": event.timezone}
     message = ("%(title)s: %(time)s" if day else gettext("%(title)s: %(time)s (%(zone)s time)")) % values
     zone, exceptions = own if day else zone, words.describe_exceptions(event, own, now, language)
-    google = links.link_google_calendar(event.title, start, end, details=link, location=event.place or "")
+    google = links.build_google_calendar_url(event.title, start, end, details=link, location=event.place or "")
     return {
         "time": words.describe_agreed(event, zone, now, language),
         "is_day": bool(day),
@@ -360,8 +361,8 @@ def ask_group(request: HttpRequest, record: Record, start: int, zone: ZoneInfo, 
         heatmap |= {"start": begin, "end": end}
         best["repeat"] = WEEKLY
         first, until = str(today + DAY), str((today.replace(day=1) + 4 * 31 * DAY).replace(day=1) - DAY)
-    suggestions = views.find_public_url(request, "suggestion-service")
-    availability = views.find_public_url(request, "availability-service")
+    suggestions = web_links.get_public_url(request, "suggestion-service")
+    availability = web_links.get_public_url(request, "availability-service")
     return {
         "heatmap": availability and f"{availability}/availability/heatmap?{urlencode(heatmap)}",
         "best": suggestions and f"{suggestions}/suggestions?{urlencode(best)}",

@@ -19,8 +19,8 @@ from common.api.serializers import validate
 from common.domain import timezones
 from common.domain.timezones import find_end, first_minute, local
 from common.domain.window import FIRST_YEAR, LAST_YEAR
-from common.pages.views import find_language
-from common.pages.words import write_day
+from common.web.formatting import format_day
+from common.web.i18n import get_page_language
 from user_service.contrib.events import answers
 from user_service.contrib.events import slot as slots
 from user_service.contrib.events import store as events
@@ -103,7 +103,7 @@ class SlotPageView(AskingView):
 
         The page has shown who else is missing, unless the time was typed.
         """
-        zone, language = timezones.zone(event.timezone), find_language(self.request)
+        zone, language = timezones.zone(event.timezone), get_page_language(self.request)
         must = [answer.name for answer in record.counting]
         if people is not True:
             must = [each.name for key, each in record.answers.items() if key in event.required or each.name in people]
@@ -113,7 +113,7 @@ class SlotPageView(AskingView):
         for meeting in event.meetings:
             missing = [name for name, meetings in missed.items() if meeting in meetings]
             if names := missing if len(missing) == len(record.answers) else [name for name in must if name in missing]:
-                without.setdefault(shorten(names), []).append(write_day(local(meeting[0], zone), language))
+                without.setdefault(shorten(names), []).append(format_day(local(meeting[0], zone), language))
             else:
                 held.append(meeting)
         if not without:
@@ -148,7 +148,7 @@ class SlotPageView(AskingView):
         return self.ask(event.id, agreed, title, text, yes, no=gettext("Keep it"))
 
     def _name(self, event: Event) -> str:
-        zone, language = timezones.zone(event.timezone), find_language(self.request)
+        zone, language = timezones.zone(event.timezone), get_page_language(self.request)
         return describe_agreed(event, zone, timezone.now(), language) if event.slot else ""
 
 

@@ -19,7 +19,7 @@ from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
 from common.api.exceptions import Conflict, RefusedRequest
-from common.pages.views import find_language
+from common.web.i18n import get_page_language
 from user_service.contrib.events import store as events
 from user_service.contrib.events.access import Credentials
 from user_service.contrib.events.answers import UnknownPerson, remove_answer
@@ -47,7 +47,7 @@ class MailPageView(AskingView):
             people = [each for each in record.answers.values() if record.event.slot and each.mailbox == email]
             title = gettext("Can’t come, or no more mail?") if people else gettext("No more mail about this event?")
             zone = people[0].timezone if people else record.event.timezone
-            time = write_time(record, zone, find_language(request)) if record.event.slot else ""
+            time = write_time(record, zone, get_page_language(request)) if record.event.slot else ""
             return self._say(title, _explain_end(email), people=people, event=record.event, time=time, is_question=True)
         if "token" in request.GET:
             email, *_ = read_token(request.GET["token"], event_id)
@@ -94,7 +94,7 @@ class MailPageView(AskingView):
         if not count.isdecimal() or int(count[:4]) > MAX_PEOPLE:
             raise TooManyPeople
         sent = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
-        end, language = int(time()) // 60 + QUESTION_MINUTES, find_language(request)
+        end, language = int(time()) // 60 + QUESTION_MINUTES, get_page_language(request)
         if not (is_organizer or own):  # calendar programs may hide the text of an invitation, with the way out
             if email in record.invited:  # nobody else learns who is
                 link = f"{find_address(record.event)}/mail?stop={write_token(f'stop {event_id}', email)}"

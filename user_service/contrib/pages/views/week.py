@@ -14,19 +14,15 @@ from rest_framework.exceptions import PermissionDenied
 from common.api.emails import EmailField, normal_email
 from common.api.exceptions import PreconditionFailed
 from common.api.serializers import StrictSerializer
-from common.contrib.people.forms import (
-    AddressesField,
-    SerializerForm,
-    Unsure,
-    ZoneSelect,
-    read_cell,
-    render_leading_on,
-    write_cell,
-)
-from common.contrib.people.visitor import forget_visitor, recall_visitor, remember_visitor
+from common.contrib.people.cells import format_cell, parse_cell
+from common.contrib.people.cookies import delete_visitor_email, get_visitor_email, set_visitor_email
+from common.contrib.people.fields import MultiEmailField
+from common.contrib.people.forms import ConfirmationRequired, SerializerForm
+from common.contrib.people.views import render_cross_service_form
+from common.contrib.people.widgets import TimeZoneSelect
 from common.domain import timezones, week
-from common.pages import views
-from common.pages.words import name_weekday
+from common.web import links, views
+from common.web.formatting import format_weekday
 from user_service.access.callers import SELF, WRITE_USERS, caller_of, check_scopes, create_user
 from user_service.contrib.events.words import describe_day
 from user_service.models.user import EVERYONE, LIST, NOBODY, Sharing, User, change, user_version
@@ -65,7 +61,7 @@ def week_path(email: str, then: str = "") -> str:
 
     A slash in the email is escaped: a browser would drop `/./`.
     """
-    return f"/week/{quote(email, safe='@')}{'?' + urlencode({views.NEXT: then}) if then else ''}"
+    return f"/week/{quote(email, safe='@')}{'?' + urlencode({links.NEXT_PARAM: then}) if then else ''}"
 
 
 def link_week(email: str) -> dict[str, str]:
@@ -101,7 +97,7 @@ class NewUserForm(SerializerForm):
         help_text=gettext_lazy("Others see it beside your answer."),
         widget=forms.TextInput({"autocomplete": "name"}),
     )
-    timezone = forms.CharField(label=gettext_lazy("Time zone"), initial=timezones.DEFAULT, widget=ZoneSelect)
+    timezone = forms.CharField(label=gettext_lazy("Time zone"), initial=timezones.DEFAULT, widget=TimeZoneSelect)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -109,17 +105,17 @@ class NewUserForm(SerializerForm):
             self.fields["timezone"].widget.attrs["data-own-zone"] = True
 
 
-class JoinView(views.PeopleView):
+class JoinView(views.PageView):
     """Two forms: for new visitors, and for visitors with a week. Known visitors are redirected to their week.
 
     `next` in the query is where to go once the week is saved.
     """
 
     def get(self, request: HttpRequest) -> HttpResponse:
-        own = caller_of(request).email or recall_visitor(request)
+        own = caller_of(request).email or get_visitor_email(request)
         if "switch" in request.GET:
             response = show_join(request, NewUserForm(), EmailForm())
-            forget_visitor(response)
+            delete_visitor_email(response)
             return response
         if "email" not in request.GET or (own and not caller_of(request).may(WRITE_USERS)):
             return lead_to_week(request, own) if own else show_join(request, NewUserForm(), EmailForm())
@@ -137,15 +133,15 @@ class JoinView(views.PeopleView):
 
 def lead_to_week(request: HttpRequest, email: str) -> HttpResponse:
     """Redirect to a week, and remember that it is the visitor's own."""
-    response = HttpResponseRedirect(week_path(email, views.find_next(request)))
-    remember_visitor(request, response, email)
+    response = HttpResponseRedirect(week_path(email, links.get_next_url(request)))
+    set_visitor_email(request, response, email)
     return response
 
 
 def show_join(request: HttpRequest, new: NewUserForm, known: EmailForm, notice: str = "") -> HttpResponse:
     """Return the page. Only administrators can choose a week. Without a login, all visitors are administrators."""
     chooses = caller_of(request).may(WRITE_USERS)
-    context = {"new": new, "known": known if chooses else None, "notice": notice, "next": views.find_next(request)}
+    context = {"new": new, "known": known if chooses else None, "notice": notice, "next": links.get_next_url(request)}
     return render(request, "user_service/join.html", context, status=max(new.status, known.status))
 
 
@@ -174,7 +170,7 @@ class WeekTable(forms.CheckboxSelectMultiple):
         for option in (option for _, options, _ in context["widget"]["optgroups"] for option in options):
             if text := stored.get(option["value"]):
                 option |= {"value": text, "selected": True}
-        return context | {"days": [name_weekday(day) for day in week.DAYS]}
+        return context | {"days": [format_weekday(day) for day in week.DAYS]}
 
 
 class HoursField(forms.MultipleChoiceField):
@@ -184,7 +180,7 @@ class HoursField(forms.MultipleChoiceField):
 
     def valid_value(self, value: Any) -> bool:
         try:
-            return _CELL.fullmatch(read_cell(value)[0]) is not None
+            return _CELL.fullmatch(parse_cell(value)[0]) is not None
         except ValueError:
             return False
 
@@ -198,13 +194,13 @@ class WeekForm(SerializerForm):
     """
 
     name = forms.CharField(label=gettext_lazy("Name"), widget=forms.TextInput({"autocomplete": "name"}))
-    timezone = forms.CharField(label=gettext_lazy("Time zone"), widget=ZoneSelect)
+    timezone = forms.CharField(label=gettext_lazy("Time zone"), widget=TimeZoneSelect)
     hours = HoursField(choices=_BOXES, required=False)
     version = forms.CharField(widget=forms.HiddenInput, required=False)
     rule = forms.ChoiceField(
         label=gettext_lazy("Who can see when I’m free"), choices=RULES, widget=forms.RadioSelect, required=False
     )
-    people = AddressesField(
+    people = MultiEmailField(
         label=gettext_lazy("These people"), help_text=gettext_lazy("For “Only these people”."), required=False, rows=3
     )
     is_default = forms.BooleanField(widget=forms.HiddenInput, required=False)
@@ -225,7 +221,7 @@ class WeekForm(SerializerForm):
         form = cls(
             initial={
                 **{name: getattr(user, name) for name in PLAIN_FIELDS},
-                "hours": [write_cell(f"{day}.{hour}", free) for (day, hour), free in cells.items() if free],
+                "hours": [format_cell(f"{day}.{hour}", free) for (day, hour), free in cells.items() if free],
                 "version": user_version(user),
                 "rule": rule,
                 "people": "\n".join(people),
@@ -254,7 +250,7 @@ class WeekForm(SerializerForm):
         Without a login, a new name may be another person's, on the same device: raise Unsure until they are `sure`.
         """
         hours = []
-        for name, free, _ in map(read_cell, self.cleaned_data["hours"]):
+        for name, free, _ in map(parse_cell, self.cleaned_data["hours"]):
             day, hour = name.split(".")
             hours.append((int(day), int(hour), free))
         sharing = self.cleaned_data.get("sharing")
@@ -271,11 +267,11 @@ class WeekForm(SerializerForm):
             raise PreconditionFailed
         names = {"before": stored.name, "name": sent.name}
         if settings.IS_OPEN and "sure" not in self.data and len({name.casefold() for name in names.values()}) > 1:
-            raise Unsure(gettext("Is %(before)s now called %(name)s?") % names)
+            raise ConfirmationRequired(gettext("Is %(before)s now called %(name)s?") % names)
         return changes
 
 
-class WeekView(views.PeopleView):
+class WeekView(views.PageView):
     """The week of one user. `next` in the query is where saving leads."""
 
     def get(self, request: HttpRequest, email: str) -> HttpResponse:
@@ -296,18 +292,24 @@ class WeekView(views.PeopleView):
         saved = form.save(lambda: users.edit(email, form.find_changes))
         if saved is None:
             return show_both(request, *form.stale) if form.stale else show_week(request, email, form)
-        response = HttpResponseRedirect(views.find_next(request) or f"{week_path(email)}#saved")
+        response = HttpResponseRedirect(links.get_next_url(request) or f"{week_path(email)}#saved")
         response.headers["ETag"] = user_version(saved)  # for a page that stays open
-        remember_visitor(request, response, email)
+        set_visitor_email(request, response, email)
         return response
 
 
 def show_week(request: HttpRequest, email: str, form: WeekForm) -> HttpResponse:
     rule = RULES.get(form["rule"].value()) if "rule" in form.fields else ""
     has_fault = any(field.errors for field in form.plain)
-    context = {"form": form, "has_fault": has_fault, "rule": rule, "next": views.find_next(request), **link_week(email)}
+    context = {
+        "form": form,
+        "has_fault": has_fault,
+        "rule": rule,
+        "next": links.get_next_url(request),
+        **link_week(email),
+    }
     context |= {"title": gettext("My week"), "viewer": caller_of(request).email}
-    return render_leading_on(request, "user_service/week.html", context, form.status)
+    return render_cross_service_form(request, "user_service/week.html", context, form.status)
 
 
 def show_both(request: HttpRequest, stored: User, sent: User) -> HttpResponse:
@@ -318,12 +320,14 @@ def show_both(request: HttpRequest, stored: User, sent: User) -> HttpResponse:
     form = WeekForm(mine)
     rows = [
         *((str(each.label), getattr(stored, each.name), getattr(sent, each.name)) for each in form.plain),
-        *((name_weekday(day), *hours) for day, *hours in zip(week.DAYS, *weeks, strict=True)),
+        *((format_weekday(day), *hours) for day, *hours in zip(week.DAYS, *weeks, strict=True)),
     ]
     if not settings.IS_OPEN:
         rows.append((gettext("Who can see it"), _describe_sharing(stored), _describe_sharing(sent)))
     context = {"title": gettext("Which week is right?"), "email": stored.email, "form": form, "rows": rows}
-    return render_leading_on(request, "user_service/week_conflict.html", context, PreconditionFailed.status_code)
+    return render_cross_service_form(
+        request, "user_service/week_conflict.html", context, PreconditionFailed.status_code
+    )
 
 
 def _describe_sharing(user: User) -> str:

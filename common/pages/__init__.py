@@ -1,1 +1,0 @@
-"""Shared parts of the pages of all services."""

@@ -1,0 +1,1 @@
+"""Templates, static files, translations and base views for the HTML pages of all services."""

@@ -1,0 +1,26 @@
+"""Template context processors."""
+
+from typing import Any
+
+from django.conf import settings
+from django.http import HttpRequest
+from django.templatetags.static import static
+
+from common.web import links
+from common.web.i18n import get_page_language
+
+
+def site_context(request: HttpRequest) -> dict[str, Any]:
+    """Add the variables that the base template and the browsable API need.
+
+    - `pages`: the URL of each page by name, or "" if the page is not available.
+    - `preview_image_url`: the Open Graph image that chat apps show next to a link.
+    - `language`: selects the formats of dates and times. Scripts read it from the `lang` attribute of the page.
+    """
+    pages = {name: links.get_page_url(request, name) for name in links.PAGES}
+    pages["login"] = links.LOGIN_PATH if links.has_pages() and not settings.IS_OPEN else ""
+    return {
+        "pages": pages,
+        "preview_image_url": request.build_absolute_uri(static("common/preview.png")),
+        "language": get_page_language(request),
+    }

@@ -1,0 +1,73 @@
+"""Dates, times and lists in the conventions of a page's language: 13:00 or 1:00 PM, 7 Jan or Jan 7."""
+
+import re
+from collections.abc import Sequence
+from datetime import date, datetime
+from zoneinfo import ZoneInfo
+
+from django.utils.formats import date_format, time_format
+from django.utils.translation import gettext
+
+from common.domain.timezones import local, span_day
+from common.web.i18n import AMERICAN, AUSTRALIAN, BRITISH
+
+# strftime formats for the variants of English. Other languages use Django's formats.
+DAY_FORMATS = {BRITISH: "%a %-d %b", AMERICAN: "%a, %b %-d", AUSTRALIAN: "%a %-d %b"}
+TIME_FORMATS = {BRITISH: "%H:%M", AMERICAN: "%-I:%M %p", AUSTRALIAN: "%-I:%M %p"}
+
+
+def format_day(value: date, language: str = BRITISH) -> str:
+    """Format a date with its weekday, such as `Mon 7 Jan`."""
+    if language in DAY_FORMATS:
+        return value.strftime(DAY_FORMATS[language])
+    return date_format(value, gettext("D j M"))
+
+
+def format_date(value: date, language: str = BRITISH) -> str:
+    """Format a date without its weekday, such as `7 Jan`."""
+    return format_day(value, language).partition(" ")[2]
+
+
+def format_time_of_day(value: datetime, language: str = BRITISH) -> str:
+    """Format a time of day, such as `13:00`."""
+    if language in TIME_FORMATS:
+        return value.strftime(TIME_FORMATS[language])
+    return time_format(value)
+
+
+def format_day_and_time(value: datetime, language: str = BRITISH) -> str:
+    """Format a date and a time, such as `Mon 7 Jan, 13:00`."""
+    return f"{format_day(value, language)}, {format_time_of_day(value, language)}"
+
+
+def format_hour(hour: int, language: str = BRITISH, minutes: int = 0) -> str:
+    """Format the label of a table row, such as `13:00` or `1 PM`."""
+    if language not in (AMERICAN, AUSTRALIAN):
+        return f"{hour:02}:{minutes:02}"
+    minutes_suffix = f":{minutes}" if minutes else ""
+    period = "PM" if hour >= 12 else "AM"
+    return f"{hour % 12 or 12}{minutes_suffix} {period}"
+
+
+def format_weekday(day: str) -> str:
+    """Return the display name of a lowercase English weekday. Django provides the translations."""
+    return gettext(day.capitalize())
+
+
+def format_slot(slot: tuple[int, int], tz: ZoneInfo, language: str = BRITISH) -> str:
+    """Format a slot, such as `Tue 8 Jan, 12:00 to 13:00`, or `Tue 8 Jan` if it covers exactly one day."""
+    start, end = (local(minute, tz) for minute in slot)
+    if slot == span_day(start.date(), tz):
+        return format_day(start, language)
+    format_end = format_time_of_day if end.date() == start.date() else format_day_and_time
+    labels = {"start": format_day_and_time(start, language), "end": format_end(end, language)}
+    return gettext("%(start)s to %(end)s") % labels
+
+
+def join_words(words: Sequence[str], conjunction: str = "") -> str:
+    """Format a list that is not empty, such as `Ann, Ben and Cleo`. The default conjunction is "and"."""
+    conjunction = conjunction or gettext("and")
+    if conjunction == "y" and re.match(r"h?[ií](?!e)", words[-1], re.IGNORECASE):
+        conjunction = "e"  # Spanish, before the sound "i": Ben e Inés
+    parts = [", ".join(words[:-1]), words[-1]]
+    return f" {conjunction} ".join(part for part in parts if part)

@@ -1,0 +1,80 @@
+"""Language selection for pages, and translation of the API's English messages."""
+
+import re
+from functools import cache
+
+import orjson
+from django.conf import settings
+from django.http import HttpRequest
+from django.utils.translation import get_language, get_language_from_request, gettext, override
+from django.views.i18n import JSONCatalog
+
+# The variants of English share one catalog, and differ only in the formats of dates and times.
+BRITISH = "en-GB"
+AMERICAN = "en-US"
+AUSTRALIAN = "en-AU"
+_ENGLISH_VARIANTS = {
+    "en": AMERICAN,
+    "en-us": AMERICAN,
+    "en-ca": AMERICAN,
+    "en-ph": AMERICAN,
+    "en-au": AUSTRALIAN,
+    "en-nz": AUSTRALIAN,
+    "en-in": AUSTRALIAN,
+}
+
+# Language tags whose week starts on Sunday, according to CLDR: a language without a region, or any with one of these.
+_SUNDAY_LANGUAGES = "af|am|as|bn|en|fil|gu|he|hi|id|is|ja|km|kn|ko|lo|ml|mr|my|ne|or|pa|pt|ta|te|th|ur|zu"
+_SUNDAY_REGIONS = (
+    "ag|as|bd|br|bs|bt|bw|bz|ca|co|dm|do|et|gt|gu|hk|hn|id|il|in|is|jm|jp|ke|kh|kr|la|mh|mm|mo|mt|mx|mz|ni|np|pa|pe|ph|"
+    "pk|pr|pt|py|sa|sg|sv|th|tt|tw|um|us|ve|vi|ws|ye|za|zw"
+)
+_SUNDAY_LANGUAGE_TAG = re.compile(rf"({_SUNDAY_LANGUAGES}|[\w-]+-({_SUNDAY_REGIONS}))(?![\w-])", re.IGNORECASE)
+
+
+def activate_language(request: HttpRequest) -> override:
+    """Return a context manager that activates the browser's language, if there is a catalog for it."""
+    return override(get_language_from_request(request))
+
+
+def get_page_language(request: HttpRequest) -> str:
+    """Return the active language. For English, return the variant that matches the browser's preferred language."""
+    language = get_language()
+    if language and language != settings.LANGUAGE_CODE:
+        return language
+    preferred = request.headers.get("Accept-Language", "").partition(",")[0].partition(";")[0]
+    return _ENGLISH_VARIANTS.get(preferred.strip().lower(), BRITISH)
+
+
+def week_starts_on_sunday(request: HttpRequest) -> bool:
+    """Return whether the week starts on Sunday in the browser's preferred locale."""
+    return bool(_SUNDAY_LANGUAGE_TAG.match(request.headers.get("Accept-Language", "")))
+
+
+def translate_message(message: str) -> str:
+    """Translate an English message whose values are already filled in, sentence by sentence.
+
+    The module `messages` lists the sentences. Any other sentence stays in English.
+    """
+    sentences = re.split(r"(?<=\.) ", message)
+    return " ".join(_translate_sentence(sentence) for sentence in sentences)
+
+
+def _translate_sentence(sentence: str) -> str:
+    for msgid, pattern in _compile_message_patterns(get_language()).items():
+        if match := pattern.fullmatch(sentence):
+            placeholders = re.findall(r"{(\w+)}", msgid)
+            values = dict(zip(placeholders, match.groups(), strict=True))
+            return gettext(msgid).format(**values)
+    return gettext(sentence)
+
+
+@cache
+def _compile_message_patterns(language: str | None) -> dict[str, re.Pattern[str]]:
+    """Return a pattern for each msgid with {placeholders}, the longest and thus most specific first.
+
+    `language` must be the active language. It only serves as the cache key.
+    """
+    catalog = orjson.loads(JSONCatalog(domain="django").get(HttpRequest()).content)["catalog"]
+    msgids = sorted((msgid for msgid in catalog if "{" in msgid), key=len, reverse=True)
+    return {msgid: re.compile(re.sub(r"\\{\w+\\}", "(.*)", re.escape(msgid))) for msgid in msgids}

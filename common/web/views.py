@@ -1,0 +1,119 @@
+"""The base view of the HTML pages, and their error pages."""
+
+from collections.abc import Callable
+from contextlib import nullcontext
+from http import HTTPStatus
+from typing import Any, ClassVar
+from urllib.parse import urlencode
+
+from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect
+from django.middleware.csrf import REASON_NO_CSRF_COOKIE
+from django.shortcuts import render
+from django.template.response import SimpleTemplateResponse
+from django.utils.cache import patch_vary_headers
+from django.utils.decorators import method_decorator
+from django.utils.translation import gettext, gettext_lazy, ngettext
+from django.views.decorators.gzip import gzip_page
+from django.views.generic import TemplateView
+from rest_framework.exceptions import APIException
+
+from common.api import bearer
+from common.api.exceptions import Unavailable, find_wait, list_errors
+from common.web.i18n import activate_language, translate_message
+from common.web.links import LOGIN_PATH, NEXT_PARAM
+
+CSRF_FAILURE_MESSAGE = gettext_lazy(
+    "This form is too old, or did not come from this site. Reload the page, then send it again."
+)
+# Raises an APIException if the visitor is not logged in or lacks a scope. user-service replaces it with its own.
+check_access: Callable[[HttpRequest], None] = bearer.check_page
+
+
+class PageView(TemplateView):
+    """Base class of the HTML pages. Renders an uncaught `APIException` as an error page.
+
+    Visitors who are not logged in are redirected to the login page, unless the view sets `is_public`.
+
+    A script that submits a form cannot read the target of a redirect. If it sends `Prefer: return=minimal` (RFC 7240),
+    it gets a 204 with the same `Location` header instead.
+    """
+
+    is_public: ClassVar[bool] = False
+    is_open: ClassVar[bool] = False  # BRIDGE: is_public
+    is_translated: ClassVar[bool] = True
+
+    def get_back_url(self) -> str:
+        """Return the target of the error page's "Go back" button, or "" to link to the start page instead."""
+        return ""
+
+    @method_decorator(gzip_page)
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        with activate_language(request) if self.is_translated else nullcontext():
+            response = self._dispatch_with_error_page(request, *args, **kwargs)
+            if isinstance(response, SimpleTemplateResponse):
+                response.render()  # while the language is still active
+        # Most pages depend on the session or on other cookies.
+        patch_vary_headers(response, ["Accept-Language", "Cookie"])
+        response.headers.setdefault("Cache-Control", "private")
+        if isinstance(response, HttpResponseRedirect) and request.headers.get("Prefer") == "return=minimal":
+            response.status_code = HTTPStatus.NO_CONTENT
+        return response
+
+    def _dispatch_with_error_page(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        try:
+            if not (self.is_public or self.is_open):
+                check_access(request)
+            response = super().dispatch(request, *args, **kwargs)
+        except APIException as exc:
+            if exc.status_code == HTTPStatus.UNAUTHORIZED:
+                return _redirect_to_login(request)
+            return render_exception(request, exc, self.get_back_url())
+        if response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:  # the view has redisplayed its form
+            response.headers.setdefault("Retry-After", Unavailable.headers["Retry-After"])
+        return response
+
+
+def _redirect_to_login(request: HttpRequest) -> HttpResponse:
+    next_url = request.get_full_path()
+    if request.method == "POST":
+        next_url += "#kept"  # makes the page restore the fields of its [data-keep] form
+    return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: next_url})}")
+
+
+def format_exception(exc: APIException) -> str:
+    """Return a translated message for the visitor: the exception's advice, or its detail and when to retry."""
+    if advice := getattr(exc, "advice", ""):
+        return str(advice)
+    if exc.status_code == HTTPStatus.TOO_MANY_REQUESTS:
+        message = gettext("You have sent too many requests in a minute.")
+    else:
+        message = " ".join(translate_message(error["message"]) for error in list_errors(exc.detail))
+    seconds = find_wait(exc)
+    if not seconds:
+        return message
+    retry_hint = ngettext("Try again in %(count)s second.", "Try again in %(count)s seconds.", seconds)
+    return f"{message} {retry_hint % {'count': seconds}}"
+
+
+def render_exception(request: HttpRequest, exc: APIException, back_url: str = "") -> HttpResponse:
+    """Render the error page for an exception, with its status code and `Retry-After` header."""
+    response = render_error_page(request, format_exception(exc), status=exc.status_code, back_url=back_url)
+    if seconds := find_wait(exc):
+        response.headers["Retry-After"] = str(seconds)
+    return response
+
+
+def render_error_page(request: HttpRequest, detail: str, *, status: int, back_url: str = "") -> HttpResponse:
+    return render(request, "common/people_fault.html", {"detail": detail, "back_url": back_url}, status=status)
+
+
+def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
+    """Render the error page for a form that failed the CSRF check. This is the `CSRF_FAILURE_VIEW`."""
+    with activate_language(request):
+        if reason == REASON_NO_CSRF_COOKIE:
+            detail = gettext(
+                "Your browser sends no cookies, so nothing was saved. Allow cookies for this site, then try again."
+            )
+        else:
+            detail = str(CSRF_FAILURE_MESSAGE)
+        return render_error_page(request, detail, status=HTTPStatus.FORBIDDEN)
