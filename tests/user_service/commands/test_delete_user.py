@@ -12,7 +12,7 @@ pytestmark = pytest.mark.usefixtures("ann")
 
 
 def test_option_yes_deletes_users_without_a_question(client: APIClient) -> None:
-    client.post("/users", {"email": BOB, "name": "Bob"}, format="json")
+    assert client.post("/users", {"email": BOB, "name": "Bob"}, format="json").status_code == 201
 
     assert call("delete_user", "Ann@Example.org", BOB, "--yes") == (0, f"deleted {ANN}\ndeleted {BOB}\n", "")
 

@@ -12,7 +12,7 @@ from tests.support.servers import HOST, free_port
 
 @pytest.fixture
 def bob(client: APIClient) -> None:
-    client.post("/users", {"email": "bob@example.org", "name": "[red]Bob"}, format="json")
+    assert client.post("/users", {"email": "bob@example.org", "name": "[red]Bob"}, format="json").status_code == 201
 
 
 @pytest.mark.usefixtures("bob")

@@ -64,6 +64,6 @@ def test_unknown_user_exits_with_1() -> None:
 @pytest.mark.usefixtures("ann")
 def test_partly_available_hours_are_marked(client: APIClient) -> None:
     week = {"intervals": [{"day": "monday", "start": "08:30", "end": "10:15"}]}
-    client.put("/users/ann@example.org/availability", week, format="json")
+    assert client.put("/users/ann@example.org/availability", week, format="json").status_code == 200
 
     assert "Monday    " + " ." * 8 + " +## +" + " ." * 13 in call("show_user", "ann@example.org").out.splitlines()

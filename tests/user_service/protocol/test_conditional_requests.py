@@ -82,7 +82,7 @@ def test_another_change_makes_the_etag_stale(
     client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any]
 ) -> None:
     tag = client.get(change[1])["ETag"]
-    client.patch(ANN, {"timezone": "UTC"}, format="json")
+    assert client.patch(ANN, {"timezone": "UTC"}, format="json").status_code == 200
     before = everything(client)
 
     assert_problem(send(client, change, tag), 412, code="precondition-failed")
@@ -145,7 +145,7 @@ def test_a_no_op_keeps_the_etag_and_updated_at(
 def test_a_new_name_keeps_the_etag_of_the_week(client: APIClient, ann: dict[str, Any]) -> None:
     tag = client.get(WEEK)["ETag"]
 
-    client.patch(ANN, {"name": "Ann B."}, format="json")
+    assert client.patch(ANN, {"name": "Ann B."}, format="json").status_code == 200
 
     assert client.get(WEEK)["ETag"] == tag
     assert send(client, CHANGES[1], tag).status_code == 200
@@ -157,7 +157,7 @@ def test_a_new_time_zone_changes_the_etag_of_the_week(
 ) -> None:
     tag = client.get(WEEK)["ETag"]
 
-    client.patch(ANN, change, format="json")
+    assert client.patch(ANN, change, format="json").status_code == 200
 
     assert client.get(WEEK)["ETag"] != tag
 
@@ -174,8 +174,13 @@ def test_the_same_week_has_the_same_etag(client: APIClient, ann: dict[str, Any])
 
 def test_a_recreated_user_has_another_etag(client: APIClient, ann: dict[str, Any]) -> None:
     tag = client.get(ANN)["ETag"]
-    client.delete(ANN)
-    client.post("/users", {"email": "ann@example.org", "name": "Ann", "timezone": "Europe/Berlin"}, format="json")
+    assert client.delete(ANN).status_code == 204
+    assert (
+        client.post(
+            "/users", {"email": "ann@example.org", "name": "Ann", "timezone": "Europe/Berlin"}, format="json"
+        ).status_code
+        == 201
+    )
 
     assert client.get(ANN)["ETag"] != tag
 

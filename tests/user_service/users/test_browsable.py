@@ -32,7 +32,7 @@ def test_a_grid_has_one_line_for_each_day(client: APIClient) -> None:
 
 @pytest.mark.parametrize("path", ["availability", "overrides"])
 def test_the_raw_data_form_shows_an_example(client: APIClient, path: str) -> None:
-    client.put("/users/ann@example.org/availability", {"intervals": []}, format="json")
+    assert client.put("/users/ann@example.org/availability", {"intervals": []}, format="json").status_code == 200
 
     page = get_page(client, f"/users/ann@example.org/{path}")
 

@@ -78,7 +78,7 @@ def test_parallel_requests_create_a_user_once() -> None:
 
 
 def test_a_deleted_email_can_be_used_again(client: APIClient, ann: dict[str, Any]) -> None:
-    client.delete("/users/ann@example.org")
+    assert client.delete("/users/ann@example.org").status_code == 204
 
     created = client.post("/users", ANN | {"name": "Another"}, format="json")
 

@@ -28,15 +28,15 @@ def test_nothing_of_a_deleted_user_stays_in_redis(client: APIClient, ann: dict[s
     for key in (keys.calendars(email), keys.kept(email)):  # also while the additions that stored this are off
         redis.hset(key, "work", "{}")
 
-    client.delete(ANN)
+    assert client.delete(ANN).status_code == 204
 
     assert redis.dbsize() == 0
 
 
 def test_other_users_stay(client: APIClient, ann: dict[str, Any]) -> None:
-    client.post("/users", {"email": "bob@example.org", "name": "Bob"}, format="json")
+    assert client.post("/users", {"email": "bob@example.org", "name": "Bob"}, format="json").status_code == 201
 
-    client.delete("/users/bob@example.org")
+    assert client.delete("/users/bob@example.org").status_code == 204
 
     assert client.get("/users").json()["results"] == [ann]
 

@@ -3,6 +3,7 @@
 import base64
 import re
 from collections.abc import Callable, Iterator
+from itertools import count, islice
 from typing import Any
 
 import pytest
@@ -10,7 +11,7 @@ from rest_framework.test import APIClient
 
 from tests.support.problems import faults
 from tests.support.user_checks import ODD_EMAILS, at_once
-from user_service.store import keys
+from user_service.store import keys, users
 
 Add = Callable[..., dict[str, Any]]
 
@@ -32,9 +33,9 @@ def walk(client: APIClient, first: str) -> list[str]:
 
 
 def test_users_are_ordered_by_email(client: APIClient, add: Add) -> None:
-    users = {email: add(email) for email in ("carl@example.org", "ann@example.org", "bob@example.org")}
+    created = {email: add(email) for email in ("carl@example.org", "ann@example.org", "bob@example.org")}
 
-    assert client.get("/users").json() == {"results": [users[email] for email in sorted(users)], "next": None}
+    assert client.get("/users").json() == {"results": [created[email] for email in sorted(created)], "next": None}
 
 
 def test_an_empty_store_has_an_empty_list(client: APIClient) -> None:
@@ -107,7 +108,7 @@ def test_new_users_before_the_cursor_do_not_shift_the_pages(client: APIClient, a
     following = client.get("/users?limit=1").json()["next"]
 
     add("a@example.org")
-    client.delete("/users/b@example.org")
+    assert client.delete("/users/b@example.org").status_code == 204
 
     assert walk(client, following) == ["c@example.org", "d@example.org"]
 
@@ -153,3 +154,24 @@ def test_all_errors_of_a_query_are_reported(client: APIClient) -> None:
     answer = client.get("/users?limit=0&cursor=!&offset=10")
 
     assert faults(answer) == [("cursor", "invalid"), ("limit", "min_value"), ("offset", "unknown")]
+
+
+def emails_in_one_bucket(prefix: str, number: int) -> list[str]:
+    candidates = (f"{prefix}{index:05}@example.org" for index in count())
+    return list(islice((email for email in candidates if keys.find_tag(email) == keys.TAGS[0]), number))
+
+
+@pytest.mark.parametrize("crowd", [7, 8, 9, 16, 17])
+@pytest.mark.parametrize("limit", [7, 8, 9, 20])
+@pytest.mark.parametrize("others", ["", "a", "z"], ids=["alone", "after-others", "before-others"])
+def test_a_crowded_bucket_is_listed_completely(client: APIClient, crowd: int, limit: int, others: str) -> None:
+    """For pages of these sizes, the store reads 8 emails from each bucket at a time."""
+    emails = emails_in_one_bucket("m", crowd)
+    if others:
+        emails += [f"{others}{number}@example.org" for number in range(15)]
+    for email in emails:
+        users.create(email=email, name="Test")
+    emails.sort()
+
+    expected = [emails[start : start + limit] for start in range(0, len(emails), limit)]
+    assert list(pages(client, f"/users?limit={limit}")) == expected

@@ -45,7 +45,7 @@ def test_updated_at_is_later_than_created_at(client: APIClient, ann: dict[str, A
 
 
 def test_the_week_keeps_its_local_hours_in_another_time_zone(client: APIClient, ann: dict[str, Any]) -> None:
-    client.patch(ANN, {"timezone": "America/Havana"}, format="json")
+    assert client.patch(ANN, {"timezone": "America/Havana"}, format="json").status_code == 200
 
     assert client.get(f"{ANN}/availability").json()["timezone"] == "America/Havana"
 

@@ -1,6 +1,7 @@
 """POST /users/availability/query."""
 
 from collections.abc import Callable
+from datetime import datetime
 from typing import Any
 
 import pytest
@@ -80,3 +81,36 @@ def test_at_least_one_email_is_required(client: APIClient, emails: object) -> No
     answer = client.post(PATH, {"emails": emails}, format="json")
 
     assert [field for field, _ in faults(answer)] == ["emails"]
+
+
+@pytest.mark.parametrize(
+    ("timezone", "start", "end", "local_date"),
+    [
+        ("America/Los_Angeles", "2030-01-08T00:00Z", "2030-01-08T04:00Z", "2030-01-07"),
+        ("Pacific/Pago_Pago", "2030-01-08T10:45Z", "2030-01-08T11:00Z", "2030-01-07"),
+        ("UTC", "2030-01-08T00:00Z", "2030-01-08T04:00Z", "2030-01-08"),
+        ("Asia/Tokyo", "2030-01-08T20:00Z", "2030-01-08T23:45Z", "2030-01-09"),
+        ("Pacific/Kiritimati", "2030-01-08T10:00Z", "2030-01-08T10:15Z", "2030-01-09"),
+    ],
+)
+def test_overrides_reach_one_day_beyond_the_window_in_utc(
+    client: APIClient, add: Add, timezone: str, start: str, end: str, local_date: str
+) -> None:
+    add("ann@example.org", timezone=timezone)
+    away = {"from": "2030-01-05", "to": "2030-01-11", "intervals": []}
+    assert client.post("/users/ann@example.org/overrides", away, format="json").status_code == 200
+    start_minute, end_minute = (int(datetime.fromisoformat(text).timestamp()) // 60 for text in (start, end))
+
+    overrides = query(client, "ann@example.org", start=start_minute, end=end_minute).json()["overrides"]
+
+    assert local_date in overrides["ann@example.org"]
+    assert list(overrides["ann@example.org"]) == ["2030-01-07", "2030-01-08", "2030-01-09"]
+
+
+@pytest.mark.parametrize(("start", "end"), [(0, 0), (600, 600), (601, 600)])
+def test_an_empty_window_has_no_overrides(client: APIClient, ann: dict[str, Any], start: int, end: int) -> None:
+    assert (
+        client.put("/users/ann@example.org/overrides/1970-01-01", {"intervals": []}, format="json").status_code == 201
+    )
+
+    assert "overrides" not in query(client, "ann@example.org", start=start, end=end).json()

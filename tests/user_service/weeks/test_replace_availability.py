@@ -55,7 +55,7 @@ def test_a_new_week_changes_only_updated_at_of_the_user(client: APIClient, ann: 
 def test_grid_and_intervals_convert_into_each_other(
     client: APIClient, add: Callable[..., Any], week: list[Any]
 ) -> None:
-    client.delete(ANN)
+    assert client.delete(ANN).status_code == 204
     add("ann@example.org")
 
     first = put(client, {"grid": week}).json()
@@ -71,7 +71,7 @@ def test_grid_and_intervals_convert_into_each_other(
 def test_overlapping_and_adjacent_intervals_are_merged(
     client: APIClient, add: Callable[..., Any], given_spans: list[tuple[int, int, int]]
 ) -> None:
-    client.delete(ANN)
+    assert client.delete(ANN).status_code == 204
     add("ann@example.org")
     free = {(day, hour) for day, start, end in given_spans for hour in range(start, end)}
     words = [interval(DAYS[day], f"{start:02}:00", f"{end:02}:00") for day, start, end in given_spans]
