@@ -62,11 +62,11 @@ def store(count: int) -> None:
 
     django.setup()
     from common.api.serializers import validate  # noqa: PLC0415
-    from user_service.contrib.events.access import Credentials  # noqa: PLC0415
-    from user_service.contrib.events.answers import save_answer  # noqa: PLC0415
-    from user_service.contrib.events.fields import NewEventSerializer  # noqa: PLC0415
-    from user_service.contrib.events.people import NewAnswerSerializer  # noqa: PLC0415
-    from user_service.contrib.events.views import create_event  # noqa: PLC0415
+    from user_service.contrib.events.permissions import Credentials  # noqa: PLC0415
+    from user_service.contrib.events.serializers.events import NewEventSerializer  # noqa: PLC0415
+    from user_service.contrib.events.services.participants import save_answer  # noqa: PLC0415
+    from user_service.contrib.events.views.events import create_event  # noqa: PLC0415
+    from user_service.contrib.events.views.participants import NewAnswerSerializer  # noqa: PLC0415
 
     chance = random.Random(0)
     event = validate(NewEventSerializer, EVENT)

@@ -23,7 +23,7 @@ class EventsConfig(AppConfig):
         register_converter(EventConverter, "event")
         document: dict[str, Any] = settings.SPECTACULAR_SETTINGS
         document["ENUM_NAME_OVERRIDES"]["EventStateEnum"] = f"{self.name}.models.STATES"
-        from user_service.contrib.events import reservations  # noqa: PLC0415  needs the settings
+        from user_service.contrib.events.services import reservations  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
         worker.periodic_tasks_due.connect(reservations.settle_due)

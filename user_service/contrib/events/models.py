@@ -14,7 +14,7 @@ from common.domain import timezones, week
 from common.domain.intervals import Intervals, Offset, find_free, offsets
 from common.domain.repeats import list_dates, list_starts
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, find_end, first_minute, local, span_day
-from user_service.contrib.events.keys import fold_name, fold_visible
+from user_service.contrib.events.identifiers import fold_name, fold_visible
 
 STATES = OPEN, CLOSED, AGREED = "open", "closed", "agreed"
 

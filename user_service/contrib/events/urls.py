@@ -2,10 +2,10 @@
 
 from django.urls import path
 
-from user_service.contrib.events import views as events
-from user_service.contrib.events.group import EventQueryView
-from user_service.contrib.events.people import KeyView, PersonView
-from user_service.contrib.events.slot import SlotView
+from user_service.contrib.events.services.availability import EventQueryView
+from user_service.contrib.events.services.schedule import SlotView
+from user_service.contrib.events.views import events
+from user_service.contrib.events.views.participants import KeyView, PersonView
 
 urlpatterns = [
     path("events", events.EventsView.as_view(), name="events"),

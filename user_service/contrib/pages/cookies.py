@@ -19,9 +19,9 @@ from common.web.views import PageView
 from user_service.access.authentication import find_caller
 from user_service.access.callers import ADMINISTRATOR, Caller
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import Credentials, find_client
-from user_service.contrib.events.keys import ID_LENGTH, KEY_LENGTH, is_key, new_key
+from user_service.contrib.events.identifiers import ID_LENGTH, KEY_LENGTH, is_key, new_key
 from user_service.contrib.events.models import Event, Record
+from user_service.contrib.events.permissions import Credentials, find_client
 
 KEY_COOKIE = "w2meet_event"  # the key in use, of the organizer or of one person
 OTHERS = "w2meet_event_others"  # those of others who have used this browser

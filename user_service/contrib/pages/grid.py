@@ -22,9 +22,9 @@ from common.domain.timezones import DAY, EPOCH, MINUTE, first_minute, local, nex
 from common.server.pauses import PatientList, yield_often
 from common.web.formatting import format_date, format_hour, format_weekday
 from common.web.i18n import BRITISH
-from user_service.contrib.events.fields import MAX_DATES
-from user_service.contrib.events.group import find_absence, find_first_start
 from user_service.contrib.events.models import Answer, Event, Hours, Record, find_minutes
+from user_service.contrib.events.serializers.events import MAX_DATES
+from user_service.contrib.events.services.availability import find_absence, find_first_start
 
 _WHOLE_DAY = week.HOURS  # in place of an hour
 _WEEK, _WEEKS = 7 * DAY, 52

@@ -13,8 +13,8 @@ from tests.support.servers import Service
 from user_service.access import authentication
 from user_service.access.authentication import identify
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.access import Credentials
-from user_service.contrib.events.keys import new_key
+from user_service.contrib.events.identifiers import new_key
+from user_service.contrib.events.permissions import Credentials
 from user_service.store import keys
 
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}

@@ -21,7 +21,7 @@ from tests.support.user_checks import at_once
 from tests.user_service.contrib.events.test_agreeing import ALWAYS, MONDAY, busy_hours, hour, join
 from user_service.contrib.bookings.views import name_record
 from user_service.contrib.events.models import format_utc
-from user_service.contrib.events.reservations import hold, settle_due
+from user_service.contrib.events.services.reservations import hold, settle_due
 
 __all__ = ["busy_hours", "join"]
 

@@ -16,7 +16,7 @@ from tests.support.commands import call as run_here
 from tests.support.problems import assert_problem
 from tests.support.stored import unwritable
 from tests.support.user_checks import at_once
-from user_service.contrib.events.reservations import settle_due
+from user_service.contrib.events.services.reservations import settle_due
 from user_service.contrib.events.store import SETTLED_AFTER, LeaseLost, find_unsettled, finish, keep_lease, take_lease
 
 MONDAY = {"timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "18:00"}

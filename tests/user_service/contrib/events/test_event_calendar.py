@@ -9,7 +9,7 @@ import pytest
 from django.test import RequestFactory
 
 from common.contrib.people.links import build_google_calendar_url
-from user_service.contrib.events.access import find_client
+from user_service.contrib.events.permissions import find_client
 
 
 def _read(call: Any, event: Any) -> Any:

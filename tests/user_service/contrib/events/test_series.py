@@ -17,7 +17,7 @@ from tests.support.pages import read_form
 from tests.support.problems import faults
 from tests.user_service.contrib.visits import create, press, save
 from user_service.contrib.events import store as events
-from user_service.contrib.events.reservations import free_strays, hold
+from user_service.contrib.events.services.reservations import free_strays, hold
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 

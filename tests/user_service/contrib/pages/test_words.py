@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from common.api.serializers import validate
 from common.domain.week import QUARTERS
-from user_service.contrib.events.words import describe_day
+from user_service.contrib.events.formatting import describe_day
 from user_service.weeks.fields import parse_times
 from user_service.weeks.overrides import NewOverrideSerializer
 

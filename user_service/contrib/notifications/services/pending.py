@@ -25,11 +25,11 @@ from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE, local
 from common.web.formatting import format_day, format_slot
 from user_service.contrib.calendars.crypto import get_fernet
-from user_service.contrib.events.group import find_missed, find_unconfirmed
+from user_service.contrib.events.formatting import describe_absences, describe_agreed, describe_exceptions, shorten
+from user_service.contrib.events.ical import find_address, find_notice, write_meeting
 from user_service.contrib.events.models import OPEN, Record, find_expiry, move
 from user_service.contrib.events.notice import Notice
-from user_service.contrib.events.representations import find_address, find_notice, write_meeting
-from user_service.contrib.events.words import describe_absences, describe_agreed, describe_exceptions, shorten
+from user_service.contrib.events.services.availability import find_missed, find_unconfirmed
 from user_service.models.user import decode
 from user_service.store import users
 

@@ -28,13 +28,21 @@ from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView
 from user_service.access.callers import Caller, caller_of
 from user_service.contrib.bookings.views import NewBookingSerializer
-from user_service.contrib.events import slot as slots
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import Credentials, check_may_create, find_client
-from user_service.contrib.events.fields import NAME_MAX_LENGTH, TITLE_MAX_LENGTH
-from user_service.contrib.events.keys import ID_LENGTH, NO_KEY, derive_key, digest_key, fold_name, is_key, new_key
+from user_service.contrib.events.formatting import describe_agreed, shorten
+from user_service.contrib.events.identifiers import (
+    ID_LENGTH,
+    NO_KEY,
+    derive_key,
+    digest_key,
+    fold_name,
+    is_key,
+    new_key,
+)
 from user_service.contrib.events.models import Answer, Event, Record
-from user_service.contrib.events.words import describe_agreed, shorten
+from user_service.contrib.events.permissions import Credentials, check_may_create, find_client
+from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, TITLE_MAX_LENGTH
+from user_service.contrib.events.services import schedule as slots
 from user_service.contrib.pages.cookies import EventPageView, keep_key
 from user_service.store import users
 

@@ -28,17 +28,17 @@ from common.web.i18n import get_page_language, week_starts_on_sunday
 from common.web.links import START_PATH
 from common.web.views import PageView
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import Credentials, check_may_create, find_client
-from user_service.contrib.events.fields import (
+from user_service.contrib.events.formatting import describe_days, describe_length
+from user_service.contrib.events.models import Event, Record
+from user_service.contrib.events.permissions import Credentials, check_may_create, find_client
+from user_service.contrib.events.serializers.events import (
     MAX_DATES,
     TITLE_MAX_LENGTH,
     EventChangesSerializer,
     NewEventSerializer,
     normalize,
 )
-from user_service.contrib.events.models import Event, Record
-from user_service.contrib.events.views import change_event, create_event, delete_event
-from user_service.contrib.events.words import describe_days, describe_length
+from user_service.contrib.events.views.events import change_event, create_event, delete_event
 from user_service.contrib.pages.cookies import keep_key, list_opened, read_caller
 from user_service.contrib.pages.views.schedule import AskingView
 from user_service.weeks.fields import MIDNIGHT

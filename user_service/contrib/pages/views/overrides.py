@@ -18,7 +18,7 @@ from common.domain import timezones
 from common.web.formatting import format_day
 from common.web.i18n import get_page_language
 from common.web.views import PageView
-from user_service.contrib.events.words import describe_day
+from user_service.contrib.events.formatting import describe_day
 from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 from user_service.models.user import User, overrides_version
 from user_service.store import users

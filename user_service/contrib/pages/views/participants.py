@@ -27,14 +27,15 @@ from common.domain.window import MAX_SERIES_DAYS
 from common.web import i18n
 from common.web import links as web_links
 from common.web.formatting import format_day_and_time
-from user_service.contrib.events import answers, words
+from user_service.contrib.events import formatting
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import Credentials
-from user_service.contrib.events.fields import NAME_MAX_LENGTH, NewNameField
-from user_service.contrib.events.group import fetch_availability, find_absence, find_unconfirmed
-from user_service.contrib.events.keys import new_key
+from user_service.contrib.events.ical import find_address
+from user_service.contrib.events.identifiers import new_key
 from user_service.contrib.events.models import OPEN, Answer, Event, Record, find_minutes
-from user_service.contrib.events.representations import find_address
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, NewNameField
+from user_service.contrib.events.services import participants
+from user_service.contrib.events.services.availability import fetch_availability, find_absence, find_unconfirmed
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages import grid as pages_grid
 
@@ -60,7 +61,7 @@ class AnswerForm(SerializerForm):
     shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the marks so far, as the cells write them
     week = forms.CharField(widget=forms.HiddenInput, required=False)
 
-    taken = {answers.NameTaken: "name"}
+    taken = {participants.NameTaken: "name"}
 
     def clean(self) -> None:
         sent = {name: self.cleaned_data.get(name, "") for name in AnswerFormSerializer().get_fields()}
@@ -126,7 +127,7 @@ class AnswerPageView(cookies.EventPageView):
             cookies.set_cookie(request, response, cookies.SAVED, "1", request.path, seconds=60)
         return response
 
-    def _save(self, record: Record, credentials: Credentials, sheet: Sheet) -> answers.SavedAnswer:
+    def _save(self, record: Record, credentials: Credentials, sheet: Sheet) -> participants.SavedAnswer:
         """Store the answer. Raise Unsure about a new name, which may be that of another person."""
         request, sent, marks, stored = self.request, sheet.form.cleaned_data, sheet.marks, sheet.answer
         name, shown = sent["name"], pages_grid.read_cells(sent["shown"].split())
@@ -136,7 +137,7 @@ class AnswerPageView(cookies.EventPageView):
         fields: dict[str, Any] = {}
         if email := sent["week"]:
             fields = {"email": email}
-            name = name or answers.find_user(email, credentials).name.replace("/", " ")[:NAME_MAX_LENGTH]
+            name = name or participants.find_user(email, credentials).name.replace("/", " ")[:NAME_MAX_LENGTH]
         elif not (stored and stored.email and marks == shown):  # otherwise a stored week goes on answering
             if stored and "shown" in request.POST:  # another tab may have saved a newer answer
                 marks = marks.merge(shown, _read_marks(record, stored, sheet.zone))
@@ -145,7 +146,7 @@ class AnswerPageView(cookies.EventPageView):
             fields |= {"asked": pages_grid.read_asked(request.POST.getlist("asked")), "asked_in": sent["asked_in"]}
         is_new = request.GET.get("person") == "" and credentials.is_organizer(record.event)
         before = None if is_new else sent["before"]
-        return answers.save_form(record.event.id, name, fields, credentials, before=before)
+        return participants.save_form(record.event.id, name, fields, credentials, before=before)
 
     def find_zone(self, record: Record) -> ZoneInfo:
         """Return the time zone of the marks that were sent, else the visitor's own, unless they want the event's.
@@ -205,8 +206,8 @@ class AnswerPageView(cookies.EventPageView):
         clocks = describe_clocks(event, (zone.key, other), timezone.now())
         clock = timezones.zone(own_zone) if event.is_about_days else zone
         return {
-            "days": words.describe_days(event, language),
-            "length": words.describe_length(event.duration),
+            "days": formatting.describe_days(event, language),
+            "length": formatting.describe_length(event.duration),
             "last_answer": event.closes_at and format_day_and_time(local(event.closes_at, clock), language),
             "other_zone": other if len({tuple(each[:2] for each in clock) for clock in clocks.values()}) > 1 else "",
             "clocks": json.dumps(clocks),
@@ -223,10 +224,12 @@ class AnswerPageView(cookies.EventPageView):
             "agreement": describe_agreement(record.event, sheet.zone, language, link),
             "left": left,
             "has_left": self.request.COOKIES.get(cookies.LEFT, "") in map(quote, left),
-            "absences": words.describe_absences(record, sheet.zone, timezone.now(), language) if is_organizer else [],
+            "absences": formatting.describe_absences(record, sheet.zone, timezone.now(), language)
+            if is_organizer
+            else [],
             "own_absences": sheet.answer and [*map(str, sheet.answer.absences)],
-            "names": people and words.shorten([each["name"] for each in people]),
-            "unconfirmed": unconfirmed and words.shorten(unconfirmed),
+            "names": people and formatting.shorten([each["name"] for each in people]),
+            "unconfirmed": unconfirmed and formatting.shorten(unconfirmed),
         }
 
     def _describe_offers(
@@ -306,15 +309,19 @@ def describe_agreement(event: Event, zone: ZoneInfo, language: str, link: str) -
         return {}
     now, own, day = timezone.now(), timezones.zone(event.timezone), event.find_date(event.slot)
     start, end = (day, day + DAY) if day else (EPOCH + minute * MINUTE for minute in event.slot)
-    values = {"title": event.title, "time": words.describe_agreed(event, own, now, language), "zone": event.timezone}
+    values = {
+        "title": event.title,
+        "time": formatting.describe_agreed(event, own, now, language),
+        "zone": event.timezone,
+    }
     message = ("%(title)s: %(time)s" if day else gettext("%(title)s: %(time)s (%(zone)s time)")) % values
-    zone, exceptions = own if day else zone, words.describe_exceptions(event, own, now, language)
+    zone, exceptions = own if day else zone, formatting.describe_exceptions(event, own, now, language)
     google = links.build_google_calendar_url(event.title, start, end, details=link, location=event.place or "")
     return {
-        "time": words.describe_agreed(event, zone, now, language),
+        "time": formatting.describe_agreed(event, zone, now, language),
         "is_day": bool(day),
-        "exceptions": words.describe_exceptions(event, zone, now, language),
-        "dates": words.list_dates(event, zone, now, language),
+        "exceptions": formatting.describe_exceptions(event, zone, now, language),
+        "dates": formatting.list_dates(event, zone, now, language),
         "message": "\n".join(filter(None, [message, *exceptions, event.place])),
         "google": "" if event.series else google,  # such a link cannot leave out a date
     }

@@ -21,14 +21,14 @@ from common.domain.timezones import find_end, first_minute, local
 from common.domain.window import FIRST_YEAR, LAST_YEAR
 from common.web.formatting import format_day
 from common.web.i18n import get_page_language
-from user_service.contrib.events import answers
-from user_service.contrib.events import slot as slots
 from user_service.contrib.events import store as events
-from user_service.contrib.events.group import find_missed
+from user_service.contrib.events.formatting import describe_agreed, shorten, write_meetings, write_slot
+from user_service.contrib.events.ical import find_address, write_appointment
 from user_service.contrib.events.models import Event, Record, Series, Slot
-from user_service.contrib.events.representations import find_address, write_appointment
-from user_service.contrib.events.views import change_event
-from user_service.contrib.events.words import describe_agreed, shorten, write_meetings, write_slot
+from user_service.contrib.events.services import participants
+from user_service.contrib.events.services import schedule as slots
+from user_service.contrib.events.services.availability import find_missed
+from user_service.contrib.events.views.events import change_event
 from user_service.contrib.pages.cookies import LEFT, EventPageView, set_cookie
 
 
@@ -199,7 +199,7 @@ class PeoplePageView(AskingView):
                 self.check_organizer(record.event)
             if not self.is_sure("remove"):
                 return self._ask_to_remove(record.event, name, is_own=answer is credentials.find_own(record))
-            answers.remove_answer(event_id, name, credentials)
+            participants.remove_answer(event_id, name, credentials)
             response = HttpResponseRedirect(f"/event/{event_id}#{'outcome' if record.event.slot else 'people'}")
             set_cookie(request, response, LEFT, quote(answer.name), f"/event/{event_id}")
             return response
@@ -212,7 +212,7 @@ class PeoplePageView(AskingView):
             title = gettext("New link for %(name)s?") % {"name": name}
             text = gettext("With it, %(name)s can answer on any device. The link that %(name)s has now stops working.")
             return self.ask(event_id, "renew", title, text % {"name": name}, gettext("Make a new link"))
-        link = f"{find_address(record.event, request)}#{answers.renew_key(event_id, name, credentials)}"
+        link = f"{find_address(record.event, request)}#{participants.renew_key(event_id, name, credentials)}"
         context = {"name": name, "link": link, "back": f"/event/{event_id}"}
         return render(request, "user_service/event_link.html", context)
 
@@ -237,7 +237,9 @@ class AbsencePageView(EventPageView):
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         sent, name = request.POST, request.POST.get("person", "")
         credentials, is_absent = self.find_person(events.get(event_id), name), "miss" in sent
-        answers.change_absence(event_id, name, sent.get("miss", sent.get("come", "")), credentials, is_absent=is_absent)
+        participants.change_absence(
+            event_id, name, sent.get("miss", sent.get("come", "")), credentials, is_absent=is_absent
+        )
         return HttpResponseRedirect(f"/event/{event_id}#absences")
 
 

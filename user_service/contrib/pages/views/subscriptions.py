@@ -21,11 +21,11 @@ from common.api.emails import parse_email
 from common.api.exceptions import Conflict, RefusedRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import Credentials
-from user_service.contrib.events.answers import UnknownPerson, remove_answer
+from user_service.contrib.events.ical import find_address
 from user_service.contrib.events.models import Record
 from user_service.contrib.events.notice import Notice
-from user_service.contrib.events.representations import find_address
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.participants import UnknownPerson, remove_answer
 from user_service.contrib.events.store import MAX_PEOPLE, TooManyPeople
 from user_service.contrib.notifications import store as mail
 from user_service.contrib.notifications.services.pending import read_token, write_time, write_token

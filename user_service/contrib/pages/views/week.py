@@ -24,7 +24,7 @@ from common.domain import timezones, week
 from common.web import links, views
 from common.web.formatting import format_weekday
 from user_service.access.callers import SELF, WRITE_USERS, caller_of, check_scopes, create_user
-from user_service.contrib.events.words import describe_day
+from user_service.contrib.events.formatting import describe_day
 from user_service.models.user import EVERYONE, LIST, NOBODY, Sharing, User, change, user_version
 from user_service.store import users
 from user_service.store.users import EmailTaken

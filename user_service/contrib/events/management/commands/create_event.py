@@ -7,9 +7,9 @@ from django.core.management.base import CommandParser
 from common.api.serializers import IntegerField, describe, validate
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
-from user_service.contrib.events.fields import NewEventSerializer, PlainFieldsSerializer
-from user_service.contrib.events.representations import find_address, represent_event
-from user_service.contrib.events.views import create_event
+from user_service.contrib.events.ical import find_address, represent_event
+from user_service.contrib.events.serializers.events import NewEventSerializer, PlainFieldsSerializer
+from user_service.contrib.events.views.events import create_event
 
 
 class Command(ServiceCommand):

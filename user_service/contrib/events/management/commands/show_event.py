@@ -5,8 +5,8 @@ from typing import Any
 
 from common.management.base import ServiceCommand
 from user_service.contrib.events import store as events
-from user_service.contrib.events.keys import digest_key, new_key
-from user_service.contrib.events.representations import find_address, represent_event
+from user_service.contrib.events.ical import find_address, represent_event
+from user_service.contrib.events.identifiers import digest_key, new_key
 
 
 class Command(ServiceCommand):

@@ -28,7 +28,7 @@ from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import BUSY, OK, RESERVATIONS_CALENDAR, Calendar, is_reservations_calendar
 from user_service.contrib.events import store as events
-from user_service.contrib.events.keys import ID_LENGTH
+from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.events.models import KEPT, Record, Slot
 from user_service.contrib.events.store import Lease, LeaseLost
 from user_service.models.user import User

@@ -23,11 +23,11 @@ from common.api.serializers import (
     read_part,
 )
 from common.domain import week
-from user_service.contrib.events import answers
-from user_service.contrib.events.access import BY_ID, EventBaseView, owns_email, read_credentials
-from user_service.contrib.events.fields import NAME_MAX_LENGTH, NameField, NewNameField
+from user_service.contrib.events.ical import BEN, KEY
 from user_service.contrib.events.models import Answer, Event, format_utc
-from user_service.contrib.events.representations import BEN, KEY
+from user_service.contrib.events.permissions import BY_ID, EventBaseView, owns_email, read_credentials
+from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, NameField, NewNameField
+from user_service.contrib.events.services import participants
 from user_service.weeks.fields import FOR_A_NIGHT, MIDNIGHT, DateField, EndField, StartField
 
 _NAME = part("name", "[^/]+", "Of the person, in any case.", maxLength=NAME_MAX_LENGTH)
@@ -149,7 +149,9 @@ class PersonView(EventBaseView):
 
         Needs the key of this person or of the organizer.
         """
-        event, answer = answers.find_answer(event_id, read_part("name", NameField(), name), read_credentials(request))
+        event, answer = participants.find_answer(
+            event_id, read_part("name", NameField(), name), read_credentials(request)
+        )
         return Response(represent_answer(event, answer), headers={"ETag": answer.version})
 
     @extend_schema(operation_id="save_answer", responses=dict.fromkeys((200, 201), AnswerSerializer))
@@ -162,9 +164,9 @@ class PersonView(EventBaseView):
         credentials = read_credentials(request)
         body, name = self.validate_body(), read_part("name", NewNameField(), name)
         if new_name := body.pop("name", ""):
-            saved = answers.save_form(event_id, new_name, body, credentials, before=name)
+            saved = participants.save_form(event_id, new_name, body, credentials, before=name)
         else:
-            saved = answers.save_answer(event_id, name, body, credentials)
+            saved = participants.save_answer(event_id, name, body, credentials)
         status = HTTPStatus.CREATED if saved.is_new else HTTPStatus.OK
         key = {"key": saved.key} if saved.key else {}
         headers = {"ETag": saved.answer.version}
@@ -176,7 +178,7 @@ class PersonView(EventBaseView):
 
         Needs the key of this person or of the organizer.
         """
-        answers.remove_answer(event_id, read_part("name", NameField(), name), read_credentials(request))
+        participants.remove_answer(event_id, read_part("name", NameField(), name), read_credentials(request))
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
@@ -191,4 +193,4 @@ class KeyView(EventBaseView):
         Needs the organizer's key. The old one ends.
         """
         name = read_part("name", NameField(), name)
-        return Response({"key": answers.renew_key(event_id, name, read_credentials(request))})
+        return Response({"key": participants.renew_key(event_id, name, read_credentials(request))})

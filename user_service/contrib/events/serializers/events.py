@@ -24,7 +24,7 @@ from common.api.serializers import (
 )
 from common.domain import timezones, week
 from common.domain.timezones import EPOCH, MINUTE
-from user_service.contrib.events.keys import fold_name
+from user_service.contrib.events.identifiers import fold_name
 from user_service.contrib.events.models import Event, find_minutes
 from user_service.contrib.events.store import MAX_PEOPLE
 from user_service.weeks.fields import DateField, EndField, StartField

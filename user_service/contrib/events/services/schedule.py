@@ -27,14 +27,14 @@ from common.domain.timezones import EPOCH, MINUTE, local
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.access.callers import FREEBUSY, SELF, WRITE_USERS, Caller, HiddenUsers, check_scopes, fetch_shared
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import BY_ID, Credentials, EventBaseView, KeyNeeded, read_credentials
-from user_service.contrib.events.fields import NameField, SlotSerializer
-from user_service.contrib.events.group import find_missed
+from user_service.contrib.events.formatting import shorten
+from user_service.contrib.events.ical import EVENT, SLOT, EventSerializer, respond
 from user_service.contrib.events.models import Answer, Event, Record, Series, Slot, find_minutes
-from user_service.contrib.events.representations import EVENT, SLOT, EventSerializer, respond
-from user_service.contrib.events.reservations import Taken, hold, settle
+from user_service.contrib.events.permissions import BY_ID, Credentials, EventBaseView, KeyNeeded, read_credentials
+from user_service.contrib.events.serializers.events import NameField, SlotSerializer
+from user_service.contrib.events.services.availability import find_missed
+from user_service.contrib.events.services.reservations import Taken, hold, settle
 from user_service.contrib.events.store import MAX_PEOPLE, LeaseLost, TooManyEventChanges
-from user_service.contrib.events.words import shorten
 from user_service.store.group_availability import Availability
 from user_service.weeks.fields import DateField
 

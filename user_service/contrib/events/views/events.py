@@ -25,14 +25,19 @@ from common.api.openapi import ETAG, no_content, versioned
 from common.api.serializers import ChoiceField, ParsedField, StrictSerializer, check_new_zone
 from common.api.views import ServiceView
 from common.urls import NotFoundView
-from user_service.contrib.events import access
+from user_service.contrib.events import permissions
 from user_service.contrib.events import store as events
-from user_service.contrib.events.fields import EventChangesSerializer, NewEventSerializer, find_faults, normalize
-from user_service.contrib.events.group import change_hours
-from user_service.contrib.events.keys import ID_LENGTH, digest_key, new_key
+from user_service.contrib.events.ical import CreatedEventSerializer, EventSerializer, respond
+from user_service.contrib.events.identifiers import ID_LENGTH, digest_key, new_key
 from user_service.contrib.events.models import Event, Record
-from user_service.contrib.events.representations import CreatedEventSerializer, EventSerializer, respond
-from user_service.contrib.events.reservations import settle
+from user_service.contrib.events.serializers.events import (
+    EventChangesSerializer,
+    NewEventSerializer,
+    find_faults,
+    normalize,
+)
+from user_service.contrib.events.services.availability import change_hours
+from user_service.contrib.events.services.reservations import settle
 
 MAX_FOLLOWED = 1000
 _LOCATION = OpenApiParameter(
@@ -47,7 +52,7 @@ def create_event(fields: Mapping[str, Any], creator: str | None = None) -> tuple
     return events.change(event.id, lambda record: record, new=Record(event, {}, 0, 0)), key
 
 
-def change_event(event_id: str, changes: Mapping[str, Any], credentials: access.Credentials) -> Record:
+def change_event(event_id: str, changes: Mapping[str, Any], credentials: permissions.Credentials) -> Record:
     """Store these validated changes. Answers stay as they are, also in hours that are added.
 
     Raise ValidationError, UnknownEvent, and what `check_change` raises.
@@ -82,13 +87,13 @@ def change_event(event_id: str, changes: Mapping[str, Any], credentials: access.
     return record
 
 
-def delete_event(event_id: str, credentials: access.Credentials) -> None:
+def delete_event(event_id: str, credentials: permissions.Credentials) -> None:
     """Remove an event with all answers. Raise UnknownEvent, and what `check_change` raises."""
     events.delete(event_id, credentials.check_change)
     settle(event_id)
 
 
-class EventsView(access.EventBaseView):
+class EventsView(permissions.EventBaseView):
     """New events."""
 
     serializer_class = NewEventSerializer
@@ -99,8 +104,8 @@ class EventsView(access.EventBaseView):
 
         The answer has the organizer's `key`, which is shown only once. Share the link of the page, `url`.
         """
-        credentials = access.read_credentials(request)
-        access.check_may_create(credentials.caller)
+        credentials = permissions.read_credentials(request)
+        permissions.check_may_create(credentials.caller)
         fields = self.validate_body()
         credentials.limit("new")
         record, key = create_event(fields, credentials.creator)
@@ -119,8 +124,8 @@ class EventQuerySerializer(StrictSerializer):
     )
 
 
-@versioned(access.BY_ID)
-class EventView(access.EventBaseView):
+@versioned(permissions.BY_ID)
+class EventView(permissions.EventBaseView):
     """One event."""
 
     parameters = EventQuerySerializer
@@ -142,7 +147,7 @@ class EventView(access.EventBaseView):
 
         Needs the organizer's key. Answers stay, also if the dates change.
         """
-        return respond(request, change_event(event_id, self.validate_body(), access.read_credentials(request)))
+        return respond(request, change_event(event_id, self.validate_body(), permissions.read_credentials(request)))
 
     @extend_schema(operation_id="delete_event", responses=no_content("The event is deleted."))
     def delete(self, request: Request, event_id: str) -> Response:
@@ -150,7 +155,7 @@ class EventView(access.EventBaseView):
 
         Needs the organizer's key.
         """
-        delete_event(event_id, access.read_credentials(request))
+        delete_event(event_id, permissions.read_credentials(request))
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
@@ -178,7 +183,7 @@ class ChangedEventsSerializer(serializers.Serializer[Any]):
     events = serializers.DictField(child=serializers.IntegerField(allow_null=True))
 
 
-class ChangesView(access.EventBaseView):
+class ChangesView(permissions.EventBaseView):
     """Which events have changed."""
 
     serializer_class = FollowedEventsSerializer
@@ -200,5 +205,5 @@ class ChangesView(access.EventBaseView):
 @csrf_exempt
 def not_found(request: HttpRequest, **kwargs: str) -> HttpResponseBase:
     """Call NotFoundView, also with a key of an event: by itself, it would be in the breadcrumbs of other pages."""
-    view = NotFoundView.as_view(authentication_classes=[access.EventAuthentication], permission_classes=[AllowAny])
+    view = NotFoundView.as_view(authentication_classes=[permissions.EventAuthentication], permission_classes=[AllowAny])
     return view(request)

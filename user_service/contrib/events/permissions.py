@@ -20,7 +20,7 @@ from common.api.openapi import part
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.authentication import check_rate, identify
 from user_service.access.callers import ADMINISTRATOR, SELF, WRITE_USERS, Caller
-from user_service.contrib.events.keys import NO_KEY, digest_key, is_key
+from user_service.contrib.events.identifiers import NO_KEY, digest_key, is_key
 from user_service.contrib.events.models import Answer, Event, Record
 from user_service.store import tokens, users
 

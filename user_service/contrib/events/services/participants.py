@@ -14,12 +14,12 @@ from common.api.exceptions import Conflict, Problem
 from common.domain import week
 from user_service.access.callers import WRITE_USERS, sharing_rule
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import Credentials, KeyNeeded
-from user_service.contrib.events.keys import derive_key, digest_key, new_key
+from user_service.contrib.events.ical import represent_slot
+from user_service.contrib.events.identifiers import derive_key, digest_key, new_key
 from user_service.contrib.events.models import OPEN, Answer, Event, Hours, Record
-from user_service.contrib.events.representations import represent_slot
-from user_service.contrib.events.reservations import settle
-from user_service.contrib.events.slot import change_if_free
+from user_service.contrib.events.permissions import Credentials, KeyNeeded
+from user_service.contrib.events.services.reservations import settle
+from user_service.contrib.events.services.schedule import change_if_free
 from user_service.contrib.events.store import MAX_PEOPLE, TooManyPeople
 from user_service.models.user import NOBODY, User
 from user_service.store import users

@@ -32,9 +32,9 @@ from common.server.turns import take_turn
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
 from user_service.contrib.events import store as events
-from user_service.contrib.events.access import EventBaseView
 from user_service.contrib.events.models import Answer, Event, Record, Slot, find_minutes
-from user_service.contrib.events.reservations import find_other_busy
+from user_service.contrib.events.permissions import EventBaseView
+from user_service.contrib.events.services.reservations import find_other_busy
 from user_service.store import group_availability
 from user_service.store.group_availability import Availability
 from user_service.weeks.views import AvailabilityBatchSerializer

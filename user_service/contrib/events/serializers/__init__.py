@@ -1,0 +1,1 @@
+"""Validation of requests about events, and their JSON representations."""

@@ -1,0 +1,1 @@
+"""Use cases of events, shared by the API, the pages and the commands."""
