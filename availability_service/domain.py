@@ -16,7 +16,7 @@ from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from common.domain import group as groups
-from common.domain.intervals import CompactIntervals, Interval, Intervals, Offset, find_free, offsets
+from common.domain.intervals import CompactIntervals, Interval, Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
 from common.domain.timezones import EPOCH
 from common.domain.week import ALL_DAY, DAYS, SLOTS
 
@@ -46,7 +46,7 @@ class Person(NamedTuple):
 class Timeline(NamedTuple):
     """The segments in which the same people are available, without gaps. A segment may have no one."""
 
-    people: groups.People
+    people: groups.AttendeeIndex
     segments: list[groups.Segment]
 
 
@@ -58,8 +58,8 @@ def build_timeline(people: Sequence[Person], start: int, end: int, hours: Sequen
     People whose local time is the same throughout the window are handled together, so the cost depends on the number of
     different clocks rather than people. Weeks of hours are handled apart from those of quarters.
     """
-    clocks: dict[tuple[tuple[Offset, ...], int], list[Person]] = {}
-    runs = {zone: offsets(zone, start, end) for zone in {person.zone for person in people}}
+    clocks: dict[tuple[tuple[UtcOffset, ...], int], list[Person]] = {}
+    runs = {zone: get_utc_offsets(zone, start, end) for zone in {person.zone for person in people}}
     for person in people:
         clocks.setdefault((runs[person.zone], person.slots), []).append(person)
     by_week: Flips = defaultdict(int)
@@ -77,11 +77,13 @@ def build_timeline(people: Sequence[Person], start: int, end: int, hours: Sequen
                 before = after
     ordered = [person for members in clocks.values() for person in members]
     segments = _combine(by_week, _collect_own(ordered, runs), start, end)
-    order = groups.People(tuple(person.email for person in ordered))
+    order = groups.AttendeeIndex(tuple(person.email for person in ordered))
     return Timeline(order, segments if hours is None else limit_to_hours(segments, hours))
 
 
-def _collect_own(people: Sequence[Person], runs: Mapping[ZoneInfo, tuple[Offset, ...]]) -> tuple[Flips, Flips, Flips]:
+def _collect_own(
+    people: Sequence[Person], runs: Mapping[ZoneInfo, tuple[UtcOffset, ...]]
+) -> tuple[Flips, Flips, Flips]:
     """Return who has an override, who is available in it, and who is busy. The first person is the highest bit."""
     own: tuple[Flips, Flips, Flips] = defaultdict(int), defaultdict(int), defaultdict(int)
     for first in range(0, len(people), _GROUP):
@@ -103,10 +105,10 @@ def _collect_own(people: Sequence[Person], runs: Mapping[ZoneInfo, tuple[Offset,
 
 
 @lru_cache(maxsize=1 << 10)  # many people are away on the same days
-def _find_dates(clock: tuple[Offset, ...], overrides: tuple[tuple[date, int], ...]) -> tuple[Intervals, Intervals]:
+def _find_dates(clock: tuple[UtcOffset, ...], overrides: tuple[tuple[date, int], ...]) -> tuple[Intervals, Intervals]:
     """Return when it is one of these dates, and when that is available time."""
     rows = {(day - EPOCH.date()).days: free for day, free in overrides}
-    return find_free(clock, dict.fromkeys(rows, ALL_DAY)), find_free(clock, rows)
+    return to_utc_intervals(clock, dict.fromkeys(rows, ALL_DAY)), to_utc_intervals(clock, rows)
 
 
 def _combine(by_week: Flips, own: tuple[Flips, Flips, Flips], start: int, end: int) -> list[groups.Segment]:
@@ -130,7 +132,7 @@ def _combine(by_week: Flips, own: tuple[Flips, Flips, Flips], start: int, end: i
     return [*segments, groups.Segment(since, end, shown)]
 
 
-def slot_changes(clock: Sequence[Offset], slots: int = SLOTS) -> Iterator[tuple[int, int]]:
+def slot_changes(clock: Sequence[UtcOffset], slots: int = SLOTS) -> Iterator[tuple[int, int]]:
     """Yield (minute, slot) for each minute at which local time enters a new slot of the week.
 
     Also at clock changes, which may skip or repeat slots.

@@ -8,9 +8,9 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext, gettext_noop, ngettext
 
-from common.domain.group import People, Segment
-from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY, find_number
-from common.domain.timezones import MINUTE, rfc3339
+from common.domain.group import AttendeeIndex, Segment
+from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY, weekday_ordinal
+from common.domain.timezones import MINUTE, format_rfc3339
 from common.scheduling.formatting import join_names, name_people
 from common.scheduling.models import SettledQuestion
 from common.web.formatting import format_date, format_time_of_day, format_weekday
@@ -72,7 +72,9 @@ def _represent_series(suggestions: Suggestions, series: FoundSeries) -> dict[str
     }
 
 
-def _list_absences(question: SettledQuestion, people: People, meetings: Sequence[Segment]) -> dict[str, list[str]]:
+def _list_absences(
+    question: SettledQuestion, people: AttendeeIndex, meetings: Sequence[Segment]
+) -> dict[str, list[str]]:
     """Return the dates of the meetings that each person misses, by email."""
     absences: dict[str, list[str]] = {}
     for meeting in meetings:
@@ -82,12 +84,12 @@ def _list_absences(question: SettledQuestion, people: People, meetings: Sequence
 
 
 def _date(question: SettledQuestion, meeting: Segment) -> str:
-    return rfc3339(meeting.start, question.window.zone)[:10]
+    return format_rfc3339(meeting.start, question.window.zone)[:10]
 
 
 def _list_local_times(meetings: Iterable[Segment], zone: ZoneInfo) -> list[str]:
     """Return the start of the first meeting in the zone, and of each one from which on the clock shows another time."""
-    starts = [rfc3339(meeting.start, zone) for meeting in meetings]
+    starts = [format_rfc3339(meeting.start, zone) for meeting in meetings]
     return [after for before, after in pairwise(["", *starts]) if before[11:16] != after[11:16]]
 
 
@@ -113,7 +115,7 @@ def name_series(repeat: str, series: Mapping[str, Any], language: str = BRITISH)
         "day": format_weekday(f"{start:%A}"),
         "start": format_time_of_day(start, language),
         "end": format_time_of_day(end, language),
-        "number": gettext(_ORDINALS[find_number(start) - 1]),
+        "number": gettext(_ORDINALS[weekday_ordinal(start) - 1]),
     }
     return gettext(_SERIES[repeat]) % values
 

@@ -22,8 +22,8 @@ from rest_framework.utils.serializer_helpers import ReturnDict
 
 from common.api.bearer import is_same_origin
 from common.api.emails import MAX_EMAILS
-from common.api.exceptions import CONTENT_TYPE, RequestFaultError, is_problem
-from common.api.serializers import Context, JSONRenderer, StrictSerializer
+from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
+from common.api.serializers import JSONRenderer, RendererContext, StrictSerializer
 
 MAX_CONTENT = 30_000  # characters
 _NUMBERS = re.compile(r"\[\s*([\d,\s]+?)\s*\]")
@@ -33,7 +33,9 @@ MAX_CRUMBED_PATH = 500  # characters: longer than any valid path
 class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
     """Show the `parameters` and the `serializer_class` of a view as forms, filled with the request."""
 
-    def render(self, data: Any, accepted_media_type: str | None = None, renderer_context: Context | None = None) -> str:
+    def render(
+        self, data: Any, accepted_media_type: str | None = None, renderer_context: RendererContext | None = None
+    ) -> str:
         """Render the page. Redirect from a query with empty parameters. Show a form, not an error, without a query."""
         assert renderer_context is not None
         if isinstance(data, ReturnDict):
@@ -41,7 +43,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         request, response = renderer_context["request"], renderer_context["response"]
         parameters = getattr(renderer_context["view"], "query_serializer_class", None)
         if parameters is not None and request.method == "GET":
-            query = tidy(request.query_params, parameters)
+            query = clean_form_data(request.query_params, parameters)
             if query != request.query_params:
                 path = escape_uri_path(request.path)
                 response["Location"] = f"{path}?{query.urlencode(safe='/@:')}" if query else path
@@ -52,11 +54,13 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
                 data, response.status_code = None, HTTPStatus.OK
         return super().render(data, accepted_media_type, renderer_context)
 
-    def get_context(self, data: Any, accepted_media_type: str | None, renderer_context: Context) -> dict[str, Any]:
+    def get_context(
+        self, data: Any, accepted_media_type: str | None, renderer_context: RendererContext
+    ) -> dict[str, Any]:
         view, request = renderer_context["view"], renderer_context["request"]
         context = super().get_context(data, accepted_media_type, renderer_context)
-        if is_problem(data):
-            context["response_headers"]["Content-Type"] = CONTENT_TYPE
+        if is_problem_document(data):
+            context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
         method = [] if request.method == "GET" else ["-X", str(request.method)]
         parameters = getattr(view, "query_serializer_class", None)
         return context | {
@@ -70,7 +74,11 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         return [] if len(request.path) > MAX_CRUMBED_PATH else super().get_breadcrumbs(request)
 
     def get_content(
-        self, renderer: renderers.BaseRenderer, data: Any, accepted_media_type: str | None, renderer_context: Context
+        self,
+        renderer: renderers.BaseRenderer,
+        data: Any,
+        accepted_media_type: str | None,
+        renderer_context: RendererContext,
     ) -> str:
         """Return the answer as text, with each list of numbers on one line, and cut where a browser would be slow."""
         content = super().get_content(renderer, data, accepted_media_type, renderer_context)
@@ -121,9 +129,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
 
 def _read_refused(view: Any, request: Request, method: str, data: Any) -> Any:
     """Return the body that this method sent, if the answer is an error and the body was readable. Else None."""
-    if method == request.method and is_problem(data) and getattr(view, "serializer_class", None):
+    if method == request.method and is_problem_document(data) and getattr(view, "serializer_class", None):
         # RawPostDataException: the view has read the body already, and failed.
-        with suppress(APIException, RequestFaultError, RawPostDataException):
+        with suppress(APIException, WrappedAPIError, RawPostDataException):
             return request.data
     return None
 
@@ -140,10 +148,10 @@ class FormParser(parsers.MultiPartParser):
             remedy = "Send JSON, with the header Content-Type: application/json."
             raise UnsupportedMediaType(str(media_type), f"Forms are accepted only from pages of this service. {remedy}")
         form = super().parse(stream, media_type, parser_context)
-        return parsers.DataAndFiles(tidy(form.data, parser_context["view"].serializer_class), form.files)
+        return parsers.DataAndFiles(clean_form_data(form.data, parser_context["view"].serializer_class), form.files)
 
 
-def tidy(sent: QueryDict, serializer: type[StrictSerializer]) -> QueryDict:
+def clean_form_data(sent: QueryDict, serializer: type[StrictSerializer]) -> QueryDict:
     """Return the fields that are not empty. A list is one text, with its items separated by spaces."""
     fields = serializer().fields
     filled = QueryDict(mutable=True)

@@ -14,16 +14,16 @@ from rest_framework.exceptions import APIException, ValidationError
 
 from common.server import monitoring
 
-CONTENT_TYPE = "application/problem+json"
-TYPE_PREFIX = "urn:w2meet:problem:"
+PROBLEM_MEDIA_TYPE = "application/problem+json"
+PROBLEM_TYPE_PREFIX = "urn:w2meet:problem:"
 # A body of 2 MiB can have a million errors: listing them all would take gigabytes.
-MAX_FAULTS = 200
+MAX_ERRORS = 200
 # An error quotes this many characters of an unknown name, which may be as long as the body.
 MAX_NAME_LENGTH = 64
-MAX_NAMED = 5  # people in a detail
+MAX_NAMES_SHOWN = 5  # people in a detail
 
 
-class Problem(APIException):
+class APIProblem(APIException):
     """An expected error. `extra` become members of the problem document.
 
     One that nothing catches needs no class of its own: pass its `code` and, unless the class has it, its `status`.
@@ -39,7 +39,7 @@ class Problem(APIException):
         self.extra = extra
 
 
-class RefusedRequest(Problem):
+class InvalidRequest(APIProblem):
     """The request was refused before it reached a view."""
 
     status_code = HTTPStatus.BAD_REQUEST
@@ -47,24 +47,24 @@ class RefusedRequest(Problem):
     default_detail = "This is not a valid HTTP request."
 
 
-class Conflict(Problem):
+class Conflict(APIProblem):
     """The request conflicts with the stored data."""
 
     status_code = HTTPStatus.CONFLICT
     default_code = "conflict"
 
 
-class UnknownAttendees(Problem):
+class UnknownAttendees(APIProblem):
     """Some attendees are not users; `unknown_attendees` lists them all."""
 
     status_code = HTTPStatus.NOT_FOUND
     default_code = "unknown-attendees"
 
     def __init__(self, emails: list[str]) -> None:
-        super().__init__(f"Not users: {name_some(emails)}.", unknown_attendees=emails)
+        super().__init__(f"Not users: {format_names(emails)}.", unknown_attendees=emails)
 
 
-class UnknownEvent(Problem):
+class UnknownEvent(APIProblem):
     """There is no event under this link."""
 
     status_code = HTTPStatus.NOT_FOUND
@@ -72,7 +72,7 @@ class UnknownEvent(Problem):
     default_detail = gettext_lazy("There is no such event. It may have been deleted, or the link is not complete.")
 
 
-class PreconditionFailed(Problem):
+class PreconditionFailed(APIProblem):
     """`If-Match` names a version that is no longer the current one (RFC 9110, section 13.1.1)."""
 
     status_code = HTTPStatus.PRECONDITION_FAILED
@@ -80,7 +80,7 @@ class PreconditionFailed(Problem):
     default_detail = "It has changed since you read it. Read it again, then repeat your change."
 
 
-class BodyTooLarge(Problem):
+class BodyTooLarge(APIProblem):
     """The body is too large."""
 
     status_code = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
@@ -88,7 +88,7 @@ class BodyTooLarge(Problem):
     advice = gettext_lazy("This is too large to be sent. Choose a smaller file, or write less.")
 
 
-class RequestFaultError(BadRequest):
+class WrappedAPIError(BadRequest):
     """Carries the `fault` of a request to `handler400`. Django's forms and middleware know no APIException."""
 
     def __init__(self, fault: APIException) -> None:
@@ -96,14 +96,14 @@ class RequestFaultError(BadRequest):
         self.fault = fault
 
 
-class BadGateway(Problem):
+class BadGateway(APIProblem):
     """The downstream service sent an invalid response."""
 
     status_code = HTTPStatus.BAD_GATEWAY
     default_code = "bad-gateway"
 
 
-class Unavailable(Problem):
+class ServiceUnavailable(APIProblem):
     """Redis or the downstream service cannot be reached. Try again.
 
     Pages show `advice`, if there is any, in place of the detail and of when to try again.
@@ -115,7 +115,7 @@ class Unavailable(Problem):
     headers = {"Retry-After": "1"}
 
 
-class Overloaded(Unavailable):
+class Overloaded(ServiceUnavailable):
     """The server is overloaded."""
 
     default_code = "overloaded"
@@ -123,42 +123,42 @@ class Overloaded(Unavailable):
     advice = gettext_lazy("Too much is going on at the moment. Reload the page in a few seconds.")
 
 
-class GatewayTimeout(Problem):
+class GatewayTimeout(APIProblem):
     """The downstream service did not answer in time."""
 
     status_code = HTTPStatus.GATEWAY_TIMEOUT
     default_code = "gateway-timeout"
 
 
-class Relayed(Problem):
+class DownstreamClientError(APIProblem):
     """An error that the downstream service found in the caller's request, such as an unknown attendee."""
 
     def __init__(self, status: int, problem: Mapping[str, Any], headers: Mapping[str, str]) -> None:
         self.status_code = status
         self.headers = dict(headers)
-        self.default_code = str(problem.get("type", "")).removeprefix(TYPE_PREFIX) or "error"
+        self.default_code = str(problem.get("type", "")).removeprefix(PROBLEM_TYPE_PREFIX) or "error"
         own = {"type", "title", "status", "detail", "instance", "request_id"}
         super().__init__(str(problem.get("detail", "")), **{k: v for k, v in problem.items() if k not in own})
 
 
-def name_some(people: Sequence[str]) -> str:
+def format_names(people: Sequence[str]) -> str:
     """Return the first MAX_NAMED people as text, and how many more there are."""
-    more = len(people) - MAX_NAMED
-    return ", ".join(people[:MAX_NAMED]) + (f" and {more} more" if more > 0 else "")
+    more = len(people) - MAX_NAMES_SHOWN
+    return ", ".join(people[:MAX_NAMES_SHOWN]) + (f" and {more} more" if more > 0 else "")
 
 
-def find_wait(fault: APIException) -> int | None:
+def get_retry_after(fault: APIException) -> int | None:
     """Return the seconds of Retry-After, if the error has any."""
     # REST framework's Throttled has them in `wait`.
     text = str(getattr(fault, "wait", None) or getattr(fault, "headers", {}).get("Retry-After", ""))
     return int(text) if text.isascii() and text.isdecimal() else None
 
 
-def is_problem(answer: object) -> bool:
-    return isinstance(answer, Mapping) and str(answer.get("type", "")).startswith(TYPE_PREFIX)
+def is_problem_document(answer: object) -> bool:
+    return isinstance(answer, Mapping) and str(answer.get("type", "")).startswith(PROBLEM_TYPE_PREFIX)
 
 
-def list_errors(detail: Any, field: str = "") -> Iterator[dict[str, str]]:
+def flatten_errors(detail: Any, field: str = "") -> Iterator[dict[str, str]]:
     """Flatten the nested detail of a ValidationError into {field, message, code}, with fields such as `a.b[2]`."""
     if isinstance(detail, Mapping):
         for name, inner in detail.items():
@@ -168,30 +168,30 @@ def list_errors(detail: Any, field: str = "") -> Iterator[dict[str, str]]:
                 place = field
             else:
                 place = f"{field}.{name}" if field and not name.startswith("[") else f"{field}{name}"
-            yield from list_errors(inner, place)
+            yield from flatten_errors(inner, place)
     elif isinstance(detail, list):
         for inner in detail:
-            yield from list_errors(inner, field)
+            yield from flatten_errors(inner, field)
     else:
         yield {"field": field, "message": str(detail), "code": getattr(detail, "code", "invalid")}
 
 
 def format_error(fault: Mapping[str, str]) -> str:
-    """Return an item of `list_errors` as text, after its field."""
+    """Return an item of `flatten_errors` as text, after its field."""
     return f"{fault['field']}: {fault['message']}" if fault["field"] else fault["message"]
 
 
-def describe(request: HttpRequest, error: APIException) -> dict[str, Any]:
+def build_problem_document(request: HttpRequest, error: APIException) -> dict[str, Any]:
     """Return the problem document of an error, for the current request."""
     if isinstance(error, ValidationError):
-        errors = list(islice(list_errors(error.detail), MAX_FAULTS))
+        errors = list(islice(flatten_errors(error.detail), MAX_ERRORS))
         code, detail, extra = "invalid", "; ".join(map(format_error, errors[:5])), {"errors": errors}
     else:
         code, detail = str(error.default_code).replace("_", "-"), str(error.detail)
         extra = getattr(error, "extra", {})
-    monitoring.problem.set(code)
+    monitoring.problem_code.set(code)
     return {
-        "type": TYPE_PREFIX + code,
+        "type": PROBLEM_TYPE_PREFIX + code,
         "title": HTTPStatus(error.status_code).phrase,
         "status": int(error.status_code),
         "detail": detail,
@@ -201,7 +201,7 @@ def describe(request: HttpRequest, error: APIException) -> dict[str, Any]:
     }
 
 
-def respond(request: HttpRequest, fault: APIException) -> JsonResponse:
+def problem_response(request: HttpRequest, fault: APIException) -> JsonResponse:
     """Answer an error outside of REST framework's views, as JSON."""
-    document, headers = describe(request, fault), getattr(fault, "headers", {})
-    return JsonResponse(document, status=fault.status_code, content_type=CONTENT_TYPE, headers=headers)
+    document, headers = build_problem_document(request, fault), getattr(fault, "headers", {})
+    return JsonResponse(document, status=fault.status_code, content_type=PROBLEM_MEDIA_TYPE, headers=headers)

@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 from django.core.management.base import CommandError
 
 from common.api import bearer
-from common.api.exceptions import Relayed
+from common.api.exceptions import DownstreamClientError
 from common.management.base import ServiceCommand
 from common.scheduling.formatting import explain, explain_blockers
 from common.server import env
@@ -24,13 +24,13 @@ class GroupCommand(ServiceCommand):
     intervals: ClassVar[str]
 
     def work(self, options: dict[str, Any]) -> None:
-        token = env.text("W2MEET_TOKEN", "")
-        if token and not bearer.is_token(token):
+        token = env.string("W2MEET_TOKEN", "")
+        if token and not bearer.is_well_formed_token(token):
             raise CommandError("W2MEET_TOKEN is not a valid token.")
-        bearer.current.set(token or None)
+        bearer.current_token.set(token or None)
         try:
             super().work(options)
-        except Relayed as fault:
+        except DownstreamClientError as fault:
             if fault.status_code != HTTPStatus.UNAUTHORIZED:
                 raise
             detail = fault.detail if token else "A token is required."

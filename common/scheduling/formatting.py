@@ -117,7 +117,7 @@ class GroupAnswerSerializer(serializers.Serializer[Any]):
     blockers_count = serializers.IntegerField(required=False, help_text="Without common time: how many are in the way.")
     blockers = PeopleField(required=False, help_text="Without common time: who is in the way. Unless names=false.")
     because = serializers.DictField(
-        child=serializers.ChoiceField(choices=group.BECAUSE),
+        child=serializers.ChoiceField(choices=group.BLOCKER_REASONS),
         required=False,
         help_text="Why each blocker is not available.",
     )
@@ -129,7 +129,7 @@ class GroupAnswerSerializer(serializers.Serializer[Any]):
 def name_people(emails: Iterable[str], names: Mapping[str, str]) -> dict[str, str]:
     """Return the names of people by email, in alphabetical order. Those without a name have their email."""
     named = {email: names.get(email, email) for email in emails}
-    return dict(sorted(named.items(), key=lambda each: group.order_name(each[1].casefold()))) if names else named
+    return dict(sorted(named.items(), key=lambda each: group.name_sort_key(each[1].casefold()))) if names else named
 
 
 def join_names(names: Sequence[str]) -> str:

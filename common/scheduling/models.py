@@ -6,9 +6,9 @@ from typing import Any, NamedTuple, Self
 from zoneinfo import ZoneInfo
 
 from common.domain import timezones
-from common.domain.completeness import GroupCalendars
-from common.domain.group import EmptyReason, People, Quorum, Segment
-from common.domain.timezones import rfc3339, weekday
+from common.domain.completeness import GroupSyncStatus
+from common.domain.group import AttendeeIndex, EmptyReason, Quorum, Segment
+from common.domain.timezones import format_rfc3339, weekday_name
 from common.domain.window import Window, WindowRequest
 
 NAMED_BY_DEFAULT = 100  # people
@@ -102,10 +102,10 @@ class SettledQuestion(Question):
     title: str = ""
     duration: int = 0
 
-    def find_pools(self, people: People) -> int:
+    def find_pools(self, people: AttendeeIndex) -> int:
         return people.bits(email for pool in self.pools for email in pool.attendees)
 
-    def list_quorums(self, people: People, must: Sequence[str] = ()) -> list[Quorum]:
+    def list_quorums(self, people: AttendeeIndex, must: Sequence[str] = ()) -> list[Quorum]:
         """Return who has to come: those who `must`, and so many of the attendees and of each pool."""
         pools = [Pool(self.attendees, self.quorum), *self.pools]
         quorums = [Quorum(people.bits(pool.attendees), pool.min_attendees) for pool in pools]
@@ -121,9 +121,13 @@ class SettledQuestion(Question):
     def represent_interval(self, start: int, end: int) -> dict[str, Any]:
         """Return the minutes from `start` to `end` in the time zone of the answer."""
         zone = self.window.zone
-        return {"start": rfc3339(start, zone), "end": rfc3339(end, zone), "day": weekday(start, zone)}
+        return {
+            "start": format_rfc3339(start, zone),
+            "end": format_rfc3339(end, zone),
+            "day": weekday_name(start, zone),
+        }
 
-    def represent_attendance(self, people: People, present: int) -> dict[str, Any]:
+    def represent_attendance(self, people: AttendeeIndex, present: int) -> dict[str, Any]:
         """Return who is available and who is missing or, with names=false, only how many are available."""
         counts: dict[str, Any] = {"available_count": present.bit_count()}
         if self.names:
@@ -132,7 +136,7 @@ class SettledQuestion(Question):
         return counts
 
     def represent_reason(
-        self, people: People, reason: EmptyReason | None, calendars: GroupCalendars | None
+        self, people: AttendeeIndex, reason: EmptyReason | None, calendars: GroupSyncStatus | None
     ) -> dict[str, Any]:
         """Return why there is no time, if so, and how complete the busy time behind the answer is."""
         answer: dict[str, Any] = {"empty_reason": reason and reason.code}
@@ -156,10 +160,10 @@ class CommonTime:
     """
 
     question: SettledQuestion
-    people: People
+    people: AttendeeIndex
     segments: list[Segment]
     empty_reason: EmptyReason | None
-    calendars: GroupCalendars | None
+    calendars: GroupSyncStatus | None
     preferred: list[Segment] | None = None
     names: Mapping[str, str] = field(default_factory=dict)
     zones: Mapping[ZoneInfo, int] = field(default_factory=dict)
@@ -209,25 +213,25 @@ def decode_common_time(answer: dict[str, Any], question: Question) -> CommonTime
     elif "window" in answer:
         settled = question.settle(_read_window(answer["window"]))
     else:  # the first releases always answer in UTC
-        settled = question.settle(question.window.resolve(timezones.zone(timezones.DEFAULT)))
+        settled = question.settle(question.window.resolve(timezones.get_timezone(timezones.DEFAULT_TIMEZONE)))
     reason = answer["empty_reason"]
     return CommonTime(
         question=settled,
-        people=People(tuple(answer["people"])),
+        people=AttendeeIndex(tuple(answer["people"])),
         segments=_read_segments(answer["segments"]),
         empty_reason=reason
         and EmptyReason(reason["code"], int(reason["blockers"], 16), because=reason.get("because", {})),
-        calendars=GroupCalendars.decode(answer) if answer.get("calendars") else None,
+        calendars=GroupSyncStatus.decode(answer) if answer.get("calendars") else None,
         preferred=_read_segments(answer["gladly"]) if "gladly" in answer else None,
         names=answer.get("names", {}),
-        zones={timezones.zone(name): int(members, 16) for name, members in answer.get("zones", {}).items()},
+        zones={timezones.get_timezone(name): int(members, 16) for name, members in answer.get("zones", {}).items()},
         must=answer.get("must", []),
     )
 
 
 def _read_window(window: tuple[int, int, str]) -> Window:
     start, end, zone = window
-    return Window(start, end, timezones.zone(zone))
+    return Window(start, end, timezones.get_timezone(zone))
 
 
 def _read_segments(segments: list[tuple[int, int, str]]) -> list[Segment]:

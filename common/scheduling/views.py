@@ -17,8 +17,8 @@ from rest_framework.response import Response
 
 from common.api import bearer
 from common.api.emails import EmailListField
-from common.api.exceptions import RequestFaultError, name_some
-from common.api.meeting_fields import AnswerZoneField, BookingField, BufferField, EventField, MomentField
+from common.api.exceptions import WrappedAPIError, format_names
+from common.api.meeting_fields import BookingIdField, BufferField, DateOrDateTimeField, EventIdField, QueryTimeZoneField
 from common.api.openapi import with_examples
 from common.api.serializers import (
     BooleanField,
@@ -26,7 +26,7 @@ from common.api.serializers import (
     IntegerField,
     ListField,
     StrictSerializer,
-    check_new_zone,
+    validate_new_timezone,
 )
 from common.api.views import ServiceView
 from common.domain import timezones, window
@@ -62,7 +62,7 @@ class QuestionSerializer(StrictSerializer):
     attendees = EmailListField(
         allow_empty=False, required=False, help_text="Emails of the required attendees. Duplicates are ignored."
     )
-    event = EventField(
+    event = EventIdField(
         required=False,
         help_text="In place of `attendees`: the people who answered this event. Quorum, window, and time zone are then "
         "those of the event by default.",
@@ -79,22 +79,22 @@ class QuestionSerializer(StrictSerializer):
         "are free: choose among them. With `repeat`, the same ones serve all dates, and only these are `available`.",
     )
     buffer = BufferField()
-    booking = BookingField(
+    booking = BookingIdField(
         required=False,
         help_text="The id of a booking whose own time is not in the way, to find a better one. Needs `users:write`.",
     )
-    start = MomentField(
-        may_be_local=True,
+    start = DateOrDateTimeField(
+        allow_naive=True,
         required=False,
         help_text="Start of the window: a date, or a time with an offset. With `timezone`, the time needs none. "
         "Default: now, rounded up to the hour in `timezone`.",
     )
-    end = MomentField(
-        may_be_local=True,
+    end = DateOrDateTimeField(
+        allow_naive=True,
         required=False,
         help_text=f"End of the window, exclusive. Default: `start` and 7 days. At most {window.MAX_WINDOW_DAYS} days.",
     )
-    timezone = AnswerZoneField(required=False, may_be_stored=True)
+    timezone = QueryTimeZoneField(required=False, allow_legacy_names=True)
     names = BooleanField(
         required=False,
         help_text="Whether to list the available and the missing people, or only count them. "
@@ -116,7 +116,7 @@ class QuestionSerializer(StrictSerializer):
             message = "Leave this out: an event has its own people."
             return {name: [ErrorDetail(message, code="one_of")] for name in others}
         try:
-            check_new_zone({} if self.is_passed_on else values)
+            validate_new_timezone({} if self.is_passed_on else values)
         except serializers.ValidationError as refused:
             faults |= refused.detail  # type: ignore[arg-type]
         required = values.get("attendees", [])
@@ -132,9 +132,9 @@ class QuestionSerializer(StrictSerializer):
         if not {"start", "end", "timezone", "repeat"} & errors.keys():
             try:
                 if asked.timezone:
-                    values["window"] = asked.resolve(timezones.zone(asked.timezone))
+                    values["window"] = asked.resolve(timezones.get_timezone(asked.timezone))
                 else:
-                    asked.find_reach()  # raises the error of a window that is valid nowhere
+                    asked.get_bounds()  # raises the error of a window that is valid nowhere
                     values["window"] = asked
             except WindowError as fault:
                 faults |= describe_window_fault(fault)
@@ -150,7 +150,7 @@ def _check_places(values: dict[str, Any], everyone: Sequence[str]) -> Errors:
     """Check that each person has one place, and that there are enough people."""
     faults = _check_quorum(values) if everyone else {}
     if repeated := [email for email, times in Counter(everyone).items() if times > 1]:
-        message = f"Nobody can take two places: {name_some(repeated)}."
+        message = f"Nobody can take two places: {format_names(repeated)}."
         faults["pools"] = [ErrorDetail(message, code="repeated")]
     return faults
 
@@ -169,7 +169,7 @@ def locate_times(values: dict[str, Any], errors: Errors) -> Errors:
     if "timezone" not in values:
         message = "Add `timezone`, such as Europe/Berlin, or an offset, such as 2026-11-23T09:00:00+01:00."
         return {} if "timezone" in errors else {name: [ErrorDetail(message, code="invalid_time")] for name in local}
-    values |= {name: timezones.locate(values[name], timezones.zone(values["timezone"])) for name in local}
+    values |= {name: timezones.to_aware(values[name], timezones.get_timezone(values["timezone"])) for name in local}
     return {}
 
 
@@ -191,12 +191,12 @@ class EventLinkPermission(IsAuthenticated):
             sent = request.data if request.method == "POST" else request.query_params
             is_about_event = isinstance(sent, Mapping) and "event" in sent
         # RawPostDataException: the error page reads the body again after that has failed.
-        except (APIException, RequestFaultError, RawPostDataException):
+        except (APIException, WrappedAPIError, RawPostDataException):
             if has_token:
                 raise
             return False
         if is_about_event:
-            bearer.current.set(None)
+            bearer.current_token.set(None)
         return has_token or is_about_event
 
 

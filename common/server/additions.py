@@ -12,17 +12,17 @@ from common.server import env
 
 
 @cache
-def find_additions(service: str) -> tuple[str, ...]:
+def get_optional_apps(service: str) -> tuple[str, ...]:
     """Return the additions to a service, for INSTALLED_APPS. Their folders can be deleted."""
-    are_on = env.choice("ADDITIONS", "all", among=("all", "none")) == "all"
+    are_on = env.choice("ADDITIONS", "all", choices=("all", "none")) == "all"
     files = Path(__file__).parents[2].glob(f"{service}/contrib/*/__init__.py") if are_on else ()
     return tuple(sorted(f"{service}.contrib.{file.parent.name}" for file in files))
 
 
-def find_urls(service: str) -> list[URLResolver]:
-    return [path("", include(f"{name}.urls")) for name in find_additions(service) if find_spec(f"{name}.urls")]
+def get_optional_urls(service: str) -> list[URLResolver]:
+    return [path("", include(f"{name}.urls")) for name in get_optional_apps(service) if find_spec(f"{name}.urls")]
 
 
-def read_settings(service: str) -> dict[str, Any]:
-    modules = [f"{name}.settings" for name in find_additions(service) if find_spec(f"{name}.settings")]
+def get_optional_settings(service: str) -> dict[str, Any]:
+    modules = [f"{name}.settings" for name in get_optional_apps(service) if find_spec(f"{name}.settings")]
     return {name: value for each in modules for name, value in vars(import_module(each)).items() if name.isupper()}

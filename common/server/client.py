@@ -15,27 +15,34 @@ from django.conf import settings
 from requests.adapters import HTTPAdapter
 
 from common.api import bearer
-from common.api.exceptions import CONTENT_TYPE as PROBLEM
-from common.api.exceptions import TYPE_PREFIX, BadGateway, GatewayTimeout, Problem, Relayed, Unavailable
+from common.api.exceptions import PROBLEM_MEDIA_TYPE as PROBLEM
+from common.api.exceptions import (
+    PROBLEM_TYPE_PREFIX,
+    APIProblem,
+    BadGateway,
+    DownstreamClientError,
+    GatewayTimeout,
+    ServiceUnavailable,
+)
 from common.server import monitoring
 
 HEALTHY, UNHEALTHY = "healthy", "unhealthy"
 CONNECT_SECONDS = 0.5
-MAX_ANSWER_BYTES = 64 * 1024 * 1024
+MAX_RESPONSE_BYTES = 64 * 1024 * 1024
 # A kept connection always leads to the same replica. Renewing it spreads requests over all of them, also new ones.
-RENEW_EVERY = 100
+RECONNECT_EVERY = 100
 
 _JSON = "application/json"
 # Problems that the caller of this service can fix: they are passed on unchanged.
 _CALLER_ERRORS = (400, 401, 403, 404, 413, 429)
 _RELAYED_HEADERS = ("WWW-Authenticate", "Retry-After")
 # Except this 404: a path that the service does not know is our mistake, not the caller's.
-_UNKNOWN_PATH = f"{TYPE_PREFIX}not-found"
+_UNKNOWN_PATH = f"{PROBLEM_TYPE_PREFIX}not-found"
 # The server closed the connection. http.client raises a subclass of the first.
 _CLOSED = (ConnectionResetError, BrokenPipeError)
 
 
-class UnknownPath(BadGateway):
+class UnknownDownstreamPath(BadGateway):
     """The downstream service lacks an addition, or it is another service."""
 
 
@@ -49,7 +56,7 @@ class ServiceClient:
         self.name = name
         self.base_url = base_url
         self.seconds = seconds
-        monitoring.find_outage(name)  # before gunicorn forks
+        monitoring.get_outage(name)  # before gunicorn forks
         self._numbers = itertools.count(1)
         self._adapter = HTTPAdapter(pool_maxsize=settings.MAX_IN_FLIGHT)
         self._verify = os.environ.get("REQUESTS_CA_BUNDLE") or True
@@ -64,10 +71,10 @@ class ServiceClient:
         """
         content = None if body is None else orjson.dumps(body)
         with monitoring.measure_downstream(self.name):
-            response, document = self._send(method, path, seconds or self.seconds, content, bearer.current.get())
+            response, document = self._send(method, path, seconds or self.seconds, content, bearer.current_token.get())
             status = response.status_code
             if status in (HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT):
-                fault = Unavailable if status == HTTPStatus.SERVICE_UNAVAILABLE else GatewayTimeout
+                fault = ServiceUnavailable if status == HTTPStatus.SERVICE_UNAVAILABLE else GatewayTimeout
                 detail = document.get("detail") if isinstance(document, dict) else None
                 raise fault(str(detail or f"{self.name} is unavailable."))
             answer = self._check_object(response, document)
@@ -76,9 +83,9 @@ class ServiceClient:
             media_type = response.headers.get("Content-Type", "").partition(";")[0].strip().lower()
             if status in _CALLER_ERRORS and media_type == PROBLEM:
                 if answer.get("type") == _UNKNOWN_PATH:
-                    raise UnknownPath(f"{self.name} answered with status {status}.")
+                    raise UnknownDownstreamPath(f"{self.name} answered with status {status}.")
                 headers = {name: response.headers[name] for name in _RELAYED_HEADERS if name in response.headers}
-                raise Relayed(status, answer, headers)
+                raise DownstreamClientError(status, answer, headers)
             raise BadGateway(f"{self.name} answered with status {status}.")
 
     ask = request  # BRIDGE: request
@@ -96,14 +103,14 @@ class ServiceClient:
             detail = f"{self.name} answered its health check with status {status} and another kind of document."
             raise BadGateway(detail)
         if status != HTTPStatus.OK or state != HEALTHY:
-            raise Problem(f"{self.name} says that it is unhealthy.", **nested)
+            raise APIProblem(f"{self.name} says that it is unhealthy.", **nested)
         return nested
 
     def _send(
         self, method: str, path: str, seconds: float, body: bytes | None = None, token: str | None = None
     ) -> tuple[requests.Response, Any]:
         """Return the response, and its JSON or None. Retry once after a lost replica or a closed connection."""
-        headers = monitoring.trace_headers() | ({bearer.HEADER: f"{bearer.SCHEME} {token}"} if token else {})
+        headers = monitoring.trace_headers() | ({bearer.AUTH_HEADER: f"{bearer.AUTH_SCHEME} {token}"} if token else {})
         try:
             # The timeouts of requests apply to each read. gevent's bounds the whole exchange, in a gevent worker.
             with gevent.Timeout(seconds):
@@ -127,29 +134,29 @@ class ServiceClient:
         if body:
             request.headers["Content-Type"] = _JSON
             request.prepare_body(body, None)
-        if next(self._numbers) % RENEW_EVERY == 0:
+        if next(self._numbers) % RECONNECT_EVERY == 0:
             request.headers["Connection"] = "close"
         timeout = (min(CONNECT_SECONDS, seconds), seconds)
         with self._adapter.send(request, stream=True, timeout=timeout, verify=self._verify) as response:
             content, pieces = bytearray(), response.iter_content(64 * 1024)
-            is_too_long = (response.raw.length_remaining or 0) > MAX_ANSWER_BYTES
+            is_too_long = (response.raw.length_remaining or 0) > MAX_RESPONSE_BYTES
             while not is_too_long and (piece := next(pieces, b"")):
                 content += piece
-                is_too_long = len(content) > MAX_ANSWER_BYTES
+                is_too_long = len(content) > MAX_RESPONSE_BYTES
             if is_too_long:
-                raise BadGateway(f"{self.name} answered with more than {MAX_ANSWER_BYTES} bytes.")
+                raise BadGateway(f"{self.name} answered with more than {MAX_RESPONSE_BYTES} bytes.")
         try:
             return response, orjson.loads(content)
         except orjson.JSONDecodeError:
             return response, None
 
-    def _translate(self, fault: BaseException, seconds: float) -> Problem:
+    def _translate(self, fault: BaseException, seconds: float) -> APIProblem:
         is_late = isinstance(fault, gevent.Timeout) or _was_caused_by(fault, TimeoutError, requests.ReadTimeout)
         if is_late and not isinstance(fault, requests.ConnectTimeout):
             return GatewayTimeout(f"{self.name} did not answer within {seconds:g} s.")
         is_http = not _was_caused_by(fault, HTTPException) or _was_caused_by(fault, *_CLOSED)
         if is_http and isinstance(fault, requests.ConnectionError):
-            return Unavailable(f"{self.name} cannot be reached.")
+            return ServiceUnavailable(f"{self.name} cannot be reached.")
         return BadGateway(f"{self.name} answered with something that is not HTTP.")
 
     def _check_object(self, response: requests.Response, document: Any) -> dict[str, Any]:

@@ -4,12 +4,12 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import TypeVar
 
-MOST_SECONDS = 0.005  # without a pause
+YIELD_INTERVAL_SECONDS = 0.005  # without a pause
 
 Item = TypeVar("Item")
 
 
-class PatientList(list[Item]):
+class YieldingList(list[Item]):
     """A list that pauses like `yield_often` in every loop over it, also in one of a template."""
 
     def __iter__(self) -> Iterator[Item]:
@@ -21,6 +21,6 @@ def yield_often(items: Iterable[Item]) -> Iterator[Item]:
     since = time.monotonic()
     for item in items:
         yield item
-        if time.monotonic() - since > MOST_SECONDS:
+        if time.monotonic() - since > YIELD_INTERVAL_SECONDS:
             time.sleep(1e-6)  # after a sleep of 0, gevent would go on without checking its sockets
             since = time.monotonic()

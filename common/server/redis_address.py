@@ -4,8 +4,8 @@ import re
 from typing import NamedTuple
 from urllib.parse import SplitResult, parse_qs, unquote, urlsplit
 
-ONE, SENTINEL, CLUSTER = "", "sentinel", "cluster"
-_PORTS = {ONE: 6379, SENTINEL: 26379, CLUSTER: 6379}
+STANDALONE, SENTINEL, CLUSTER = "", "sentinel", "cluster"
+_PORTS = {STANDALONE: 6379, SENTINEL: 26379, CLUSTER: 6379}
 _SCHEME = re.compile(r"(rediss?)(?:\+(sentinel|cluster))?|unix", re.ASCII)
 _HOST = re.compile(r"(?:[\w.-]+|\[[0-9A-Fa-f:.%]+\])(?::\d+)?", re.ASCII)
 # django-redis turns the name into lower case.
@@ -21,11 +21,11 @@ EXAMPLES = (
 _LIKE = f"it must be like one of these: {', '.join(EXAMPLES)}"
 
 
-class RedisAddressError(ValueError):
+class InvalidRedisURLError(ValueError):
     """An address is invalid. The message never quotes it, because it may contain a password."""
 
 
-class RedisAddress(NamedTuple):
+class RedisURL(NamedTuple):
     """The parts of an address. `hosts` are the server, the Sentinels, or some nodes of the cluster, with their ports.
 
     `service` is the name of the server at the Sentinels. A `unix` socket has a `path` and no host. `query` has more
@@ -48,17 +48,17 @@ class RedisAddress(NamedTuple):
         return ", ".join(f"{host}:{port}" for host, port in self.hosts) or self.path
 
 
-def read_redis_address(text: str) -> RedisAddress:
+def parse_redis_url(text: str) -> RedisURL:
     """Return the parts of an address. Raise RedisAddressError."""
     try:
         return _read_parts(text)
-    except RedisAddressError:
+    except InvalidRedisURLError:
         raise
     except ValueError:  # Python's message may quote a part of the address
-        raise RedisAddressError(_LIKE) from None
+        raise InvalidRedisURLError(_LIKE) from None
 
 
-def split_address(text: str) -> SplitResult:
+def split_url(text: str) -> SplitResult:
     """Do what `urlsplit` does, also for several hosts.
 
     Recent versions of Python refuse these if one that is not the first has brackets (CVE-2025-0938).
@@ -68,21 +68,23 @@ def split_address(text: str) -> SplitResult:
     return urlsplit(f"{scheme}{mark}{rest[len(hosts) :]}")._replace(netloc=hosts)
 
 
-def _read_parts(text: str) -> RedisAddress:
-    url = split_address(text)
+def _read_parts(text: str) -> RedisURL:
+    url = split_url(text)
     scheme = _SCHEME.fullmatch(url.scheme)
     # These are signs of a password that is not percent-encoded, so that part of it is taken for something else.
     if not scheme or url.fragment or "@" in url.query or re.search(r"\s", text):
-        raise RedisAddressError(_LIKE)
-    kind = scheme[2] or ONE
+        raise InvalidRedisURLError(_LIKE)
+    kind = scheme[2] or STANDALONE
     credentials, _, hosts = url.netloc.rpartition("@")
     if set("[]") & set(credentials):
-        raise RedisAddressError(_LIKE)
-    if kind != ONE and "@" in credentials:
-        raise RedisAddressError("user and password come once, before the first host; an @ in a password is written %40")
+        raise InvalidRedisURLError(_LIKE)
+    if kind != STANDALONE and "@" in credentials:
+        raise InvalidRedisURLError(
+            "user and password come once, before the first host; an @ in a password is written %40"
+        )
     username, _, password = credentials.partition(":")
     service, database = _read_path(url, kind)
-    return RedisAddress(
+    return RedisURL(
         url=text,
         kind=kind,
         is_encrypted=scheme[1] == "rediss",
@@ -101,10 +103,10 @@ def _read_hosts(text: str, kind: str) -> tuple[tuple[str, int], ...]:
     for part in text.split(","):
         host = urlsplit(f"//{part}")
         if not host.hostname or not _HOST.fullmatch(part) or host.port == 0:
-            raise RedisAddressError("each host must be a name, and perhaps a colon and a port")
+            raise InvalidRedisURLError("each host must be a name, and perhaps a colon and a port")
         hosts.append((host.hostname, host.port or _PORTS[kind]))
-    if kind == ONE and len(hosts) > 1:
-        raise RedisAddressError("several hosts are those of redis+sentinel:// or redis+cluster://")
+    if kind == STANDALONE and len(hosts) > 1:
+        raise InvalidRedisURLError("several hosts are those of redis+sentinel:// or redis+cluster://")
     return tuple(hosts)
 
 
@@ -112,18 +114,18 @@ def _read_path(url: SplitResult, kind: str) -> tuple[str, int]:
     """Return the name of the service and the number of the database."""
     if url.scheme == "unix":
         if not url.path.startswith("/") or url.netloc.rpartition("@")[2]:
-            raise RedisAddressError("a socket must be like unix:///run/redis.sock")
+            raise InvalidRedisURLError("a socket must be like unix:///run/redis.sock")
         return "", 0
     if kind == SENTINEL:
         named = _SERVICE.fullmatch(url.path)
         if not named:
             detail = "after the Sentinels comes a slash and the name of the service, in lower case, such as /mymaster"
-            raise RedisAddressError(detail)
+            raise InvalidRedisURLError(detail)
         return named[1], int(named[2] or 0)
     # redis-py would take anything that is no number for 0.
     if not re.fullmatch(r"/?\d*", url.path, re.ASCII):
-        raise RedisAddressError("it must end with the number of a database, such as redis://127.0.0.1:6379/0")
+        raise InvalidRedisURLError("it must end with the number of a database, such as redis://127.0.0.1:6379/0")
     database = int(url.path.strip("/") or 0)
     if kind == CLUSTER and (database or "db" in parse_qs(url.query)):
-        raise RedisAddressError("a cluster has one database, of the number 0")
+        raise InvalidRedisURLError("a cluster has one database, of the number 0")
     return "", database

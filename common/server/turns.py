@@ -7,35 +7,35 @@ from types import SimpleNamespace
 
 from common.api.exceptions import Overloaded
 
-TURNS = 2  # while one request waits for a downstream service, the other one computes
-TURN_SECONDS = 3  # less than any service waits for a downstream one
+MAX_HEAVY_REQUESTS = 2  # while one request waits for a downstream service, the other one computes
+PERMIT_TIMEOUT_SECONDS = 3  # less than any service waits for a downstream one
 MAX_WAITING = 512
 
-has_turn: ContextVar[bool] = ContextVar("has a turn", default=False)
+has_permit: ContextVar[bool] = ContextVar("has a turn", default=False)
 
-turns = SimpleNamespace(places=BoundedSemaphore(TURNS), waiting=0)  # those of this worker
+permits = SimpleNamespace(places=BoundedSemaphore(MAX_HEAVY_REQUESTS), waiting=0)  # those of this worker
 
 
-def take_turn() -> None:
+def acquire_heavy_request_permit() -> None:
     """Wait until this request may do something large. Its turn ends with its response.
 
     Raise Overloaded if that takes too long.
     """
-    if has_turn.get():
+    if has_permit.get():
         return
-    if turns.waiting >= MAX_WAITING:
+    if permits.waiting >= MAX_WAITING:
         raise Overloaded
-    turns.waiting += 1
+    permits.waiting += 1
     try:
         # Spread the timeouts of requests that arrive together.
-        patience = random.uniform(0.5, 1) * TURN_SECONDS  # noqa: S311  nothing secret
-        if not turns.places.acquire(timeout=patience):
+        patience = random.uniform(0.5, 1) * PERMIT_TIMEOUT_SECONDS  # noqa: S311  nothing secret
+        if not permits.places.acquire(timeout=patience):
             raise Overloaded
     finally:
-        turns.waiting -= 1
-    has_turn.set(True)
+        permits.waiting -= 1
+    has_permit.set(True)
 
 
-def end_turn() -> None:
-    has_turn.set(False)
-    turns.places.release()
+def release_permit() -> None:
+    has_permit.set(False)
+    permits.places.release()

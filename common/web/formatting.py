@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 from django.utils.formats import date_format, time_format
 from django.utils.translation import gettext
 
-from common.domain.timezones import local, span_day
+from common.domain.timezones import get_day_bounds, to_local
 from common.web.i18n import AMERICAN, AUSTRALIAN, BRITISH
 
 # strftime formats for the variants of English. Other languages use Django's formats.
@@ -56,8 +56,8 @@ def format_weekday(day: str) -> str:
 
 def format_slot(slot: tuple[int, int], tz: ZoneInfo, language: str = BRITISH) -> str:
     """Format a slot, such as `Tue 8 Jan, 12:00 to 13:00`, or `Tue 8 Jan` if it covers exactly one day."""
-    start, end = (local(minute, tz) for minute in slot)
-    if slot == span_day(start.date(), tz):
+    start, end = (to_local(minute, tz) for minute in slot)
+    if slot == get_day_bounds(start.date(), tz):
         return format_day(start, language)
     format_end = format_time_of_day if end.date() == start.date() else format_day_and_time
     labels = {"start": format_day_and_time(start, language), "end": format_end(end, language)}

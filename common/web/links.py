@@ -7,7 +7,7 @@ from django.conf import settings
 from django.http import HttpRequest
 from django.utils.http import url_has_allowed_host_and_scheme
 
-from common.server.additions import find_additions
+from common.server.additions import get_optional_apps
 
 # The service and path of each page, by its name in templates. Optional apps provide these pages.
 PAGES = {
@@ -26,7 +26,7 @@ _PORT_SUFFIX = re.compile(r":\d*$")
 
 def has_pages() -> bool:
     """Return whether the optional apps that provide the guest pages are enabled."""
-    return bool(find_additions("common"))
+    return bool(get_optional_apps("common"))
 
 
 def get_page_url(request: HttpRequest, name: str) -> str:

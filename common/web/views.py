@@ -18,7 +18,7 @@ from django.views.generic import TemplateView
 from rest_framework.exceptions import APIException
 
 from common.api import bearer
-from common.api.exceptions import Unavailable, find_wait, list_errors
+from common.api.exceptions import ServiceUnavailable, flatten_errors, get_retry_after
 from common.web.i18n import activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM
 
@@ -26,7 +26,7 @@ CSRF_FAILURE_MESSAGE = gettext_lazy(
     "This form is too old, or did not come from this site. Reload the page, then send it again."
 )
 # Raises an APIException if the visitor is not logged in or lacks a scope. user-service replaces it with its own.
-check_access: Callable[[HttpRequest], None] = bearer.check_page
+check_access: Callable[[HttpRequest], None] = bearer.authenticate_page
 
 
 class PageView(TemplateView):
@@ -69,7 +69,7 @@ class PageView(TemplateView):
                 return _redirect_to_login(request)
             return render_exception(request, exc, self.get_back_url())
         if response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:  # the view has redisplayed its form
-            response.headers.setdefault("Retry-After", Unavailable.headers["Retry-After"])
+            response.headers.setdefault("Retry-After", ServiceUnavailable.headers["Retry-After"])
         return response
 
 
@@ -87,8 +87,8 @@ def format_exception(exc: APIException) -> str:
     if exc.status_code == HTTPStatus.TOO_MANY_REQUESTS:
         message = gettext("You have sent too many requests in a minute.")
     else:
-        message = " ".join(translate_message(error["message"]) for error in list_errors(exc.detail))
-    seconds = find_wait(exc)
+        message = " ".join(translate_message(error["message"]) for error in flatten_errors(exc.detail))
+    seconds = get_retry_after(exc)
     if not seconds:
         return message
     retry_hint = ngettext("Try again in %(count)s second.", "Try again in %(count)s seconds.", seconds)
@@ -98,7 +98,7 @@ def format_exception(exc: APIException) -> str:
 def render_exception(request: HttpRequest, exc: APIException, back_url: str = "") -> HttpResponse:
     """Render the error page for an exception, with its status code and `Retry-After` header."""
     response = render_error_page(request, format_exception(exc), status=exc.status_code, back_url=back_url)
-    if seconds := find_wait(exc):
+    if seconds := get_retry_after(exc):
         response.headers["Retry-After"] = str(seconds)
     return response
 

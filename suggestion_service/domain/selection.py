@@ -13,9 +13,9 @@ from operator import and_, itemgetter
 from typing import Any, Literal, Self
 from zoneinfo import ZoneInfo
 
-from common.domain.group import Quorum, Segment, are_enough
-from common.domain.intervals import list_days, offsets
-from common.domain.timezones import DAY, EPOCH, MINUTE, local
+from common.domain.group import Quorum, Segment, meets_quorums
+from common.domain.intervals import get_utc_offsets, iter_whole_days
+from common.domain.timezones import DAY, EPOCH, MINUTE, to_local
 from common.domain.window import Window
 
 Preference = Literal["first", "last", "random", "best"]
@@ -66,15 +66,15 @@ def find_candidates(
     are available from its start to its end.
     """
     if criteria.is_about_days:
-        days = attend(segments, [span for _, span in list_days(window.zone, window.start, window.end)])
-        yield from (day for day in days.values() if are_enough(day.present, quorums))
+        days = attend(segments, [span for _, span in iter_whole_days(window.zone, window.start, window.end)])
+        yield from (day for day in days.values() if meets_quorums(day.present, quorums))
         return
     presence = Presence(segments)
     for index, start in _starts(segments, criteria, window):
         if start >= window.end:
             return
         present = presence.find(index, start + criteria.duration)
-        if present == segments[index].present or are_enough(present, quorums):
+        if present == segments[index].present or meets_quorums(present, quorums):
             yield Segment(start, start + criteria.duration, present)
 
 
@@ -107,7 +107,7 @@ def _aligner(criteria: Criteria, window: Window) -> Callable[[int], int]:
     """Return a function that finds the first aligned minute at or after another one."""
     if criteria.align is None:
         return lambda minute: minute
-    divisor, clock = criteria.align, offsets(window.zone, window.start, window.end)
+    divisor, clock = criteria.align, get_utc_offsets(window.zone, window.start, window.end)
 
     def align(minute: int) -> int:
         aligned = minute
@@ -200,7 +200,7 @@ def find_longest(segments: Sequence[Segment], criteria: Criteria, window: Window
     last = longest = 0
     for index, segment in enumerate(segments):
         last = max(last, index)
-        while last + 1 < len(segments) and are_enough(presence.find(index, segments[last + 1].end), quorums):
+        while last + 1 < len(segments) and meets_quorums(presence.find(index, segments[last + 1].end), quorums):
             last += 1
         if (start := align(segment.start)) < min(segment.end, window.end):
             longest = max(longest, segments[last].end - start)
@@ -222,7 +222,7 @@ def choose_stretches(
     turns: Counter[tuple[int, date]] = Counter()
     ranked = []
     for place, stretch in enumerate(choose(stretches, replace(criteria, limit=len(stretches)), preferred)):
-        count, day = stretch.present.bit_count(), local(stretch.start, zone).date()
+        count, day = stretch.present.bit_count(), to_local(stretch.start, zone).date()
         ranked.append((-count, turns[count, day], place, stretch))
         turns[count, day] += 1
     starts = [meeting.start for meeting in meetings]
@@ -253,8 +253,10 @@ def join_meetings(meetings: Iterable[Segment], zone: ZoneInfo, counts: Mapping[i
     for run in runs:
         days = [run]
         if (run[-1].end - run[0].start) * MINUTE > DAY:
-            within = [one for one in run if local(one.start, zone).date() == local(one.end - 1, zone).date()]
-            days = [list(group) for _, group in groupby(within or run, key=lambda one: local(one.start, zone).date())]
+            within = [one for one in run if to_local(one.start, zone).date() == to_local(one.end - 1, zone).date()]
+            days = [
+                list(group) for _, group in groupby(within or run, key=lambda one: to_local(one.start, zone).date())
+            ]
         for day in days:
             yield day[0]._replace(end=day[-1].end)
 

@@ -8,10 +8,10 @@ from operator import and_
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
-from common.domain.group import Quorum, Segment, are_enough
-from common.domain.intervals import Offset, list_days, offsets
+from common.domain.group import Quorum, Segment, meets_quorums
+from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
 from common.domain.repeats import FORTNIGHTLY, WEEKLY
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, find_end, local
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, to_local
 from common.domain.window import Window
 from common.scheduling.models import CommonTime
 from common.server.pauses import yield_often
@@ -49,18 +49,22 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[FoundSeries
     pools = [Quorum(people.bits(pool.attendees), pool.min_attendees) for pool in common_time.question.pools]
     others = people.everyone & ~common_time.question.find_pools(people)
     required = people.bits(common_time.question.attendees) or people.everyone
-    clocks: defaultdict[tuple[Offset, ...], int] = defaultdict(int)  # hundreds of time zones share a few dozen
+    clocks: defaultdict[tuple[UtcOffset, ...], int] = defaultdict(int)  # hundreds of time zones share a few dozen
     for zone, members in common_time.zones.items():
-        clocks[offsets(zone, window.start, window.end)] |= members
+        clocks[get_utc_offsets(zone, window.start, window.end)] |= members
     burdens = {each.seconds: _list_burdens(each.seconds, criteria.duration) for clock in clocks for each in clock}
     found = _list_starts(criteria, window)
     if criteria.first_meeting is not None:
         found = [(day, same_time) for day, same_time in found if criteria.first_meeting in same_time]
-    times = [(start, find_end(start, criteria.duration, window.zone)) for _, same_time in found for start in same_time]
+    times = [
+        (start, compute_meeting_end(start, criteria.duration, window.zone))
+        for _, same_time in found
+        for start in same_time
+    ]
     attended = attend(common_time.segments, times)
     preferred = attend(common_time.preferred, times) if common_time.preferred else attended
     quorums = common_time.question.list_quorums(people, common_time.must)
-    possible = {start for start, meeting in attended.items() if are_enough(meeting.present, quorums)}
+    possible = {start for start, meeting in attended.items() if meets_quorums(meeting.present, quorums)}
     best: dict[int, tuple[tuple[float, ...], FoundSeries]] = {}
     for day, same_time in yield_often(found):
         meetings = [attended[start] for start in same_time if start in possible]
@@ -133,7 +137,7 @@ def _find_later(series: FoundSeries, attended: Mapping[int, Segment], align: int
     for later in range(0, DAY_MINUTES - length + 1, align):
         if not is_same(later + align):
             return later
-    moment = local(first, zone)
+    moment = to_local(first, zone)
     return max(0, DAY_MINUTES - length - moment.hour * 60 - moment.minute) // align * align
 
 
@@ -145,10 +149,12 @@ def _list_starts(criteria: Criteria, window: Window) -> list[tuple[int, list[int
     align, end = criteria.align or 1, window.end - criteria.duration + 1
     series: dict[tuple[int | None, int], dict[int, int]] = {}
     if criteria.is_about_days:
-        for day, (start, _) in list_days(window.zone, window.start, window.end):
+        for day, (start, _) in iter_whole_days(window.zone, window.start, window.end):
             date = (day - EPOCH.date()).days
             series.setdefault((_find_day(date, criteria.repeat), 0), {})[date] = start
-    for since, until, seconds in () if criteria.is_about_days else offsets(window.zone, window.start, window.end):
+    for since, until, seconds in (
+        () if criteria.is_about_days else get_utc_offsets(window.zone, window.start, window.end)
+    ):
         ahead = seconds // 60
         for shown in range(since + ahead + -(since + ahead) % align, min(until, end) + ahead, align):
             date, time = divmod(shown, DAY_MINUTES)

@@ -25,7 +25,7 @@ PEOPLE, DATES, VISITORS, REPEAT = 200, 60, 3, 10
 SECONDS = 5.0
 FIRST = date(2030, 1, 7)
 DAYS = [str(FIRST + timedelta(days=number)) for number in range(DATES)]
-ZONES = sorted(timezones.names())
+ZONES = sorted(timezones.get_timezone_names())
 
 
 def write_answer(chance: random.Random) -> list[dict[str, object]]:

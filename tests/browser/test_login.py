@@ -99,7 +99,7 @@ def log_in(page: Page, token: str) -> None:
 
 def get_json(system: System, path: str, token: str) -> Any:
     """Return a resource of user-service, read with a token."""
-    answer = requests.get(f"{system.users}{path}", headers={bearer.HEADER: f"Bearer {token}"}, timeout=30)
+    answer = requests.get(f"{system.users}{path}", headers={bearer.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
     assert answer.ok, answer.text
     return answer.json()
 
@@ -114,7 +114,9 @@ def paint(page: Page, *hours: str) -> None:
 
 def find_session(page: Page) -> Any:
     """Return the session cookie, or None."""
-    return next((dict(cookie) for cookie in page.context.cookies() if cookie.get("name") == bearer.COOKIE), None)
+    return next(
+        (dict(cookie) for cookie in page.context.cookies() if cookie.get("name") == bearer.SESSION_COOKIE), None
+    )
 
 
 def test_one_session_works_for_all_services_until_logout(system: System, token: str, open_page: Open) -> None:
@@ -176,7 +178,7 @@ def test_unsaved_hours_survive_a_new_login_after_the_session_ended(system: Syste
     page = open_page(f"{system.users}/week")
     log_in(page, token)
     page.get_by_role("gridcell", name="Saturday 12:00").click()
-    page.context.clear_cookies(name=bearer.COOKIE)
+    page.context.clear_cookies(name=bearer.SESSION_COOKIE)
     page.get_by_role("button", name="Save", exact=True).click()
     log_in(page, token)
 
@@ -246,7 +248,7 @@ def test_the_browsable_api_works_under_a_session(system: System, issue: Issue, o
     page.get_by_role("button", name="DELETE", exact=True).click()
     page.get_by_role("button", name="Delete", exact=True).click()
     expect(page.get_by_text("HTTP 204 No Content")).to_be_visible()
-    ended = requests.get(f"{system.users}/me", headers={bearer.HEADER: f"Bearer {made['token']}"}, timeout=30)
+    ended = requests.get(f"{system.users}/me", headers={bearer.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30)
     assert ended.status_code == 401
 
     page.goto(f"{system.users}/users/{CYD}")
@@ -396,7 +398,7 @@ def test_a_new_user_with_the_same_email_inherits_nothing(system: System, issuer:
     page.goto(f"{system.users}/tokens?format=json")
     (session,) = json.loads(page.inner_text("body"))["results"]
     assert session["is_session"]
-    refused = requests.get(f"{system.users}/me", headers={bearer.HEADER: f"Bearer {made['token']}"}, timeout=30)
+    refused = requests.get(f"{system.users}/me", headers={bearer.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30)
     assert refused.status_code == 401
 
 

@@ -9,15 +9,15 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from rest_framework.exceptions import ValidationError
 
-from common.api.emails import EMAIL_MAX_LENGTH, EmailListField, normal_email, parse_email, parse_stored_email
-from common.api.exceptions import list_errors
+from common.api.emails import EMAIL_MAX_LENGTH, EmailListField, normalize_email, parse_email, parse_stored_email
+from common.api.exceptions import flatten_errors
 
 
 def refuse(text: str) -> tuple[str, str]:
     """Check that a text is refused, and return the code and the message of the error."""
     with pytest.raises(ValidationError) as caught:
         parse_email(text)
-    [fault] = list_errors(caught.value.detail)
+    [fault] = flatten_errors(caught.value.detail)
     return fault["code"], fault["message"]
 
 
@@ -125,7 +125,7 @@ def test_length_limit_applies_to_the_longest_spelling() -> None:
 def test_addresses_of_earlier_versions_are_looked_up_but_not_stored_again(email: str) -> None:
     refuse(email)
 
-    assert parse_stored_email(f" {email.upper()}") == normal_email(email) == email
+    assert parse_stored_email(f" {email.upper()}") == normalize_email(email) == email
     assert EmailListField().run_validation(["ann@example.org", email]) == sorted(["ann@example.org", email])
 
 
@@ -134,7 +134,7 @@ def test_text_that_is_not_an_email_cannot_be_looked_up(text: str) -> None:
     with pytest.raises(ValidationError):
         parse_stored_email(text)
 
-    assert normal_email(text) == text
+    assert normalize_email(text) == text
 
 
 _PIECES = st.sampled_from(
@@ -196,9 +196,9 @@ def test_any_text_is_normalized_or_raises_a_validation_error(text: str) -> None:
     try:
         email = parse_email(text)
     except ValidationError:
-        assert normal_email(normal_email(text)) == normal_email(text)
+        assert normalize_email(normalize_email(text)) == normalize_email(text)
         return
-    assert parse_email(email) == normal_email(email) == email
+    assert parse_email(email) == normalize_email(email) == email
     local, _, domain = email.rpartition("@")
     assert local.isascii()
     assert domain == unicodedata.normalize("NFC", domain) == domain.lower()

@@ -23,7 +23,7 @@ def set_variable(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], None]:
 def test_a_variable_is_read(set_variable: Callable[[str], None]) -> None:
     set_variable(" eleven ")
 
-    assert env.text(NAME, "ten") == "eleven"
+    assert env.string(NAME, "ten") == "eleven"
 
 
 @pytest.mark.parametrize("empty", ["", "  ", None])
@@ -31,20 +31,20 @@ def test_unset_or_empty_variable_has_the_default(set_variable: Callable[[str], N
     if empty is not None:
         set_variable(empty)
 
-    assert env.text(NAME, "ten") == "ten"
-    assert env.words(NAME, "a,b") == ["a", "b"]
+    assert env.string(NAME, "ten") == "ten"
+    assert env.string_list(NAME, "a,b") == ["a", "b"]
     assert env.boolean(NAME, default=True) is True
     assert env.seconds(NAME, 1.5) == 1.5
     assert env.integer(NAME, 3) == 3
     assert env.port(NAME, 8001) == 8001
     assert env.url(NAME) == ""
-    assert env.choice(NAME, "INFO", among=("INFO", "DEBUG")) == "INFO"
+    assert env.choice(NAME, "INFO", choices=("INFO", "DEBUG")) == "INFO"
 
 
 def test_words_are_separated_by_commas(set_variable: Callable[[str], None]) -> None:
     set_variable(" one, two,,three,")
 
-    assert env.words(NAME, "") == ["one", "two", "three"]
+    assert env.string_list(NAME, "") == ["one", "two", "three"]
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_issuer_is_optional() -> None:
 def test_redis_url_is_read(set_variable: Callable[[str], None], value: str) -> None:
     set_variable(value)
 
-    assert env.redis_address(NAME, 6379).url == value
+    assert env.redis_url(NAME, 6379).url == value
 
 
 @pytest.mark.parametrize(
@@ -87,7 +87,7 @@ def test_redis_url_is_read(set_variable: Callable[[str], None], value: str) -> N
         (lambda: env.boolean(NAME, default=True), ["maybe", "2", "truee"]),
         (lambda: env.seconds(NAME, 1), ["0", "-1", "nan", "inf", "3601", "1s", "1,5"]),
         (lambda: env.integer(NAME, 1), ["0", "-1", "1.0", "two", "1e3"]),
-        (lambda: env.choice(NAME, "INFO", among=("INFO", "DEBUG")), ["info", "TRACE"]),
+        (lambda: env.choice(NAME, "INFO", choices=("INFO", "DEBUG")), ["info", "TRACE"]),
         (lambda: env.networks(NAME), ["10.0.0.1/8", "10.0.0.0/33", "localhost", "10.0.0.0/8;::1"]),
         (lambda: env.secret_keys(NAME), ["short", "A" * 43, "A" * 42 + "/=", f"{'A' * 43}=,{'A' * 44}"]),
         (
@@ -145,7 +145,7 @@ def test_secret_keys_are_read_and_an_invalid_one_is_not_shown(set_variable: Call
     with pytest.raises(ImproperlyConfigured) as refused:
         env.secret_keys(NAME)
     assert "hunter2" not in str(refused.value)
-    assert env.HOW_TO_MAKE_A_KEY in str(refused.value)
+    assert env.KEYGEN_COMMAND in str(refused.value)
 
 
 def test_error_about_an_invalid_url_hides_the_password(set_variable: Callable[[str], None]) -> None:

@@ -8,7 +8,7 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS
-from common.api.exceptions import MAX_FAULTS, list_errors
+from common.api.exceptions import MAX_ERRORS, flatten_errors
 from tests.support.pages import BROWSER
 from tests.support.problems import MEMBERS
 
@@ -84,7 +84,7 @@ def test_number_of_returned_errors_is_limited(client: APIClient, body: dict[str,
     answer = client.post("/echo", body, format="json")
 
     assert answer.status_code == 400
-    assert len(answer.json()["errors"]) == MAX_FAULTS
+    assert len(answer.json()["errors"]) == MAX_ERRORS
     assert len(answer.content) < 30_000
 
 
@@ -120,13 +120,13 @@ def test_long_parameter_name_is_truncated_in_the_error(client: APIClient) -> Non
     ],
 )
 def test_nested_field_is_named_by_its_path(detail: object, expected: list[tuple[str, str]]) -> None:
-    actual = [(fault["field"], fault["message"]) for fault in list_errors(ValidationError(detail).detail)]  # type: ignore[arg-type]
+    actual = [(fault["field"], fault["message"]) for fault in flatten_errors(ValidationError(detail).detail)]  # type: ignore[arg-type]
 
     assert actual == expected
 
 
 def test_error_keeps_its_code() -> None:
-    (fault,) = list_errors({"a": [ErrorDetail("b", code="c")]})
+    (fault,) = flatten_errors({"a": [ErrorDetail("b", code="c")]})
 
     assert fault == {"field": "a", "message": "b", "code": "c"}
 

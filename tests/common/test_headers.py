@@ -6,7 +6,7 @@ import pytest
 from django.http import HttpResponse
 from rest_framework.test import APIClient
 
-from common.server.middleware import protect
+from common.server.middleware import set_security_headers
 from tests.support.pages import BROWSER
 
 PROTECTING = {"Content-Security-Policy", "X-Content-Type-Options", "X-Frame-Options", "Referrer-Policy"}
@@ -35,7 +35,9 @@ def test_json_has_no_security_headers(path: str) -> None:
 def test_page_may_allow_further_sources() -> None:
     page = HttpResponse()
 
-    protect(page, images="https://map.example.org", connections="https://a.example.org https://b.example.org")
+    set_security_headers(
+        page, images="https://map.example.org", connections="https://a.example.org https://b.example.org"
+    )
 
     policy = page["Content-Security-Policy"]
     assert "img-src 'self' data: https://map.example.org;" in policy

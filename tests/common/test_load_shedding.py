@@ -9,9 +9,9 @@ from rest_framework.test import APIClient
 
 from common.api.exceptions import Overloaded
 from common.server import turns
-from common.server.middleware import SMALL_ANSWER_BYTES, SMALL_BODY_BYTES
+from common.server.middleware import SMALL_BODY_BYTES, SMALL_RESPONSE_BYTES
 from common.server.pauses import yield_often
-from common.server.turns import TURNS, end_turn, take_turn
+from common.server.turns import MAX_HEAVY_REQUESTS, acquire_heavy_request_permit, release_permit
 
 LARGE = {"text": "a", "emails": ["ann@example.org"] * (SMALL_BODY_BYTES // 16)}
 
@@ -19,17 +19,17 @@ LARGE = {"text": "a", "emails": ["ann@example.org"] * (SMALL_BODY_BYTES // 16)}
 @pytest.fixture
 def busy(monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Event]:
     """Occupy all turns until the event is set."""
-    monkeypatch.setattr(turns, "TURN_SECONDS", 0.1)
-    over, taken = threading.Event(), threading.Barrier(TURNS + 1)
+    monkeypatch.setattr(turns, "PERMIT_TIMEOUT_SECONDS", 0.1)
+    over, taken = threading.Event(), threading.Barrier(MAX_HEAVY_REQUESTS + 1)
 
     def hold() -> None:
-        take_turn()
+        acquire_heavy_request_permit()
         taken.wait(30)
         over.wait(30)
-        end_turn()
+        release_permit()
 
-    with ThreadPoolExecutor(TURNS) as pool:
-        for _ in range(TURNS):
+    with ThreadPoolExecutor(MAX_HEAVY_REQUESTS) as pool:
+        for _ in range(MAX_HEAVY_REQUESTS):
             pool.submit(hold)
         taken.wait(30)
         yield over
@@ -45,13 +45,15 @@ def test_large_request_is_refused_if_no_turn_becomes_free(client: APIClient, bus
 
 
 def test_turn_ends_with_its_response(client: APIClient) -> None:
-    assert [client.post("/echo", LARGE, format="json").status_code for _ in range(2 * TURNS)] == [200] * 2 * TURNS
+    assert [client.post("/echo", LARGE, format="json").status_code for _ in range(2 * MAX_HEAVY_REQUESTS)] == [
+        200
+    ] * 2 * MAX_HEAVY_REQUESTS
 
 
 def test_large_response_arrives_as_the_view_made_it(client: APIClient) -> None:
     response = client.get("/large")
 
-    assert len(response.content) > SMALL_ANSWER_BYTES
+    assert len(response.content) > SMALL_RESPONSE_BYTES
     assert (response.status_code, response.reason_phrase, response.charset) == (203, "Copied by Hand", "latin-1")
     assert (response["Vary"], response["X-Pages"]) == ("Accept", "9")
     assert response.cookies["visitor"].value == "ann"
@@ -59,14 +61,14 @@ def test_large_response_arrives_as_the_view_made_it(client: APIClient) -> None:
 
 
 def test_number_of_waiting_requests_is_limited(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(turns, "TURN_SECONDS", 3600)
+    monkeypatch.setattr(turns, "PERMIT_TIMEOUT_SECONDS", 3600)
     monkeypatch.setattr(turns, "MAX_WAITING", 0)
 
     with pytest.raises(Overloaded):
-        take_turn()
+        acquire_heavy_request_permit()
 
 
 def test_yield_often_returns_all_items_in_order(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("common.server.pauses.MOST_SECONDS", 0)
+    monkeypatch.setattr("common.server.pauses.YIELD_INTERVAL_SECONDS", 0)
 
     assert list(yield_often(range(5))) == [0, 1, 2, 3, 4]

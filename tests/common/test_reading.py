@@ -6,7 +6,7 @@ import time
 import pytest
 from rest_framework.test import APIClient
 
-from common.api.emails import MAX_EMAILS, normal_email
+from common.api.emails import MAX_EMAILS, normalize_email
 from common.api.serializers import MAX_BODY_BYTES
 from tests.support.problems import assert_problem, faults
 
@@ -89,7 +89,7 @@ def test_too_long_text_is_refused_before_it_is_normalized(client: APIClient) -> 
     answer = client.post("/echo", {"text": COMBINING, "emails": [COMBINING, "a" * 250 + "@b.cd"]}, format="json")
 
     assert faults(answer) == [("emails[0]", "max_length"), ("emails[1]", "max_length"), ("text", "max_length")]
-    assert normal_email(COMBINING) == COMBINING
+    assert normalize_email(COMBINING) == COMBINING
     assert time.process_time() - began < 10
 
 

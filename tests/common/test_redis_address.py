@@ -9,7 +9,7 @@ import pytest
 from django.core.exceptions import ImproperlyConfigured
 
 from common.server import env
-from common.server.redis_address import EXAMPLES, read_redis_address
+from common.server.redis_address import EXAMPLES, parse_redis_url
 from tests.support.servers import ROOT
 
 SECRET = "s3cret"
@@ -39,14 +39,14 @@ TWO_NODES = (("one", 6379), ("::1", 7000))
     ],
 )
 def test_redis_url_is_parsed(address: str, parts: dict[str, Any]) -> None:
-    found = read_redis_address(address)._asdict()
+    found = parse_redis_url(address)._asdict()
 
     assert {name: found[name] for name in parts} == parts
 
 
 @pytest.mark.parametrize("address", EXAMPLES)
 def test_every_example_is_valid(address: str) -> None:
-    assert read_redis_address(address).url == address
+    assert parse_redis_url(address).url == address
 
 
 @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ def test_an_error_is_one_line_without_the_password(address: str, message: str, m
     monkeypatch.setenv("REDIS_URL", address)
 
     with pytest.raises(ImproperlyConfigured) as refused:
-        env.redis_address("REDIS_URL", 6379)
+        env.redis_url("REDIS_URL", 6379)
 
     line = str(refused.value)
     assert line.startswith("REDIS_URL is not a valid Redis URL: ")

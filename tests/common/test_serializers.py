@@ -12,7 +12,7 @@ from django.utils import translation
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.api.exceptions import list_errors
+from common.api.exceptions import flatten_errors
 from common.api.serializers import (
     Errors,
     IntegerField,
@@ -64,7 +64,7 @@ class RangeSerializer(StrictSerializer):
 def get_error_codes(data: Any) -> list[tuple[str, str]]:
     with pytest.raises(ValidationError) as exc_info:
         RangeSerializer(data=data).is_valid(raise_exception=True)
-    return [(error["field"], error["code"]) for error in list_errors(exc_info.value.detail)]
+    return [(error["field"], error["code"]) for error in flatten_errors(exc_info.value.detail)]
 
 
 def get_validated_data(data: Any, **kwargs: Any) -> dict[str, Any]:

@@ -47,11 +47,11 @@ def test_free_monday_morning_in_every_format() -> None:
 
     free = week.from_grid(grid)
 
-    assert not week.grid_faults(grid)
+    assert not week.get_grid_errors(grid)
     assert week.to_grid(free) == grid
     assert week.to_intervals(free) == [DayInterval(day=0, start=36, end=48)]
     assert week.from_intervals([DayInterval(0, 36, 48)]) == free
-    assert week.digits(free) == "0" * 36 + "1" * 12 + "0" * 624
+    assert week.to_digits(free) == "0" * 36 + "1" * 12 + "0" * 624
     assert week.to_hex(free) == "007" + "0" * 39
     assert week.from_digits("000000000111" + "0" * 156) == free
 
@@ -63,7 +63,7 @@ def test_single_quarters_are_missing_only_in_the_grid() -> None:
     assert week.to_intervals(free) == [DayInterval(0, 34, 37)]
     assert week.to_hex(free) == "000000003" + "8" + "0" * 158
     assert week.from_hex(week.to_hex(free)) == free
-    assert [week.quarters_of(free, 0, hour) for hour in (7, 8, 9, 10)] == [0, 0b0011, 0b1000, 0]
+    assert [week.get_hour_quarters(free, 0, hour) for hour in (7, 8, 9, 10)] == [0, 0b0011, 0b1000, 0]
     assert week.from_hours([(0, 8, 0b0011), (0, 9, 0b1000)]) == free
 
 
@@ -84,23 +84,23 @@ def test_grid_survives_a_round_trip(grid: week.Grid) -> None:
 
     assert back == grid
     assert is_grid(back)
-    assert week.digits(week.from_grid(grid)) == "".join(4 * str(slot) for row in grid for slot in row)
+    assert week.to_digits(week.from_grid(grid)) == "".join(4 * str(slot) for row in grid for slot in row)
 
 
 @given(weeks() | grids.map(week.from_grid))
 def test_week_survives_a_round_trip_and_its_grid_has_the_whole_hours(free: int) -> None:
-    hours = [[week.quarters_of(free, day, hour) for hour in range(24)] for day in range(7)]
+    hours = [[week.get_hour_quarters(free, day, hour) for hour in range(24)] for day in range(7)]
     assert week.to_grid(free) == [[int(quarters == 0b1111) for quarters in row] for row in hours]
     assert [week.to_row(day) for day in week.to_days(free)] == week.to_grid(free)
     assert week.from_intervals(week.to_intervals(free)) == free
     assert week.from_hex(week.to_hex(free)) == free
-    assert int(week.digits(free), 2) == free
+    assert int(week.to_digits(free), 2) == free
 
 
 @given(weeks() | grids.map(week.from_grid))
 def test_formats_have_a_fixed_length(free: int) -> None:
     is_of_hours = week.from_grid(week.to_grid(free)) == free
-    assert len(week.digits(free)) == 672
+    assert len(week.to_digits(free)) == 672
     assert len(week.to_hex(free)) == (42 if is_of_hours else 168)
 
 
@@ -122,7 +122,7 @@ def test_overlapping_and_touching_intervals_are_merged(spans: list[tuple[int, in
     intervals = [DayInterval(day, start, min(96, start + length)) for day, start, length in spans]
     free = {(day, quarter) for day, start, end in intervals for quarter in range(start, end)}
 
-    digits = week.digits(week.from_intervals(intervals))
+    digits = week.to_digits(week.from_intervals(intervals))
 
     assert {divmod(place, 96) for place, digit in enumerate(digits) if digit == "1"} == free
 
@@ -132,14 +132,14 @@ def test_slot_must_be_the_integer_0_or_1(slot: object) -> None:
     grid = [[*EMPTY_DAY] for _ in range(7)]
     grid[2][5] = slot  # type: ignore[call-overload]
 
-    assert week.grid_faults(grid) == [("[2][5]", "A slot is 0 or 1.")]
+    assert week.get_grid_errors(grid) == [("[2][5]", "A slot is 0 or 1.")]
 
 
 @pytest.mark.parametrize("row", NOT_A_ROW)
 def test_row_must_be_a_list_of_24_slots(row: object) -> None:
     grid = [*[EMPTY_DAY] * 6, row]
 
-    assert week.grid_faults(grid) == [("[6]", "A row has 24 hours, each 0 or 1.")]
+    assert week.get_grid_errors(grid) == [("[6]", "A row has 24 hours, each 0 or 1.")]
 
 
 @pytest.mark.parametrize(
@@ -158,7 +158,7 @@ def test_row_must_be_a_list_of_24_slots(row: object) -> None:
     ],
 )
 def test_grid_must_be_a_list_of_7_rows(rows: object) -> None:
-    assert [place for place, _ in week.grid_faults(rows)] == [""]
+    assert [place for place, _ in week.get_grid_errors(rows)] == [""]
 
 
 @given(grids, st.dictionaries(places, st.sampled_from(NOT_A_SLOT), max_size=5))
@@ -168,7 +168,7 @@ def test_every_invalid_slot_is_reported_once_in_order(
     for (day, hour), slot in faults.items():
         grid[day][hour] = slot
 
-    assert [place for place, _ in week.grid_faults(grid)] == [f"[{day}][{hour}]" for day, hour in sorted(faults)]
+    assert [place for place, _ in week.get_grid_errors(grid)] == [f"[{day}][{hour}]" for day, hour in sorted(faults)]
 
 
 @given(
@@ -186,7 +186,7 @@ def test_only_valid_grids_have_no_errors(
         grid[day] = row
     grid = grid[:extra] if extra < 0 else grid + [EMPTY_DAY] * extra
 
-    assert is_grid(grid) == (not week.grid_faults(grid))
+    assert is_grid(grid) == (not week.get_grid_errors(grid))
 
 
 @pytest.mark.parametrize(

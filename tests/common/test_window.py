@@ -11,9 +11,18 @@ import pytest
 from hypothesis import assume, example, given
 from hypothesis import strategies as st
 
-from common.domain.intervals import list_days
-from common.domain.timezones import EPOCH, MINUTE, first_minute, local, next_hour, rfc3339, span_day, zone
-from common.domain.window import Window, WindowError, WindowRequest, parse_moment, resolve
+from common.domain.intervals import iter_whole_days
+from common.domain.timezones import (
+    EPOCH,
+    MINUTE,
+    format_rfc3339,
+    from_local,
+    get_day_bounds,
+    get_timezone,
+    next_full_hour,
+    to_local,
+)
+from common.domain.window import Window, WindowError, WindowRequest, parse_date_or_datetime, resolve
 from tests.support.domain import DAY, ZONES, changing_clocks, minute, minutes_of_history, quarters, shown
 
 NOW = datetime(2026, 11, 23, 8, 20, tzinfo=UTC)
@@ -31,7 +40,7 @@ Place = tuple[ZoneInfo, int]
 later = st.one_of(st.integers(-70, 70), st.integers(-DAY, DAY))
 moments = st.one_of(
     st.builds(lambda change, minutes: (change[0], change[1] + minutes), changing_clocks(), later),
-    st.tuples(st.sampled_from(ZONES).map(zone), minutes_of_history()),
+    st.tuples(st.sampled_from(ZONES).map(get_timezone), minutes_of_history()),
 )
 
 
@@ -41,7 +50,7 @@ def at(seconds: float) -> datetime:
 
 def read(text: str) -> tuple[date | None, str]:
     try:
-        return parse_moment(text), ""
+        return parse_date_or_datetime(text), ""
     except ValueError as fault:
         return None, str(fault)
 
@@ -56,13 +65,15 @@ def first_showing(wanted: datetime, where: ZoneInfo, about: int) -> int:
 
 
 def test_a_week_in_berlin_is_read_and_resolved() -> None:
-    berlin = zone("Europe/Berlin")
+    berlin = get_timezone("Europe/Berlin")
 
-    window = resolve(parse_moment("2026-11-23T09:00:00+01:00"), parse_moment("2026-11-30"), berlin, NOW)
+    window = resolve(
+        parse_date_or_datetime("2026-11-23T09:00:00+01:00"), parse_date_or_datetime("2026-11-30"), berlin, NOW
+    )
 
     assert window == Window(minute("2026-11-23T08:00Z"), minute("2026-11-29T23:00Z"), berlin)
-    assert rfc3339(window.start, berlin) == "2026-11-23T09:00:00+01:00"
-    assert rfc3339(window.end, berlin) == "2026-11-30T00:00:00+01:00"
+    assert format_rfc3339(window.start, berlin) == "2026-11-23T09:00:00+01:00"
+    assert format_rfc3339(window.end, berlin) == "2026-11-30T00:00:00+01:00"
 
 
 @pytest.mark.parametrize(
@@ -84,7 +95,7 @@ def test_a_week_in_berlin_is_read_and_resolved() -> None:
     ],
 )
 def test_dates_and_rfc_3339_times_are_read(text: str, meant: date) -> None:
-    moment = parse_moment(text)
+    moment = parse_date_or_datetime(text)
 
     assert moment == meant
     assert type(moment) is type(meant)
@@ -129,7 +140,7 @@ def test_dates_and_rfc_3339_times_are_read(text: str, meant: date) -> None:
 )
 def test_error_about_other_text_shows_an_example_of_each(text: str) -> None:
     with pytest.raises(ValueError, match=r"^Write a date \(2026-11-23\) or an RFC 3339 time"):
-        parse_moment(text)
+        parse_date_or_datetime(text)
 
 
 @pytest.mark.parametrize(
@@ -154,7 +165,7 @@ def test_error_about_other_text_shows_an_example_of_each(text: str) -> None:
 )
 def test_a_day_or_a_time_that_does_not_exist_is_refused(text: str) -> None:
     with pytest.raises(ValueError, match=MESSAGES) as caught:
-        parse_moment(text)
+        parse_date_or_datetime(text)
 
     assert MESSAGES.fullmatch(str(caught.value))
 
@@ -172,20 +183,20 @@ def test_a_day_or_a_time_that_does_not_exist_is_refused(text: str) -> None:
 )
 def test_a_year_out_of_bounds_is_refused(text: str) -> None:
     with pytest.raises(ValueError, match="between the years 1970 and 2100"):
-        parse_moment(text)
+        parse_date_or_datetime(text)
 
 
 @pytest.mark.parametrize("text", ["2026-11-23T09:00:00 01:00", "2026-11-23T09:00 05:45", "2026-11-23T09:00:00.5 01:00"])
 def test_error_about_an_unencoded_plus_explains_the_encoding(text: str) -> None:
     with pytest.raises(ValueError, match="%2B"):
-        parse_moment(text)
+        parse_date_or_datetime(text)
 
 
 def test_a_huge_text_is_refused_at_once() -> None:
     began = process_time()
 
     with pytest.raises(ValueError, match="Write a date"):
-        parse_moment("T " * 200_000)
+        parse_date_or_datetime("T " * 200_000)
 
     assert process_time() - began < 10  # a pattern that backtracks takes minutes
 
@@ -209,23 +220,23 @@ def test_any_text_is_parsed_or_refused_with_a_known_message(text: str) -> None:
 
 
 def test_the_default_window_begins_at_the_next_hour_and_lasts_seven_days() -> None:
-    window = resolve(None, None, zone("UTC"), NOW)
+    window = resolve(None, None, get_timezone("UTC"), NOW)
 
-    assert window == Window(minute("2026-11-23T09:00Z"), minute("2026-11-30T09:00Z"), zone("UTC"))
+    assert window == Window(minute("2026-11-23T09:00Z"), minute("2026-11-30T09:00Z"), get_timezone("UTC"))
 
 
 def test_next_hour_may_begin_now() -> None:
     hour = datetime(2026, 11, 23, 9, tzinfo=UTC)
 
-    assert next_hour(hour, zone("UTC")) == minute("2026-11-23T09:00Z")
-    assert next_hour(hour + timedelta(microseconds=1), zone("UTC")) == minute("2026-11-23T10:00Z")
+    assert next_full_hour(hour, get_timezone("UTC")) == minute("2026-11-23T09:00Z")
+    assert next_full_hour(hour + timedelta(microseconds=1), get_timezone("UTC")) == minute("2026-11-23T10:00Z")
 
 
 def test_end_defaults_to_seven_days_after_the_start() -> None:
-    window = resolve(date(2026, 3, 27), None, zone("Europe/Berlin"), NOW)
+    window = resolve(date(2026, 3, 27), None, get_timezone("Europe/Berlin"), NOW)
 
-    assert rfc3339(window.start, window.zone) == "2026-03-27T00:00:00+01:00"
-    assert rfc3339(window.end, window.zone) == "2026-04-03T00:00:00+02:00"
+    assert format_rfc3339(window.start, window.zone) == "2026-03-27T00:00:00+01:00"
+    assert format_rfc3339(window.end, window.zone) == "2026-04-03T00:00:00+02:00"
 
 
 @pytest.mark.parametrize(
@@ -243,9 +254,9 @@ def test_end_defaults_to_seven_days_after_the_start() -> None:
 def test_default_window_has_each_hour_once_except_at_clock_changes(
     name: str, now: str, exceptions: dict[int, int]
 ) -> None:
-    window = resolve(None, None, zone(name), datetime.fromisoformat(now))
+    window = resolve(None, None, get_timezone(name), datetime.fromisoformat(now))
 
-    minutes = Counter(quarter // 4 for quarter in quarters(zone(name), window.start, window.end))
+    minutes = Counter(quarter // 4 for quarter in quarters(get_timezone(name), window.start, window.end))
 
     assert {slot: minutes[slot] for slot in range(168) if minutes[slot] != 60} == exceptions
 
@@ -256,7 +267,7 @@ def test_default_window_lasts_seven_calendar_days(moment: Place, second: int) ->
 
     window = resolve(None, None, where, at(now * 60 + second))
 
-    assert window.start == next_hour(at(now * 60 + second), where)
+    assert window.start == next_full_hour(at(now * 60 + second), where)
     in_seven_days = shown(window.start, where) + timedelta(days=7)
     assert window.end == first_showing(in_seven_days, where, window.start + 7 * DAY)
 
@@ -277,7 +288,7 @@ def test_default_window_lasts_seven_calendar_days(moment: Place, second: int) ->
     ],
 )
 def test_next_hour_is_a_full_hour_of_local_time(name: str, now: str, hour: str) -> None:
-    assert rfc3339(next_hour(datetime.fromisoformat(now), zone(name)), zone(name)) == hour
+    assert format_rfc3339(next_full_hour(datetime.fromisoformat(now), get_timezone(name)), get_timezone(name)) == hour
 
 
 @given(moments, st.sampled_from([0, 0.000_001, 30, 59.5]))
@@ -287,7 +298,7 @@ def test_next_hour_matches_a_check_of_every_minute(moment: Place, seconds: float
     while shown(expected, where).minute:
         expected += 1
 
-    assert next_hour(at(now * 60) + timedelta(seconds=seconds), where) == expected
+    assert next_full_hour(at(now * 60) + timedelta(seconds=seconds), where) == expected
 
 
 @pytest.mark.parametrize(
@@ -309,17 +320,17 @@ def test_next_hour_matches_a_check_of_every_minute(moment: Place, seconds: float
     ],
 )
 def test_first_minute_of_skipped_and_repeated_local_times(name: str, wanted: str, meant: str) -> None:
-    assert rfc3339(first_minute(datetime.fromisoformat(wanted), zone(name)), zone(name)) == meant
+    assert format_rfc3339(from_local(datetime.fromisoformat(wanted), get_timezone(name)), get_timezone(name)) == meant
 
 
 @given(moments, st.integers(-70, 70))
-@example((zone("Pacific/Apia"), minute("2011-12-30T09:00Z")), 60)
-@example((zone("Africa/Monrovia"), minute("1972-01-07T00:30Z")), 20)
+@example((get_timezone("Pacific/Apia"), minute("2011-12-30T09:00Z")), 60)
+@example((get_timezone("Africa/Monrovia"), minute("1972-01-07T00:30Z")), 20)
 def test_first_minute_matches_a_check_of_every_minute(moment: Place, moved: int) -> None:
     where, about = moment
     wanted = shown(about, where).replace(second=0) + timedelta(minutes=moved)
 
-    assert first_minute(wanted, where) == first_showing(wanted, where, about)
+    assert from_local(wanted, where) == first_showing(wanted, where, about)
 
 
 @pytest.mark.parametrize(
@@ -336,22 +347,22 @@ def test_first_minute_matches_a_check_of_every_minute(moment: Place, moved: int)
     ],
 )
 def test_clock_changes_shorten_or_lengthen_a_day(name: str, start: str, end: str, hours: float) -> None:
-    window = resolve(parse_moment(start), parse_moment(end), zone(name), NOW)
+    window = resolve(parse_date_or_datetime(start), parse_date_or_datetime(end), get_timezone(name), NOW)
 
     assert (window.end - window.start) / 60 == hours
 
 
 def test_the_day_that_apia_skipped_is_an_empty_window() -> None:
     with pytest.raises(WindowError, match="later than start") as caught:
-        resolve(date(2011, 12, 30), date(2011, 12, 31), zone("Pacific/Apia"), NOW)
+        resolve(date(2011, 12, 30), date(2011, 12, 31), get_timezone("Pacific/Apia"), NOW)
 
     assert caught.value.field == "end"
 
 
 def test_window_is_narrowed_to_full_minutes() -> None:
-    start, end = parse_moment("2026-11-23T09:00:00.5Z"), parse_moment("2026-11-23T09:05:59.9Z")
+    start, end = parse_date_or_datetime("2026-11-23T09:00:00.5Z"), parse_date_or_datetime("2026-11-23T09:05:59.9Z")
 
-    window = resolve(start, end, zone("UTC"), NOW)
+    window = resolve(start, end, get_timezone("UTC"), NOW)
 
     assert (window.start, window.end) == (minute("2026-11-23T09:01Z"), minute("2026-11-23T09:05Z"))
 
@@ -367,7 +378,7 @@ def test_window_is_narrowed_to_full_minutes() -> None:
 )
 def test_an_empty_window_is_refused(start: str, end: str) -> None:
     with pytest.raises(WindowError, match=r"^The end must be later than start\.") as caught:
-        resolve(parse_moment(start), parse_moment(end), zone("UTC"), NOW)
+        resolve(parse_date_or_datetime(start), parse_date_or_datetime(end), get_timezone("UTC"), NOW)
 
     assert caught.value.field == "end"
 
@@ -383,14 +394,14 @@ def test_an_empty_window_is_refused(start: str, end: str) -> None:
 )
 def test_window_without_a_full_minute_has_its_own_error(start: str | None, end: str) -> None:
     with pytest.raises(WindowError, match=r"^There must be at least one full minute ") as caught:
-        resolve(parse_moment(start) if start else None, parse_moment(end), zone("UTC"), NOW)
+        resolve(parse_date_or_datetime(start) if start else None, parse_date_or_datetime(end), get_timezone("UTC"), NOW)
 
     assert caught.value.field == "end"
 
 
 def test_error_about_an_end_in_the_past_mentions_the_default_start() -> None:
     with pytest.raises(WindowError, match=re.escape("now (2026-11-23T10:00:00+01:00)")) as caught:
-        resolve(None, date(2026, 11, 1), zone("Europe/Berlin"), NOW)
+        resolve(None, date(2026, 11, 1), get_timezone("Europe/Berlin"), NOW)
 
     assert caught.value.field == "end"
 
@@ -406,24 +417,24 @@ def test_error_about_an_end_in_the_past_mentions_the_default_start() -> None:
     ],
 )
 def test_window_of_more_than_92_calendar_days_is_refused(name: str, start: str, last: str, too_late: str) -> None:
-    resolve(parse_moment(start), parse_moment(last), zone(name), NOW)
+    resolve(parse_date_or_datetime(start), parse_date_or_datetime(last), get_timezone(name), NOW)
 
     with pytest.raises(WindowError, match="at most 92 days") as caught:
-        resolve(parse_moment(start), parse_moment(too_late), zone(name), NOW)
+        resolve(parse_date_or_datetime(start), parse_date_or_datetime(too_late), get_timezone(name), NOW)
 
     assert caught.value.field == "end"
 
 
 def test_92_calendar_days_may_include_a_clock_change() -> None:
-    window = resolve(date(2026, 3, 1), date(2026, 6, 1), zone("Europe/Berlin"), NOW)
+    window = resolve(date(2026, 3, 1), date(2026, 6, 1), get_timezone("Europe/Berlin"), NOW)
 
     assert window.end - window.start == 92 * DAY - 60
 
 
 @pytest.mark.parametrize("name", ["UTC", "Pacific/Kiritimati", "Pacific/Marquesas"])
 def test_first_and_last_allowed_day_are_valid_in_every_time_zone(name: str) -> None:
-    first = resolve(date(1970, 1, 1), date(1970, 1, 2), zone(name), NOW)
-    last = resolve(date(2100, 12, 31), date(2101, 1, 1), zone(name), NOW)
+    first = resolve(date(1970, 1, 1), date(1970, 1, 2), get_timezone(name), NOW)
+    last = resolve(date(2100, 12, 31), date(2101, 1, 1), get_timezone(name), NOW)
 
     assert first.end - first.start == last.end - last.start == DAY
 
@@ -440,20 +451,20 @@ def test_first_and_last_allowed_day_are_valid_in_every_time_zone(name: str) -> N
 )
 def test_window_outside_of_the_allowed_years_is_refused(name: str, start: str, end: str, field: str) -> None:
     with pytest.raises(WindowError, match="between the years 1970 and 2100") as caught:
-        resolve(parse_moment(start), parse_moment(end), zone(name), NOW)
+        resolve(parse_date_or_datetime(start), parse_date_or_datetime(end), get_timezone(name), NOW)
 
     assert caught.value.field == field
 
 
 @given(moments)
-@example((zone("Africa/Monrovia"), minute("1971-06-01T00:00Z")))
+@example((get_timezone("Africa/Monrovia"), minute("1971-06-01T00:00Z")))
 def test_formatted_minute_is_parsed_as_the_same_minute(moment: Place) -> None:
     where, about = moment
-    text = rfc3339(about, where)
+    text = format_rfc3339(about, where)
 
     assert re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:00[+-]\d\d:\d\d", text)
     assert datetime.fromisoformat(text) == at(about * 60)
-    assert parse_moment(text) == at(about * 60)
+    assert parse_date_or_datetime(text) == at(about * 60)
 
 
 @given(moments)
@@ -463,15 +474,15 @@ def test_minute_is_formatted_in_local_time(moment: Place) -> None:
     # The offset of Monrovia until 1972 cannot be written in whole minutes.
     assume(time.second == 0)
 
-    assert local(about, where) == time
-    assert rfc3339(about, where)[:19] == time.isoformat()
+    assert to_local(about, where) == time
+    assert format_rfc3339(about, where)[:19] == time.isoformat()
 
 
 def test_time_is_formatted_in_utc_if_its_offset_has_seconds() -> None:
-    monrovia = zone("Africa/Monrovia")
+    monrovia = get_timezone("Africa/Monrovia")
 
-    assert rfc3339(minute("1971-06-01T00:00Z"), monrovia) == "1971-06-01T00:00:00+00:00"
-    assert local(minute("1971-06-01T00:00Z"), monrovia) == datetime.fromisoformat("1971-05-31T23:15:30")
+    assert format_rfc3339(minute("1971-06-01T00:00Z"), monrovia) == "1971-06-01T00:00:00+00:00"
+    assert to_local(minute("1971-06-01T00:00Z"), monrovia) == datetime.fromisoformat("1971-05-31T23:15:30")
 
 
 @pytest.mark.parametrize(
@@ -481,11 +492,11 @@ def test_days_follow_each_other_also_without_a_midnight(name: str) -> None:
     """In Cairo and Havana, clocks go forward at midnight; in Havana, they go back to it. Apia has left out a date."""
     for year in (2011, 2030):
         start, end = ((datetime(each, 1, 1, 12, tzinfo=UTC) - EPOCH) // MINUTE for each in (year, year + 1))
-        days = dict(list_days(zone(name), start, end))
+        days = dict(iter_whole_days(get_timezone(name), start, end))
 
         assert len(days) >= 363
         assert all(before[1] == after[0] for before, after in pairwise(days.values()))
-        assert all(span == span_day(day, zone(name)) for day, span in days.items())
+        assert all(span == get_day_bounds(day, get_timezone(name)) for day, span in days.items())
 
 
 @pytest.mark.parametrize("name", ["Etc/GMT+12", "America/Los_Angeles", "UTC", "Asia/Tokyo", "Pacific/Kiritimati"])
@@ -503,9 +514,9 @@ def test_bounds_of_a_request_cover_its_first_morning_and_last_evening_in_every_t
     name: str, start: date | None, end: date | None
 ) -> None:
     request = WindowRequest(start, end, NOW)
-    window = request.resolve(zone(name))
+    window = request.resolve(get_timezone(name))
 
-    earliest, latest = request.find_reach()
+    earliest, latest = request.get_bounds()
 
     assert earliest <= window.start
     assert window.end <= latest
@@ -513,6 +524,6 @@ def test_bounds_of_a_request_cover_its_first_morning_and_last_evening_in_every_t
 
 def test_bounds_of_a_request_with_two_times_are_exact() -> None:
     request = WindowRequest(datetime(2030, 1, 7, tzinfo=UTC), datetime(2030, 1, 8, tzinfo=UTC), NOW)
-    window = request.resolve(zone("UTC"))
+    window = request.resolve(get_timezone("UTC"))
 
-    assert request.find_reach() == (window.start, window.end)
+    assert request.get_bounds() == (window.start, window.end)

@@ -53,26 +53,26 @@ def database(name: str) -> Zone:
 
 
 def offset(name: str, second: int) -> float:
-    shift = datetime.fromtimestamp(second, timezones.zone(name)).utcoffset()
+    shift = datetime.fromtimestamp(second, timezones.get_timezone(name)).utcoffset()
     assert shift is not None
     return shift.total_seconds()
 
 
 def test_a_zone_is_found_by_its_iana_name() -> None:
-    kathmandu = timezones.zone("Asia/Kathmandu")
+    kathmandu = timezones.get_timezone("Asia/Kathmandu")
 
     assert kathmandu.key == "Asia/Kathmandu"
     assert kathmandu.utcoffset(datetime(2026, 11, 23, tzinfo=UTC)) == timedelta(hours=5, minutes=45)
 
 
 def test_default_is_utc() -> None:
-    assert timezones.zone(timezones.DEFAULT).key == "UTC"
+    assert timezones.get_timezone(timezones.DEFAULT_TIMEZONE).key == "UTC"
 
 
 def test_names_are_those_of_the_tzdata_package_except_factory() -> None:
     listed = importlib.resources.files("tzdata").joinpath("zones").read_text().split()
 
-    assert timezones.names() == set(listed) - {"Factory"}
+    assert timezones.get_timezone_names() == set(listed) - {"Factory"}
     assert len(listed) > 500
 
 
@@ -113,7 +113,7 @@ def test_the_database_of_the_operating_system_is_not_read() -> None:
 )
 def test_unknown_name_is_refused(name: str) -> None:
     with pytest.raises(ValueError, match="is not an IANA time zone"):
-        timezones.zone(name)
+        timezones.get_timezone(name)
 
 
 @pytest.mark.parametrize(
@@ -141,18 +141,18 @@ def test_unknown_name_is_refused(name: str) -> None:
 )
 def test_error_about_a_city_or_a_typo_suggests_the_iana_name(typed: str, meant: str) -> None:
     with pytest.raises(ValueError, match=re.escape(f"'{typed}'")) as caught:
-        timezones.zone(typed)
+        timezones.get_timezone(typed)
 
     assert str(caught.value).endswith(f" Did you mean '{meant}'?")
 
 
 ABBREVIATIONS = {
     abbreviation
-    for name in timezones.names()
+    for name in timezones.get_timezone_names()
     for year in range(1970, 2031, 5)
     for month in (1, 7)
-    if (abbreviation := datetime(year, month, 1, tzinfo=timezones.zone(name)).tzname())
-    and abbreviation not in timezones.names()
+    if (abbreviation := datetime(year, month, 1, tzinfo=timezones.get_timezone(name)).tzname())
+    and abbreviation not in timezones.get_timezone_names()
 }
 
 
@@ -163,12 +163,12 @@ def test_abbreviations_offsets_and_nonsense_get_no_suggestion() -> None:
     assert {"CEST", "MSK", "WEST", "BST", "PDT"} <= ABBREVIATIONS
     for name in [*ABBREVIATIONS, *map(str.lower, ABBREVIATIONS - {"UTC"}), *offsets, *long_offsets, "qqqqqqqq"]:
         with pytest.raises(ValueError, match=f"^{re.escape(repr(name))} is not .* IANA name of a place, such as "):
-            timezones.zone(name)
+            timezones.get_timezone(name)
 
 
 def test_long_name_is_truncated_in_the_error() -> None:
     with pytest.raises(ValueError, match="is not an IANA time zone") as caught:
-        timezones.zone("x" * 1_000_000)
+        timezones.get_timezone("x" * 1_000_000)
 
     assert len(str(caught.value)) < 200
 
@@ -177,7 +177,7 @@ def test_parsed_database_matches_zoneinfo() -> None:
     assert Change(323830800, 3600, 7200) in database("Europe/Berlin").changes
     assert Change(1325239200, -36000, 50400) in database("Pacific/Apia").changes
     assert database("Australia/Lord_Howe").rule == "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0"
-    for name in timezones.names():
+    for name in timezones.get_timezone_names():
         for change in database(name).changes:
             if change.at >= 0:
                 assert (offset(name, change.at - 1), offset(name, change.at)) == (change.before, change.after)
@@ -187,7 +187,7 @@ def test_no_zone_changes_its_offset_twice_within_a_day_since_1970() -> None:
     """offsets() checks each day once, so it would miss a change that is undone before the next check."""
     too_close = [
         (name, first, second)
-        for name in timezones.names()
+        for name in timezones.get_timezone_names()
         for first, second in pairwise(database(name).changes)
         if second.at >= 0 and second.at - first.at < DAY_SECONDS
     ]
@@ -196,7 +196,7 @@ def test_no_zone_changes_its_offset_twice_within_a_day_since_1970() -> None:
 
 
 def test_rules_have_two_changes_a_year_that_are_months_apart() -> None:
-    rules = sorted({database(name).rule for name in timezones.names() if "," in database(name).rule})
+    rules = sorted({database(name).rule for name in timezones.get_timezone_names() if "," in database(name).rule})
 
     assert len(rules) > 20
     for rule in rules:
@@ -209,7 +209,7 @@ def test_rules_have_two_changes_a_year_that_are_months_apart() -> None:
 def test_no_rule_changes_the_offset_within_a_day_of_the_last_change() -> None:
     too_early = [
         name
-        for name in timezones.names()
+        for name in timezones.get_timezone_names()
         if "," in database(name).rule
         for last in [max(database(name).last, 0)]
         if len({offset(name, second) for second in range(last, last + DAY_SECONDS, 60)}) > 1

@@ -66,7 +66,7 @@ def who_is(page: Page) -> str:
 
 def ask_who(service: Service, token: str) -> requests.Response:
     """Send an access token of the provider."""
-    return requests.get(f"{service.url}/me", headers={bearer.HEADER: f"Bearer {token}"}, timeout=30)
+    return requests.get(f"{service.url}/me", headers={bearer.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
 
 
 def store(*emails: str) -> None:

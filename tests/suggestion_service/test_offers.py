@@ -11,7 +11,7 @@ import requests
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from common.domain.timezones import EPOCH, MINUTE, first_minute, rfc3339, zone
+from common.domain.timezones import EPOCH, MINUTE, format_rfc3339, from_local, get_timezone
 from common.domain.week import DAYS
 from tests.support.contract import CheckedClient
 from tests.support.people import ALWAYS, email, store
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.long
 ZONES = ["Europe/Berlin", "America/New_York", "Australia/Lord_Howe"]
 PEOPLE, ROOMS = [email(name) for name in ("ann", "ben", "cleo")], [email(name) for name in ("red", "blue", "old")]
 CHANGES = ["2030-03-09", "2030-03-30", "2030-04-06"]  # before the clocks change in each zone
-BERLIN = zone("Europe/Berlin")
+BERLIN = get_timezone("Europe/Berlin")
 QUARTER = timedelta(minutes=15)
 OFFICES = 15  # each takes some dozens of requests
 
@@ -82,11 +82,11 @@ def test_meeting_is_offered_if_it_can_be_booked(users: Any, availability: Any, s
     offers = office.ask(attendees=PEOPLE, duration=minutes, step=15, align=15, limit=500, **window, **common)
     offered = {each["start"] for each in offers}
 
-    first, last = (first_minute(day + timedelta(days=number), BERLIN) for number in (0, 3))
+    first, last = (from_local(day + timedelta(days=number), BERLIN) for number in (0, 3))
     begins = [*range(first, last - minutes + 1, 15)]
     chosen = [(datetime.fromisoformat(each) - EPOCH) // MINUTE for each in offered]
     for begin in random.sample(begins, 8) + random.sample(chosen, min(len(chosen), 4)):
-        time = {"start": rfc3339(begin, BERLIN), "end": rfc3339(begin + minutes, BERLIN)}
+        time = {"start": format_rfc3339(begin, BERLIN), "end": format_rfc3339(begin + minutes, BERLIN)}
         name = random.choice(["own", "new"]) if "booking" in common else "new"
         booked = office.book(name, time, PEOPLE, **common)
         assert booked.ok == (time["start"] in offered), (time, booked.text)

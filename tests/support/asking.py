@@ -6,7 +6,7 @@ monkey.patch_all()
 
 import sys
 
-from common.api.exceptions import Problem
+from common.api.exceptions import APIProblem
 from common.server.client import ServiceClient
 
 
@@ -14,7 +14,7 @@ def main(url: str, seconds: str) -> None:
     """Print the response, or the type and detail of the problem."""
     try:
         sys.stdout.write(str(ServiceClient("neighbour", url, float(seconds)).ask("POST", "/question", {})))
-    except Problem as problem:
+    except APIProblem as problem:
         sys.stdout.write(f"{type(problem).__name__}: {problem.detail}")
 
 

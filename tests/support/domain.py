@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 from hypothesis import strategies as st
 
-from common.domain.timezones import zone
+from common.domain.timezones import get_timezone
 
 # Offsets with quarters and halves of an hour, and one with seconds. Clock changes of half an hour, at midnight,
 # a minute past it, and not on the hour; a skipped day; two changes within a week.
@@ -145,7 +145,7 @@ def meetings(
 @cache
 def changes(name: str) -> tuple[int, ...]:
     """Return the minutes at which the UTC offset of a zone changes, in all supported years."""
-    where = zone(name)
+    where = get_timezone(name)
     found = []
     for before in range(FIRST_MINUTE, LAST_MINUTE - DAY, DAY):
         low, high = before, before + DAY
@@ -165,7 +165,7 @@ def _offset(at: int, where: ZoneInfo) -> object:
 def changing_clocks(draw: st.DrawFn, names: Sequence[str] = ZONES) -> tuple[ZoneInfo, int]:
     """Draw a zone and a minute at which its clocks change. If they never do, draw the start of a year."""
     name = draw(st.sampled_from(names))
-    return zone(name), draw(st.sampled_from(changes(name)) if changes(name) else year_ends())
+    return get_timezone(name), draw(st.sampled_from(changes(name)) if changes(name) else year_ends())
 
 
 def year_ends() -> st.SearchStrategy[int]:
@@ -195,7 +195,7 @@ def questions(draw: st.DrawFn, max_days: int = 10) -> tuple[list[Someone], int, 
     """Draw one to five people, and a window that usually contains, touches or just misses a clock change."""
     where, change = draw(changing_clocks())
     near = draw(st.sets(st.sampled_from(ZONES), min_size=1, max_size=3))
-    others = st.sampled_from([where, *map(zone, sorted(near))])
+    others = st.sampled_from([where, *map(get_timezone, sorted(near))])
     zones = [where] + [draw(others) for _ in range(draw(st.sampled_from(range(5))))]
     sizes = [draw(st.sampled_from([SLOTS, QUARTERS])) for _ in zones]
     length = draw(st.sampled_from(range(max_days))) * DAY + draw(st.integers(1, DAY))

@@ -45,7 +45,10 @@ LUNCH: dict[str, Any] = {
 def before_load_schema(context: HookContext, raw_schema: dict[str, Any]) -> None:
     """Add what the descriptions say: many generators of clients could not read it in the schemas."""
     schemas = raw_schema["components"]["schemas"]
-    schemas["TimeZone"]["enum"] = ["UTC", *sorted(timezones.names())[::50]]  # all of them would take too long
+    schemas["TimeZone"]["enum"] = [
+        "UTC",
+        *sorted(timezones.get_timezone_names())[::50],
+    ]  # all of them would take too long
     schemas["Moment"]["pattern"] = _MOMENT
     schemas.get("NewAnswer", {}).update(_ANSWER)
     for call in (call for calls in raw_schema["paths"].values() for call in calls.values() if isinstance(call, dict)):
@@ -176,8 +179,12 @@ def _mend_window(values: dict[str, Any]) -> None:
     if not all(isinstance(text, str) and not _TIME_OF_DAY.fullmatch(text) for text in texts):
         return
     try:
-        start, end = (window.parse_moment(values[name]) if name in values else None for name in ("start", "end"))
-        window.resolve(start, end, timezones.zone(values.get("timezone", timezones.DEFAULT)), datetime.now(UTC))
+        start, end = (
+            window.parse_date_or_datetime(values[name]) if name in values else None for name in ("start", "end")
+        )
+        window.resolve(
+            start, end, timezones.get_timezone(values.get("timezone", timezones.DEFAULT_TIMEZONE)), datetime.now(UTC)
+        )
     except ValueError:
         values |= {"start": "2030-01-07", "end": "2030-01-14T12:00:00+05:45"}
 

@@ -8,7 +8,7 @@ import jsonschema_rs
 import yaml
 from rest_framework.test import APIClient
 
-from common.server.additions import find_additions
+from common.server.additions import get_optional_apps
 
 FOLDER = Path(__file__).parent.parent
 RENEW = "If the change is intended, run `make schemas` and review the diff."
@@ -18,7 +18,7 @@ def check_golden(service: str) -> None:
     """Check that the served document equals the committed one. Without additions, it is a part of that."""
     golden = FOLDER / service / "openapi.yml"
     served = APIClient().get("/schema").content.decode()
-    if find_additions(service):
+    if get_optional_apps(service):
         assert served == golden.read_text(), f"{golden.relative_to(FOLDER.parent)} is out of date. {RENEW}"
     else:
         assert yaml.safe_load(served)["paths"].keys() <= yaml.safe_load(golden.read_text())["paths"].keys()

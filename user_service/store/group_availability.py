@@ -5,12 +5,12 @@ from http import HTTPStatus
 from operator import itemgetter
 from typing import NamedTuple
 
-from common.api.exceptions import Problem
-from common.domain.completeness import Known
+from common.api.exceptions import APIProblem
+from common.domain.completeness import CalendarSyncStatus
 from common.domain.intervals import CompactIntervals, Intervals, unpack_between
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.server.pauses import yield_often
-from common.server.turns import take_turn
+from common.server.turns import acquire_heavy_request_permit
 from user_service.models.user import Sharing, read_record
 from user_service.store import keys
 from user_service.store.connection import fetch_many as fetch_values
@@ -47,7 +47,7 @@ class Availability(NamedTuple):
     name: str
     overrides: Mapping[str, str]
     busy: CompactIntervals | Intervals
-    calendars: Known | None
+    calendars: CalendarSyncStatus | None
     id: str
 
 
@@ -75,11 +75,13 @@ def fetch_many(emails: Sequence[str], start: int = 0, end: int = 0) -> tuple[lis
             busy = unpack_between(stored["busy"], start, end)
             room -= len(busy)
             if room < 0:
-                raise Problem(_TOO_MUCH_BUSY_TIME, "too-much-busy-time", HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+                raise APIProblem(_TOO_MUCH_BUSY_TIME, "too-much-busy-time", HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
             if room < MAX_BUSY_INTERVALS - SMALL_BUSY_INTERVALS:
-                take_turn()
-        summary = {name: value for name, value in stored.get("calendars", {}).items() if name in Known._fields}
-        known, user_id = Known(**summary) if summary else None, stored.get("id", "")
+                acquire_heavy_request_permit()
+        summary = {
+            name: value for name, value in stored.get("calendars", {}).items() if name in CalendarSyncStatus._fields
+        }
+        known, user_id = CalendarSyncStatus(**summary) if summary else None, stored.get("id", "")
         availabilities.append(Availability._make((email, *_PLAIN(stored), overrides, busy, known, user_id)))
     return availabilities, unknown
 

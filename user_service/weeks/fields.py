@@ -12,19 +12,21 @@ from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.api.serializers import ChoiceField, Errors, ListField, StrictSerializer, check_order, described
+from common.api.serializers import ChoiceField, Errors, ListField, StrictSerializer, described, get_order_errors
 from common.domain import week
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.week import DAYS
-from common.domain.window import FIRST_YEAR, LAST_YEAR, parse_moment
+from common.domain.window import FIRST_YEAR, LAST_YEAR, parse_date_or_datetime
 
 MAX_WEEK_INTERVALS = 1000
 # The minutes of all valid years, in any time zone.
 FIRST_MINUTE, LAST_MINUTE = -2 * DAY // MINUTE, (datetime(LAST_YEAR + 2, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
-TIMES = {week.format_time(quarter): quarter for quarter in range(week.QUARTERS + 1)}
-MIDNIGHT = week.format_time(week.QUARTERS)
+TIMES = {week.format_time(quarter): quarter for quarter in range(week.QUARTERS_PER_DAY + 1)}
+MIDNIGHT = week.format_time(week.QUARTERS_PER_DAY)
 FOR_A_NIGHT = f"For a night, send two intervals: until {MIDNIGHT}, and from 00:00 on the next day."
-GRID_HELP = f"{len(week.DAYS)} rows, Monday first, of {week.HOURS} hours: 1 if the whole hour is available, else 0."
+GRID_HELP = (
+    f"{len(week.DAYS)} rows, Monday first, of {week.HOURS_PER_DAY} hours: 1 if the whole hour is available, else 0."
+)
 # No fixed length: generators for TypeScript would turn the array into a tuple.
 _ROW = {"type": "array", "items": {"type": "integer", "minimum": 0, "maximum": 1}}
 _CLOCK = r"(\d{1,2})(?:(?:[:.]|\s*(?:h|uhr)\s*)(\d\d)(?::00)?)?(?:\s*(?:h|uhr)\b)?\s*(?:([ap])\.?m\.?)?"
@@ -111,7 +113,7 @@ class GridField(serializers.ListField):
     """A week as 7 rows of 24 hours. One function reads it: 168 fields would take ten times as long."""
 
     code = "invalid_grid"
-    find_faults: Callable[[Any], Iterable[tuple[str, str]]] = staticmethod(week.grid_faults)
+    find_faults: Callable[[Any], Iterable[tuple[str, str]]] = staticmethod(week.get_grid_errors)
     read: Callable[[Any], int] = staticmethod(week.from_grid)
 
     def run_validation(self, data: Any = serializers.empty) -> Any:
@@ -130,7 +132,7 @@ class RowField(GridField):
     """A day as 24 hours."""
 
     code = "invalid_row"
-    find_faults = staticmethod(week.row_faults)
+    find_faults = staticmethod(week.get_row_errors)
     read = staticmethod(lambda row: week.from_grid([row]))
 
 
@@ -172,7 +174,7 @@ class DateField(serializers.CharField):
 
     def to_internal_value(self, data: Any) -> date:  # type: ignore[override]
         try:
-            day = parse_moment(data) if isinstance(data, str) else None
+            day = parse_date_or_datetime(data) if isinstance(data, str) else None
         except ValueError:
             day = None
         if day is None or isinstance(day, datetime) or day.year > LAST_YEAR:
@@ -188,7 +190,7 @@ class IntervalSerializer(StrictSerializer):
     end = EndField(help_text="Exclusive, and later than `start`. 24:00 ends a day.")
 
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
-        return check_order(values, hint=FOR_A_NIGHT)
+        return get_order_errors(values, hint=FOR_A_NIGHT)
 
 
 class IntervalsField(ListField):

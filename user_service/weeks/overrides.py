@@ -13,10 +13,10 @@ from rest_framework.exceptions import ErrorDetail, NotFound, ValidationError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api.emails import normal_email
+from common.api.emails import normalize_email
 from common.api.exceptions import Conflict
-from common.api.openapi import EMAIL, no_content, versioned, with_examples
-from common.api.serializers import ChoiceField, Errors, ListField, StrictSerializer, make_optional, read_part
+from common.api.openapi import EMAIL_PARAMETER, no_content, with_etag, with_examples
+from common.api.serializers import ChoiceField, Errors, ListField, StrictSerializer, make_optional, validate_path_param
 from common.api.views import ServiceView, check_preconditions
 from common.domain import week
 from user_service.access.callers import SELF, WRITE_USERS
@@ -87,7 +87,7 @@ class NewOverrideSerializer(FreeTimeSerializer):
     alternatives = ("intervals", "row")
 
     intervals = DayIntervalsField(
-        required=False, max_length=week.QUARTERS, help_text="An empty list means unavailable all day."
+        required=False, max_length=week.QUARTERS_PER_DAY, help_text="An empty list means unavailable all day."
     )
     row = RowField(required=False, help_text="24 hours: 1 if the whole hour is available, else 0.")
 
@@ -189,7 +189,7 @@ def group_dates(dates: Iterable[date]) -> list[list[date]]:
     return [[day for _, day in run] for _, run in runs]
 
 
-@versioned(EMAIL)
+@with_etag(EMAIL_PARAMETER)
 class OverridesView(ServiceView):
     """The overrides of a user."""
 
@@ -205,7 +205,7 @@ class OverridesView(ServiceView):
     def get(self, request: Request, email: str) -> Response:
         """List a user's overrides, sorted by date."""
         bounds = self.validate_query()
-        user = users.get(normal_email(email))
+        user = users.get(normalize_email(email))
         return _respond(user, lambda day: bounds.get("from", day) <= day <= bounds.get("to", day))
 
     @extend_schema(operation_id="replace_overrides", responses=OverridesSerializer)
@@ -224,7 +224,7 @@ class OverridesView(ServiceView):
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
-@versioned(EMAIL, _DATE)
+@with_etag(EMAIL_PARAMETER, _DATE)
 class OverrideView(ServiceView):
     """The override of one date."""
 
@@ -235,7 +235,7 @@ class OverrideView(ServiceView):
     @extend_schema(operation_id="replace_override", responses=dict.fromkeys((200, 201), OverridesSerializer))
     def put(self, request: Request, email: str, date: str) -> Response:
         """Set the override of a date."""
-        day, free = read_part("date", DateField(), date), self.validate_body()["free"]
+        day, free = validate_path_param("date", DateField(), date), self.validate_body()["free"]
         user, existed = _change(request, email, replace_dates(day, day, free), day)
         response = _respond(user, lambda each: each == day)
         response.status_code = HTTPStatus.OK if existed else HTTPStatus.CREATED
@@ -244,7 +244,7 @@ class OverrideView(ServiceView):
     @extend_schema(operation_id="delete_override", responses=_DELETED)
     def delete(self, request: Request, email: str, date: str) -> Response:
         """Delete the override of a date."""
-        day = read_part("date", DateField(), date)
+        day = validate_path_param("date", DateField(), date)
         _change(request, email, remove_dates(day, day), day)
         return Response(status=HTTPStatus.NO_CONTENT)
 
@@ -260,7 +260,7 @@ def _change(request: Request, email: str, edit: Edit, day: date | None = None) -
         if request.method == "DELETE" and not exists:
             raise NotFound(f"There is no override for {day}.")
 
-    user = edit_overrides(normal_email(email), edit, check)
+    user = edit_overrides(normalize_email(email), edit, check)
     return user, exists
 
 

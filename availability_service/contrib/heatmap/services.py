@@ -10,9 +10,9 @@ from typing import Any, NamedTuple
 from django.utils.translation import gettext
 
 from availability_service.domain import slot_changes
-from common.domain.group import People, Quorum, Segment, are_enough
-from common.domain.intervals import offsets
-from common.domain.timezones import local, rfc3339
+from common.domain.group import AttendeeIndex, Quorum, Segment, meets_quorums
+from common.domain.intervals import get_utc_offsets
+from common.domain.timezones import format_rfc3339, to_local
 from common.domain.window import Window
 from common.scheduling.formatting import name_people
 from common.scheduling.models import CommonTime
@@ -43,7 +43,7 @@ class HourSegment(NamedTuple):
     partly: int
     quorum_minutes: int
 
-    def count_minutes(self, people: People, chosen: int) -> Counter[str]:
+    def count_minutes(self, people: AttendeeIndex, chosen: int) -> Counter[str]:
         """Return for how many minutes each of the `chosen` people is available, by email."""
         minutes: Counter[str] = Counter()
         for start, end, present in self.segments:
@@ -73,7 +73,7 @@ def split_into_hours(
 
     There are no gaps, unless only what is `within` the hours of an event is wanted.
     """
-    starts = [minute for minute, _ in slot_changes(offsets(window.zone, window.start, window.end))]
+    starts = [minute for minute, _ in slot_changes(get_utc_offsets(window.zone, window.start, window.end))]
     edges = list(chain.from_iterable([(window.start, window.end)] if within is None else within))
     pieces = yield_often(_cut(segments, sorted({*starts, *edges, window.end})))
     return [_hour(inside, quorums) for inside in pieces if bisect_right(edges, inside[0].start) % 2]
@@ -99,7 +99,7 @@ def _hour(inside: tuple[Segment, ...], quorums: Sequence[Quorum]) -> HourSegment
     for segment in inside:
         throughout &= segment.present
         ever |= segment.present
-        if are_enough(segment.present, quorums):
+        if meets_quorums(segment.present, quorums):
             together += segment.end - segment.start
     return HourSegment(inside[0].start, inside[-1].end, inside, throughout, ever & ~throughout, together)
 
@@ -142,9 +142,11 @@ def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
 
     groups: dict[Any, str] = {}
     days = []
-    for _, group in yield_often(groupby(heatmap.hours, key=lambda hour: local(hour.start, zone).date())):
+    for _, group in yield_often(groupby(heatmap.hours, key=lambda hour: to_local(hour.start, zone).date())):
         hours = list(group)
-        sides = [[datetime.fromisoformat(rfc3339(side, zone)) for side in (hour.start, hour.end)] for hour in hours]
+        sides = [
+            [datetime.fromisoformat(format_rfc3339(side, zone)) for side in (hour.start, hour.end)] for hour in hours
+        ]
         offsets = {time.utcoffset() for times in sides for time in times}
         clock = "" if len(offsets) == 1 else " (%Z)"
         cells = []

@@ -44,4 +44,4 @@ def get_visitor_email(request: HttpRequest) -> str:
 def get_visitor_timezone(request: HttpRequest) -> str:
     """Return the name of the visitor's time zone, or "" if it is unknown. Some browsers report Etc/Unknown."""
     name = request.COOKIES.get(TIMEZONE_COOKIE) or request.COOKIES.get(_LEGACY_TIMEZONE_COOKIE, "")
-    return name if name in timezones.names() else ""
+    return name if name in timezones.get_timezone_names() else ""

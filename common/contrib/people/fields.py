@@ -7,7 +7,7 @@ from typing import Any, cast
 from django import forms
 from rest_framework.exceptions import ValidationError
 
-from common.api.emails import INVISIBLE, EmailListField
+from common.api.emails import INVISIBLE_CHARACTERS, EmailListField
 from common.api.serializers import MAX_BODY_BYTES
 from common.contrib.people.widgets import MultiEmailInput
 
@@ -33,7 +33,7 @@ def split_addresses(text: str) -> list[str]:
     Commas, semicolons, spaces and line breaks separate addresses. `Ann Albers <ann@example.org>` (RFC 5322) works too.
     The display name may contain a comma if it is quoted or if, as in Outlook, semicolons separate the entries.
     """
-    tokens = list(_TOKEN.finditer(INVISIBLE.sub("", text)))
+    tokens = list(_TOKEN.finditer(INVISIBLE_CHARACTERS.sub("", text)))
     has_semicolons = any(token["delimiter"] == ";" for token in tokens)
     delimiters = ";\n" if has_semicolons else ",\n"
     addresses: list[str] = []

@@ -12,7 +12,7 @@ from django.http import QueryDict
 from django.utils.translation import gettext, gettext_lazy, gettext_noop
 from rest_framework.exceptions import APIException, Throttled, ValidationError
 
-from common.api.exceptions import Conflict, Problem, list_errors
+from common.api.exceptions import APIProblem, Conflict, flatten_errors
 from common.api.serializers import StrictSerializer, validate
 from common.contrib.people.fields import MultiEmailField
 from common.contrib.people.widgets import DateInput, LastDayInput, TimeZoneSelect
@@ -79,7 +79,7 @@ class SerializerForm(forms.Form):
         except ConfirmationRequired as exc:
             self.confirmation_prompt = str(exc.detail)
             self.status = exc.status_code
-        except (Problem, Throttled) as exc:
+        except (APIProblem, Throttled) as exc:
             field = (self.taken or self.conflict_fields).get(type(exc))
             self.has_conflict = field is not None
             self.add_error(field, format_exception(exc))
@@ -97,7 +97,7 @@ class SerializerForm(forms.Form):
     def add_api_errors(self, exc: ValidationError) -> None:
         """Add the errors of a serializer to the matching form fields, unless these already have errors."""
         messages_by_field: dict[str | None, list[str]] = {}
-        for error in list_errors(exc.detail):
+        for error in flatten_errors(exc.detail):
             field = self._get_form_field_name(error["field"])
             messages_by_field.setdefault(field, []).append(self.get_error_message(error))
         for field, messages in messages_by_field.items():
@@ -173,7 +173,7 @@ class AvailabilityQueryForm(SerializerForm):
         super().__init__(*args, **kwargs)
         self.api_params: dict[str, Any] = {}  # the input of the serializer: the fields that are not empty
         self.validated_data: dict[str, Any] = {}  # its output
-        if self["timezone"].value() not in timezones.names():
+        if self["timezone"].value() not in timezones.get_timezone_names():
             self.fields["timezone"].widget.attrs["data-own-zone"] = True
 
     @classmethod
@@ -214,7 +214,7 @@ class AvailabilityQueryForm(SerializerForm):
             else:  # the widget derived the day from `end`, which may be more precise
                 self.api_params["end"] = self.data["end"]
         # A script selects the browser's time zone. Without JavaScript, times are in UTC.
-        data = {"timezone": timezones.DEFAULT, **self.api_params}
+        data = {"timezone": timezones.DEFAULT_TIMEZONE, **self.api_params}
         self.validated_data = self.validate_with(self.serializer or self.serializer_class, data)
 
     def get_error_message(self, error: Mapping[str, str]) -> str:

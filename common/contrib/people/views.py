@@ -8,7 +8,7 @@ from urllib.parse import urlencode, urljoin
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 
-from common.api.exceptions import Problem, find_wait
+from common.api.exceptions import APIProblem, get_retry_after
 from common.contrib.people.forms import (
     MAX_QUERY_STRING_LENGTH,
     AvailabilityQueryForm,
@@ -17,7 +17,7 @@ from common.contrib.people.forms import (
     encode_params,
 )
 from common.scheduling.models import Question
-from common.server.middleware import SELF, protect
+from common.server.middleware import CSP_SELF, set_security_headers
 from common.web.links import NEXT_PARAM, get_page_url, get_public_origins
 from common.web.views import PageView, format_exception
 
@@ -49,7 +49,7 @@ class AvailabilityQueryView(PageView):
         context |= {"question": query_string, "address": context["share_url"]}  # BRIDGE: query_string, share_url
         try:
             context.update(self._run_query(form))
-        except Problem as exc:
+        except APIProblem as exc:
             return self._render_problem(form, exc)
         return self.render_to_response(context)
 
@@ -71,7 +71,7 @@ class AvailabilityQueryView(PageView):
         query = form.query
         try:
             return self.get_result_context(form, query)
-        except Problem as exc:
+        except APIProblem as exc:
             unknown_attendees = exc.extra.get("unknown_attendees", [])
             reduced_query = query.without(set(unknown_attendees))
             can_meet = reduced_query.attendees and len(reduced_query.all_attendees) >= MIN_MEETING_SIZE
@@ -84,8 +84,8 @@ class AvailabilityQueryView(PageView):
         context.update(self.get_result_context(form, reduced_query))
         return context
 
-    def _render_problem(self, form: AvailabilityQueryForm, exc: Problem) -> HttpResponse:
-        retry_after = find_wait(exc)
+    def _render_problem(self, form: AvailabilityQueryForm, exc: APIProblem) -> HttpResponse:
+        retry_after = get_retry_after(exc)
         problem = {"status": exc.status_code, "detail": format_exception(exc), "wait": retry_after, **exc.extra}
         headers = {"Retry-After": str(retry_after)} if retry_after else {}
         context = build_error_context(self.request, form, problem)
@@ -126,5 +126,5 @@ def render_cross_service_form(
 ) -> HttpResponse:
     """Render a page whose form may redirect to another service: browsers apply CSP `form-action` to redirects too."""
     response = render(request, template_name, context, status=status)
-    protect(response, forms=" ".join([SELF, *get_public_origins(request)]))
+    set_security_headers(response, forms=" ".join([CSP_SELF, *get_public_origins(request)]))
     return response

@@ -9,11 +9,11 @@ from django.http import QueryDict
 
 from common.domain import timezones
 from common.domain.timezones import DAY, MINUTE
-from common.domain.window import parse_moment
+from common.domain.window import parse_date_or_datetime
 
 _AREAS = {"Africa", "America", "Antarctica", "Arctic", "Asia", "Atlantic", "Australia", "Europe", "Indian", "Pacific"}
 # Excludes names such as EST, which has no daylight saving time.
-_GEOGRAPHIC_TIMEZONES = frozenset(name for name in timezones.names() if name.partition("/")[0] in _AREAS)
+_GEOGRAPHIC_TIMEZONES = frozenset(name for name in timezones.get_timezone_names() if name.partition("/")[0] in _AREAS)
 
 
 class DateInput(forms.DateInput):
@@ -33,7 +33,7 @@ class LastDayInput(DateInput):
         if name in data or not raw_end:
             return data.get(name, "")
         try:
-            end = parse_moment(raw_end, may_be_local=True)
+            end = parse_date_or_datetime(raw_end, allow_naive=True)
         except ValueError:
             return raw_end
         last_day = (end - MINUTE).date() if isinstance(end, datetime) else end - DAY
@@ -47,10 +47,10 @@ class TimeZoneSelect(forms.Select):
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         context = super().get_context(name, value, attrs)
-        selected = {tz_name for tz_name in context["widget"]["value"] if tz_name in timezones.names()}
-        tz_names = sorted((_GEOGRAPHIC_TIMEZONES | selected) - {timezones.DEFAULT})
+        selected = {tz_name for tz_name in context["widget"]["value"] if tz_name in timezones.get_timezone_names()}
+        tz_names = sorted((_GEOGRAPHIC_TIMEZONES | selected) - {timezones.DEFAULT_TIMEZONE})
         # Browsers preselect the first option.
-        context["widget"]["timezones"] = [timezones.DEFAULT, *tz_names]
+        context["widget"]["timezones"] = [timezones.DEFAULT_TIMEZONE, *tz_names]
         return context
 
 

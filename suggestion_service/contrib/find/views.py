@@ -16,7 +16,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework.settings import api_settings
 
 from common.api import calendars
-from common.api.meeting_fields import MAX_MINUTES
+from common.api.meeting_fields import MAX_DURATION_MINUTES
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.fields import split_addresses
 from common.contrib.people.forms import (
@@ -28,7 +28,7 @@ from common.contrib.people.forms import (
 from common.contrib.people.views import AvailabilityQueryView
 from common.domain import timezones
 from common.domain.group import Segment
-from common.domain.timezones import DAY, local, next_hour, rfc3339
+from common.domain.timezones import DAY, format_rfc3339, next_full_hour, to_local
 from common.scheduling.formatting import explain, explain_blockers, explain_calendars, join_names, name_people
 from common.scheduling.models import Question, SettledQuestion
 from common.scheduling.views import MAX_ATTENDEES_IN_QUERY
@@ -75,7 +75,7 @@ class FindForm(AvailabilityQueryForm):
     duration = forms.IntegerField(
         label=gettext_lazy("How many minutes?"),
         min_value=1,
-        max_value=MAX_MINUTES,
+        max_value=MAX_DURATION_MINUTES,
         required=False,
         widget=forms.NumberInput(attrs={"inputmode": "numeric", "list": "durations", "autocomplete": "off"}),
     )
@@ -121,7 +121,7 @@ class FindForm(AvailabilityQueryForm):
         super().clean()
         if not self.errors:
             window = self.values["window"]
-            start = max(window.start, next_hour(timezone.now(), window.zone))
+            start = max(window.start, next_full_hour(timezone.now(), window.zone))
             if start < window.end:
                 self.values["window"] = replace(window, start=start)
             else:
@@ -162,7 +162,7 @@ class FindView(AvailabilityQueryView):
         language, own = get_page_language(self.request), get_visitor_timezone(self.request)
         answer = describe_answer(form, suggestions, self.find_own_email(), language)
         shown = suggestions.group.question.window.zone
-        zone = timezones.zone(own) if own else shown
+        zone = timezones.get_timezone(own) if own else shown
         times = [[format_slot(each[:2], clock, language) for clock in (shown, zone)] for each in suggestions.meetings]
         own_times = ["" if asked == here else here for asked, here in times]
         return answer | {"stretches": list(zip(answer["stretches"], own_times, strict=True)), "own_zone": own}
@@ -179,9 +179,9 @@ def describe_answer(form: AvailabilityQueryForm, suggestions: Suggestions, own: 
         "criteria": suggestions.criteria,
         "people": join_names([*name_people(question.attendees, names).values()]),
         "optional": join_names([*name_people(question.optional_attendees, names).values()] or [""]),
-        "start": local(window.start, window.zone),
-        "end": local(window.end, window.zone),
-        "last_day": local(window.end - 1, window.zone),
+        "start": to_local(window.start, window.zone),
+        "end": to_local(window.end, window.zone),
+        "last_day": to_local(window.end - 1, window.zone),
         "calendar_notes": explain_calendars(answer, names, language),
         "stretches": [
             describe_stretch(form, suggestions, stretch, title, language) for stretch in suggestions.meetings
@@ -192,7 +192,7 @@ def describe_answer(form: AvailabilityQueryForm, suggestions: Suggestions, own: 
         "alternatives": [
             (
                 formatting.describe_alternative(answer, alternative, names),
-                format_day_and_time(local(meeting.start, window.zone), language),
+                format_day_and_time(to_local(meeting.start, window.zone), language),
                 link_alternative(form, suggestions, meeting),
             )
             for alternative, meeting in zip(answer.get("alternatives", []), suggestions.alternatives, strict=True)
@@ -224,20 +224,20 @@ def describe_stretch(
     group, criteria = suggestions.group, suggestions.criteria
     question, people = group.question, group.people
     zone = question.window.zone
-    exact_start, exact_end = (rfc3339(minute, zone) for minute in (stretch.start, stretch.end))
+    exact_start, exact_end = (format_rfc3339(minute, zone) for minute in (stretch.start, stretch.end))
     # Near a clock change, an hour could go from 02:00 to 02:00.
     around = (stretch.start - CHANGE_MINUTES, stretch.start, stretch.end, stretch.end + CHANGE_MINUTES)
-    is_near_change = len({datetime.fromisoformat(rfc3339(minute, zone)).utcoffset() for minute in around}) > 1
+    is_near_change = len({datetime.fromisoformat(format_rfc3339(minute, zone)).utcoffset() for minute in around}) > 1
 
     def write(exact: str) -> str:
         moment = datetime.fromisoformat(exact)
         return f"{format_time_of_day(moment, language)}{f' ({moment:%Z})' if is_near_change else ''}"
 
-    day, last_day = (format_day(local(minute, zone), language) for minute in (stretch.start, stretch.end))
+    day, last_day = (format_day(to_local(minute, zone), language) for minute in (stretch.start, stretch.end))
     stride = math.lcm(criteria.step, criteria.align or 1)
-    starts = [rfc3339(at, zone) for at in range(stretch.start, stretch.end - criteria.duration + 1, stride)]
+    starts = [format_rfc3339(at, zone) for at in range(stretch.start, stretch.end - criteria.duration + 1, stride)]
     first = stretch._replace(end=stretch.start + criteria.duration)
-    times = {"start": exact_start, "end": rfc3339(first.end, zone)}
+    times = {"start": exact_start, "end": format_rfc3339(first.end, zone)}
     missing = name_people(people.names(people.everyone & ~stretch.present), group.names)
     return {
         "day": day,
@@ -272,7 +272,7 @@ def _link_calendar(form: AvailabilityQueryForm, question: SettledQuestion, start
     if len(question.all_attendees) > MAX_ATTENDEES_IN_QUERY:
         return ""
     query = QueryDict(build_modified_query_string(form, question, **changes), mutable=True)
-    query["start"], query["end"] = (rfc3339(minute, question.window.zone) for minute in (start, end))
+    query["start"], query["end"] = (format_rfc3339(minute, question.window.zone) for minute in (start, end))
     if not query["align"]:  # the API does not accept an empty one
         del query["align"]
     query["names"] = "false"  # the file would list in English who is not free

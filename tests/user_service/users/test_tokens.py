@@ -7,7 +7,7 @@ from typing import Any
 import django_redis
 import pytest
 
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from tests.support.stored import unwritable
 from user_service.store import tokens, users
 from user_service.store.tokens import Token
@@ -35,7 +35,7 @@ def test_a_session_ends_with_its_user_even_if_it_cannot_be_deleted(add: Add, *, 
     tokens.create(session, DIGEST)
     assert tokens.look_up(DIGEST, 600)
 
-    with unwritable(django_redis.get_redis_connection(), "token"), pytest.raises(Unavailable):
+    with unwritable(django_redis.get_redis_connection(), "token"), pytest.raises(ServiceUnavailable):
         users.delete(ANN, lambda user: None)
 
     assert tokens.look_up(DIGEST, 600) is None

@@ -28,7 +28,7 @@ _BREAKS = re.compile(r"[\t\n\r]+")
 _HEX_LENGTH = week.SLOTS // 4
 _WEEK = (
     f"A week is {week.SLOTS} digits 0 or 1, or {_HEX_LENGTH} hexadecimal ones, Monday first; or, in quarters of an "
-    f"hour, {week.QUARTERS_OF_WEEK} digits 0 or 1."
+    f"hour, {week.QUARTERS_PER_WEEK} digits 0 or 1."
 )
 _TIME = "Write an RFC 3339 time with its offset, such as 2026-11-23T09:00:00Z."
 _SHOWN = ("name", "timezone", "week", "overrides", "sharing")  # of a user, whose changes are listed
@@ -61,7 +61,7 @@ def _parse_week(text: Any) -> int:
 
 
 def _parse_time(text: Any) -> datetime:
-    moment = window.parse_moment(text)
+    moment = window.parse_date_or_datetime(text)
     if not isinstance(moment, datetime):
         raise TypeError("a date")
     return moment.astimezone(UTC)
@@ -70,7 +70,7 @@ def _parse_time(text: Any) -> datetime:
 class LineSerializer(NewUserSerializer):
     """A user as POST /users accepts it, with the further fields of an export."""
 
-    timezone = TimeZoneField(required=False, may_be_stored=True)
+    timezone = TimeZoneField(required=False, allow_legacy_names=True)
     week = ParsedField(_parse_week, _WEEK, required=False)
     has_week = BooleanField(required=False, help_text="False for users who never entered a week.")
     sharing = SharingSerializer(required=False)

@@ -7,8 +7,8 @@ import orjson
 from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 from django.conf import settings
 
-from common.api.exceptions import Problem
-from common.server.env import HOW_TO_MAKE_A_KEY
+from common.api.exceptions import APIProblem
+from common.server.env import KEYGEN_COMMAND
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.models.user import User
@@ -19,9 +19,9 @@ DECRYPTION_FAILED = "Its address can no longer be decrypted. Add this calendar a
 def encrypt_credentials(secret: dict[str, Any], calendar: Calendar, user: User) -> str:
     """Encrypt the secret of a user's calendar with the first key. Raise a Problem without CALENDAR_KEYS."""
     if not settings.CALENDAR_KEYS:
-        remedy = f"Its operator has to set CALENDAR_KEYS to a key, made with: {HOW_TO_MAKE_A_KEY}"
+        remedy = f"Its operator has to set CALENDAR_KEYS to a key, made with: {KEYGEN_COMMAND}"
         detail = f"This server cannot store addresses and passwords of calendars yet. {remedy}"
-        raise Problem(detail, "no-calendar-keys", HTTPStatus.SERVICE_UNAVAILABLE)
+        raise APIProblem(detail, "no-calendar-keys", HTTPStatus.SERVICE_UNAVAILABLE)
     return get_fernet().encrypt(orjson.dumps(_name_owner(calendar, user) | {"secret": secret})).decode()
 
 

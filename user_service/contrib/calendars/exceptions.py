@@ -2,11 +2,11 @@
 
 from http import HTTPStatus
 
-from common.api.exceptions import Conflict, Problem
+from common.api.exceptions import APIProblem, Conflict
 from user_service.contrib.calendars.models import MAX_CALENDARS
 
 
-class UnknownCalendar(Problem):
+class UnknownCalendar(APIProblem):
     """The user has no calendar with this name."""
 
     status_code = HTTPStatus.NOT_FOUND
@@ -29,14 +29,14 @@ class CalendarExists(Conflict):
     default_code = "calendar-exists"
 
 
-class ProviderNotConfigured(Problem):
+class ProviderNotConfigured(APIProblem):
     """The operator has not registered W2Meet as an OAuth client of the provider."""
 
     status_code = HTTPStatus.SERVICE_UNAVAILABLE
     default_code = "not-configured"
 
 
-class CalendarListUnavailable(Problem):
+class CalendarListUnavailable(APIProblem):
     """The calendars of an account cannot be listed at the moment."""
 
     status_code = HTTPStatus.BAD_GATEWAY

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, Self, TypedDict
 
 import orjson
 
-from common.domain.completeness import Known
+from common.domain.completeness import CalendarSyncStatus
 from common.domain.intervals import Interval, Intervals, pack, unpack
 
 # The reserved name of the calendar that holds a user's reservations for events and bookings.
@@ -298,7 +298,7 @@ def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:
     synced = [calendar for calendar in calendars if calendar.name != RESERVATIONS_CALENDAR] or calendars
     if not synced:
         return {}
-    return Known(
+    return CalendarSyncStatus(
         as_of=min((calendar.as_of for calendar in synced if calendar.as_of is not None), default=None),
         is_stale=any(calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED) for calendar in synced),
         is_unread=any(calendar.as_of is None for calendar in synced),

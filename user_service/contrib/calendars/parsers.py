@@ -6,7 +6,7 @@ from rest_framework.exceptions import ParseError
 from rest_framework.parsers import BaseParser
 
 from common.api import calendars as ical
-from common.api.serializers import read_whole
+from common.api.serializers import read_limited
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES, looks_like_calendar
 
 
@@ -21,7 +21,7 @@ class CalendarFileParser(BaseParser):
 
 def read_calendar_file(stream: IO[Any]) -> bytes:
     """Return the whole file. Raise BodyTooLarge, or ParseError if it does not begin like a calendar."""
-    content = read_whole(stream, "calendar", MAX_BYTES)
+    content = read_limited(stream, "calendar", MAX_BYTES)
     if not looks_like_calendar(content):
         raise ParseError("This is not a calendar file: it does not begin with BEGIN:VCALENDAR.")
     return content

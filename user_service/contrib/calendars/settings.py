@@ -14,12 +14,12 @@ CALENDAR_KEYS = env.secret_keys("CALENDAR_KEYS")
 CALENDAR_PRIVATE_NETWORKS = env.networks("CALENDAR_PRIVATE_NETWORKS")
 
 # W2Meet as an OAuth client, to read calendars of Google and Microsoft 365.
-GOOGLE_CLIENT_ID = env.text("GOOGLE_CLIENT_ID", "")
-GOOGLE_CLIENT_SECRET = env.text("GOOGLE_CLIENT_SECRET", "")
-MICROSOFT_CLIENT_ID = env.text("MICROSOFT_CLIENT_ID", "")
-MICROSOFT_CLIENT_SECRET = env.text("MICROSOFT_CLIENT_SECRET", "")
-MICROSOFT_TENANT = env.text("MICROSOFT_TENANT", "common")
-MICROSOFT_CLOUD = env.choice("MICROSOFT_CLOUD", "global", among=("global", "us-government", "us-dod", "china"))
+GOOGLE_CLIENT_ID = env.string("GOOGLE_CLIENT_ID", "")
+GOOGLE_CLIENT_SECRET = env.string("GOOGLE_CLIENT_SECRET", "")
+MICROSOFT_CLIENT_ID = env.string("MICROSOFT_CLIENT_ID", "")
+MICROSOFT_CLIENT_SECRET = env.string("MICROSOFT_CLIENT_SECRET", "")
+MICROSOFT_TENANT = env.string("MICROSOFT_TENANT", "common")
+MICROSOFT_CLOUD = env.choice("MICROSOFT_CLOUD", "global", choices=("global", "us-government", "us-dod", "china"))
 # For tests: addresses that replace all hosts of Google and Microsoft.
 GOOGLE_URL = env.url("GOOGLE_URL")
 MICROSOFT_URL = env.url("MICROSOFT_URL")

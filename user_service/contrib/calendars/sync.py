@@ -16,7 +16,7 @@ from typing import Any
 import orjson
 from django.conf import settings
 
-from common.domain.intervals import FOREVER, Intervals, cut, merge, pack, unpack
+from common.domain.intervals import FOREVER, Intervals, clip, merge, pack, unpack
 from common.domain.timezones import DAY, DAY_MINUTES, MINUTE
 from user_service.contrib.calendars import models
 from user_service.contrib.calendars.connect.providers import get_oauth_app
@@ -241,7 +241,7 @@ def combine(
     there are too many busy times.
     """
     start = calendar.covers[0] if calendar.covers else 0
-    parts = {name: (tuple(cut(busy, start, FOREVER)), unread) for name, (busy, unread) in parts.items()}
+    parts = {name: (tuple(clip(busy, start, FOREVER)), unread) for name, (busy, unread) in parts.items()}
     busy = merge(interval for part, _ in parts.values() for interval in part)
     if len(busy) > MAX_BUSY_TIMES:
         raise CalendarParseError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")

@@ -9,7 +9,7 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 
 from common.domain import week
 from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY
-from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, local
+from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, to_local
 from common.web.formatting import format_day, format_slot, format_weekday, join_words
 from common.web.i18n import BRITISH
 from user_service.contrib.events.models import Event, Record, Slot
@@ -45,7 +45,7 @@ def describe_agreed(event: Event, zone: ZoneInfo, now: datetime, language: str =
     time = format_slot(meeting, zone, language) if meeting else ""
     if event.series is None:
         return time
-    last = local(event.meetings[-1][0], zone)
+    last = to_local(event.meetings[-1][0], zone)
     return gettext(_REPEATS[event.series.repeat]) % {"time": time, "day": format_day(last, language)}
 
 
@@ -53,7 +53,7 @@ def list_dates(event: Event, zone: ZoneInfo, now: datetime, language: str = BRIT
     """Return each coming date of a series: its name, if there is a meeting, and the date in the event's time zone."""
     meetings = {*event.meetings}
     return [
-        (format_day(local(each[0], zone), language), each in meetings, str(day))
+        (format_day(to_local(each[0], zone), language), each in meetings, str(day))
         for day, each in event.all_dates.items()
         if EPOCH + each[1] * MINUTE > now
     ]
@@ -65,7 +65,7 @@ def describe_exceptions(event: Event, zone: ZoneInfo, now: datetime, language: s
     texts = [gettext("No meeting on %(days)s") % {"days": shorten(skipped)}] if skipped else []
     coming = [meeting for meeting in event.meetings if EPOCH + meeting[1] * MINUTE > now]
     for before, after in pairwise(coming):
-        if not event.find_date(after) and local(before[0], zone).time() != local(after[0], zone).time():
+        if not event.find_date(after) and to_local(before[0], zone).time() != to_local(after[0], zone).time():
             texts.append(gettext("From %(time)s") % {"time": format_slot(after, zone, language)})
     return texts
 

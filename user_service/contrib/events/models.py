@@ -11,9 +11,18 @@ from zoneinfo import ZoneInfo
 import orjson
 
 from common.domain import timezones, week
-from common.domain.intervals import Intervals, Offset, find_free, offsets
-from common.domain.repeats import list_dates, list_starts
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, find_end, first_minute, local, span_day
+from common.domain.intervals import Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
+from common.domain.repeats import iter_series_dates, iter_series_starts
+from common.domain.timezones import (
+    DAY,
+    DAY_MINUTES,
+    EPOCH,
+    MINUTE,
+    compute_meeting_end,
+    from_local,
+    get_day_bounds,
+    to_local,
+)
 from user_service.contrib.events.identifiers import fold_name, fold_visible
 
 STATES = OPEN, CLOSED, AGREED = "open", "closed", "agreed"
@@ -37,27 +46,27 @@ def find_minutes(hours: Hours, timezone: str, start: int, end: int) -> Intervals
     since = EPOCH.toordinal()
     dates = {date.fromisoformat(day).toordinal() - since: bits for day, bits in hours.items() if day not in week.DAYS}
     weekdays = tuple(hours.get(day, week.NEVER) for day in week.DAYS)
-    return _find_free(offsets(timezones.zone(timezone), start, end), frozenset(dates.items()), weekdays)
+    return _find_free(get_utc_offsets(timezones.get_timezone(timezone), start, end), frozenset(dates.items()), weekdays)
 
 
 @lru_cache(maxsize=1 << 8)  # many people have the same week, and a booking looks at each twice
-def _find_free(clock: tuple[Offset, ...], dates: frozenset[tuple[int, int]], weekdays: tuple[int, ...]) -> Intervals:
-    return find_free(clock, dict(dates), weekdays)
+def _find_free(clock: tuple[UtcOffset, ...], dates: frozenset[tuple[int, int]], weekdays: tuple[int, ...]) -> Intervals:
+    return to_utc_intervals(clock, dict(dates), weekdays)
 
 
 def move(slot: Slot, start: int, zone: ZoneInfo) -> Slot:
     """Return an equal meeting that starts at another minute."""
-    is_day = slot[1] == find_end(slot[0], DAY_MINUTES, zone)
-    return start, find_end(start, DAY_MINUTES if is_day else slot[1] - slot[0], zone)
+    is_day = slot[1] == compute_meeting_end(slot[0], DAY_MINUTES, zone)
+    return start, compute_meeting_end(start, DAY_MINUTES if is_day else slot[1] - slot[0], zone)
 
 
 @lru_cache(maxsize=1 << 8)  # a request asks for those of one event once for each person
 def _list_agreed(slot: Slot, series: "Series | None", timezone: str, whole_day: date | None) -> Mapping[date, Slot]:
-    start, zone = slot[0], timezones.zone(timezone)
+    start, zone = slot[0], timezones.get_timezone(timezone)
     if series and whole_day:
-        return {day: span_day(day, zone) for day in list_dates(whole_day, series.until, series.repeat)}
-    starts = list_starts(start, series.until, series.repeat, zone) if series else [start]
-    return {local(at, zone).date(): move(slot, at, zone) for at in starts}
+        return {day: get_day_bounds(day, zone) for day in iter_series_dates(whole_day, series.until, series.repeat)}
+    starts = iter_series_starts(start, series.until, series.repeat, zone) if series else [start]
+    return {to_local(at, zone).date(): move(slot, at, zone) for at in starts}
 
 
 class Series(NamedTuple):
@@ -159,29 +168,29 @@ class Event:
 
     def span(self) -> tuple[int, int]:
         """Return the first minute of an event with dates, and its end."""
-        zone, hours = timezones.zone(self.timezone), sorted(self.hours.items())
+        zone, hours = timezones.get_timezone(self.timezone), sorted(self.hours.items())
         (first, free), (last, free_last) = hours[0], hours[-1]
         sides = (first, week.to_runs(free)[0][0]), (last, week.to_runs(free_last)[-1][1])
         shown = (datetime.fromisoformat(day) + quarter * week.QUARTER_MINUTES * MINUTE for day, quarter in sides)
-        start, end = (first_minute(each, zone) for each in shown)
+        start, end = (from_local(each, zone) for each in shown)
         return start, end
 
     @property
     def is_about_days(self) -> bool:
         """Whether the group looks for a whole day, which is the same date for people in every time zone."""
         hours = {(self.start, self.end), *self.other_hours.values()}
-        return self.duration == DAY_MINUTES and hours == {(0, week.QUARTERS)} and self.buffer is None
+        return self.duration == DAY_MINUTES and hours == {(0, week.QUARTERS_PER_DAY)} and self.buffer is None
 
     def find_date(self, slot: Slot) -> date | None:
         """Return the date if this is a whole day in the event's time zone. A booking is always about exact times."""
-        zone = timezones.zone(self.timezone)
-        day = local(slot[0], zone).date()
-        return day if self.buffer is None and slot == span_day(day, zone) else None
+        zone = timezones.get_timezone(self.timezone)
+        day = to_local(slot[0], zone).date()
+        return day if self.buffer is None and slot == get_day_bounds(day, zone) else None
 
     def show(self, slot: Slot, timezone: str) -> Slot:
         """Return when someone in another time zone is at a meeting: for a whole day, that is the same date there."""
         day = self.find_date(slot)
-        return span_day(day, timezones.zone(timezone)) if day else slot
+        return get_day_bounds(day, timezones.get_timezone(timezone)) if day else slot
 
     @property
     def agreed_dates(self) -> Mapping[date, Slot]:
@@ -192,10 +201,10 @@ class Event:
     def all_dates(self) -> Mapping[date, Slot]:
         """The agreed dates, and those of the series that were left out before the one that is now the first."""
         dates = self.agreed_dates
-        zone, first = timezones.zone(self.timezone), min(dates)
-        clock = local(dates[first][0], zone).time()
+        zone, first = timezones.get_timezone(self.timezone), min(dates)
+        clock = to_local(dates[first][0], zone).time()
         for day in sorted(self.series.skipped if self.series else ()):
-            start = first_minute(datetime.combine(day, clock), zone)
+            start = from_local(datetime.combine(day, clock), zone)
             earlier = replace(self, slot=move(dates[first], start, zone)).agreed_dates
             if day < first and first in earlier:
                 return earlier
@@ -228,7 +237,7 @@ class Event:
         hours: dict[str, int] = {}
         for day, next_day in zip(self.days, next_days, strict=True):
             start, end = self.other_hours.get(day, (self.start, self.end))
-            hours[day] = hours.get(day, 0) | week.from_run(start, end if start < end else week.QUARTERS)
+            hours[day] = hours.get(day, 0) | week.from_run(start, end if start < end else week.QUARTERS_PER_DAY)
             if start >= end:
                 hours[next_day] = hours.get(next_day, 0) | week.from_run(0, end)
         return hours
@@ -250,7 +259,7 @@ class Answer:
     name: str
     key: str
     answered_at: datetime
-    timezone: str = timezones.DEFAULT
+    timezone: str = timezones.DEFAULT_TIMEZONE
     hours: Hours = field(default_factory=dict)
     if_needed: Hours = field(default_factory=dict)
     asked: Hours = field(default_factory=dict)

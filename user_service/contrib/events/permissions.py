@@ -15,8 +15,8 @@ from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 
 from common.api import bearer
-from common.api.meeting_fields import EVENT_ID
-from common.api.openapi import part
+from common.api.meeting_fields import EVENT_ID_PATTERN
+from common.api.openapi import path_parameter
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.authentication import check_rate, identify
 from user_service.access.callers import ADMINISTRATOR, SELF, WRITE_USERS, Caller
@@ -24,7 +24,7 @@ from user_service.contrib.events.identifiers import NO_KEY, digest_key, is_key
 from user_service.contrib.events.models import Answer, Event, Record
 from user_service.store import tokens, users
 
-BY_ID = part("event_id", EVENT_ID, "The last part of the event's link.")
+BY_ID = path_parameter("event_id", EVENT_ID_PATTERN, "The last part of the event's link.")
 
 # What visitors at one address may do. Guests need no account, so they could fill Redis. A whole school may share one.
 PER_MINUTE = {
@@ -108,14 +108,14 @@ class EventAuthentication(bearer.BearerAuthentication):
 
     def authenticate(self, request: Request) -> tuple[Caller | None, str] | None:
         try:
-            token = bearer.read(request)
+            token = bearer.get_request_token(request)
             if token is None:
                 return None
             if settings.IS_OPEN:
                 return ADMINISTRATOR, token
             return (None if is_key(token) else identify(token)), token
         except (AuthenticationFailed, PermissionDenied):
-            if bearer.HEADER in request.headers:
+            if bearer.AUTH_HEADER in request.headers:
                 raise
             return None  # browsers also send the cookie of a session that has ended
 

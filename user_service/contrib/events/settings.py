@@ -3,6 +3,6 @@
 from common.server import env
 
 # The callers who may create events, with ACCESS=token.
-EVENTS = env.choice("EVENTS", "users", among=("users", "everyone", "nobody"))
+EVENTS = env.choice("EVENTS", "users", choices=("users", "everyone", "nobody"))
 # Proxies whose X-Forwarded-For counts, as for gunicorn.
-FORWARDED_ALLOW_IPS = env.words("FORWARDED_ALLOW_IPS", "127.0.0.1,::1")
+FORWARDED_ALLOW_IPS = env.string_list("FORWARDED_ALLOW_IPS", "127.0.0.1,::1")

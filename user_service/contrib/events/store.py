@@ -17,8 +17,8 @@ from django.conf import settings
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy
 
-from common.api.exceptions import Conflict, Unavailable, UnknownEvent
-from common.domain.group import order_name
+from common.api.exceptions import Conflict, ServiceUnavailable, UnknownEvent
+from common.domain.group import name_sort_key
 from user_service.contrib.events.models import KEPT, Answer, Event, Record, find_expiry
 from user_service.store import keys, users
 from user_service.store.connection import Command, change_if, command, find_due, run, run_all, write
@@ -46,7 +46,7 @@ class LeaseLost(Conflict):
     """Another process has begun with the same work, or the event has changed."""
 
 
-class TooManyEventChanges(Unavailable):
+class TooManyEventChanges(ServiceUnavailable):
     """Others changed the same event again and again in the meantime."""
 
     default_detail = gettext_lazy("This event is being changed too often at the moment.")
@@ -123,7 +123,7 @@ def change(event_id: str, edit: Callable[[Record], Record], lease: str = "", new
             gone = {answer.mailbox for name, answer in before.answers.items() if name not in after.answers}
             if after.event.uid is None and (left := before.invited.keys() - after.invited.keys() - gone):
                 write(command("HDEL", keys.told(event_id), *left))  # they hear no more, not even of the end
-            answers = {name: after.answers[name] for name in sorted(after.answers, key=order_name)}
+            answers = {name: after.answers[name] for name in sorted(after.answers, key=name_sort_key)}
             return after._replace(answers=answers, revision=before.revision + (not is_same), changed_at=now)
         if lease and not run(change_if(_hold(event_id, lease), [])):
             raise LeaseLost
@@ -186,7 +186,7 @@ def _decode(event_id: str, fields: Mapping[str, bytes], new: Record | None) -> R
         if new is None:
             raise UnknownEvent
         return new
-    people = sorted((name for name in fields if name.startswith(_PERSON)), key=order_name)
+    people = sorted((name for name in fields if name.startswith(_PERSON)), key=name_sort_key)
     answers = {name.removeprefix(_PERSON): Answer.decode(fields[name]) for name in people}
     event = Event.decode(event_id, fields[_EVENT])
     return Record(event, answers, int(fields[_REVISION]), int(fields[_CHANGED_AT]))

@@ -12,7 +12,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
 from django.dispatch import Signal
 
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from user_service.store import users
 
 # How long to wait before polling an empty queue again.
@@ -73,7 +73,7 @@ class Worker:
                     self._collect_finished()
                     self._submit_periodic_tasks(pool)
                     job = None if self._is_full else self._claim_job()
-                except Unavailable:
+                except ServiceUnavailable:
                     if self._run_once:
                         raise
                     self._stop.wait(RETRY_SECONDS)
@@ -97,7 +97,7 @@ class Worker:
         finished, self._running = wait(self._running, timeout, FIRST_COMPLETED)
         for future in finished:
             exc = future.exception()
-            if isinstance(exc, Unavailable):
+            if isinstance(exc, ServiceUnavailable):
                 raise exc
             if exc:
                 logger.error("A background job failed.", exc_info=exc)
@@ -113,7 +113,7 @@ class Worker:
             repair_time = self._repair_times.pop(0)
             try:
                 self._repair_users()
-            except Unavailable:
+            except ServiceUnavailable:
                 self._repair_times.insert(0, repair_time)
                 raise
         periodic_tasks_due.send(Worker)

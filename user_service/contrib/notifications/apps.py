@@ -13,7 +13,7 @@ from django.core.checks import CheckMessage, Error, register
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from common.server import monitoring
 
 MAIL_SECONDS = 5.0
@@ -25,7 +25,7 @@ class MailMetrics(Collector):
     def collect(self) -> Iterator[GaugeMetricFamily]:
         from user_service.contrib.notifications import store as mail  # noqa: PLC0415  needs the settings
 
-        with suppress(Unavailable):
+        with suppress(ServiceUnavailable):
             count, text = mail.count_queued_events(), "Events and bookings with mail that is not sent yet."
             yield GaugeMetricFamily("w2meet_mail_waiting", text, value=count)
 

@@ -4,4 +4,4 @@ from common.server import env
 
 # The mail server that sends invitations, and their sender. Without one, W2Meet sends no mail.
 MAIL_URL = env.mail_server("MAIL_URL")
-MAIL_FROM = env.text("MAIL_FROM", "")
+MAIL_FROM = env.string("MAIL_FROM", "")

@@ -25,7 +25,7 @@ from urllib.parse import unquote
 from django.conf import settings
 from requests.utils import DEFAULT_CA_BUNDLE_PATH
 
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from common.server import monitoring
 from user_service.contrib.events import store as events
 from user_service.contrib.events.notice import Notice
@@ -49,11 +49,11 @@ logger = logging.getLogger(__name__)
 
 def send_until(stop: threading.Event) -> None:
     """Send mail until `stop` is set. While the mail server or Redis is down, try less and less often."""
-    outage, pause = monitoring.find_outage("mail"), IDLE_SECONDS
+    outage, pause = monitoring.get_outage("mail"), IDLE_SECONDS
     while not stop.wait(pause):
         try:
             send_due(stop)
-        except (OSError, Unavailable) as fault:  # smtplib's errors are OSErrors
+        except (OSError, ServiceUnavailable) as fault:  # smtplib's errors are OSErrors
             outage.begin(explain(fault))
             pause = min(2 * pause, LONGEST_PAUSE)
         else:
@@ -71,7 +71,7 @@ def send_due(stop: threading.Event) -> None:
             due = _tell(event_id, token, stop)
         except LeaseLost:
             pass  # the next round goes on
-        except (OSError, Unavailable):
+        except (OSError, ServiceUnavailable):
             mail.release(event_id, token, due)
             raise
         except Exception:
@@ -135,7 +135,7 @@ def _hold(event_id: str, token: str, name: str, notice: Notice) -> Iterator[None
 
     def extend() -> None:
         while not is_done.wait(EXTEND_SECONDS):
-            with suppress(LeaseLost, Unavailable):
+            with suppress(LeaseLost, ServiceUnavailable):
                 mail.note(event_id, token, name, notice)
 
     thread = threading.Thread(target=extend, daemon=True)
@@ -209,4 +209,4 @@ def explain(fault: Exception) -> str:
         return str(next(iter(fault.recipients.values()))[0])
     if isinstance(fault, smtplib.SMTPResponseException):
         return f"{type(fault).__name__} {fault.smtp_code}"
-    return str(fault) if isinstance(fault, (OSError, Unavailable)) else type(fault).__name__
+    return str(fault) if isinstance(fault, (OSError, ServiceUnavailable)) else type(fault).__name__

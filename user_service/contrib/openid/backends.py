@@ -22,7 +22,7 @@ from rest_framework.exceptions import AuthenticationFailed, ValidationError
 
 from common.api import bearer
 from common.api.emails import parse_email
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from common.server import monitoring
 from user_service.access import authentication
 from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller
@@ -72,7 +72,7 @@ class Claims:
     token_id: str
 
 
-class NotSetUp(Unavailable):
+class NotSetUp(ServiceUnavailable):
     """The provider refuses what some settings say."""
 
     def __init__(self, names: str) -> None:
@@ -106,12 +106,12 @@ class Provider:
                 if not _is_within(PAUSE_SECONDS, self.asked_at):
                     self.asked_at = time.time()
                     self.fetch_data()
-            except Unavailable as fault:
+            except ServiceUnavailable as fault:
                 logger.warning("%s", fault.detail)
             finally:
                 self.lock.release()
         if self.keys is None or not _is_within(KEEP_SECONDS, self.fetched_at):
-            raise Unavailable(str(NO_ANSWER)) if self.is_down else NotSetUp("OIDC_ISSUER")
+            raise ServiceUnavailable(str(NO_ANSWER)) if self.is_down else NotSetUp("OIDC_ISSUER")
         return self.keys
 
     def fetch_data(self) -> None:
@@ -124,7 +124,7 @@ class Provider:
             # PyJWT raises these for keys with members of a wrong type, or for the algorithm "none".
             except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError, NotImplementedError) as fault:
                 self.is_down = is_outage(fault)
-                raise Unavailable(f"The OpenID provider does not answer as it should: {fault}") from None
+                raise ServiceUnavailable(f"The OpenID provider does not answer as it should: {fault}") from None
         self.description, self.keys, self.fetched_at = description, keys, time.time()
 
     def describe(self) -> dict[str, Any]:
@@ -161,7 +161,7 @@ def make_caller(claims: Claims) -> Caller:
 
     If the token of a person names none of our scopes, it gets the default ones. A program gets only what it names.
     """
-    bearer.token_id.set(claims.token_id)
+    bearer.audit_token_id.set(claims.token_id)
     try:
         user = store.recognize(claims.account, claims.email) if claims.email else None
     except store.OtherAccount:
@@ -274,7 +274,7 @@ def find_verified_email(claims: Mapping[str, Any]) -> str | None:
 
 
 def _decode(token: str) -> dict[str, Any]:
-    if len(token) > bearer.MAX_LENGTH or not (settings.OIDC_ISSUER and settings.OIDC_AUDIENCE):
+    if len(token) > bearer.MAX_TOKEN_LENGTH or not (settings.OIDC_ISSUER and settings.OIDC_AUDIENCE):
         raise jwt.InvalidTokenError
     header, claims = jwt.get_unverified_header(token), jwt.decode(token, options={"verify_signature": False})
     # Reject what can never be valid before the provider is asked for its key.

@@ -21,7 +21,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import NotFound
 
 from common.api import bearer
-from common.api.exceptions import BadGateway, Problem, Unavailable
+from common.api.exceptions import APIProblem, BadGateway, ServiceUnavailable
 from common.server import monitoring
 from common.server.middleware import YEAR_SECONDS
 from user_service.contrib.lib.http import is_outage, limit_session
@@ -45,7 +45,7 @@ _ABOUT_EMAIL = ("email", "email_verified", "xms_edov")
 logger = logging.getLogger(__name__)
 
 
-class LoginFailed(Problem):
+class LoginFailed(APIProblem):
     """The callback belongs to no login of this browser, or the provider has refused the login."""
 
     status_code = HTTPStatus.BAD_REQUEST
@@ -130,7 +130,7 @@ def complete(request: HttpRequest) -> tuple[Claims, str]:
             raise LoginFailed(gettext("Your login provider has refused the login. Try again.")) from None
         except (requests.RequestException, jwt.PyJWTError, ValueError, TypeError, KeyError, RecursionError) as fault:
             if is_outage(fault):
-                raise Unavailable(str(backends.NO_ANSWER)) from None
+                raise ServiceUnavailable(str(backends.NO_ANSWER)) from None
             logger.warning("Invalid answer of the OpenID provider at a login: %s", type(fault).__name__)
             raise BadGateway(gettext("Your login provider sent an invalid answer.")) from None
 
@@ -152,7 +152,7 @@ def ask_next_time(request: HttpRequest, response: HttpResponse) -> None:
 
 def find_logout() -> str:
     """Return the URL of the provider's page for logging out, or "" if it names none."""
-    with suppress(Unavailable):
+    with suppress(ServiceUnavailable):
         return str(backends.provider_of(settings.OIDC_ISSUER).describe().get("end_session_endpoint", ""))
     return ""
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from django.utils.translation import gettext
 
-from common.api.exceptions import Problem
+from common.api.exceptions import APIProblem
 from user_service.models.user import User, decode
 from user_service.store import keys, users
 from user_service.store.connection import change_if, command, run, write, write_all
@@ -20,7 +20,7 @@ from user_service.store.connection import change_if, command, run, write, write_
 ID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{24}")
 
 
-class OtherAccount(Problem):
+class OtherAccount(APIProblem):
     """Another account of the same provider logs in as this user."""
 
     status_code = HTTPStatus.FORBIDDEN

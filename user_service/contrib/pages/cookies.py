@@ -11,9 +11,9 @@ from django.http.response import HttpResponseBase
 from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
-from common.api.exceptions import RefusedRequest
+from common.api.exceptions import InvalidRequest
 from common.contrib.people.cookies import get_visitor_email
-from common.server.middleware import protect
+from common.server.middleware import set_security_headers
 from common.web.links import get_public_origins
 from common.web.views import PageView
 from user_service.access.authentication import find_caller
@@ -132,7 +132,7 @@ class EventPageView(PageView):
             return HttpResponseRedirect(request.get_full_path() + (f"#{find_key(key)}" if key else ""))
         response = super().dispatch(request, *args, **kwargs)
         services = " ".join(get_public_origins(request))
-        protect(response, images=services, connections=services)
+        set_security_headers(response, images=services, connections=services)
         response.headers["X-Robots-Tag"] = "noindex"
         response.headers["Cache-Control"] = "private, no-cache"
         return response
@@ -186,12 +186,12 @@ class KeyPageView(EventPageView):
                     "This is the link for everyone. You find your personal link on the device with which you "
                     "created the event or answered, at the end of the event’s page."
                 )
-                raise RefusedRequest(text)
+                raise InvalidRequest(text)
             if not (credentials.is_organizer(record.event) or credentials.find_own(record)):
                 text = gettext(
                     "This personal link no longer works. Ask the organizer for a new one, or answer under another name."
                 )
-                raise RefusedRequest(text)
+                raise InvalidRequest(text)
         else:
             caller, person = read_caller(request), request.POST.get("person", "/")  # no name has a slash
             others = find_others(request, record, caller)

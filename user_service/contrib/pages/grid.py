@@ -17,16 +17,16 @@ from django.utils.translation import gettext
 
 from common.contrib.people.cells import ALL_QUARTERS, format_cell, parse_cell
 from common.domain import timezones, week
-from common.domain.intervals import Intervals, list_days, offsets, subtract
-from common.domain.timezones import DAY, EPOCH, MINUTE, first_minute, local, next_hour
-from common.server.pauses import PatientList, yield_often
+from common.domain.intervals import Intervals, get_utc_offsets, iter_whole_days, subtract
+from common.domain.timezones import DAY, EPOCH, MINUTE, from_local, next_full_hour, to_local
+from common.server.pauses import YieldingList, yield_often
 from common.web.formatting import format_date, format_hour, format_weekday
 from common.web.i18n import BRITISH
 from user_service.contrib.events.models import Answer, Event, Hours, Record, find_minutes
 from user_service.contrib.events.serializers.events import MAX_DATES
 from user_service.contrib.events.services.availability import find_absence, find_first_start
 
-_WHOLE_DAY = week.HOURS  # in place of an hour
+_WHOLE_DAY = week.HOURS_PER_DAY  # in place of an hour
 _WEEK, _WEEKS = 7 * DAY, 52
 
 
@@ -93,7 +93,7 @@ def build_grid(
     first = start
     if event.dates:
         first = find_first_start(event, zone, now)
-        start = max(start, first if event.is_about_days else next_hour(now, zone) - 60)
+        start = max(start, first if event.is_about_days else next_full_hour(now, zone) - 60)
     minutes = find_minutes(event.hours, event.timezone, start, end) if start < end else ()
     # What is left of hours that have begun may be too short for the meeting.
     minutes = tuple(each for each in minutes if each[0] >= first or each[1] - first >= event.duration)
@@ -106,14 +106,14 @@ def build_grid(
                 column = day if hour >= first_hour else _day_before(day)
                 cells[hour, column] = _make_cell(day, hour, quarters, marks, language)
     columns = sorted({column for _, column in cells}, key=week.DAYS.index if event.weekdays else None)
-    hours = sorted({hour for hour, _ in cells}, key=lambda hour: (hour - first_hour) % week.HOURS)
+    hours = sorted({hour for hour, _ in cells}, key=lambda hour: (hour - first_hour) % week.HOURS_PER_DAY)
     lines = {hour: [cells.get((hour, column)) for column in columns] for hour in hours}
     return Grid(
         columns=[
             _make_column(day, language)._replace(asked=values)
             for day, values in _place_asked(event, zone, columns, first_hour).items()
         ],
-        rows=PatientList(
+        rows=YieldingList(
             (_write_start(hour, max(cell.quarters for cell in line if cell), language), line)
             for hour, line in lines.items()
         ),
@@ -123,7 +123,7 @@ def build_grid(
 
 
 def _list_hours(event: Event) -> Sequence[int]:
-    return (_WHOLE_DAY,) if event.is_about_days else range(week.HOURS)
+    return (_WHOLE_DAY,) if event.is_about_days else range(week.HOURS_PER_DAY)
 
 
 def _place_asked(event: Event, zone: ZoneInfo, columns: Sequence[str], first_hour: int) -> dict[str, list[str]]:
@@ -133,7 +133,7 @@ def _place_asked(event: Event, zone: ZoneInfo, columns: Sequence[str], first_hou
         column = columns[0]
         if event.dates:
             begin = datetime.fromisoformat(day) + week.to_runs(bits)[0][0] * week.QUARTER_MINUTES * MINUTE
-            moment = local(first_minute(begin, timezones.zone(event.timezone)), zone)
+            moment = to_local(from_local(begin, timezones.get_timezone(event.timezone)), zone)
             column = (moment - (moment.hour < first_hour) * DAY).date().isoformat()
         placed.get(column, placed[columns[0]]).append(f"{day}.{week.day_to_hex(bits)}")
     return placed
@@ -202,15 +202,15 @@ def _draw(event: Event, minutes: Iterable[tuple[int, int]], zone: ZoneInfo) -> d
     shown: dict[str, int] = {}
     if event.is_about_days:
         free = tuple(minutes) or ((0, 0),)
-        days = [day for day, span in list_days(zone, free[0][0], free[-1][1]) if not subtract([span], free)]
+        days = [day for day, span in iter_whole_days(zone, free[0][0], free[-1][1]) if not subtract([span], free)]
         return {str(day) if event.dates else week.DAYS[day.weekday()]: week.ALL_DAY for day in days}
-    for since, until, seconds in (clock for stretch in minutes for clock in offsets(zone, *stretch)):
+    for since, until, seconds in (clock for stretch in minutes for clock in get_utc_offsets(zone, *stretch)):
         start, end = ((minute + seconds // 60) // week.QUARTER_MINUTES for minute in (since, until - 1))
-        for number in range(start // week.QUARTERS, end // week.QUARTERS + 1):  # days since 1970
+        for number in range(start // week.QUARTERS_PER_DAY, end // week.QUARTERS_PER_DAY + 1):  # days since 1970
             date = EPOCH + number * DAY
             day = date.date().isoformat() if event.dates else week.DAYS[date.weekday()]
-            first = number * week.QUARTERS
-            bits = week.from_run(max(start - first, 0), min(end + 1 - first, week.QUARTERS))
+            first = number * week.QUARTERS_PER_DAY
+            bits = week.from_run(max(start - first, 0), min(end + 1 - first, week.QUARTERS_PER_DAY))
             shown[day] = shown.get(day, 0) | bits
     return shown
 
@@ -222,10 +222,10 @@ def find_span(record: Record, own: ZoneInfo, now: datetime) -> tuple[int, int]:
     """
     if record.event.dates:
         return record.event.span()
-    zone = timezones.zone(record.event.timezone)
-    others = {timezones.zone(answer.timezone) for answer in record.answers.values()}
+    zone = timezones.get_timezone(record.event.timezone)
+    others = {timezones.get_timezone(answer.timezone) for answer in record.answers.values()}
     monday = datetime.combine(find_usual_week({zone, own, *others}, now.astimezone(zone).date()), time())
-    return first_minute(monday, zone), first_minute(monday + _WEEK, zone)
+    return from_local(monday, zone), from_local(monday + _WEEK, zone)
 
 
 def find_usual_week(zones: Collection[ZoneInfo], today: date) -> date:
@@ -235,7 +235,7 @@ def find_usual_week(zones: Collection[ZoneInfo], today: date) -> date:
     """
     monday = datetime.combine(today + (len(week.DAYS) - today.weekday()) * DAY, time())
     for first in (monday + number * _WEEK for number in range(_WEEKS)):
-        start, end, later = ([first_minute(first + weeks * _WEEK, zone) for zone in zones] for weeks in (0, 1, 4))
+        start, end, later = ([from_local(first + weeks * _WEEK, zone) for zone in zones] for weeks in (0, 1, 4))
         lengths, months = ({after - before for before, after in zip(start, each, strict=True)} for each in (end, later))
         if lengths == {_WEEK // MINUTE} and len(months) == 1:
             return first.date()
@@ -244,12 +244,12 @@ def find_usual_week(zones: Collection[ZoneInfo], today: date) -> date:
 
 def _find_first_hour(offered: Hours) -> int:
     """Return 0; if an evening goes on after midnight, the first hour in which none does."""
-    used = {hour for bits in offered.values() for hour in range(week.HOURS) if _quarters(bits, hour)}
+    used = {hour for bits in offered.values() for hour in range(week.HOURS_PER_DAY) if _quarters(bits, hour)}
     goes_on = any(
-        _quarters(bits, 0) and _quarters(offered.get(_day_before(day), 0), week.HOURS - 1)
+        _quarters(bits, 0) and _quarters(offered.get(_day_before(day), 0), week.HOURS_PER_DAY - 1)
         for day, bits in offered.items()
     )
-    return min(set(range(week.HOURS)) - used, default=0) if goes_on else 0
+    return min(set(range(week.HOURS_PER_DAY)) - used, default=0) if goes_on else 0
 
 
 def _day_before(day: str) -> str:
@@ -290,13 +290,13 @@ def _write_start(hour: int, quarters: int, language: str) -> str:
 def _quarters(bits: int, hour: int) -> int:
     if hour == _WHOLE_DAY:
         return ALL_QUARTERS if bits == week.ALL_DAY else 0
-    return bits >> 4 * (week.HOURS - 1 - hour) & ALL_QUARTERS
+    return bits >> 4 * (week.HOURS_PER_DAY - 1 - hour) & ALL_QUARTERS
 
 
 def _fill(hour: int, quarters: int) -> int:
     """Return the quarters of an hour as those of its day. Raise ValueError if there is no such hour."""
     if hour == _WHOLE_DAY:
         return week.ALL_DAY * bool(quarters)
-    if not 0 <= hour < week.HOURS:
+    if not 0 <= hour < week.HOURS_PER_DAY:
         raise ValueError
-    return quarters << 4 * (week.HOURS - 1 - hour)
+    return quarters << 4 * (week.HOURS_PER_DAY - 1 - hour)

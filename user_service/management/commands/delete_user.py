@@ -5,7 +5,7 @@ from typing import Any
 
 from django.core.management.base import CommandError
 
-from common.api.emails import normal_email
+from common.api.emails import normalize_email
 from common.management.base import ServiceCommand
 from user_service.store import users
 from user_service.store.users import UnknownUser
@@ -20,7 +20,7 @@ class Command(ServiceCommand):
         "2 if it cannot ask and --yes is missing."
     )
     arguments = {
-        "emails": {"nargs": "+", "metavar": "EMAIL", "type": normal_email},
+        "emails": {"nargs": "+", "metavar": "EMAIL", "type": normalize_email},
         "--yes": {"action": "store_true", "help": "Do not ask."},
     }
 

@@ -20,7 +20,7 @@ def browser_of(token: str) -> Client:
     """Return a browser in which the owner of the token is logged in."""
     browser = Client(headers={"Sec-Fetch-Site": "same-origin"})
     assert browser.post("/login", {"token": token}).status_code == 302
-    assert bearer.COOKIE in browser.cookies
+    assert bearer.SESSION_COOKIE in browser.cookies
     return browser
 
 

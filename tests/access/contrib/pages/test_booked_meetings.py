@@ -20,7 +20,7 @@ def browse(token: str | None = None) -> Client:
     """Return a browser in which the owner of this token is logged in."""
     browser = Client(enforce_csrf_checks=True, headers={"Sec-Fetch-Site": "same-origin"})
     if token:
-        browser.cookies[bearer.COOKIE] = token
+        browser.cookies[bearer.SESSION_COOKIE] = token
     return browser
 
 

@@ -96,7 +96,7 @@ def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> Non
     form = read_form(browser.get(path))
 
     saved = browser.post(path, form | {"hours": ["0.9"]}, headers=headers)
-    browser.cookies.pop(bearer.COOKIE)
+    browser.cookies.pop(bearer.SESSION_COOKIE)
     refused = browser.post(path, form, headers=headers)
 
     assert (saved.status_code, refused.status_code) == (204, 204)

@@ -9,18 +9,18 @@ from hypothesis import strategies as st
 
 from availability_service.contrib.heatmap.services import HourSegment, split_into_hours
 from availability_service.domain import Person, build_timeline
-from common.domain.group import People, Quorum, Segment
-from common.domain.timezones import zone
+from common.domain.group import AttendeeIndex, Quorum, Segment
+from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from tests.support.domain import DAY, ZONES, Someone, changing_clocks, minute, presence, questions, shown
 
 ANN, BOB = 0b10, 0b01
-PEOPLE = People(("ann", "bob"))
+PEOPLE = AttendeeIndex(("ann", "bob"))
 NOON = minute("2026-11-23T12:00Z")
 
 
 def window(name: str, start: str, end: str) -> Window:
-    return Window(minute(start), minute(end), zone(name))
+    return Window(minute(start), minute(end), get_timezone(name))
 
 
 def hours_of(where: Window) -> list[HourSegment]:
@@ -75,7 +75,7 @@ def test_hours_match_a_count_of_every_minute(
     order, segments = build_timeline([Person(*person) for person in people], start, end)
     free = presence(people, start, end)
 
-    found = split_into_hours(segments, Window(start, end, zone(name)), [Quorum(order.bits(required), quorum)])
+    found = split_into_hours(segments, Window(start, end, get_timezone(name)), [Quorum(order.bits(required), quorum)])
 
     assert [cell.start for cell in found] == [start, *(cell.end for cell in found[:-1])]
     assert found[-1].end == end

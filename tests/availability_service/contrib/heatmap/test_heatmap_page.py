@@ -20,8 +20,8 @@ from availability_service.contrib.heatmap.services import (
     list_details,
     split_into_hours,
 )
-from common.domain.group import People, Quorum, Segment
-from common.domain.timezones import zone
+from common.domain.group import AttendeeIndex, Quorum, Segment
+from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from common.scheduling.models import CommonTime, SettledQuestion
 from tests.availability_service.test_common import WEEK
@@ -230,11 +230,11 @@ def test_the_question_is_kept_while_user_service_is_down() -> None:
 def test_the_number_of_names_on_a_page_is_limited() -> None:
     def most_names(hours: int) -> int:
         emails = [f"p{number:04}@example.org" for number in range(100)]
-        window = Window(0, 60 * hours, zone("UTC"))
+        window = Window(0, 60 * hours, get_timezone("UTC"))
         question = SettledQuestion(emails, [], 100, window, names=True, detailed=False)
         # Each hour has different people, but never the first fifty.
         segments = [Segment(60 * nth, 60 * nth + 60, nth) for nth in range(hours)]
-        group = CommonTime(question, People(tuple(emails)), segments, None, None)
+        group = CommonTime(question, AttendeeIndex(tuple(emails)), segments, None, None)
         heatmap = Heatmap(group, split_into_hours(segments, window, [Quorum(0, 1)]))
         details = list_details(heatmap, chain.from_iterable(build_cells(heatmap)))
         assert len(details) == hours

@@ -14,7 +14,7 @@ import time_machine
 from icalendar import Calendar
 from rest_framework.test import APIClient
 
-from common.server.monitoring import exposition
+from common.server.monitoring import render_metrics
 from tests.support import commands
 from tests.support.problems import assert_problem
 from tests.support.user_checks import at_once
@@ -240,7 +240,7 @@ def test_requests_to_redis_do_not_grow_with_the_group(book: Any, add: Any) -> No
 
     def count_trips() -> int:
         return int(
-            float(re.findall(r'w2meet_downstream_seconds_count{service="redis"} (\S+)', exposition().decode())[0])
+            float(re.findall(r'w2meet_downstream_seconds_count{service="redis"} (\S+)', render_metrics().decode())[0])
         )
 
     counts = []

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.long
 
 DAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 WALKED_DAYS = 120
-UTC_ZONE = timezones.zone(timezones.DEFAULT)
+UTC_ZONE = timezones.get_timezone(timezones.DEFAULT_TIMEZONE)
 # A clock change skips a day here, or the first hour of one. All offsets are whole hours.
 HOMES = ("Africa/Cairo", "America/Havana", "America/New_York", "Europe/Berlin", "Pacific/Apia")
 
@@ -85,7 +85,7 @@ class Rule:
 @st.composite
 def rules(draw: st.DrawFn, zone: str) -> Rule:
     """Draw rules with occurrences around a clock change, if the zone has any."""
-    around = shown(draw(st.sampled_from(changes(zone) or (29_900_000,))), timezones.zone(zone))
+    around = shown(draw(st.sampled_from(changes(zone) or (29_900_000,))), timezones.get_timezone(zone))
     start = around + timedelta(draw(st.integers(-80, 3)), minutes=draw(st.integers(-180, 180)))
     rule = Rule(start.replace(second=0), draw(st.sampled_from(["DAILY", "WEEKLY", "MONTHLY", "YEARLY"])))
     rule.interval = draw(st.integers(1, 3))
@@ -136,7 +136,7 @@ def touched(shown_there: datetime, zone: ZoneInfo, length: int) -> range:
 @given(st.data(), st.sampled_from(ZONES), st.integers(1, 4000), st.booleans())
 def test_timed_series_match_the_search(data: st.DataObject, zone: str, length: int, has_end: bool) -> None:
     rule = data.draw(rules(zone))
-    where, at = timezones.zone(zone), rule.start.time()
+    where, at = timezones.get_timezone(zone), rule.start.time()
     # In UTC, as local times are ambiguous when the clocks go back.
     finish = (rule.start.replace(tzinfo=where).astimezone(UTC) + length * MINUTE).strftime("%Y%m%dT%H%M%SZ")
     size = f"DTEND:{finish}" if has_end else f"DURATION:PT{length}M"
@@ -185,7 +185,7 @@ def test_all_day_series_match_the_search(data: st.DataObject, home: str, length:
     stay = [day for day in rule.walk() if day not in {*rule.left_out, *rule.moved}]
     days = {day + timedelta(ahead) for day in stay for ahead in range(length)}
     days |= {moved.date() for moved in rule.moved.values()}
-    zone = timezones.zone(home)
+    zone = timezones.get_timezone(home)
     hours = [hour for hour in range(start // 60, end // 60 + 1) if shown(60 * hour, zone).date() in days]
     expected = {60 * hour + minute for hour in hours for minute in range(60)}
 

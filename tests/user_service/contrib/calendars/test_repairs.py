@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from tests.support.commands import call
 from user_service.contrib.lib import worker
 from user_service.models.user import User
@@ -26,7 +26,7 @@ def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list
         assert [user.email for user in page] == [ann["email"]]
         seen.append("repair")
         if len(seen) == 1:
-            raise Unavailable
+            raise ServiceUnavailable
 
     def chore(**_: Any) -> None:
         seen.append("chore")

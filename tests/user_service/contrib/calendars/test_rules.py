@@ -98,7 +98,9 @@ RULES = st.builds(
 def series(draw: st.DrawFn, zone: str) -> tuple[Rule, datetime]:
     """Draw a rule and its first occurrence, near a clock change if the zone has any."""
     rule = draw(RULES)
-    around = shown(draw(st.sampled_from(changes(zone) or (29_900_000,))), timezones.zone(zone)).replace(second=0)
+    around = shown(draw(st.sampled_from(changes(zone) or (29_900_000,))), timezones.get_timezone(zone)).replace(
+        second=0
+    )
     since = around + timedelta(draw(st.integers(-60, 0)), minutes=draw(st.integers(-120, 120)))
     assume(since.year < 2098)
     days = list(rule.walk(since.date()))
@@ -111,7 +113,7 @@ def test_series_with_added_and_changed_dates_match_the_search(
     data: st.DataObject, zone: str, length: int, has_change: bool
 ) -> None:
     rule, start = data.draw(series(zone))
-    where = timezones.zone(zone)
+    where = timezones.get_timezone(zone)
     days = [day for day in rule.walk(start.date()) if day.toordinal() - start.toordinal() < WALKED_DAYS - 40]
     named = f"TZID={zone}:"
     added = data.draw(

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from cryptography.fernet import Fernet
 
-from common.api.exceptions import Problem
-from common.server.env import HOW_TO_MAKE_A_KEY
+from common.api.exceptions import APIProblem
+from common.server.env import KEYGEN_COMMAND
 from tests.support.calendar_reader import USER
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.models import Calendar
@@ -97,16 +97,16 @@ def test_missing_key_names_the_setting_and_how_to_make_one(settings: Any) -> Non
     text = encrypt(SECRET)
     settings.CALENDAR_KEYS = []
 
-    with pytest.raises(Problem) as raised:
+    with pytest.raises(APIProblem) as raised:
         encrypt(SECRET)
     assert "CALENDAR_KEYS" in str(raised.value.detail)
-    assert HOW_TO_MAKE_A_KEY in str(raised.value.detail)
+    assert KEYGEN_COMMAND in str(raised.value.detail)
     with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(text)
 
 
 def test_documented_command_makes_a_key(settings: Any) -> None:
-    made = subprocess.run(["sh", "-c", HOW_TO_MAKE_A_KEY], capture_output=True, text=True, check=True, env=os.environ)
+    made = subprocess.run(["sh", "-c", KEYGEN_COMMAND], capture_output=True, text=True, check=True, env=os.environ)
     settings.CALENDAR_KEYS = [made.stdout.strip()]
 
     assert decrypt(encrypt(SECRET)) == SECRET

@@ -70,7 +70,7 @@ def test_unknown_name_raises_an_error(name):
 
 
 def test_every_windows_name_gives_an_iana_zone():
-    assert {find_zone(name) for name in WINDOWS_TO_OLSON} <= timezones.names()
+    assert {find_zone(name) for name in WINDOWS_TO_OLSON} <= timezones.get_timezone_names()
 
 
 def zones(*lines: str) -> Component:

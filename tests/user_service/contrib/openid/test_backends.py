@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from rest_framework.exceptions import AuthenticationFailed
 
 from common.api import bearer
-from common.api.exceptions import Unavailable
+from common.api.exceptions import ServiceUnavailable
 from tests.support.neighbour import Behaviour, answers, closed_port, hangs_up, says
 from tests.support.provider import (
     AUDIENCE,
@@ -264,7 +264,7 @@ FORGED: dict[str, Callable[[Provider], str]] = {
     "spaces around it": lambda p: f" {p.token()} ",
     "a line break": lambda p: p.token().replace(".", ".\n", 1),
     "five parts": lambda p: ".".join([*parts(p), *parts(p)[:2]]),
-    "too many characters": lambda p: p.token(more="x" * bearer.MAX_LENGTH),
+    "too many characters": lambda p: p.token(more="x" * bearer.MAX_TOKEN_LENGTH),
 }
 
 
@@ -401,7 +401,7 @@ def test_keys_are_cached_for_a_day_during_an_outage(provider: Provider, outage: 
 
     with time_machine.travel(now + DAY - 60):
         assert verify(provider.token()).subject == "ann"
-    with time_machine.travel(now + DAY + 60), pytest.raises(Unavailable):
+    with time_machine.travel(now + DAY + 60), pytest.raises(ServiceUnavailable):
         verify(provider.token())
     provider.instead.clear()
     with time_machine.travel(now + DAY + 60 + 2 * backends.PAUSE_SECONDS):
@@ -415,7 +415,7 @@ def test_missing_keys_mean_that_the_provider_is_unavailable(provider: Provider, 
         backends.provider_of.cache_clear()
         provider.instead[path] = outage
 
-        with pytest.raises(Unavailable, match=r"Your login provider does not answer|to check OIDC_ISSUER"):
+        with pytest.raises(ServiceUnavailable, match=r"Your login provider does not answer|to check OIDC_ISSUER"):
             verify(token)
 
     provider.instead.clear()
@@ -427,7 +427,7 @@ def test_unreachable_provider_is_unavailable(provider: Provider, settings: Any) 
     with closed_port() as url:
         settings.OIDC_ISSUER = url
 
-        with pytest.raises(Unavailable):
+        with pytest.raises(ServiceUnavailable):
             verify(provider.token())
 
 
@@ -439,7 +439,7 @@ def test_parallel_requests_share_one_wait_for_a_hanging_provider(
     token = provider.token()
 
     def ask(_: int) -> None:
-        with pytest.raises(Unavailable):
+        with pytest.raises(ServiceUnavailable):
             verify(token)
 
     with ThreadPoolExecutor(20) as pool:
@@ -471,7 +471,7 @@ def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provide
 def test_endless_answer_is_cut_off(provider: Provider, path: str) -> None:
     provider.instead[path] = provider.flood
 
-    with pytest.raises(Unavailable):
+    with pytest.raises(ServiceUnavailable):
         verify(provider.token())
 
 
@@ -509,7 +509,7 @@ def test_dripping_answer_ends_in_time(provider: Provider, before: bytes) -> None
 def test_answer_has_a_size_limit(provider: Provider) -> None:
     body = json.dumps(provider.description).encode()
     provider.instead[DISCOVERY] = answers(body.ljust(MAX_RESPONSE_BYTES + 1))
-    with pytest.raises(Unavailable):
+    with pytest.raises(ServiceUnavailable):
         verify(provider.token())
 
     provider.instead[DISCOVERY] = answers(body.ljust(MAX_RESPONSE_BYTES))
@@ -521,7 +521,7 @@ def test_answer_has_a_size_limit(provider: Provider) -> None:
 def test_metadata_of_another_issuer_is_refused(provider: Provider, issuer: object) -> None:
     provider.description["issuer"] = provider.issuer + "/" if issuer == "/" else issuer
 
-    with pytest.raises(Unavailable):
+    with pytest.raises(ServiceUnavailable):
         verify(provider.token())
     assert provider.asked == [DISCOVERY]
 
@@ -537,7 +537,7 @@ def test_keys_of_an_https_issuer_need_https(address: object) -> None:
 def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:
     provider.instead[KEYS] = answers({}, "302 Found", "application/json", f"Location: {provider.url}/attackers")
 
-    with pytest.raises(Unavailable):
+    with pytest.raises(ServiceUnavailable):
         verify(provider.token())
     assert provider.asked == [DISCOVERY, KEYS]
 

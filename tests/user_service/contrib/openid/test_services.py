@@ -12,7 +12,7 @@ import pytest
 import time_machine
 from django.test import Client
 
-from common.api.exceptions import BadGateway, Problem, Unavailable
+from common.api.exceptions import APIProblem, BadGateway, ServiceUnavailable
 from tests.support.neighbour import Behaviour, answers, hangs_up, says
 from tests.support.provider import (
     AUDIENCE,
@@ -73,8 +73,8 @@ def grant(provider: Provider, asked: Asked, **changes: Any) -> str:
     return f"/login/callback?{urlencode({'code': 'the-code', 'state': asked['state']})}"
 
 
-def problem_at(browser: Client, address: str) -> type[Problem]:
-    with pytest.raises(Problem) as raised:
+def problem_at(browser: Client, address: str) -> type[APIProblem]:
+    with pytest.raises(APIProblem) as raised:
         browser.get(address)
     return type(raised.value)
 
@@ -189,7 +189,7 @@ def test_parallel_callbacks_succeed_once(provider: Provider, browser: Client) ->
 def test_failed_callback_cannot_be_repeated(provider: Provider, browser: Client) -> None:
     asked = ask(browser)
     provider.instead[TOKEN] = hangs_up
-    assert problem_at(browser, grant(provider, asked)) is Unavailable
+    assert problem_at(browser, grant(provider, asked)) is ServiceUnavailable
     provider.instead.clear()
 
     assert problem_at(browser, grant(provider, asked)) is LoginFailed
@@ -414,11 +414,11 @@ def test_login_without_an_email(provider: Provider, browser: Client) -> None:
     assert browser.get(grant(provider, ask(browser), email=None)).json()["email"] is None
 
 
-ANSWERS: dict[str, tuple[Behaviour, type[Problem]]] = {
-    "closed connection": (hangs_up, Unavailable),
-    "server error": (answers({}, "500 Internal Server Error"), Unavailable),
-    "unavailable": (answers(b"<html>", "503 Service Unavailable", "text/html"), Unavailable),
-    "not HTTP": (says(b"what?\r\n\r\n"), Unavailable),
+ANSWERS: dict[str, tuple[Behaviour, type[APIProblem]]] = {
+    "closed connection": (hangs_up, ServiceUnavailable),
+    "server error": (answers({}, "500 Internal Server Error"), ServiceUnavailable),
+    "unavailable": (answers(b"<html>", "503 Service Unavailable", "text/html"), ServiceUnavailable),
+    "not HTTP": (says(b"what?\r\n\r\n"), ServiceUnavailable),
     "HTML": (answers(b"<html>", "200 OK", "text/html"), BadGateway),
     "a list": (answers([]), BadGateway),
     "empty object": (answers({}), BadGateway),
@@ -435,7 +435,7 @@ ANSWERS: dict[str, tuple[Behaviour, type[Problem]]] = {
 
 @pytest.mark.parametrize(("behaviour", "problem"), ANSWERS.values(), ids=ANSWERS.keys())
 def test_errors_of_the_token_endpoint(
-    provider: Provider, browser: Client, behaviour: Behaviour, problem: type[Problem]
+    provider: Provider, browser: Client, behaviour: Behaviour, problem: type[APIProblem]
 ) -> None:
     callback = grant(provider, ask(browser))
     provider.instead[TOKEN] = behaviour
@@ -449,13 +449,13 @@ def test_hanging_provider_is_unavailable(provider: Provider, browser: Client, mo
     callback = grant(provider, ask(browser))
     provider.instead[TOKEN] = provider.hang
 
-    assert problem_at(browser, callback) is Unavailable
+    assert problem_at(browser, callback) is ServiceUnavailable
 
 
 def test_login_needs_the_provider(provider: Provider, browser: Client) -> None:
     provider.instead[DISCOVERY] = hangs_up
 
-    assert problem_at(browser, "/login/provider") is Unavailable
+    assert problem_at(browser, "/login/provider") is ServiceUnavailable
 
 
 def test_login_begins_with_cached_metadata(provider: Provider, browser: Client) -> None:
@@ -477,7 +477,7 @@ def test_login_needs_redis(provider: Provider, browser: Client, settings: Any) -
     backends.provider_of(provider.issuer).describe()
     django_redis.get_redis_connection().config_set("maxmemory", "1")
     try:
-        assert issubclass(problem_at(browser, "/login/provider"), Unavailable)
+        assert issubclass(problem_at(browser, "/login/provider"), ServiceUnavailable)
     finally:
         django_redis.get_redis_connection().config_set("maxmemory", "0")
 

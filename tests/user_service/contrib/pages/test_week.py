@@ -10,7 +10,7 @@ import requests
 from django.test import Client
 from rest_framework.test import APIClient
 
-from common.server.monitoring import REQUEST_ID
+from common.server.monitoring import REQUEST_ID_HEADER
 from tests.support.pages import FormReader, loaded, read_form, read_markup
 from tests.support.servers import Service
 
@@ -299,7 +299,7 @@ def test_pages_have_security_headers_and_load_only_own_files(visitor: Client, an
     assert "default-src 'none'" in page["Content-Security-Policy"]
     assert page["X-Frame-Options"] == "DENY"
     assert page["X-Content-Type-Options"] == "nosniff"
-    assert REQUEST_ID in page
+    assert REQUEST_ID_HEADER in page
     assert all(address.startswith("/static/") for address in loaded(page.content.decode()))
     assert "style=" not in page.content.decode()
 

@@ -7,13 +7,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from common.api.serializers import validate
-from common.domain.week import QUARTERS
+from common.domain.week import QUARTERS_PER_DAY
 from user_service.contrib.events.formatting import describe_day
 from user_service.weeks.fields import parse_times
 from user_service.weeks.overrides import NewOverrideSerializer
 
 
-@given(st.integers(0, 2**QUARTERS - 1))
+@given(st.integers(0, 2**QUARTERS_PER_DAY - 1))
 def test_described_times_can_be_read_again(free: int) -> None:
     intervals = parse_times(describe_day(free))
 

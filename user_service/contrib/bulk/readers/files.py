@@ -15,8 +15,8 @@ from typing import Any, NamedTuple
 
 from rest_framework.exceptions import APIException, ParseError, ValidationError
 
-from common.api.exceptions import list_errors
-from common.api.serializers import MAX_BODY_BYTES, JSONParser, check_new_zone, validate
+from common.api.exceptions import flatten_errors
+from common.api.serializers import MAX_BODY_BYTES, JSONParser, validate, validate_new_timezone
 from user_service.contrib.bulk.readers.vcard import find_email, parse_card, read_cards, tidy
 from user_service.contrib.bulk.services import LineSerializer, MemberSerializer
 from user_service.users import PLAIN_FIELDS
@@ -219,7 +219,7 @@ def _validate(line: int, serializer: type[LineSerializer], parse: Callable[..., 
 
 
 def _refuse(line: int, fault: APIException) -> Record:
-    return Record(line, {}, list(list_errors(fault.detail)))
+    return Record(line, {}, list(flatten_errors(fault.detail)))
 
 
 def read_table(lines: Iterator[str], number: int) -> Table:
@@ -345,7 +345,7 @@ def parse_row(table: Table, cells: Sequence[str]) -> dict[str, Any]:
     if " " in values.get("timezone", ""):  # a name of Windows
         with suppress(ValueError):
             values["timezone"] = find_zone(values["timezone"])
-    check_new_zone(values)
+    validate_new_timezone(values)
     intervals = values.pop("intervals", "")
     body: dict[str, Any] = values | ({"email": email} if email else {})
     if name:

@@ -7,7 +7,7 @@ import unicodedata
 from collections.abc import Iterable, Iterator
 from itertools import chain
 
-from common.api.emails import INVISIBLE
+from common.api.emails import INVISIBLE_CHARACTERS
 from common.domain import timezones
 from user_service.weeks.ical.components import unfold
 
@@ -53,14 +53,19 @@ def parse_card(card: Card) -> dict[str, str]:
     name = texts.get("FN") or " ".join(reversed(re.split(r"(?<!\\);", texts.get("N", ""))[:2]))
     email = find_email(_decode(parameters, text) for _, parameters, text in emails)
     found = {"name": tidy(re.sub(r"\\(.)", r"\1", name)), "email": email}
-    if (zone := texts.get("TZ", "").strip()) in timezones.names():  # many are offsets
+    if (zone := texts.get("TZ", "").strip()) in timezones.get_timezone_names():  # many are offsets
         found["timezone"] = zone
     return {field: value for field, value in found.items() if value}
 
 
 def find_email(texts: Iterable[str]) -> str:
     """Return the first email in some texts or, if there is none, the first text."""
-    parts = [part.strip() for text in texts for part in _BETWEEN_EMAILS.split(INVISIBLE.sub("", text)) if part.strip()]
+    parts = [
+        part.strip()
+        for text in texts
+        for part in _BETWEEN_EMAILS.split(INVISIBLE_CHARACTERS.sub("", text))
+        if part.strip()
+    ]
     address = _ADDRESS.fullmatch(next((part for part in parts if "@" in part), next(iter(parts), "")))
     return _GUEST.sub(r"\1@\2", address[1].strip()) if address else ""
 

@@ -71,7 +71,7 @@ _MARGIN = timedelta(days=3)
 _LONGEST_CHANGED = timedelta(days=400)
 
 # Loaded once, in the server that the processes are forked from: that takes longer than reading a small file.
-timezones.names()
+timezones.get_timezone_names()
 
 
 def parse_calendars(
@@ -86,7 +86,7 @@ def parse_calendars(
     found, kept = [], []
     for files in calendars:
         try:
-            answer, text = _read_one(files, emails, timezones.zone(home), start, end, tentative_is_busy)
+            answer, text = _read_one(files, emails, timezones.get_timezone(home), start, end, tentative_is_busy)
         except CalendarError as fault:
             answer, text = (str(fault), (), 0, end), b""
         found.append(answer)

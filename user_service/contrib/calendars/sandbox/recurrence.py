@@ -12,8 +12,8 @@ from functools import lru_cache
 from itertools import chain
 from zoneinfo import ZoneInfo
 
-from common.domain.intervals import Interval, Intervals, cut, merge
-from common.domain.timezones import DAY, EPOCH, MINUTE, first_minute
+from common.domain.intervals import Interval, Intervals, clip, merge
+from common.domain.timezones import DAY, EPOCH, MINUTE, from_local
 from user_service.contrib.calendars.sandbox.times import LAST_YEAR, Clocks, Moment, Nominal, Rule, read_rule, to_utc
 from user_service.weeks.ical.components import CalendarError, Component, Property, read_duration
 
@@ -27,7 +27,7 @@ TRAVEL = "X-APPLE-TRAVEL-DURATION"
 _DAYS_READ = 402  # from yesterday to 400 days ahead
 _NAIVE_EPOCH = EPOCH.replace(tzinfo=None)
 _LONGEST = 40 * 366 * DAY  # as far back as a time since 1970 can go
-_find_midnight = lru_cache(maxsize=1 << 12)(first_minute)
+_find_midnight = lru_cache(maxsize=1 << 12)(from_local)
 _LAST = datetime(LAST_YEAR, 12, 31)  # noqa: DTZ001  local time
 
 
@@ -51,13 +51,13 @@ def compute_busy_times(
                     series[component.text("UID")].append(event)
                 elif component.name == "VFREEBUSY":
                     periods = read_periods(component, clocks, tentative_is_busy=tentative_is_busy)
-                    found += cut((to_minutes(since, length, home) for since, length in periods), start, end)
+                    found += clip((to_minutes(since, length, home) for since, length in periods), start, end)
             except UNREADABLE:
                 clocks.faults += 1
             unread += clocks.faults > faults
         for events in series.values():
             try:
-                found += cut(expand(events, clocks, start, end), start, end)
+                found += clip(expand(events, clocks, start, end), start, end)
             except UNREADABLE:
                 unread += 1
             if len(found) > _MERGED_AT_ONCE:

@@ -147,8 +147,8 @@ class Clocks:
             except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
                 with suppress(ValueError):  # icalendar raises any of these. The name still says something
                     name = find_zone(name)
-        if name in timezones.names() - timezones.MEANT.keys():
-            return timezones.zone(name), True
+        if name in timezones.get_timezone_names() - timezones.FIXED_OFFSET_NAMES.keys():
+            return timezones.get_timezone(name), True
         try:
             return (_read_offset(offset[1]), not offset[2].strip()) if (offset := _OFFSET.fullmatch(name)) else None
         except ValueError:

@@ -10,7 +10,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail
 
-from common.api.meeting_fields import MAX_MINUTES, TimeField
+from common.api.meeting_fields import MAX_DURATION_MINUTES, RFC3339Field
 from common.api.openapi import with_examples
 from common.api.serializers import (
     ChoiceField,
@@ -77,7 +77,7 @@ class FirstTimeField(StartField):
     def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
         """Return the number of the quarter, 0 to 95."""
         quarter = super().to_internal_value(data)
-        if quarter == week.QUARTERS:
+        if quarter == week.QUARTERS_PER_DAY:
             self.fail("midnight")
         return quarter
 
@@ -118,7 +118,7 @@ class PlainFieldsSerializer(MeetingSerializer):
 
     timezone = TimeZoneField()
     duration = IntegerField(
-        default=60, min_value=1, max_value=MAX_MINUTES, help_text="How many minutes the group wants to meet."
+        default=60, min_value=1, max_value=MAX_DURATION_MINUTES, help_text="How many minutes the group wants to meet."
     )
     min_attendees = IntegerField(
         default=None,
@@ -155,7 +155,7 @@ class EventFieldsSerializer(StrictSerializer, PlainFieldsSerializer):
         max_length=MAX_DATES,
         help_text="The hours of days on which they differ from `start` and `end`.",
     )
-    closes_at = TimeField(default=None, allow_null=True, help_text="After this time only the organizer can answer.")
+    closes_at = RFC3339Field(default=None, allow_null=True, help_text="After this time only the organizer can answer.")
 
     def get_fields(self) -> dict[str, Any]:
         """Return the fields in the order in which errors are listed: days and hours first, then all other limits."""
@@ -201,15 +201,15 @@ class EventChangesSerializer(EventFieldsSerializer):
 
     def get_fields(self) -> dict[str, Any]:
         fields = make_optional(super().get_fields())
-        fields["timezone"].may_be_stored = True
+        fields["timezone"].allow_legacy_names = True
         return fields
 
 
 class SlotSerializer(StrictSerializer):
     """The time on which the group has agreed."""
 
-    start = TimeField()
-    end = TimeField(help_text="Exclusive. At most a day after `start`.")
+    start = RFC3339Field()
+    end = RFC3339Field(help_text="Exclusive. At most a day after `start`.")
 
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
         # On the day when the clocks go back, there are 25 hours.
@@ -227,10 +227,10 @@ def normalize(values: Mapping[str, Any]) -> dict[str, Any]:
     elif "weekdays" in fields:
         fields |= {"weekdays": tuple(sorted(map(week.DAYS.index, set(fields["weekdays"])))), "dates": ()}
     if fields.get("end") == 0:
-        fields["end"] = week.QUARTERS
+        fields["end"] = week.QUARTERS_PER_DAY
     if "other_hours" in fields:
         fields["other_hours"] = {
-            str(each.get("date") or each["day"]): (each["start"], each["end"] or week.QUARTERS)
+            str(each.get("date") or each["day"]): (each["start"], each["end"] or week.QUARTERS_PER_DAY)
             for each in fields["other_hours"]
         }
     if fields.get("closes_at"):
@@ -245,7 +245,7 @@ def find_faults(event: Event, changed: Collection[str]) -> Errors:
     if strangers := [day for day in event.other_hours if day not in event.days]:
         message = gettext("The event does not ask about %(days)s.") % {"days": ", ".join(strangers)}
         faults["other_hours"] = [ErrorDetail(message, code="unknown")]
-    today = timezone.now().astimezone(timezones.zone(event.timezone)).date()
+    today = timezone.now().astimezone(timezones.get_timezone(event.timezone)).date()
     if event.dates and "dates" in changed and event.dates[-1] < today:
         faults["dates"] = [ErrorDetail(gettext("All of these dates are in the past."), code="past")]
     has_new_hours = not {"dates", "start", "end", "timezone", "other_hours"}.isdisjoint(changed)

@@ -19,16 +19,16 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api.exceptions import Problem
-from common.api.meeting_fields import MAX_MINUTES, EventField, MomentField, RepeatField
+from common.api.exceptions import APIProblem
+from common.api.meeting_fields import MAX_DURATION_MINUTES, DateOrDateTimeField, EventIdField, RepeatField
 from common.api.serializers import IntegerField, StrictSerializer, TimeZoneField
 from common.domain import timezones, week
-from common.domain.completeness import SOMEONE, Known, encode_known
-from common.domain.intervals import FOREVER, Intervals, compact, cut, list_days, merge, subtract, widen
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, span_day
+from common.domain.completeness import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
+from common.domain.intervals import FOREVER, Intervals, clip, compact, iter_whole_days, merge, subtract, widen
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds
 from common.domain.window import Window, WindowError, resolve
 from common.server.pauses import yield_often
-from common.server.turns import take_turn
+from common.server.turns import acquire_heavy_request_permit
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
 from user_service.contrib.events import store as events
@@ -39,9 +39,9 @@ from user_service.store import group_availability
 from user_service.store.group_availability import Availability
 from user_service.weeks.views import AvailabilityBatchSerializer
 
-_ALWAYS = week.to_hex((1 << week.QUARTERS_OF_WEEK) - 1)
+_ALWAYS = week.to_hex((1 << week.QUARTERS_PER_WEEK) - 1)
 # Reports an incomplete calendar without naming its owner, in the same fields as represent_batch.
-_INCOMPLETE = encode_known({SOMEONE: Known(is_partial=True)})
+_INCOMPLETE = encode_sync_statuses({ANONYMOUS_PARTICIPANT: CalendarSyncStatus(is_partial=True)})
 REACH = timedelta(days=366)  # of an answer to an event on weekdays, which asks about any week
 # Answers with many short intervals take up to a second of computation if there are more people.
 SMALL_PEOPLE = 50
@@ -81,7 +81,7 @@ def find_absence(event: Event, answer: Answer, user: Availability | None, hours:
     if user:
         free = subtract(free, tuple(user.busy))
     if event.is_about_days:
-        free = _find_free_days(event, free, timezones.zone(zone), (start, end), is_exact=user is not None)
+        free = _find_free_days(event, free, timezones.get_timezone(zone), (start, end), is_exact=user is not None)
     busy = subtract(hours, free)
     return merge([*busy, *subtract(hours, _find_asked(event, answer, start, end, now))]) if user else busy
 
@@ -104,8 +104,8 @@ def _find_free_days(event: Event, free: Intervals, own: ZoneInfo, span: Slot, *,
     date itself are enough, unless `is_exact`.
     """
     found, reach = [], _reach(event, *span)
-    own_days = dict(list_days(own, *reach))
-    for day, (start, end) in list_days(timezones.zone(event.timezone), *reach):
+    own_days = dict(iter_whole_days(own, *reach))
+    for day, (start, end) in iter_whole_days(timezones.get_timezone(event.timezone), *reach):
         whole = own_days.get(day, (0, 1))  # the first and last dates are outside the window
         asked = max(whole[0], start), min(whole[1], end)
         if not subtract([whole if is_exact or asked[0] >= asked[1] else asked], free):
@@ -133,7 +133,7 @@ def _find_asked(event: Event, answer: Answer, start: int, end: int, now: datetim
     asked = find_minutes(hours, timezone, start, end)
     if answer.email and hours.keys() <= set(week.DAYS):
         # Today has begun a day ago at most.
-        return tuple(cut(asked, (now - DAY - EPOCH) // MINUTE, (now + REACH - EPOCH) // MINUTE))
+        return tuple(clip(asked, (now - DAY - EPOCH) // MINUTE, (now + REACH - EPOCH) // MINUTE))
     return asked
 
 
@@ -168,8 +168,8 @@ def find_missed(
     for name, answer in yield_often(people.items()):
         busy = find_absence(event, answer, users.get(answer.email), hours, now) if answer else hours
         if event.buffer is not None:
-            busy = tuple(cut(busy, (now - EPOCH) // MINUTE, FOREVER))
-        if slots := [slot for slot in meetings if cut(busy, *slot)]:
+            busy = tuple(clip(busy, (now - EPOCH) // MINUTE, FOREVER))
+        if slots := [slot for slot in meetings if clip(busy, *slot)]:
             missed[name] = slots
     return missed
 
@@ -196,16 +196,20 @@ def leave_out(
 class GroupQuerySerializer(StrictSerializer):
     """An event and a window, by default the rest of the event."""
 
-    event = EventField()
-    start = MomentField(required=False, help_text="A time, or a date in `timezone`. Default: now, or the first date.")
-    end = MomentField(required=False, help_text="Exclusive. Default: the end of the event, or `start` and 7 days.")
-    timezone = TimeZoneField(required=False, may_be_stored=True)
+    event = EventIdField()
+    start = DateOrDateTimeField(
+        required=False, help_text="A time, or a date in `timezone`. Default: now, or the first date."
+    )
+    end = DateOrDateTimeField(
+        required=False, help_text="Exclusive. Default: the end of the event, or `start` and 7 days."
+    )
+    timezone = TimeZoneField(required=False, allow_legacy_names=True)
     min_attendees = IntegerField(
         required=False, min_value=1, help_text="How many people are enough. Default: as the event says, or all of them."
     )
     repeat = RepeatField()
     run_over = IntegerField(
-        default=0, min_value=0, max_value=MAX_MINUTES, help_text="Answer for so many minutes after `end`, too."
+        default=0, min_value=0, max_value=MAX_DURATION_MINUTES, help_text="Answer for so many minutes after `end`, too."
     )
 
 
@@ -268,9 +272,9 @@ def represent_group(event: str, run_over: int, min_attendees: int | None = None,
     """
     record, now = events.get(event), timezone.now()
     if not record.answers:
-        raise Problem("This event has no answers yet.", "no-answers", HTTPStatus.NOT_FOUND)
+        raise APIProblem("This event has no answers yet.", "no-answers", HTTPStatus.NOT_FOUND)
     if len(record.answers) > SMALL_PEOPLE:
-        take_turn()
+        acquire_heavy_request_permit()
     window = _find_window(record.event, asked, now)
     end = window.extend(run_over).end
     hours = find_minutes(record.event.hours, record.event.timezone, window.start, end)
@@ -325,7 +329,7 @@ def _choose_people(record: Record, quorum: int | None) -> dict[str, Any]:
 def _find_window(event: Event, fields: Mapping[str, Any], now: datetime) -> Window:
     """Return the remaining window of the event, or all of it once it is over. For weekdays, return seven whole days."""
     # A whole day has the date of the event wherever it is asked for.
-    zone = timezones.zone(event.timezone if event.is_about_days else fields.get("timezone", event.timezone))
+    zone = timezones.get_timezone(event.timezone if event.is_about_days else fields.get("timezone", event.timezone))
     start, end = fields.get("start"), fields.get("end")
     if event.dates and "repeat" in fields:
         message = "This event asks about single dates. Only an event on weekdays can repeat."
@@ -336,7 +340,7 @@ def _find_window(event: Event, fields: Mapping[str, Any], now: datetime) -> Wind
         start = start or EPOCH + (max(first, upcoming) if upcoming < last else first) * MINUTE
         end = end or EPOCH + last * MINUTE
     else:
-        here = now.astimezone(timezones.zone(event.timezone))
+        here = now.astimezone(timezones.get_timezone(event.timezone))
         midnight = here.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
         hours = find_minutes(event.hours, event.timezone, (midnight - EPOCH) // MINUTE, (now - EPOCH) // MINUTE)
         start = start or (midnight + DAY if hours else midnight)  # each weekday once, with all of its hours
@@ -349,7 +353,7 @@ def _find_window(event: Event, fields: Mapping[str, Any], now: datetime) -> Wind
 def find_first_start(event: Event, zone: ZoneInfo, now: datetime) -> int:
     """Return the minute from which on a meeting can still begin: a quarter of an hour, or today for a whole day."""
     if event.is_about_days:
-        return span_day(now.astimezone(zone).date(), zone)[0]
+        return get_day_bounds(now.astimezone(zone).date(), zone)[0]
     return -((EPOCH - now) // (week.QUARTER_MINUTES * MINUTE)) * week.QUARTER_MINUTES
 
 

@@ -10,7 +10,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import ErrorDetail, PermissionDenied, ValidationError
 
 from common.api import bearer
-from common.api.exceptions import Conflict, Problem
+from common.api.exceptions import APIProblem, Conflict
 from common.domain import week
 from user_service.access.callers import WRITE_USERS, sharing_rule
 from user_service.contrib.events import store as events
@@ -25,7 +25,7 @@ from user_service.models.user import NOBODY, User
 from user_service.store import users
 
 
-class NameTaken(Problem):
+class NameTaken(APIProblem):
     """Another person has answered under this name."""
 
     status_code = HTTPStatus.FORBIDDEN
@@ -45,7 +45,7 @@ class EventClosed(Conflict):
     default_detail = gettext_lazy("This event takes no more answers. Only the organizer can still change them.")
 
 
-class UnknownPerson(Problem):
+class UnknownPerson(APIProblem):
     """There is no answer under this name."""
 
     status_code = HTTPStatus.NOT_FOUND
@@ -269,7 +269,7 @@ def find_user(email: str, credentials: Credentials) -> User:
             raise PermissionDenied(
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )
-        bearer.is_for_another.set(True)
+        bearer.acts_on_other_user.set(True)
     return user
 
 

@@ -22,7 +22,7 @@ from typing import Any
 
 import orjson
 
-from common.api.exceptions import Conflict, Unavailable
+from common.api.exceptions import Conflict, ServiceUnavailable
 from common.domain.intervals import Intervals, merge, subtract, widen
 from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendars
@@ -49,7 +49,7 @@ def settle(event_id: str, more: Collection[str] = ()) -> None:
     If this fails, the calendar reader goes on with it.
     """
     # LeaseLost: another process does the same for a later state of the event.
-    with suppress(Unavailable, LeaseLost):
+    with suppress(ServiceUnavailable, LeaseLost):
         while (lease := events.take_lease(event_id, more)).emails:
             _write_hours(lease, lease.emails)
             if events.finish(lease):

@@ -17,13 +17,13 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api import bearer
-from common.api.exceptions import Conflict, name_some
+from common.api.exceptions import Conflict, format_names
 from common.api.meeting_fields import BufferField
-from common.api.openapi import versioned
+from common.api.openapi import with_etag
 from common.api.serializers import ChoiceField, Errors, ListField
 from common.domain import timezones, week
-from common.domain.repeats import MONTHLY, MOST_WEEKS, REPEATS, find_number
-from common.domain.timezones import EPOCH, MINUTE, local
+from common.domain.repeats import FREQUENCIES, MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
+from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.access.callers import FREEBUSY, SELF, WRITE_USERS, Caller, HiddenUsers, check_scopes, fetch_shared
 from user_service.contrib.events import store as events
@@ -64,7 +64,7 @@ class SlotSeriesSerializer(serializers.Serializer[Any]):
     """How a meeting repeats."""
 
     repeat = ChoiceField(
-        choices=REPEATS, required=False, help_text="Meet again and again. An event can if it is about weekdays."
+        choices=FREQUENCIES, required=False, help_text="Meet again and again. An event can if it is about weekdays."
     )
     until = DateField(
         required=False, help_text=f"With `repeat`: its last date, at most {MAX_SERIES_DAYS} days after `start`."
@@ -196,9 +196,9 @@ def schedule(event: Event, slot: Slot, series: Series | None) -> Event:
 
     It has no other hours: everyone with the link can ask when its people are free in these.
     """
-    first, last = (local(minute, timezones.zone(event.timezone)) for minute in slot)
+    first, last = (to_local(minute, timezones.get_timezone(event.timezone)) for minute in slot)
     start = (first.hour * 60 + first.minute) // week.QUARTER_MINUTES
-    end = -(-(last.hour * 60 + last.minute) // week.QUARTER_MINUTES) or week.QUARTERS
+    end = -(-(last.hour * 60 + last.minute) // week.QUARTER_MINUTES) or week.QUARTERS_PER_DAY
     hours: dict[str, Any] = {"dates": (first.date(),), "start": start, "end": end, "duration": slot[1] - slot[0]}
     event = replace(event, slot=slot, series=series, **hours)
     check_series(event)
@@ -223,7 +223,7 @@ def fetch_bookable(caller: Caller | None, emails: Collection[str]) -> tuple[list
         raise KeyNeeded("Log in to book people.")
     for scope in (SELF, FREEBUSY):
         check_scopes(caller, (scope, WRITE_USERS))
-    bearer.is_for_another.set(True)  # for the audit log
+    bearer.acts_on_other_user.set(True)  # for the audit log
     return fetch_shared(caller, sorted(emails))
 
 
@@ -231,11 +231,11 @@ def check_series(event: Event) -> None:
     """Raise ValidationError if the event cannot have its series."""
     if not (event.slot and event.series):
         return
-    first = local(event.slot[0], timezones.zone(event.timezone)).date()
+    first = to_local(event.slot[0], timezones.get_timezone(event.timezone)).date()
     if event.dates and event.buffer is None:
         message = gettext("This event asks about single dates. Only an event on weekdays can repeat.")
         fault = ("repeat", message, "single_dates")
-    elif event.series.repeat == MONTHLY and find_number(first) > MOST_WEEKS:
+    elif event.series.repeat == MONTHLY and weekday_ordinal(first) > MAX_WEEKDAY_ORDINAL:
         message = gettext("Not every month has a fifth one. Choose a start in the first four weeks of a month.")
         fault = ("start", message, "fifth_week")
     elif event.meetings[:1] != [event.slot]:
@@ -307,10 +307,12 @@ def _refuse(event: Event, missed: Mapping[str, Sequence[Slot]]) -> NotFree:
     if event.series:
         days = {slot: str(day) for day, slot in event.agreed_dates.items()}
         when, more = "on all dates", {"absences": {name: [days[slot] for slot in missed[name]] for name in people}}
-    return NotFree(f"{name_some(people)} {'is' if len(people) == 1 else 'are'} not free {when}.", people=people, **more)
+    return NotFree(
+        f"{format_names(people)} {'is' if len(people) == 1 else 'are'} not free {when}.", people=people, **more
+    )
 
 
-@versioned(BY_ID)
+@with_etag(BY_ID)
 class SlotView(EventBaseView):
     """The agreed time of an event."""
 

@@ -20,9 +20,9 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api import calendars
-from common.api.meeting_fields import EVENT_ID
-from common.api.openapi import ETAG, no_content, versioned
-from common.api.serializers import ChoiceField, ParsedField, StrictSerializer, check_new_zone
+from common.api.meeting_fields import EVENT_ID_PATTERN
+from common.api.openapi import ETAG_HEADER, no_content, with_etag
+from common.api.serializers import ChoiceField, ParsedField, StrictSerializer, validate_new_timezone
 from common.api.views import ServiceView
 from common.urls import NotFoundView
 from user_service.contrib.events import permissions
@@ -64,7 +64,7 @@ def change_event(event_id: str, changes: Mapping[str, Any], credentials: permiss
         if record.event.buffer is not None and (others := changes.keys() - {"title", "place"}):
             message = "This meeting was booked: only its title and place can change here. PUT .../slot moves it."
             raise ValidationError({name: [ErrorDetail(message, code="booked")] for name in sorted(others)})
-        check_new_zone(fields, record.event.timezone)
+        validate_new_timezone(fields, record.event.timezone)
         event = replace(record.event, **fields)
         if "other_hours" not in fields:
             left = {day: hours for day, hours in event.other_hours.items() if day in event.days}
@@ -98,7 +98,9 @@ class EventsView(permissions.EventBaseView):
 
     serializer_class = NewEventSerializer
 
-    @extend_schema(operation_id="create_event", responses={201: CreatedEventSerializer}, parameters=[ETAG, _LOCATION])
+    @extend_schema(
+        operation_id="create_event", responses={201: CreatedEventSerializer}, parameters=[ETAG_HEADER, _LOCATION]
+    )
     def post(self, request: Request) -> Response:
         """Create an event.
 
@@ -124,7 +126,7 @@ class EventQuerySerializer(StrictSerializer):
     )
 
 
-@versioned(permissions.BY_ID)
+@with_etag(permissions.BY_ID)
 class EventView(permissions.EventBaseView):
     """One event."""
 
@@ -161,7 +163,9 @@ class EventView(permissions.EventBaseView):
 
 def _read_revisions(data: Any) -> dict[str, int]:
     revisions = {event_id.lower(): known for event_id, known in data.items()}
-    is_valid = all(re.fullmatch(EVENT_ID, event_id) and type(known) is int for event_id, known in revisions.items())
+    is_valid = all(
+        re.fullmatch(EVENT_ID_PATTERN, event_id) and type(known) is int for event_id, known in revisions.items()
+    )
     if len(revisions) > MAX_FOLLOWED or not is_valid:
         raise ValueError
     return revisions

@@ -11,7 +11,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api.emails import EmailField
-from common.api.openapi import no_content, part, versioned, with_examples
+from common.api.openapi import no_content, path_parameter, with_etag, with_examples
 from common.api.serializers import (
     BooleanField,
     ChoiceField,
@@ -19,8 +19,8 @@ from common.api.serializers import (
     ListField,
     StrictSerializer,
     TimeZoneField,
-    check_order,
-    read_part,
+    get_order_errors,
+    validate_path_param,
 )
 from common.domain import week
 from user_service.contrib.events.ical import BEN, KEY
@@ -30,7 +30,7 @@ from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, Name
 from user_service.contrib.events.services import participants
 from user_service.weeks.fields import FOR_A_NIGHT, MIDNIGHT, DateField, EndField, StartField
 
-_NAME = part("name", "[^/]+", "Of the person, in any case.", maxLength=NAME_MAX_LENGTH)
+_NAME = path_parameter("name", "[^/]+", "Of the person, in any case.", maxLength=NAME_MAX_LENGTH)
 MAX_ANSWER_INTERVALS = 1000  # of an answer
 INTERVALS = [{"date": "2030-01-08", "start": "12:00", "end": "14:00", "if_needed": False}]
 _ANSWER = {"name": "Ben", "answered_at": BEN["answered_at"], "timezone": "Europe/Berlin", "intervals": INTERVALS}
@@ -48,7 +48,7 @@ class AnswerIntervalSerializer(StrictSerializer):
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
         if len({"date", "day"} & (values.keys() | errors.keys())) != 1:
             return {"date": [ErrorDetail("Give either a date or a day.", code="one_of")]}
-        return check_order(values, hint=FOR_A_NIGHT)
+        return get_order_errors(values, hint=FOR_A_NIGHT)
 
 
 @with_examples({"After noon": {"intervals": INTERVALS}, "A user's week": {"email": "ben@example.org"}})
@@ -63,7 +63,7 @@ class NewAnswerSerializer(StrictSerializer):
         max_length=MAX_ANSWER_INTERVALS,
         help_text="In any order. An empty list means that no time suits.",
     )
-    timezone = TimeZoneField(required=False, may_be_stored=True)  # of the event
+    timezone = TimeZoneField(required=False, allow_legacy_names=True)  # of the event
     email = EmailField(
         required=False, help_text="The answer is this user's week, overrides and calendars, always current."
     )
@@ -137,7 +137,7 @@ def _represent_intervals(event: Event, answer: Answer) -> list[dict[str, Any]]:
     return sorted(intervals, key=lambda interval: (order.get(interval[kind], interval[kind]), interval["start"]))
 
 
-@versioned(BY_ID, _NAME)
+@with_etag(BY_ID, _NAME)
 class PersonView(EventBaseView):
     """The answer of one person."""
 
@@ -150,7 +150,7 @@ class PersonView(EventBaseView):
         Needs the key of this person or of the organizer.
         """
         event, answer = participants.find_answer(
-            event_id, read_part("name", NameField(), name), read_credentials(request)
+            event_id, validate_path_param("name", NameField(), name), read_credentials(request)
         )
         return Response(represent_answer(event, answer), headers={"ETag": answer.version})
 
@@ -162,7 +162,7 @@ class PersonView(EventBaseView):
         request safely, send a key of your own from the start: 24 characters of 0-9 and a-z without i, l, o and u.
         """
         credentials = read_credentials(request)
-        body, name = self.validate_body(), read_part("name", NewNameField(), name)
+        body, name = self.validate_body(), validate_path_param("name", NewNameField(), name)
         if new_name := body.pop("name", ""):
             saved = participants.save_form(event_id, new_name, body, credentials, before=name)
         else:
@@ -178,7 +178,7 @@ class PersonView(EventBaseView):
 
         Needs the key of this person or of the organizer.
         """
-        participants.remove_answer(event_id, read_part("name", NameField(), name), read_credentials(request))
+        participants.remove_answer(event_id, validate_path_param("name", NameField(), name), read_credentials(request))
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
@@ -192,5 +192,5 @@ class KeyView(EventBaseView):
 
         Needs the organizer's key. The old one ends.
         """
-        name = read_part("name", NameField(), name)
+        name = validate_path_param("name", NameField(), name)
         return Response({"key": participants.renew_key(event_id, name, read_credentials(request))})

@@ -19,10 +19,10 @@ from django.utils.translation import gettext, ngettext, override
 from icalendar import vCalAddress
 
 from common.api import calendars
-from common.api.emails import write_ascii
+from common.api.emails import to_ascii_email
 from common.api.exceptions import UnknownEvent
 from common.domain import timezones
-from common.domain.timezones import EPOCH, MINUTE, local
+from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.web.formatting import format_day, format_slot
 from user_service.contrib.calendars.crypto import get_fernet
 from user_service.contrib.events.formatting import describe_absences, describe_agreed, describe_exceptions, shorten
@@ -75,7 +75,7 @@ def _find_invitations(told: Mapping[str, Notice], record: Record) -> Iterator[tu
     zones = {email: decode(email, stored).timezone for email, stored in found if stored}
     # A booking may have no time zone: then it is that of the first user with one.
     usual = [event.timezone, *(zones.values() if event.uid else ())]
-    default = next((zone for zone in usual if zone != timezones.DEFAULT), timezones.DEFAULT)
+    default = next((zone for zone in usual if zone != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)
     for email, language in record.invited.items():
         is_organizer = event.uid is None and email in event.invited
         own = {k: a for k, a in record.answers.items() if a.mailbox == email or (is_organizer and a.key == event.key)}
@@ -110,7 +110,7 @@ def write_time(record: Record, timezone_name: str, language: str) -> str:
     event, end = record.event, f" ({timezone_name})"
     if event.slot and event.find_date(event.slot):  # a whole day is the same date everywhere
         timezone_name, end = event.timezone, ""
-    values = event, timezones.zone(timezone_name), timezone.now(), language
+    values = event, timezones.get_timezone(timezone_name), timezone.now(), language
     with override(language):
         return "\n".join([f"{describe_agreed(*values)}{end}", *describe_exceptions(*values)])
 
@@ -119,11 +119,11 @@ def _describe_changes(known: Sequence[Any], notice: Notice, text: str, timezone_
     """Return what is new since a person was told, one thing in each line. `text` has the agreed time."""
     (start, end, title, place, series), lines = known, []
     before, after = (each[2] if each else [at] for at, each in ((start, series), (notice.start, notice.series)))
-    now, zone = (timezone.now() - EPOCH) // MINUTE, timezones.zone(notice.day_in or timezone_name)
+    now, zone = (timezone.now() - EPOCH) // MINUTE, timezones.get_timezone(notice.day_in or timezone_name)
     with override(language):
         changes = (gettext("Not on %(days)s"), before, after), (gettext("Also on %(days)s"), after, before)
         for change, starts, others in changes:
-            if days := [format_day(local(at, zone), language) for at in starts if at > now and at not in others]:
+            if days := [format_day(to_local(at, zone), language) for at in starts if at > now and at not in others]:
                 lines.append(change % {"days": shorten(days)})
         if not {*before} & {*after} or end - start != notice.end - notice.start:
             moved = move((start, end), next((at for at in before if at > now), start), zone)
@@ -157,7 +157,7 @@ def _find_words(told: Mapping[str, Notice], record: Record) -> Iterator[tuple[st
     for email, language in {**event.invited, **own}.items() if event.slot and event.uid is None else ():
         with override(language):
             left = gettext("Can’t come any more:")
-            absences = describe_absences(record, timezones.zone(event.timezone), now, language)
+            absences = describe_absences(record, timezones.get_timezone(event.timezone), now, language)
         yield from (
             write(f"{email} -{name}", language, f"{left} {name}") for name in event.left if not record.find(name)
         )
@@ -176,7 +176,7 @@ def write_message(event_id: str, name: str, notice: Notice) -> EmailMessage:
     email = name.partition(" ")[0] if "@" in name else str(read_token(name, event_id)[0])
     sender = parseaddr(settings.MAIL_FROM)[1]
     message = EmailMessage(_Policy(linesep="\r\n", cte_type="7bit"))  # not every server takes 8 bits
-    message["From"], message["To"] = settings.MAIL_FROM, write_ascii(email)
+    message["From"], message["To"] = settings.MAIL_FROM, to_ascii_email(email)
     message["Date"] = format_datetime(timezone.now())
     message["Message-ID"] = f"<{identify(event_id, name, notice)}@{sender.rpartition('@')[2]}>"
     message["Auto-Submitted"] = "auto-generated"
@@ -198,7 +198,7 @@ def write_message(event_id: str, name: str, notice: Notice) -> EmailMessage:
     message["Subject"] = title
     message.set_content(f"{text}{end}")
     if notice.start:
-        _add_calendar(message, notice._replace(link=text), write_ascii(email))
+        _add_calendar(message, notice._replace(link=text), to_ascii_email(email))
     return message
 
 
@@ -223,7 +223,7 @@ def _add_calendar(message: EmailMessage, notice: Notice, email: str) -> None:
 
 def identify(event_id: str, name: str, notice: Notice) -> str:
     """Return the part of the Message-ID before the @. It is always the same for the same mail."""
-    return calendars.uid(event_id, name, notice.uid, str(notice.sequence), str(notice.is_canceled))
+    return calendars.build_uid(event_id, name, notice.uid, str(notice.sequence), str(notice.is_canceled))
 
 
 class _Policy(EmailPolicy):

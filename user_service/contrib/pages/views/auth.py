@@ -37,7 +37,7 @@ class TokenForm(SerializerForm):
 
     token = forms.CharField(
         label=gettext_lazy("Token"),
-        max_length=bearer.MAX_LENGTH,
+        max_length=bearer.MAX_TOKEN_LENGTH,
         help_text=gettext_lazy("Your administrator has it. Once you’re in, you can create more."),
         widget=forms.PasswordInput({"autocomplete": "current-password", "spellcheck": "false"}),
     )

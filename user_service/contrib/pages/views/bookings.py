@@ -17,7 +17,7 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.emails import parse_email
-from common.api.exceptions import RefusedRequest
+from common.api.exceptions import InvalidRequest
 from common.api.serializers import validate
 from common.contrib.people.cookies import get_visitor_email
 from common.domain import timezones
@@ -68,7 +68,7 @@ class BookView(PageView):
         """Book it, and show its page to the organizer. Sending the form twice makes one event."""
         key = request.POST.get("key", "")
         if not is_key(key):
-            raise RefusedRequest(str(CSRF_FAILURE_MESSAGE))
+            raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
         planned = plan(request, key)
         Credentials(address=caller_of(request).email or find_client(request)).limit("mail")  # a company has one address
         try:
@@ -91,7 +91,7 @@ class BookView(PageView):
         context = {
             "event": event,
             "time": describe_agreed(
-                event, timezones.zone(event.timezone), timezone.now(), get_page_language(self.request)
+                event, timezones.get_timezone(event.timezone), timezone.now(), get_page_language(self.request)
             ),
             "people": join_words([answer.name for answer in people]),
             "typed": self.request.POST or self.request.GET,
@@ -144,7 +144,7 @@ def plan(request: HttpRequest, key: str) -> Record:
         key=digest_key(key),
         title=fields["title"] if typed else shorten([each.name for each in people.values()])[:TITLE_MAX_LENGTH],
         place=fields["place"] or None,
-        timezone=fields.get("timezone", timezones.DEFAULT),
+        timezone=fields.get("timezone", timezones.DEFAULT_TIMEZONE),
         start=0,
         end=0,
         buffer=fields["buffer"],

@@ -14,8 +14,8 @@ from rest_framework.exceptions import APIException, NotFound, ParseError, Permis
 
 from common.contrib.people.forms import SerializerForm
 from common.domain import timezones
-from common.domain.timezones import local
-from common.server.middleware import SELF, protect
+from common.domain.timezones import to_local
+from common.server.middleware import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
 from user_service.access.callers import is_owner
 from user_service.contrib.bookings.lists import find_feed, renew_feed
@@ -281,7 +281,7 @@ def show_calendars(
     status = sent.status if sent else HTTPStatus.OK
     if status != HTTPStatus.SERVICE_UNAVAILABLE:
         user, stored = calendars.get_user_calendars(email)
-        zone = timezones.zone(user.timezone)
+        zone = timezones.get_timezone(user.timezone)
         is_own = is_owner(request, email)
         seen = [calendar if is_own else calendar.hide_names() for calendar in stored.values()]
         lines = [describe_calendar(email, calendar, zone, is_own=is_own) for calendar in seen]
@@ -290,7 +290,7 @@ def show_calendars(
     # The form may contain the URL of a feed, which is a secret.
     response.headers["Cache-Control"] = "no-store"
     # Browsers check the redirects of forms, too.
-    protect(response, forms=" ".join([SELF, *get_authorization_origins()]))
+    set_security_headers(response, forms=" ".join([CSP_SELF, *get_authorization_origins()]))
     return response
 
 
@@ -314,8 +314,8 @@ def describe_calendar(email: str, calendar: models.Calendar, zone: ZoneInfo, *, 
         else source,
         "state": no_access if needs_consent else state,
         "is_bad": calendar.state in (models.FAILING, models.REFUSED),
-        "read_at": None if calendar.as_of is None else local(calendar.as_of, zone),
-        "next_read": None if next_read is None else local(next_read, zone),
+        "read_at": None if calendar.as_of is None else to_local(calendar.as_of, zone),
+        "next_read": None if next_read is None else to_local(next_read, zone),
         "is_tentative_free": calendar.tentative == models.FREE,
         "can_be_read_again": can_be_read_again,
         "can_be_removed": calendar.name != models.RESERVATIONS_CALENDAR,

@@ -21,7 +21,7 @@ from common.contrib.people.cookies import get_visitor_timezone
 from common.contrib.people.forms import SerializerForm
 from common.contrib.people.widgets import TimeZoneSelect
 from common.domain import timezones, week
-from common.domain.timezones import DAY, local, locate
+from common.domain.timezones import DAY, to_aware, to_local
 from common.domain.window import LAST_YEAR
 from common.web.formatting import format_slot
 from common.web.i18n import get_page_language, week_starts_on_sunday
@@ -95,7 +95,9 @@ class EventForm(SerializerForm):
     weekend_end = forms.CharField(label=gettext_lazy("Sat and Sun to"), required=False, widget=_TIME)
     all_day = forms.BooleanField(label=gettext_lazy("All day"), required=False)
     timezone = forms.CharField(
-        label=gettext_lazy("Time zone"), initial=timezones.DEFAULT, widget=TimeZoneSelect({"data-own-zone": True})
+        label=gettext_lazy("Time zone"),
+        initial=timezones.DEFAULT_TIMEZONE,
+        widget=TimeZoneSelect({"data-own-zone": True}),
     )
     closes_at = forms.DateTimeField(label=gettext_lazy("Answer until"), required=False, widget=_MOMENT)
     duration = forms.ChoiceField(label=gettext_lazy("How long?"), initial=60, required=False)
@@ -177,16 +179,16 @@ class EventForm(SerializerForm):
 
     def check_times(self, event: Event, changes: dict[str, Any]) -> None:
         """Add the end of answers to the changes that lead to this event, and errors about what the API accepts."""
-        quarters = (event.end - event.start) % week.QUARTERS or week.QUARTERS
+        quarters = (event.end - event.start) % week.QUARTERS_PER_DAY or week.QUARTERS_PER_DAY
         if changes.keys() & {"start", "end", "duration"} and event.duration > quarters * week.QUARTER_MINUTES:
             self.add_error("duration", gettext("That’s longer than the hours you ask about."))
         if (wanted := self.cleaned_data["closes_at"]) and changes.keys() & {"closes_at", "timezone"}:
-            zone, last = timezones.zone(event.timezone), max(event.dates, default=date(LAST_YEAR, 12, 31))
+            zone, last = timezones.get_timezone(event.timezone), max(event.dates, default=date(LAST_YEAR, 12, 31))
             wanted, now = (moment.replace(tzinfo=None) for moment in (wanted, timezone.now().astimezone(zone)))
             if "closes_at" in changes and (wanted <= now or wanted.date() > last):
                 self.add_error("closes_at", gettext("Choose a time between now and the last day of the event."))
             else:
-                changes["closes_at"] = locate(wanted, zone)
+                changes["closes_at"] = to_aware(wanted, zone)
 
 
 class NewEventForm(EventForm):
@@ -208,7 +210,9 @@ class ChangeEventForm(EventForm):
         self.event, today = event, find_today(event.timezone)
         initial = _fill_in(event) | {"dates": [day.isoformat() for day in event.dates if day >= today]}
         initial["past"] = [day.isoformat() for day in event.dates if day < today]
-        initial["closes_at"] = local(event.closes_at, timezones.zone(event.timezone)) if event.closes_at else None
+        initial["closes_at"] = (
+            to_local(event.closes_at, timezones.get_timezone(event.timezone)) if event.closes_at else None
+        )
         super().__init__(*args, today=today, sunday=sunday, initial=initial)
         for field in self.fields.values():
             field.show_hidden_initial = True  # only what was changed here is stored: another tab may be newer
@@ -248,7 +252,7 @@ def _fill_in(event: Event) -> dict[str, Any]:
     It shows the hours that all days of weekends share, if they do. `other_hours` has those of the remaining days.
     """
     hours = {
-        day: {"start": week.format_time(start), "end": week.format_time(end % week.QUARTERS)}
+        day: {"start": week.format_time(start), "end": week.format_time(end % week.QUARTERS_PER_DAY)}
         for day, (start, end) in event.other_hours.items()
     }
     weekend = [hours.get(day, {}) for day in event.days if _is_weekend(day)] or [{}]
@@ -259,11 +263,11 @@ def _fill_in(event: Event) -> dict[str, Any]:
         "kind": _DATES if event.dates else _WEEKDAYS,
         "weekdays": [week.DAYS[day] for day in event.weekdays],
         "start": week.format_time(event.start),
-        "end": week.format_time(event.end % week.QUARTERS),
+        "end": week.format_time(event.end % week.QUARTERS_PER_DAY),
         "weekend_start": shared.get("start"),
         "weekend_end": shared.get("end"),
         "other_hours": {day: sides for day, sides in hours.items() if not (shared and _is_weekend(day))},
-        "all_day": (event.start, event.end) == (0, week.QUARTERS),
+        "all_day": (event.start, event.end) == (0, week.QUARTERS_PER_DAY),
         "timezone": event.timezone,
         "duration": str(event.duration),  # as the form sends it
         "min_attendees": event.min_attendees,
@@ -284,7 +288,7 @@ def _draw_day(day: date, language: str, has_month: bool, is_chosen: bool) -> Saf
 
 
 def find_today(zone: str) -> date:
-    return timezone.now().astimezone(timezones.zone(zone)).date()
+    return timezone.now().astimezone(timezones.get_timezone(zone)).date()
 
 
 class ChangeEventView(AskingView):
@@ -343,7 +347,7 @@ class ChangeEventView(AskingView):
             )
             return self.ask(event.id, other, title, text % {"count": count}, gettext("Change the days"))
         if event.slot and changes.keys() & _OF_SLOT and not self.is_sure("keep"):
-            time = format_slot(event.slot, timezones.zone(event.timezone), get_page_language(self.request))
+            time = format_slot(event.slot, timezones.get_timezone(event.timezone), get_page_language(self.request))
             text = gettext(
                 "You have agreed on %(time)s. This change doesn’t move it: for that, choose another time on the page."
             )
@@ -365,14 +369,14 @@ class NewEventView(PageView):
             when = describe_days(event, language)
             if slot := event.next_meeting(timezone.now()):
                 own = "" if event.find_date(slot) else get_visitor_timezone(self.request)
-                when = format_slot(slot, timezones.zone(own or event.timezone), language)
+                when = format_slot(slot, timezones.get_timezone(own or event.timezone), language)
             opened.append((event, when))
         return super().get_context_data(opened=opened, **kwargs)
 
     def get_form(self, sent: QueryDict | None) -> NewEventForm:
         """Return the form. With `?again=ID`, it begins with what is known from that event."""
         today, again = (
-            find_today(get_visitor_timezone(self.request) or timezones.DEFAULT),
+            find_today(get_visitor_timezone(self.request) or timezones.DEFAULT_TIMEZONE),
             self.request.GET.get("again"),
         )
         initial = _fill_in(events.get(again).event) if again and sent is None else None

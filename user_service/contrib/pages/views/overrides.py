@@ -129,7 +129,7 @@ def show_overrides(request: HttpRequest, email: str, sent: DateForm) -> HttpResp
     context: dict[str, Any] = {"sent": sent, "form": form, "version": sent["version"].value() or "", **link_week(email)}
     if sent.status != HTTPStatus.SERVICE_UNAVAILABLE:
         user = users.get(email)
-        today = timezone.now().astimezone(timezones.zone(user.timezone)).date()
+        today = timezone.now().astimezone(timezones.get_timezone(user.timezone)).date()
         form.fields["first"].widget.attrs["min"] = form.fields["last"].widget.attrs["min"] = today.isoformat()
         runs = list(find_runs(user.overrides, get_page_language(request)))
         context |= {

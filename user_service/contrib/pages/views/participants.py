@@ -20,9 +20,9 @@ from common.contrib.people import links
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.forms import ConfirmationRequired, SerializerForm
 from common.domain import timezones, week
-from common.domain.intervals import offsets, subtract
+from common.domain.intervals import get_utc_offsets, subtract
 from common.domain.repeats import WEEKLY
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, first_minute, local, rfc3339
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, format_rfc3339, from_local, to_local
 from common.domain.window import MAX_SERIES_DAYS
 from common.web import i18n
 from common.web import links as web_links
@@ -44,7 +44,7 @@ class AnswerFormSerializer(StrictSerializer):
     """The person who answers, and the time zone in which the grid was shown."""
 
     name = NewNameField(error_messages={"blank": gettext_lazy("Write your name.")})
-    timezone = TimeZoneField(may_be_stored=True)  # of the event, or of a browser
+    timezone = TimeZoneField(allow_legacy_names=True)  # of the event, or of a browser
 
 
 class AnswerForm(SerializerForm):
@@ -142,7 +142,7 @@ class AnswerPageView(cookies.EventPageView):
             if stored and "shown" in request.POST:  # another tab may have saved a newer answer
                 marks = marks.merge(shown, _read_marks(record, stored, sheet.zone))
             fields = {**marks._asdict(), "timezone": sent["timezone"]}
-        if fields and sent["asked_in"] in timezones.names():
+        if fields and sent["asked_in"] in timezones.get_timezone_names():
             fields |= {"asked": pages_grid.read_asked(request.POST.getlist("asked")), "asked_in": sent["asked_in"]}
         is_new = request.GET.get("person") == "" and credentials.is_organizer(record.event)
         before = None if is_new else sent["before"]
@@ -154,11 +154,13 @@ class AnswerPageView(cookies.EventPageView):
         A whole day is the same date everywhere, so it is shown as the event has it.
         """
         if record.event.is_about_days:
-            return timezones.zone(record.event.timezone)
+            return timezones.get_timezone(record.event.timezone)
         clock = self.request.GET.get("clock", self.request.COOKIES.get(cookies.CLOCK))
         own = "" if clock == "event" else get_visitor_timezone(self.request)
         sent = self.request.POST.get("timezone")
-        return timezones.zone(next(zone for zone in (sent, own, record.event.timezone) if zone in timezones.names()))
+        return timezones.get_timezone(
+            next(zone for zone in (sent, own, record.event.timezone) if zone in timezones.get_timezone_names())
+        )
 
     def _show(self, record: Record, credentials: Credentials, sheet: Sheet) -> HttpResponse:
         """Render the page, with the values that several of its parts need, and then those of each part."""
@@ -204,11 +206,11 @@ class AnswerPageView(cookies.EventPageView):
         own_zone = get_visitor_timezone(self.request) or event.timezone
         other = own_zone if zone.key == event.timezone else event.timezone
         clocks = describe_clocks(event, (zone.key, other), timezone.now())
-        clock = timezones.zone(own_zone) if event.is_about_days else zone
+        clock = timezones.get_timezone(own_zone) if event.is_about_days else zone
         return {
             "days": formatting.describe_days(event, language),
             "length": formatting.describe_length(event.duration),
-            "last_answer": event.closes_at and format_day_and_time(local(event.closes_at, clock), language),
+            "last_answer": event.closes_at and format_day_and_time(to_local(event.closes_at, clock), language),
             "other_zone": other if len({tuple(each[:2] for each in clock) for clock in clocks.values()}) > 1 else "",
             "clocks": json.dumps(clocks),
         }
@@ -294,8 +296,8 @@ def describe_clocks(event: Event, names: Iterable[str], now: datetime) -> dict[s
     span = event.span() if event.dates else (today, today + (MAX_SERIES_DAYS + len(week.DAYS)) * DAY_MINUTES)
     clocks = {}
     for name in names:
-        zone = timezones.zone(name)
-        changes = ((since, ahead // 60, EPOCH + since * MINUTE) for since, _, ahead in offsets(zone, *span))
+        zone = timezones.get_timezone(name)
+        changes = ((since, ahead // 60, EPOCH + since * MINUTE) for since, _, ahead in get_utc_offsets(zone, *span))
         clocks[name] = tuple((since, ahead, f"{moment.astimezone(zone):%Z}") for since, ahead, moment in changes)
     return clocks
 
@@ -307,7 +309,7 @@ def describe_agreement(event: Event, zone: ZoneInfo, language: str, link: str) -
     """
     if event.slot is None:
         return {}
-    now, own, day = timezone.now(), timezones.zone(event.timezone), event.find_date(event.slot)
+    now, own, day = timezone.now(), timezones.get_timezone(event.timezone), event.find_date(event.slot)
     start, end = (day, day + DAY) if day else (EPOCH + minute * MINUTE for minute in event.slot)
     values = {
         "title": event.title,
@@ -363,8 +365,8 @@ def ask_group(request: HttpRequest, record: Record, start: int, zone: ZoneInfo, 
         best["min_attendees"] = "1"  # show the best times even if they do not suit all people
     if event.weekdays:
         today = timezone.now().astimezone(zone).date()
-        monday = datetime.combine(local(start, timezones.zone(event.timezone)), time(first_hour))
-        begin, end = (rfc3339(first_minute(day, zone), zone) for day in (monday, monday + len(week.DAYS) * DAY))
+        monday = datetime.combine(to_local(start, timezones.get_timezone(event.timezone)), time(first_hour))
+        begin, end = (format_rfc3339(from_local(day, zone), zone) for day in (monday, monday + len(week.DAYS) * DAY))
         heatmap |= {"start": begin, "end": end}
         best["repeat"] = WEEKLY
         first, until = str(today + DAY), str((today.replace(day=1) + 4 * 31 * DAY).replace(day=1) - DAY)

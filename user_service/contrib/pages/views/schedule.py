@@ -14,10 +14,10 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
 
 from common.api import calendars
-from common.api.exceptions import Conflict, RefusedRequest, list_errors
+from common.api.exceptions import Conflict, InvalidRequest, flatten_errors
 from common.api.serializers import validate
 from common.domain import timezones
-from common.domain.timezones import find_end, first_minute, local
+from common.domain.timezones import compute_meeting_end, from_local, to_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR
 from common.web.formatting import format_day
 from common.web.i18n import get_page_language
@@ -83,8 +83,8 @@ class SlotPageView(AskingView):
             return self._ask_to_agree(event, fault)
         except ValidationError as fault:
             labels = {"until": f"{gettext('Until')}: "}  # of the fields that people fill in
-            texts = [labels.get(each["field"], "") + each["message"] for each in list_errors(fault.detail)]
-            raise RefusedRequest(" ".join(texts)) from None
+            texts = [labels.get(each["field"], "") + each["message"] for each in flatten_errors(fault.detail)]
+            raise InvalidRequest(" ".join(texts)) from None
         return HttpResponseRedirect(f"/event/{event_id}")
 
     def _change_date(self, event: Event, series: Series) -> HttpResponse:
@@ -93,7 +93,7 @@ class SlotPageView(AskingView):
         skipped -= {day for day in dates if str(day) == sent.get("hold")}
         first = next((day for day in dates if day not in skipped), None)
         if first is None:
-            raise RefusedRequest(gettext("Choose a day and a time."))
+            raise InvalidRequest(gettext("Choose a day and a time."))
         series = series._replace(skipped=tuple(sorted(skipped)))
         slots.agree(event.id, dates[first], self.credentials(), series)
         return HttpResponseRedirect(f"/event/{event.id}#dates")  # browsers open what is around it
@@ -103,7 +103,7 @@ class SlotPageView(AskingView):
 
         The page has shown who else is missing, unless the time was typed.
         """
-        zone, language = timezones.zone(event.timezone), get_page_language(self.request)
+        zone, language = timezones.get_timezone(event.timezone), get_page_language(self.request)
         must = [answer.name for answer in record.counting]
         if people is not True:
             must = [each.name for key, each in record.answers.items() if key in event.required or each.name in people]
@@ -113,7 +113,7 @@ class SlotPageView(AskingView):
         for meeting in event.meetings:
             missing = [name for name, meetings in missed.items() if meeting in meetings]
             if names := missing if len(missing) == len(record.answers) else [name for name in must if name in missing]:
-                without.setdefault(shorten(names), []).append(format_day(local(meeting[0], zone), language))
+                without.setdefault(shorten(names), []).append(format_day(to_local(meeting[0], zone), language))
             else:
                 held.append(meeting)
         if not without:
@@ -148,7 +148,7 @@ class SlotPageView(AskingView):
         return self.ask(event.id, agreed, title, text, yes, no=gettext("Keep it"))
 
     def _name(self, event: Event) -> str:
-        zone, language = timezones.zone(event.timezone), get_page_language(self.request)
+        zone, language = timezones.get_timezone(event.timezone), get_page_language(self.request)
         return describe_agreed(event, zone, timezone.now(), language) if event.slot else ""
 
 
@@ -166,13 +166,13 @@ def _read_slot(request: HttpRequest, record: Record) -> tuple[Event, slots.Peopl
     people: slots.People = [*more, *newer] if start else True
     if not start:
         with suppress(ValueError):  # a `datetime-local` field, by the clock that the page showed
-            zone = timezones.zone(request.POST.get("timezone", ""))
+            zone = timezones.get_timezone(request.POST.get("timezone", ""))
             typed = datetime.fromisoformat(request.POST.get("begin", "")).replace(tzinfo=None)
             if FIRST_YEAR < typed.year <= LAST_YEAR:
-                begin = first_minute(typed, zone)
-                start, end = write_slot((begin, find_end(begin, event.duration, zone))).split("/")
+                begin = from_local(typed, zone)
+                start, end = write_slot((begin, compute_meeting_end(begin, event.duration, zone))).split("/")
     if not start:
-        raise RefusedRequest(gettext("Choose a day and a time."))
+        raise InvalidRequest(gettext("Choose a day and a time."))
     sent: dict[str, Any] = {"start": start, "end": end}
     if event.buffer is not None and event.series:
         sent |= {"repeat": event.series.repeat, "until": str(event.series.until)}

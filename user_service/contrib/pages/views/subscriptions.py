@@ -18,7 +18,7 @@ from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
-from common.api.exceptions import Conflict, RefusedRequest
+from common.api.exceptions import Conflict, InvalidRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as events
 from user_service.contrib.events.ical import find_address
@@ -87,9 +87,9 @@ class MailPageView(AskingView):
         try:
             email = parse_email(request.POST.get("email", ""))
         except ValidationError:
-            raise RefusedRequest(gettext("Enter a valid email address.")) from None
+            raise InvalidRequest(gettext("Enter a valid email address.")) from None
         if not (settings.MAIL_URL and settings.CALENDAR_KEYS):
-            raise RefusedRequest(gettext("This site sends no mail."))
+            raise InvalidRequest(gettext("This site sends no mail."))
         count = (is_organizer and request.POST.get("count")) or "0"
         if not count.isdecimal() or int(count[:4]) > MAX_PEOPLE:
             raise TooManyPeople

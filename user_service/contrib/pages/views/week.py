@@ -11,7 +11,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import PermissionDenied
 
-from common.api.emails import EmailField, normal_email
+from common.api.emails import EmailField, normalize_email
 from common.api.exceptions import PreconditionFailed
 from common.api.serializers import StrictSerializer
 from common.contrib.people.cells import format_cell, parse_cell
@@ -45,7 +45,7 @@ _EMAIL = forms.TextInput(
 
 def find_owner(request: HttpRequest, email: str) -> str:
     """Return the normal spelling of a path's email. Raise PermissionDenied if the caller may not change the week."""
-    owner, caller = normal_email(email), caller_of(request)
+    owner, caller = normalize_email(email), caller_of(request)
     try:
         check_scopes(caller, (SELF, WRITE_USERS), owner)
     except PermissionDenied:
@@ -97,7 +97,9 @@ class NewUserForm(SerializerForm):
         help_text=gettext_lazy("Others see it beside your answer."),
         widget=forms.TextInput({"autocomplete": "name"}),
     )
-    timezone = forms.CharField(label=gettext_lazy("Time zone"), initial=timezones.DEFAULT, widget=TimeZoneSelect)
+    timezone = forms.CharField(
+        label=gettext_lazy("Time zone"), initial=timezones.DEFAULT_TIMEZONE, widget=TimeZoneSelect
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -148,7 +150,7 @@ def show_join(request: HttpRequest, new: NewUserForm, known: EmailForm, notice: 
 # For each row of the table its label, then value and label of each checkbox: `0.9` is Monday at nine.
 _BOXES = [
     (f"{hour:02d}:00", [(f"{day}.{hour}", f"{name.capitalize()} {hour:02d}:00") for day, name in enumerate(week.DAYS)])
-    for hour in range(week.HOURS)
+    for hour in range(week.HOURS_PER_DAY)
 ]
 _CELL = re.compile(r"([0-6])\.(\d|1\d|2[0-3])", re.ASCII)
 
@@ -216,7 +218,11 @@ class WeekForm(SerializerForm):
 
     @classmethod
     def of(cls, user: User) -> "WeekForm":
-        cells = {(day, hour): week.quarters_of(user.week, day, hour) for day in range(7) for hour in range(week.HOURS)}
+        cells = {
+            (day, hour): week.get_hour_quarters(user.week, day, hour)
+            for day in range(7)
+            for hour in range(week.HOURS_PER_DAY)
+        }
         rule, people, _ = find_sharing(user)
         form = cls(
             initial={
@@ -228,7 +234,7 @@ class WeekForm(SerializerForm):
                 "is_default": user.sharing is None,
             }
         )
-        if not user.has_week and user.timezone == timezones.DEFAULT:
+        if not user.has_week and user.timezone == timezones.DEFAULT_TIMEZONE:
             # An administrator has created the user: offer the browser's time zone before hours are marked.
             form.fields["timezone"].widget.attrs["data-own-zone"] = True
         return form

@@ -16,8 +16,8 @@ import requests
 from authlib.integrations.base_client import OAuthError
 from authlib.integrations.requests_client import OAuth2Session
 
-from common.domain.intervals import FOREVER, Intervals, cut, merge
-from common.domain.timezones import EPOCH, MINUTE, first_minute
+from common.domain.intervals import FOREVER, Intervals, clip, merge
+from common.domain.timezones import EPOCH, MINUTE, from_local
 from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
 from user_service.contrib.calendars.sandbox import exceptions
 from user_service.contrib.calendars.sandbox.clients.http import get_origin
@@ -243,8 +243,8 @@ def _read_google(client: AccountClient, known: Known, window: SyncWindow) -> Fou
             if new is None:
                 continue
             # A member of a group that cannot be read right now is as busy as before.
-            new += cut(before, since, end) if isinstance(fault, TransientSyncError) else []
-            busy[name] = merge([*cut(before, 0, since), *new, *cut(before, end, FOREVER)])
+            new += clip(before, since, end) if isinstance(fault, TransientSyncError) else []
+            busy[name] = merge([*clip(before, 0, since), *new, *clip(before, end, FOREVER)])
             read[name] = busy[name], 0
         until = end
     return read, missing, until
@@ -326,7 +326,7 @@ def _weigh(event: dict[str, Any], window: SyncWindow) -> list[tuple[int, int]]:
     first, last = (datetime.fromisoformat(event[name]["dateTime"]) for name in ("start", "end"))
     if event.get("isAllDay"):
         zone = ZoneInfo(window.timezone)
-        return [(first_minute(first, zone), first_minute(last, zone))]
+        return [(from_local(first, zone), from_local(last, zone))]
     # Microsoft may answer in another zone than the one that was asked for.
     zones = [ZoneInfo(find_zone(event[name].get("timeZone") or "UTC")) for name in ("start", "end")]
     return [_to_interval(first.replace(tzinfo=zones[0]), last.replace(tzinfo=zones[1]))]
