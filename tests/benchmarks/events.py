@@ -63,17 +63,17 @@ def store(count: int) -> None:
     django.setup()
     from common.api.serializers import validate  # noqa: PLC0415
     from user_service.contrib.events.permissions import Credentials  # noqa: PLC0415
-    from user_service.contrib.events.serializers.events import NewEventSerializer  # noqa: PLC0415
+    from user_service.contrib.events.serializers.events import EventCreateSerializer  # noqa: PLC0415
     from user_service.contrib.events.services.participants import save_answer  # noqa: PLC0415
     from user_service.contrib.events.views.events import create_event  # noqa: PLC0415
-    from user_service.contrib.events.views.participants import NewAnswerSerializer  # noqa: PLC0415
+    from user_service.contrib.events.views.participants import ResponseInputSerializer  # noqa: PLC0415
 
     chance = random.Random(0)
-    event = validate(NewEventSerializer, EVENT)
+    event = validate(EventCreateSerializer, EVENT)
     for _ in range(count):
         record, _ = create_event(event)
         for number in range(PEOPLE):
-            fields = validate(NewAnswerSerializer, answer(chance))
+            fields = validate(ResponseInputSerializer, answer(chance))
             save_answer(record.event.id, f"Person {number}", fields, Credentials())
         sys.stdout.write(f"{record.event.id}\n")
 

@@ -26,5 +26,5 @@ class EventsConfig(AppConfig):
         from user_service.contrib.events.services import reservations  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
-        worker.periodic_tasks_due.connect(reservations.settle_due)
-        worker.repair_due.connect(reservations.free_strays)
+        worker.periodic_tasks_due.connect(reservations.sync_stalled_reservations)
+        worker.repair_due.connect(reservations.release_orphaned_reservations)

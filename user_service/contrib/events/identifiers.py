@@ -20,14 +20,14 @@ _INVISIBLE = re.compile(
 _BLANK = re.compile("[\u2800\u3164\uffa0]")
 
 
-def new_key(length: int = KEY_LENGTH) -> str:
+def generate_key(length: int = KEY_LENGTH) -> str:
     """Return a random key, for an organizer or for one person."""
     return "".join(secrets.choice(_ALPHABET) for _ in range(length))
 
 
 def derive_key(key: str, name: str) -> str:
     """Derive the key of a person who is added by the owner of `key`. It is the same each time."""
-    digest = hashlib.sha256(f"{key} {fold_name(name)}".encode()).digest()
+    digest = hashlib.sha256(f"{key} {normalize_name(name)}".encode()).digest()
     return "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in digest[:KEY_LENGTH])
 
 
@@ -36,16 +36,16 @@ def is_key(text: str) -> bool:
     return len(text) == KEY_LENGTH and set(text) <= set(_ALPHABET)
 
 
-def digest_key(key: str) -> str:
+def hash_key(key: str) -> str:
     """Return the stored form of a key. Random keys of this length need no slow hash."""
     return hashlib.sha256(key.encode()).hexdigest()[:32]
 
 
-def fold_name(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Return the spelling by which names are compared: FRITZ is Fritz, and invisible characters do not count."""
-    return fold_visible(_INVISIBLE.sub("", _BLANK.sub(" ", name)))
+    return normalize_name_legacy(_INVISIBLE.sub("", _BLANK.sub(" ", name)))
 
 
-def fold_visible(name: str) -> str:
+def normalize_name_legacy(name: str) -> str:
     """Return the spelling by which earlier releases compared names: invisible characters made a difference."""
     return " ".join(unicodedata.normalize("NFKC", name).casefold().split())

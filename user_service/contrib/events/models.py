@@ -23,22 +23,22 @@ from common.domain.timezones import (
     get_day_bounds,
     to_local,
 )
-from user_service.contrib.events.identifiers import fold_name, fold_visible
+from user_service.contrib.events.identifiers import normalize_name, normalize_name_legacy
 
 STATES = OPEN, CLOSED, AGREED = "open", "closed", "agreed"
 
-KEPT = timedelta(days=30)  # after the last date, or the agreed time
-KEPT_WITHOUT_DATES = timedelta(days=90)  # after the last change of an event on weekdays
+RETENTION = timedelta(days=30)  # after the last date, or the agreed time
+WEEKDAY_EVENT_RETENTION = timedelta(days=90)  # after the last change of an event on weekdays
 
 # The available quarters of an hour as bits, by date (2026-12-21) or weekday (monday).
 Hours = Mapping[str, int]
 Slot = tuple[int, int]  # the first minute of a meeting, and its end
 # The minute at which a meeting left some times, the ids of its users, and the times.
-Earlier = tuple[int, Sequence[str], Sequence[Slot]]
-MAX_EARLIER = 10  # changes of the time that are remembered
+PastSchedule = tuple[int, Sequence[str], Sequence[Slot]]
+MAX_PAST_SCHEDULES = 10  # changes of the time that are remembered
 
 
-def find_minutes(hours: Hours, timezone: str, start: int, end: int) -> Intervals:
+def hours_to_intervals(hours: Hours, timezone: str, start: int, end: int) -> Intervals:
     """Return when local time in the time zone is in these hours, between two minutes and in order.
 
     A date replaces its weekday.
@@ -54,7 +54,7 @@ def _find_free(clock: tuple[UtcOffset, ...], dates: frozenset[tuple[int, int]], 
     return to_utc_intervals(clock, dict(dates), weekdays)
 
 
-def move(slot: Slot, start: int, zone: ZoneInfo) -> Slot:
+def move_slot(slot: Slot, start: int, zone: ZoneInfo) -> Slot:
     """Return an equal meeting that starts at another minute."""
     is_day = slot[1] == compute_meeting_end(slot[0], DAY_MINUTES, zone)
     return start, compute_meeting_end(start, DAY_MINUTES if is_day else slot[1] - slot[0], zone)
@@ -66,7 +66,7 @@ def _list_agreed(slot: Slot, series: "Series | None", timezone: str, whole_day: 
     if series and whole_day:
         return {day: get_day_bounds(day, zone) for day in iter_series_dates(whole_day, series.until, series.repeat)}
     starts = iter_series_starts(start, series.until, series.repeat, zone) if series else [start]
-    return {to_local(at, zone).date(): move(slot, at, zone) for at in starts}
+    return {to_local(at, zone).date(): move_slot(slot, at, zone) for at in starts}
 
 
 class Series(NamedTuple):
@@ -124,7 +124,7 @@ class Event:
     waiting: Mapping[str, int] = field(default_factory=dict)
     creator: str | None = None
     left: tuple[str, ...] = ()
-    earlier: tuple[Earlier, ...] = ()
+    earlier: tuple[PastSchedule, ...] = ()
     unknown: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -181,7 +181,7 @@ class Event:
         hours = {(self.start, self.end), *self.other_hours.values()}
         return self.duration == DAY_MINUTES and hours == {(0, week.QUARTERS_PER_DAY)} and self.buffer is None
 
-    def find_date(self, slot: Slot) -> date | None:
+    def all_day_date(self, slot: Slot) -> date | None:
         """Return the date if this is a whole day in the event's time zone. A booking is always about exact times."""
         zone = timezones.get_timezone(self.timezone)
         day = to_local(slot[0], zone).date()
@@ -189,23 +189,23 @@ class Event:
 
     def show(self, slot: Slot, timezone: str) -> Slot:
         """Return when someone in another time zone is at a meeting: for a whole day, that is the same date there."""
-        day = self.find_date(slot)
+        day = self.all_day_date(slot)
         return get_day_bounds(day, timezones.get_timezone(timezone)) if day else slot
 
     @property
-    def agreed_dates(self) -> Mapping[date, Slot]:
+    def occurrences(self) -> Mapping[date, Slot]:
         """The agreed time, and all others of its series, even skipped ones, by the date in the event's time zone."""
-        return _list_agreed(self.slot, self.series, self.timezone, self.find_date(self.slot)) if self.slot else {}
+        return _list_agreed(self.slot, self.series, self.timezone, self.all_day_date(self.slot)) if self.slot else {}
 
     @property
-    def all_dates(self) -> Mapping[date, Slot]:
+    def all_occurrences(self) -> Mapping[date, Slot]:
         """The agreed dates, and those of the series that were left out before the one that is now the first."""
-        dates = self.agreed_dates
+        dates = self.occurrences
         zone, first = timezones.get_timezone(self.timezone), min(dates)
         clock = to_local(dates[first][0], zone).time()
         for day in sorted(self.series.skipped if self.series else ()):
             start = from_local(datetime.combine(day, clock), zone)
-            earlier = replace(self, slot=move(dates[first], start, zone)).agreed_dates
+            earlier = replace(self, slot=move_slot(dates[first], start, zone)).occurrences
             if day < first and first in earlier:
                 return earlier
         return dates
@@ -214,14 +214,14 @@ class Event:
     def meetings(self) -> list[Slot]:
         """The agreed time, and each one at which it repeats."""
         skipped = self.series.skipped if self.series else ()
-        return [meeting for day, meeting in self.agreed_dates.items() if day not in skipped]
+        return [meeting for day, meeting in self.occurrences.items() if day not in skipped]
 
-    def leave_out(self, days: Collection[date]) -> Self:
+    def without_dates(self, days: Collection[date]) -> Self:
         """Return the event without the meetings on these dates of its series. It may have none left."""
         if not (self.series and days):
             return self
         skipped = {*self.series.skipped, *days}
-        slot = next((meeting for day, meeting in self.agreed_dates.items() if day not in skipped), None)
+        slot = next((meeting for day, meeting in self.occurrences.items() if day not in skipped), None)
         return replace(self, slot=slot, series=self.series._replace(skipped=tuple(sorted(skipped))) if slot else None)
 
     @property
@@ -244,7 +244,7 @@ class Event:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Answer:
+class Participant:
     """When one person can come: `hours` in `timezone`, including those that suit only `if_needed`.
 
     `asked` has the hours of the event that the person has seen, in the time zone `asked_in`, unless these are all.
@@ -267,7 +267,7 @@ class Answer:
     email: str = ""
     user_id: str = ""
     former_name: str = ""
-    mailbox: str = ""
+    notification_email: str = ""
     language: str = ""
     absences: tuple[date, ...] = ()
     unknown: dict[str, Any] = field(default_factory=dict)
@@ -291,7 +291,7 @@ class Answer:
             values[name] = {day: week.day_from_hex(quarters) for day, quarters in values.get(name, {}).items()}
         return cls(**values)
 
-    def find_seen(self, event: Event) -> tuple[Hours, str]:
+    def resolve_seen_hours(self, event: Event) -> tuple[Hours, str]:
         """Return the hours of the event for which this answer is, and their time zone."""
         hours, zone = (self.hours, self.timezone) if self.email else (self.asked, self.asked_in)
         return hours or event.hours, event.timezone if event.is_about_days or not hours else zone
@@ -302,14 +302,14 @@ class Answer:
         return f'"{hashlib.blake2b(self.encode(), digest_size=8).hexdigest()}"'
 
 
-class Record(NamedTuple):
+class EventAggregate(NamedTuple):
     """An event with its answers by folded name, in alphabetical order.
 
     `revision` counts the changes of all this, and `changed_at` is the second of the last one.
     """
 
     event: Event
-    answers: Mapping[str, Answer]
+    answers: Mapping[str, Participant]
     revision: int
     changed_at: int
 
@@ -318,30 +318,32 @@ class Record(NamedTuple):
 
         Earlier releases kept invisible characters, so two answers may differ in these alone.
         """
-        folded = fold_name(name)
-        same = (key for key in self.answers if fold_name(key) == folded)
-        return next((key for key in (fold_visible(name), folded) if key in self.answers), None) or next(same, folded)
+        folded = normalize_name(name)
+        same = (key for key in self.answers if normalize_name(key) == folded)
+        return next((key for key in (normalize_name_legacy(name), folded) if key in self.answers), None) or next(
+            same, folded
+        )
 
-    def find(self, name: str) -> Answer | None:
+    def find(self, name: str) -> Participant | None:
         """Return the answer of this person, if there is one."""
         return self.answers.get(self.find_key(name))
 
     @property
     def invited(self) -> dict[str, str]:
         """The languages of those who hear of the agreed time by mail, by email."""
-        guests = {each.mailbox: each.language for each in self.answers.values() if each.mailbox}
+        guests = {each.notification_email: each.language for each in self.answers.values() if each.notification_email}
         return guests | dict(self.event.invited)
 
     @property
     def busy(self) -> set[tuple[str, str, tuple[Slot, ...]]]:
         """The users among the event's people, by email and id, and when they are busy."""
         users = (each for each in self.answers.values() if each.email and self.event.slot)
-        return {(each.email, each.user_id, tuple(self.event.leave_out(each.absences).meetings)) for each in users}
+        return {(each.email, each.user_id, tuple(self.event.without_dates(each.absences).meetings)) for each in users}
 
     def attend(self, email: str, user_id: str) -> Event | None:
         """Return the event as a user attends it: without the dates on which they cannot come. None if they do not."""
         answers = (each for each in self.answers.values() if (each.email, each.user_id) == (email, user_id))
-        return next((self.event.leave_out(each.absences) for each in answers), None)
+        return next((self.event.without_dates(each.absences) for each in answers), None)
 
     def list_busy(self, email: str, user_id: str, timezone: str) -> list[Slot]:
         """Return when a user is busy with this event. A whole day is one of their own time zone."""
@@ -354,16 +356,16 @@ class Record(NamedTuple):
         if not gone:
             return self
         users = [answer.user_id for answer in before.answers.values() if answer.email]
-        earlier = (*self.event.earlier, (now, users, gone))[-MAX_EARLIER:]
+        earlier = (*self.event.earlier, (now, users, gone))[-MAX_PAST_SCHEDULES:]
         return self._replace(event=replace(self.event, earlier=earlier))
 
-    def list_earlier(self, user_id: str, timezone: str) -> list[tuple[int, Slot]]:
+    def past_slots_for_user(self, user_id: str, timezone: str) -> list[tuple[int, Slot]]:
         """Return when a user was busy with this event before, each with the minute of the change."""
         found = ((at, slot) for at, users, slots in self.event.earlier if user_id in users for slot in slots)
         return [(at, self.event.show((start, end), timezone)) for at, (start, end) in found]
 
     @property
-    def counting(self) -> list[Answer]:
+    def required_participants(self) -> list[Participant]:
         """The answers of the required people, or of everyone if there are none or the event has a quorum."""
         required = [answer for name, answer in self.answers.items() if name in self.event.required]
         return required if required and self.event.min_attendees is None else list(self.answers.values())
@@ -373,12 +375,12 @@ class Record(NamedTuple):
         return f'"{self.revision}-{self.event.state(now)}"'
 
 
-def find_expiry(event: Event, changed_at: int) -> int:
+def compute_expiry(event: Event, changed_at: int) -> int:
     """Return the second since 1970 at which an event that was changed then is deleted with all its answers."""
     ends = [event.span()[1]] if event.dates else []
     ends += [end for _, end in event.meetings[-1:]]
-    kept = [minute * 60 + int(KEPT.total_seconds()) for minute in ends]
-    return max(kept if event.dates else [*kept, changed_at + int(KEPT_WITHOUT_DATES.total_seconds())])
+    kept = [minute * 60 + int(RETENTION.total_seconds()) for minute in ends]
+    return max(kept if event.dates else [*kept, changed_at + int(WEEKDAY_EVENT_RETENTION.total_seconds())])
 
 
 def format_utc(moment: datetime) -> str:

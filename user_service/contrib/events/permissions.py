@@ -20,14 +20,14 @@ from common.api.openapi import path_parameter
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.authentication import check_rate, identify
 from user_service.access.callers import ADMINISTRATOR, SELF, WRITE_USERS, Caller
-from user_service.contrib.events.identifiers import NO_KEY, digest_key, is_key
-from user_service.contrib.events.models import Answer, Event, Record
+from user_service.contrib.events.identifiers import NO_KEY, hash_key, is_key
+from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.store import tokens, users
 
-BY_ID = path_parameter("event_id", EVENT_ID_PATTERN, "The last part of the event's link.")
+EVENT_ID_PARAMETER = path_parameter("event_id", EVENT_ID_PATTERN, "The last part of the event's link.")
 
 # What visitors at one address may do. Guests need no account, so they could fill Redis. A whole school may share one.
-PER_MINUTE = {
+REQUESTS_PER_MINUTE = {
     "new": 300,  # events and answers of guests
     "changes": 2000,  # requests of guests that change an answer, whether they succeed or not
     "mail": 10,  # to addresses that people enter, logged in or not
@@ -36,7 +36,7 @@ PER_MINUTE = {
 _ORGANIZER_ONLY = "Only the organizer can do this. Send the organizer's key: Authorization: Bearer KEY."
 
 
-class KeyNeeded(NotAuthenticated):
+class KeyRequired(NotAuthenticated):
     """The call needs a key or a token. Its text says which, unlike that of a plain NotAuthenticated."""
 
 
@@ -55,7 +55,7 @@ class Credentials(NamedTuple):
     creator: str | None = None
     check_version: Callable[..., None] = lambda *tags, exists=True: None
     visitor: str = ""
-    mailbox: str = ""
+    notification_email: str = ""
 
     def is_organizer(self, event: Event) -> bool:
         creator = self.creator
@@ -63,25 +63,25 @@ class Credentials(NamedTuple):
             creator = self.caller.user_id or None
         return self._holds(event.key) or (creator is not None and creator == event.creator)
 
-    def is_person(self, answer: Answer) -> bool:
+    def is_participant(self, answer: Participant) -> bool:
         """Whether the key, the mailbox or the user belongs to this answer."""
         is_user = self.caller is not None and bool(answer.email) and self.caller.is_self(answer.email)
         is_visitor = self.visitor == answer.email and answer.key == NO_KEY + answer.user_id
-        is_reader = self.mailbox != "" and self.mailbox == answer.mailbox
+        is_reader = self.notification_email != "" and self.notification_email == answer.notification_email
         return self._holds(answer.key) or is_reader or ((is_user or is_visitor) and owns_email(answer))
 
-    def find_own(self, record: Record) -> Answer | None:
+    def get_own_participant(self, record: EventAggregate) -> Participant | None:
         """Return the visitor's own answer. A personal link may open that of somebody else than the user logged in."""
         people = record.answers.values()
         of_key = (answer for answer in people if self._holds(answer.key))
-        return next(of_key, None) or next(filter(self.is_person, people), None)
+        return next(of_key, None) or next(filter(self.is_participant, people), None)
 
     def check_organizer(self, event: Event) -> None:
         """Raise KeyNeeded without a key, and PermissionDenied for another one."""
         if not self.is_organizer(event):
-            raise PermissionDenied(_ORGANIZER_ONLY) if self.key else KeyNeeded(_ORGANIZER_ONLY)
+            raise PermissionDenied(_ORGANIZER_ONLY) if self.key else KeyRequired(_ORGANIZER_ONLY)
 
-    def check_change(self, record: Record) -> None:
+    def check_can_change(self, record: EventAggregate) -> None:
         """Check the organizer's key, then the version of the event."""
         self.check_organizer(record.event)
         self.check_version(record.version(timezone.now()))
@@ -89,13 +89,13 @@ class Credentials(NamedTuple):
     def limit(self, what: str) -> None:
         """Count what a visitor is about to do. Raise Throttled above the limit in PER_MINUTE."""
         if self.address and (self.caller is None or what == "mail"):  # else, users are counted by their token
-            check_rate(tokens.count_call(f"{what}:{self.address}", PER_MINUTE[what]))
+            check_rate(tokens.count_call(f"{what}:{self.address}", REQUESTS_PER_MINUTE[what]))
 
     def _holds(self, digest: str) -> bool:
-        return self.key is not None and compare_digest(digest_key(self.key), digest)
+        return self.key is not None and compare_digest(hash_key(self.key), digest)
 
 
-def owns_email(answer: Answer) -> bool:
+def owns_email(answer: Participant) -> bool:
     """Return whether the email of an answer still belongs to the user who gave it."""
     try:
         return users.get(answer.email).id == answer.user_id
@@ -120,23 +120,23 @@ class EventAuthentication(bearer.BearerAuthentication):
             return None  # browsers also send the cookie of a session that has ended
 
 
-def read_credentials(request: Request) -> Credentials:
+def get_credentials(request: Request) -> Credentials:
     key = request.auth if isinstance(request.auth, str) and is_key(request.auth) else None
     caller = request.user if isinstance(request.user, Caller) else None
     # A token that can only read must not change an event.
     creator = (caller.user_id or None) if caller and {SELF, WRITE_USERS} & caller.scopes else None
-    return Credentials(key, caller, find_client(request), creator, partial(check_preconditions, request))
+    return Credentials(key, caller, get_client_address(request), creator, partial(check_preconditions, request))
 
 
-def check_may_create(caller: Caller | None) -> None:
+def check_can_create(caller: Caller | None) -> None:
     """Raise KeyNeeded or PermissionDenied unless EVENTS lets the caller create an event."""
     if settings.EVENTS == "nobody":
         raise PermissionDenied(gettext("Creating events is disabled: EVENTS=nobody."))
     if settings.EVENTS == "users" and caller is None:
-        raise KeyNeeded("Log in to create an event, or send Authorization: Bearer TOKEN.")
+        raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")
 
 
-def find_client(request: HttpRequest | Request) -> str:
+def get_client_address(request: HttpRequest | Request) -> str:
     """Return the client's address. X-Forwarded-For counts only from a proxy that gunicorn trusts as well."""
     peer = str(request.META.get("REMOTE_ADDR", ""))
     trusted = settings.FORWARDED_ALLOW_IPS

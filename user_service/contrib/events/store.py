@@ -19,12 +19,12 @@ from django.utils.translation import gettext_lazy
 
 from common.api.exceptions import Conflict, ServiceUnavailable, UnknownEvent
 from common.domain.group import name_sort_key
-from user_service.contrib.events.models import KEPT, Answer, Event, Record, find_expiry
+from user_service.contrib.events.models import RETENTION, Event, EventAggregate, Participant, compute_expiry
 from user_service.store import keys, users
 from user_service.store.connection import Command, change_if, command, find_due, run, run_all, write
 from user_service.store.users import ATTEMPTS
 
-MAX_PEOPLE = 250  # of an event
+MAX_PARTICIPANTS = 250  # of an event
 _LAST_PLACES = 50
 
 _EVENT, _REVISION, _CHANGED_AT = "event", "revision", "changed_at"
@@ -32,14 +32,14 @@ _PERSON = "person:"
 _LEASE = "turn"  # a field beside the emails
 
 # Seconds after the last progress of a lease until the calendar reader takes over.
-SETTLED_AFTER = 5
+LEASE_SECONDS = 5
 
 
-class TooManyPeople(Conflict):
+class TooManyParticipants(Conflict):
     """The event has as many answers as it may have."""
 
     default_code = "too-many-people"
-    default_detail = format_lazy(gettext_lazy("An event has at most {count} people."), count=MAX_PEOPLE)
+    default_detail = format_lazy(gettext_lazy("An event has at most {count} people."), count=MAX_PARTICIPANTS)
 
 
 class LeaseLost(Conflict):
@@ -52,13 +52,13 @@ class TooManyEventChanges(ServiceUnavailable):
     default_detail = gettext_lazy("This event is being changed too often at the moment.")
 
 
-def get(event_id: str, new: Record | None = None) -> Record:
+def get(event_id: str, new: EventAggregate | None = None) -> EventAggregate:
     """Return an event with all answers. If there is none, return `new`, or raise UnknownEvent."""
     [fields] = _fetch(keys.event(event_id))
     return _forget_deleted(_decode(event_id, fields, new))
 
 
-def find_record(event_id: str) -> Record | None:
+def get_or_none(event_id: str) -> EventAggregate | None:
     """Return an event with all answers, or None if it was deleted."""
     try:
         return get(event_id)
@@ -66,24 +66,26 @@ def find_record(event_id: str) -> Record | None:
         return None
 
 
-def find_records(event_ids: Sequence[str]) -> list[Record]:
+def get_many(event_ids: Sequence[str]) -> list[EventAggregate]:
     """Return those of the events that still exist, with all answers."""
-    return list(filter(None, map(find_record, event_ids)))
+    return list(filter(None, map(get_or_none, event_ids)))
 
 
-def find(event_ids: Sequence[str]) -> list[Event]:
+def get_events(event_ids: Sequence[str]) -> list[Event]:
     """Return those of the events that still exist, without their answers."""
     texts = run_all([command("HGET", keys.event(event_id), _EVENT) for event_id in event_ids])
     return [Event.decode(event_id, text) for event_id, text in zip(event_ids, texts, strict=True) if text]
 
 
-def find_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
+def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
     """Return how often each event was changed, or None for those that do not exist."""
     found = run_all([command("HGET", keys.event(event_id), _REVISION) for event_id in event_ids])
     return {event_id: revision and int(revision) for event_id, revision in zip(event_ids, found, strict=True)}
 
 
-def change(event_id: str, edit: Callable[[Record], Record], lease: str = "", new: Record | None = None) -> Record:
+def update(
+    event_id: str, edit: Callable[[EventAggregate], EventAggregate], lease: str = "", new: EventAggregate | None = None
+) -> EventAggregate:
     """Store the event and the answers that `edit` returns, in one step.
 
     `edit` runs again if the event or one of these answers has changed meanwhile. Others can answer at the same time,
@@ -105,22 +107,22 @@ def change(event_id: str, edit: Callable[[Record], Record], lease: str = "", new
         # With REDIS_REPLICAS, write no-ops too: a retry must still WAIT for the replicas.
         if is_same and not settings.REDIS_REPLICAS and after.event.encode() == fields[_EVENT]:
             return before
-        if len(after.answers) > max(MAX_PEOPLE, len(before.answers)):
-            raise TooManyPeople
+        if len(after.answers) > max(MAX_PARTICIPANTS, len(before.answers)):
+            raise TooManyParticipants
         texts, now = _find_changes(before, after), before.changed_at if is_same else int(time.time())
         # The last places are given one after the other.
-        is_alone = _EVENT in texts or len(after.answers) > max(MAX_PEOPLE - _LAST_PLACES, len(before.answers))
+        is_alone = _EVENT in texts or len(after.answers) > max(MAX_PARTICIPANTS - _LAST_PLACES, len(before.answers))
         seen = [_REVISION] if is_alone else [_EVENT, *texts]
         conditions: dict[Command, Any] = {command("HGET", key, name): fields.get(name, b"") for name in seen}
         changes = [command("HDEL", key, name) for name, text in texts.items() if not text]
         changes += [command("HSET", key, name, text) for name, text in texts.items() if text]
         changes += [command("HINCRBY", key, _REVISION, int(not is_same)), command("HSET", key, _CHANGED_AT, now)]
-        changes.append(command("EXPIREAT", key, find_expiry(after.event, now)))
+        changes.append(command("EXPIREAT", key, compute_expiry(after.event, now)))
         if before.invited or after.invited or after.event.waiting:
             changes.append(command("ZADD", keys.unmailed(keys.find_tag(event_id)), now, event_id))
         changes += _queue(event_id, {email for email, *_ in before.busy ^ after.busy})
         if write(change_if(conditions | (_hold(event_id, lease) if lease else {}), changes)):
-            gone = {answer.mailbox for name, answer in before.answers.items() if name not in after.answers}
+            gone = {answer.notification_email for name, answer in before.answers.items() if name not in after.answers}
             if after.event.uid is None and (left := before.invited.keys() - after.invited.keys() - gone):
                 write(command("HDEL", keys.told(event_id), *left))  # they hear no more, not even of the end
             answers = {name: after.answers[name] for name in sorted(after.answers, key=name_sort_key)}
@@ -130,7 +132,7 @@ def change(event_id: str, edit: Callable[[Record], Record], lease: str = "", new
     raise TooManyEventChanges
 
 
-def delete(event_id: str, check: Callable[[Record], object]) -> None:
+def delete(event_id: str, check: Callable[[EventAggregate], object]) -> None:
     """Remove an event with all answers, unless `check` raises. Raise UnknownEvent, and TooManyEventChanges."""
     for _ in range(ATTEMPTS):
         record = get(event_id)
@@ -147,12 +149,12 @@ def _queue(event_id: str, emails: Collection[str]) -> list[Command]:
     """Return what remembers the users whose busy time has to follow the event, and queues it."""
     key = keys.settling(event_id)
     entries = [part for email in emails for part in (email, "")]
-    remember = [command("HSET", key, *entries), command("EXPIRE", key, int(KEPT.total_seconds()))]
+    remember = [command("HSET", key, *entries), command("EXPIRE", key, int(RETENTION.total_seconds()))]
     return [*remember, _postpone(event_id)] if emails else []
 
 
 def _postpone(event_id: str) -> Command:
-    return command("ZADD", keys.unsettled(keys.find_tag(event_id)), int(time.time()) + SETTLED_AFTER, event_id)
+    return command("ZADD", keys.unsettled(keys.find_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id)
 
 
 def _hold(event_id: str, token: str | bytes) -> dict[Command, Any]:
@@ -165,7 +167,7 @@ def _keep(event_id: str, revision: int | str) -> dict[Command, Any]:
     return {command("HGET", keys.event(event_id), _REVISION): revision}
 
 
-def _find_changes(before: Record, after: Record) -> dict[str, bytes]:
+def _find_changes(before: EventAggregate, after: EventAggregate) -> dict[str, bytes]:
     """Return the new text of each field that differs, or nothing if an answer is removed."""
     texts = {
         f"{_PERSON}{name}": after.answers[name].encode() if name in after.answers else b""
@@ -181,18 +183,18 @@ def _fetch(*hashes: str) -> list[dict[str, bytes]]:
     return [{name.decode(): value for name, value in fields.items()} for fields in found]
 
 
-def _decode(event_id: str, fields: Mapping[str, bytes], new: Record | None) -> Record:
+def _decode(event_id: str, fields: Mapping[str, bytes], new: EventAggregate | None) -> EventAggregate:
     if not fields:
         if new is None:
             raise UnknownEvent
         return new
     people = sorted((name for name in fields if name.startswith(_PERSON)), key=name_sort_key)
-    answers = {name.removeprefix(_PERSON): Answer.decode(fields[name]) for name in people}
+    answers = {name.removeprefix(_PERSON): Participant.decode(fields[name]) for name in people}
     event = Event.decode(event_id, fields[_EVENT])
-    return Record(event, answers, int(fields[_REVISION]), int(fields[_CHANGED_AT]))
+    return EventAggregate(event, answers, int(fields[_REVISION]), int(fields[_CHANGED_AT]))
 
 
-def _forget_deleted(record: Record) -> Record:
+def _forget_deleted(record: EventAggregate) -> EventAggregate:
     """Leave out the answers of users who were deleted. The next change of the event removes them."""
     emails = {answer.email for answer in record.answers.values() if answer.email}
     ids = users.fetch_ids(sorted(emails)) if emails else {}
@@ -214,11 +216,11 @@ class Lease(NamedTuple):
     event_id: str
     token: str
     revision: str
-    record: Record | None
+    record: EventAggregate | None
     emails: list[str]
 
 
-def take_lease(event_id: str, more: Collection[str] = ()) -> Lease:
+def acquire_lease(event_id: str, more: Collection[str] = ()) -> Lease:
     """Take the lease for an event, and end that of any other process. `more` are emails that are about to change.
 
     The calendar reader takes over if this process does not finish in time. Raise TooManyEventChanges.
@@ -240,21 +242,21 @@ def _forget(event_id: str) -> list[Command]:
     return [command("DEL", keys.settling(event_id)), command("ZREM", keys.unsettled(keys.find_tag(event_id)), event_id)]
 
 
-def keep_lease(lease: Lease) -> None:
+def extend_lease(lease: Lease) -> None:
     """Extend the lease, so that nobody takes over while there is progress. Raise LeaseLost if another process has."""
     if not run(change_if(_hold(lease.event_id, lease.token), [_postpone(lease.event_id)])):
         raise LeaseLost
 
 
-def finish(lease: Lease) -> bool:
+def release_lease(lease: Lease) -> bool:
     """Note that the records of all users have followed. Return False if the event has changed. Raise LeaseLost."""
     is_current = _keep(lease.event_id, lease.revision) | _hold(lease.event_id, lease.token)
     if write(change_if(is_current, _forget(lease.event_id))):
         return True
-    keep_lease(lease)
+    extend_lease(lease)
     return False
 
 
-def find_unsettled() -> list[str]:
+def get_stalled_event_ids() -> list[str]:
     """Return events whose lease makes no progress, at most one of each bucket."""
     return [event_id for _, event_id, _ in find_due(keys.unsettled, int(time.time()))]

@@ -10,7 +10,7 @@ import time
 
 import orjson
 
-from user_service.contrib.events.models import KEPT
+from user_service.contrib.events.models import RETENTION
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.store import LeaseLost
 from user_service.store import connection, keys
@@ -18,7 +18,7 @@ from user_service.store.connection import run, run_all, write
 
 LEASE_SECONDS = 100  # the sender extends it while a slow server takes a mail
 _OTHERS = ("lease", "until")  # fields beside the notices
-_KEPT_SECONDS = int(KEPT.total_seconds())
+_KEPT_SECONDS = int(RETENTION.total_seconds())
 
 _CLAIM = """
 local due, now = redis.call('ZSCORE', KEYS[2], ARGV[1]), tonumber(ARGV[3])

@@ -82,7 +82,7 @@ def send_due(stop: threading.Event) -> None:
 
 def _tell(event_id: str, token: str, stop: threading.Event) -> float | None:
     """Mail what people do not know yet. Return when to go on, or None if they know everything."""
-    told, record, now = mail.fetch_told(event_id), events.find_record(event_id), time.time()
+    told, record, now = mail.fetch_told(event_id), events.get_or_none(event_id), time.time()
     first, quiet_at = told.pop(_FIRST, None), 0
     if record and not record.event.uid:  # a program changes its booking once
         since = first.at if first else record.changed_at

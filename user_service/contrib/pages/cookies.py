@@ -19,9 +19,9 @@ from common.web.views import PageView
 from user_service.access.authentication import find_caller
 from user_service.access.callers import ADMINISTRATOR, Caller
 from user_service.contrib.events import store as events
-from user_service.contrib.events.identifiers import ID_LENGTH, KEY_LENGTH, is_key, new_key
-from user_service.contrib.events.models import Event, Record
-from user_service.contrib.events.permissions import Credentials, find_client
+from user_service.contrib.events.identifiers import ID_LENGTH, KEY_LENGTH, generate_key, is_key
+from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.permissions import Credentials, get_client_address
 
 KEY_COOKIE = "w2meet_event"  # the key in use, of the organizer or of one person
 OTHERS = "w2meet_event_others"  # those of others who have used this browser
@@ -53,7 +53,7 @@ def _read_others(request: HttpRequest) -> list[str]:
     return list(islice(filter(is_key, request.COOKIES.get(OTHERS, "").split(".")), _MOST))
 
 
-def find_others(request: HttpRequest, record: Record, caller: Caller | None) -> dict[str, str]:
+def find_others(request: HttpRequest, record: EventAggregate, caller: Caller | None) -> dict[str, str]:
     """Return the keys of others who have used this browser, by name. The organizer may have none: "".
 
     The user who is logged in needs none: then it is "".
@@ -61,10 +61,10 @@ def find_others(request: HttpRequest, record: Record, caller: Caller | None) -> 
     found: dict[str, str] = {}
     for key in _read_others(request):
         credentials = Credentials(key)
-        own = credentials.find_own(record)
+        own = credentials.get_own_participant(record)
         if own or credentials.is_organizer(record.event):
             found.setdefault(own.name if own else "", key)
-    if user := Credentials(caller=caller).find_own(record):
+    if user := Credentials(caller=caller).get_own_participant(record):
         found.setdefault(user.name, "")
     return found
 
@@ -144,17 +144,17 @@ class EventPageView(PageView):
     def credentials(self) -> Credentials:
         # With ?new, somebody else answers in the browser of a user who is logged in.
         if "new" in self.request.GET:
-            return Credentials(read_key(self.request), address=find_client(self.request))
+            return Credentials(read_key(self.request), address=get_client_address(self.request))
         caller, visitor = read_caller(self.request), get_visitor_email(self.request)
-        return Credentials(read_key(self.request), caller, find_client(self.request), visitor=visitor)
+        return Credentials(read_key(self.request), caller, get_client_address(self.request), visitor=visitor)
 
-    def find_person(self, record: Record, name: str | None) -> Credentials:
+    def find_person(self, record: EventAggregate, name: str | None) -> Credentials:
         """Return the credentials for the tab of a person, "" for an organizer without an answer.
 
         Another may have answered in this browser since the tab was opened.
         """
         credentials = self.credentials()
-        own = credentials.find_own(record)
+        own = credentials.get_own_participant(record)
         if name is None or "person" in self.request.GET or name == (own.name if own else ""):
             return credentials
         key = find_others(self.request, record, credentials.caller).get(name)
@@ -187,7 +187,7 @@ class KeyPageView(EventPageView):
                     "created the event or answered, at the end of the event’s page."
                 )
                 raise InvalidRequest(text)
-            if not (credentials.is_organizer(record.event) or credentials.find_own(record)):
+            if not (credentials.is_organizer(record.event) or credentials.get_own_participant(record)):
                 text = gettext(
                     "This personal link no longer works. Ask the organizer for a new one, or answer under another name."
                 )
@@ -196,8 +196,8 @@ class KeyPageView(EventPageView):
             caller, person = read_caller(request), request.POST.get("person", "/")  # no name has a slash
             others = find_others(request, record, caller)
             key = others.get(person, "")
-            if person not in others and Credentials(caller=caller).find_own(record):
+            if person not in others and Credentials(caller=caller).get_own_participant(record):
                 path += "?new"
         response = HttpResponseRedirect(path)
-        keep_key(request, response, record.event.id, key or new_key())
+        keep_key(request, response, record.event.id, key or generate_key())
         return response

@@ -22,9 +22,9 @@ from common.domain.timezones import DAY, EPOCH, MINUTE, from_local, next_full_ho
 from common.server.pauses import YieldingList, yield_often
 from common.web.formatting import format_date, format_hour, format_weekday
 from common.web.i18n import BRITISH
-from user_service.contrib.events.models import Answer, Event, Hours, Record, find_minutes
+from user_service.contrib.events.models import Event, EventAggregate, Hours, Participant, hours_to_intervals
 from user_service.contrib.events.serializers.events import MAX_DATES
-from user_service.contrib.events.services.availability import find_absence, find_first_start
+from user_service.contrib.events.services.availability import compute_earliest_start, get_unavailable_intervals
 
 _WHOLE_DAY = week.HOURS_PER_DAY  # in place of an hour
 _WEEK, _WEEKS = 7 * DAY, 52
@@ -92,9 +92,9 @@ def build_grid(
     start, end = span
     first = start
     if event.dates:
-        first = find_first_start(event, zone, now)
+        first = compute_earliest_start(event, zone, now)
         start = max(start, first if event.is_about_days else next_full_hour(now, zone) - 60)
-    minutes = find_minutes(event.hours, event.timezone, start, end) if start < end else ()
+    minutes = hours_to_intervals(event.hours, event.timezone, start, end) if start < end else ()
     # What is left of hours that have begun may be too short for the meeting.
     minutes = tuple(each for each in minutes if each[0] >= first or each[1] - first >= event.duration)
     offered = _draw(event, minutes, zone)
@@ -177,21 +177,23 @@ def write_cells(event: Event, marks: Marks, offered: Hours = NO_MARKS.hours) -> 
 
 
 def read_answer(
-    event: Event, answer: Answer, span: tuple[int, int], zone: ZoneInfo, now: datetime, week_free: Intervals = ()
+    event: Event, answer: Participant, span: tuple[int, int], zone: ZoneInfo, now: datetime, week_free: Intervals = ()
 ) -> Marks:
     """Return a stored answer in local time of `zone`. A repeated hour is free if both passes are.
 
     `week_free` is the free time of a user whose stored week answers.
     """
     if event.is_about_days:
-        asked = find_minutes(event.hours, event.timezone, *span)
-        free = week_free if answer.email else subtract(asked, find_absence(event, answer, None, asked, now))
+        asked = hours_to_intervals(event.hours, event.timezone, *span)
+        free = (
+            week_free if answer.email else subtract(asked, get_unavailable_intervals(event, answer, None, asked, now))
+        )
         own = {day: bits for day, bits in answer.hours.items() if bits == week.ALL_DAY and not answer.email}
         days = own | _draw(event, free, zone)
         return Marks(days, {day: week.ALL_DAY for day in days if answer.if_needed.get(day)})
-    free, maybe = (find_minutes(hours, answer.timezone, *span) for hours in (answer.hours, answer.if_needed))
+    free, maybe = (hours_to_intervals(hours, answer.timezone, *span) for hours in (answer.hours, answer.if_needed))
     free = week_free if answer.email else free
-    missing = _draw(event, subtract(find_minutes(event.hours, event.timezone, *span), free), zone)
+    missing = _draw(event, subtract(hours_to_intervals(event.hours, event.timezone, *span), free), zone)
     hours = {day: bits & ~missing.get(day, 0) for day, bits in _draw(event, free, zone).items()}
     if_needed = {day: bits & hours.get(day, 0) for day, bits in _draw(event, maybe, zone).items()}
     return Marks(hours, if_needed)
@@ -215,7 +217,7 @@ def _draw(event: Event, minutes: Iterable[tuple[int, int]], zone: ZoneInfo) -> d
     return shown
 
 
-def find_span(record: Record, own: ZoneInfo, now: datetime) -> tuple[int, int]:
+def find_span(record: EventAggregate, own: ZoneInfo, now: datetime) -> tuple[int, int]:
     """Return the minutes that the grid shows: those of the event. For one on weekdays, these are a usual week's.
 
     It is usual by the clocks of the event, of the visitor, and of all who have answered.

@@ -13,8 +13,8 @@ from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access.callers import FREEBUSY, SELF
 from user_service.contrib.events import permissions
-from user_service.contrib.events.permissions import PER_MINUTE
-from user_service.contrib.events.store import MAX_PEOPLE
+from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE
+from user_service.contrib.events.store import MAX_PARTICIPANTS
 
 LUNCH = {
     "title": "Team lunch",
@@ -173,9 +173,9 @@ def test_new_answers_from_one_address_are_limited(ask: Any, lunch: str) -> None:
 
     school, key = "203.0.113.1", answer("Ann", "203.0.113.1").json()["key"]
     # Neither corrections nor refused answers count as new ones.
-    assert {answer("Ann", school, key).status_code for _ in range(PER_MINUTE["new"])} == {200}
-    assert {answer("Ann", school).status_code for _ in range(PER_MINUTE["new"])} == {403}
-    assert {answer(number, school).status_code for number in range(MAX_PEOPLE - 1)} == {201}
+    assert {answer("Ann", school, key).status_code for _ in range(REQUESTS_PER_MINUTE["new"])} == {200}
+    assert {answer("Ann", school).status_code for _ in range(REQUESTS_PER_MINUTE["new"])} == {403}
+    assert {answer(number, school).status_code for number in range(MAX_PARTICIPANTS - 1)} == {201}
     assert_problem(answer("Late", school), 409, code="too-many-people")
 
     with override_settings(EVENTS="everyone"):
@@ -194,7 +194,7 @@ def test_new_answers_from_one_address_are_limited(ask: Any, lunch: str) -> None:
 
 
 def test_page_keeps_the_hours_of_a_guest_who_has_to_wait(lunch: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(permissions.PER_MINUTE, "new", 1)
+    monkeypatch.setitem(permissions.REQUESTS_PER_MINUTE, "new", 1)
     path = lunch.replace("events", "event")
 
     def answer(name: str) -> Any:
@@ -233,7 +233,7 @@ def test_token_that_created_an_event_is_as_good_as_its_key(ask: Any, ann: str, b
 def test_program_adds_more_answers_than_guests_of_one_address(
     ask: Any, ann: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setitem(permissions.PER_MINUTE, "new", 1)
+    monkeypatch.setitem(permissions.REQUESTS_PER_MINUTE, "new", 1)
     event = ask("POST", "/events", ann, LUNCH)["Location"]
 
     assert {ask("PUT", f"{event}/people/{name}", ann, {"intervals": []}).status_code for name in "abc"} == {201}

@@ -13,7 +13,7 @@ from tests.support.servers import Service
 from user_service.access import authentication
 from user_service.access.authentication import identify
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import new_key
+from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.permissions import Credentials
 from user_service.store import keys
 
@@ -65,7 +65,7 @@ def test_key_of_an_event_does_not_turn_a_mistake_into_a_401(
     service: str, lunch: str, system: dict[str, Service]
 ) -> None:
     url, (posted, read) = system[service].url, QUESTIONS[service]
-    key = bear(new_key())
+    key = bear(generate_key())
 
     assert requests.post(url + posted, json={"event": lunch}, headers=key, timeout=30).status_code == 200
     for body, status in (({"event": lunch, "start": "never"}, 400), ({"event": "0" * 16}, 404)):
@@ -77,7 +77,7 @@ def test_key_of_an_event_does_not_turn_a_mistake_into_a_401(
 
 
 def test_key_of_an_event_does_not_turn_a_wrong_path_into_a_401(lunch: str, ask: Ask) -> None:
-    key = new_key()
+    key = generate_key()
 
     assert_problem(ask("GET", f"/events/{lunch}/peple/Ben", key), 404, code="not-found")
     assert_problem(ask("POST", f"/events/{lunch}", key, {}), 405)
@@ -127,14 +127,14 @@ def test_next_owner_of_an_email_is_not_the_participant_in_an_event_that_was_alre
     """The store hides deleted users, but an email can change hands between loading an event and checking access."""
     aggregate = event_store.get(lunch)
     [participant] = aggregate.answers.values()
-    assert Credentials(caller=identify(ann)).is_person(participant)
+    assert Credentials(caller=identify(ann)).is_participant(participant)
 
     assert ask("DELETE", f"/users/{ANN}", root).status_code == 204
     add(ANN, name="Another Ann")
     next_owner = Credentials(caller=identify(issue(ANN)))
 
-    assert not next_owner.is_person(participant)
-    assert next_owner.find_own(aggregate) is None
+    assert not next_owner.is_participant(participant)
+    assert next_owner.get_own_participant(aggregate) is None
 
 
 def test_organizer_does_not_read_the_address_of_a_deleted_user(

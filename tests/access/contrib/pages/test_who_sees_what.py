@@ -16,7 +16,7 @@ from tests.support.servers import ROOT as SOURCE
 from tests.support.servers import Service
 from user_service.access.authentication import begin_session, identify
 from user_service.access.callers import FREEBUSY, READ_USERS, SELF, WRITE_USERS
-from user_service.contrib.bookings.lists import renew_feed
+from user_service.contrib.bookings.lists import renew_feed_secret
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import keys, users
 
@@ -69,7 +69,7 @@ def others(ask: Ask, ann: str, bob: str, root: str) -> dict[str, str]:
     for email, token in ((ANN, ann), (BOB, bob)):
         assert ask("PUT", f"/events/{event['id']}/people/{email}", token, {"email": email}).status_code == 201
         assert ask("PUT", f"/users/{email}/calendars/work", token, calendar).status_code == 201
-        renew_feed(email, "")
+        renew_feed_secret(email, "")
     meeting = {"title": "Talk", "attendees": [BOB], "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
     assert ask("PUT", "/bookings/talk", root, meeting).status_code == 201
     token_id = ask("GET", "/tokens", bob).json()["results"][0]["id"]

@@ -19,9 +19,9 @@ from tests.support import commands
 from tests.support.problems import assert_problem
 from tests.support.user_checks import at_once
 from tests.user_service.contrib.events.test_agreeing import ALWAYS, MONDAY, busy_hours, hour, join
-from user_service.contrib.bookings.views import name_record
+from user_service.contrib.bookings.views import booking_event_id
 from user_service.contrib.events.models import format_utc
-from user_service.contrib.events.services.reservations import hold, settle_due
+from user_service.contrib.events.services.reservations import hold_reservations, sync_stalled_reservations
 
 __all__ = ["busy_hours", "join"]
 
@@ -331,11 +331,11 @@ def test_joining_an_agreed_event_can_be_checked(call: Any, book: Any, make: Any,
 def test_time_that_a_dead_process_has_held_is_free_again(book: Any, busy_hours: Any) -> None:
     book("other", hour(12), ANN)  # stores people
     with pytest.raises(SystemExit):
-        hold(name_record("one"), [(31567560, 31567620)], [ANN], list, sys.exit)
+        hold_reservations(booking_event_id("one"), [(31567560, 31567620)], [ANN], list, sys.exit)
     assert busy_hours(ANN) == ["12-13", "22-23"]
 
     with time_machine.travel(datetime.now(UTC) + timedelta(minutes=1)):
-        settle_due()
+        sync_stalled_reservations()
 
     assert busy_hours(ANN) == ["12-13"]
     assert not [*django_redis.get_redis_connection().scan_iter("*settl*")]

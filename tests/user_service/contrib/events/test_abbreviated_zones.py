@@ -15,7 +15,7 @@ def test_a_stored_event_may_keep_its_abbreviation(client: APIClient) -> None:
     created = client.post("/events", EVENT, format="json").json()
     path, key = f"/events/{created['id']}", {"HTTP_AUTHORIZATION": f"Bearer {created['key']}"}
 
-    event_store.change(created["id"], lambda record: record._replace(event=replace(record.event, timezone="EST")))
+    event_store.update(created["id"], lambda record: record._replace(event=replace(record.event, timezone="EST")))
 
     assert client.patch(path, {"timezone": "EST", "title": "Dinner"}, format="json", **key).json()["title"] == "Dinner"
     assert "'America/Denver'" in zone_fault(client.patch(path, {"timezone": "MST"}, format="json", **key))

@@ -10,7 +10,7 @@ from icalendar import Calendar
 
 from tests.support.pages import read_form
 from tests.user_service.contrib.events.test_series import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
-from user_service.contrib.events.models import Answer
+from user_service.contrib.events.models import Participant
 
 SECOND, THIRD = "Tue 19 Mar", "Tue 2 Apr"
 
@@ -118,8 +118,8 @@ def test_others_cannot_say_it(choir, visit, call):
 def test_answer_keeps_its_dates_when_it_is_stored():
     stored = b'{"name":"Ben","key":"1","answered_at":"2029-12-20T09:45:00Z","absences":["2030-03-19"],"new":1}'
 
-    answer = Answer.decode(stored)
+    answer = Participant.decode(stored)
 
     assert answer.absences == (date(2030, 3, 19),)
-    assert Answer.decode(answer.encode()) == answer
+    assert Participant.decode(answer.encode()) == answer
     assert answer.unknown == {"new": 1}

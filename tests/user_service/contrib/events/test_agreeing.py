@@ -16,8 +16,15 @@ from tests.support.commands import call as run_here
 from tests.support.problems import assert_problem
 from tests.support.stored import unwritable
 from tests.support.user_checks import at_once
-from user_service.contrib.events.services.reservations import settle_due
-from user_service.contrib.events.store import SETTLED_AFTER, LeaseLost, find_unsettled, finish, keep_lease, take_lease
+from user_service.contrib.events.services.reservations import sync_stalled_reservations
+from user_service.contrib.events.store import (
+    LEASE_SECONDS,
+    LeaseLost,
+    acquire_lease,
+    extend_lease,
+    get_stalled_event_ids,
+    release_lease,
+)
 
 MONDAY = {"timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "18:00"}
 ALWAYS = {"intervals": [{"day": day, "start": "00:00", "end": "24:00"} for day in DAYS]}
@@ -176,14 +183,14 @@ def test_calendar_reader_finishes_what_redis_refused(call: Any, make: Any, join:
         assert call("PUT", f"{event.path}/slot", hour(10), event.key).status_code == 200
     assert busy_hours(ann) == []
     with time_machine.travel(datetime.now(UTC) + timedelta(minutes=1)):
-        settle_due()
+        sync_stalled_reservations()
         assert busy_hours(ann) == ["10-11"]
 
     with unwritable(redis, "calendars"):
         assert call("DELETE", event.path, key=event.key).status_code == 204
     assert busy_hours(ann) == ["10-11"]
     with time_machine.travel(datetime.now(UTC) + timedelta(minutes=1)):
-        settle_due()
+        sync_stalled_reservations()
     assert busy_hours(ann) == []
     assert not {*redis.scan_iter("*settl*"), *redis.scan_iter("event:*")}
 
@@ -196,20 +203,20 @@ def test_lease_is_kept_while_there_is_progress_and_the_next_one_goes_on(call: An
         call("PUT", f"{event.path}/slot", hour(10), event.key)
 
     with time_machine.travel(datetime.now(UTC), tick=False) as clock:
-        lease = take_lease(event_id)
+        lease = acquire_lease(event_id)
         for _ in range(5):
-            clock.shift(SETTLED_AFTER - 1)
-            keep_lease(lease)
-            assert find_unsettled() == []
-        clock.shift(SETTLED_AFTER)
-        assert find_unsettled() == [event_id]
+            clock.shift(LEASE_SECONDS - 1)
+            extend_lease(lease)
+            assert get_stalled_event_ids() == []
+        clock.shift(LEASE_SECONDS)
+        assert get_stalled_event_ids() == [event_id]
 
-    later = take_lease(event_id)
+    later = acquire_lease(event_id)
     assert lease.emails == later.emails == people
     with pytest.raises(LeaseLost):
-        finish(lease)
-    assert finish(later)
-    assert take_lease(event_id).emails == []
+        release_lease(lease)
+    assert release_lease(later)
+    assert acquire_lease(event_id).emails == []
 
 
 def test_user_stays_queued_if_the_event_changes_during_the_lease(call: Any, make: Any, join: Any) -> None:
@@ -217,12 +224,12 @@ def test_user_stays_queued_if_the_event_changes_during_the_lease(call: Any, make
     ann = join(event, "Ann")
     with unwritable(django_redis.get_redis_connection(), "calendars"):
         call("PUT", f"{event.path}/slot", hour(10), event.key)
-    lease = take_lease(event.path.removeprefix("/events/"))
+    lease = acquire_lease(event.path.removeprefix("/events/"))
 
     assert call("PATCH", event.path, {"title": "Dinner"}, event.key).status_code == 200
 
-    assert not finish(lease)
-    assert take_lease(lease.event_id).emails == [ann]
+    assert not release_lease(lease)
+    assert acquire_lease(lease.event_id).emails == [ann]
 
 
 def test_calendar_of_agreed_times_follows_the_events_alone(

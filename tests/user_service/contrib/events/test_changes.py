@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from user_service.contrib.events.views.events import MAX_FOLLOWED
+from user_service.contrib.events.views.events import MAX_POLLED_EVENTS
 
 
 def test_only_events_that_have_changed_are_returned(call: Any, make: Any, answer: Any) -> None:
@@ -23,6 +23,8 @@ def test_only_events_that_have_changed_are_returned(call: Any, make: Any, answer
     assert ask(known) == {ids[0]: known[ids[0]] + 1, ids[1]: None}
 
 
-@pytest.mark.parametrize("events", [[], {"a": 1}, {"a" * 16: "1"}, {f"{n:016}": 0 for n in range(MAX_FOLLOWED + 1)}])
+@pytest.mark.parametrize(
+    "events", [[], {"a": 1}, {"a" * 16: "1"}, {f"{n:016}": 0 for n in range(MAX_POLLED_EVENTS + 1)}]
+)
 def test_invalid_lists_of_events_are_refused(call: Any, events: Any) -> None:
     assert call("POST", "/events/changes", {"events": events}).status_code == 400

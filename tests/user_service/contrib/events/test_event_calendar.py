@@ -9,7 +9,7 @@ import pytest
 from django.test import RequestFactory
 
 from common.contrib.people.links import build_google_calendar_url
-from user_service.contrib.events.permissions import find_client
+from user_service.contrib.events.permissions import get_client_address
 
 
 def _read(call: Any, event: Any) -> Any:
@@ -81,7 +81,7 @@ def test_link_to_google_repeats_the_place_which_its_app_for_phones_drops() -> No
 def test_proxies_may_be_trusted_as_a_network(settings: Any, trusted: list[str], peer: str, client: str) -> None:
     settings.FORWARDED_ALLOW_IPS = trusted
 
-    assert find_client(RequestFactory().get("/", REMOTE_ADDR=peer, HTTP_X_FORWARDED_FOR="203.0.113.7")) == client
+    assert get_client_address(RequestFactory().get("/", REMOTE_ADDR=peer, HTTP_X_FORWARDED_FOR="203.0.113.7")) == client
 
 
 def test_names_and_titles_are_escaped(call: Any, make: Any, answer: Any) -> None:

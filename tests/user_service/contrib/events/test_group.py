@@ -210,7 +210,7 @@ def test_window_with_too_many_separate_times_is_refused_with_one_that_is_answere
     event = make(dates=None, weekdays=["monday", "tuesday"])
     for name in ("Ann", "Ben"):
         answer(event, name, *({"day": "monday", "start": f"{hour}:00", "end": f"{hour}:30"} for hour in (11, 12, 13)))
-    monkeypatch.setattr(availability, "MAX_GROUP_INTERVALS", 20)
+    monkeypatch.setattr(availability, "MAX_TOTAL_INTERVALS", 20)
     year = {"event": event.path.rpartition("/")[2], "start": "2030-01-01", "end": "2031-01-01", "repeat": "weekly"}
 
     refused = call("POST", "/events/query", year)

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from common.domain import week
 from tests.support.domain import DAY, Someone, changing_clocks, free_minutes, overrides, weeks
-from user_service.contrib.events.models import find_minutes
+from user_service.contrib.events.models import hours_to_intervals
 
 
 @given(changing_clocks(), weeks(), st.data())
@@ -20,7 +20,7 @@ def test_minutes_match_the_model(clock: tuple[ZoneInfo, int], free: int, data: s
     dates = data.draw(overrides(start, end - start))
     hours = dict(zip(week.DAYS, week.to_days(free), strict=True)) | {str(day): bits for day, bits in dates.items()}
 
-    found = find_minutes(hours, zone.key, start, end)
+    found = hours_to_intervals(hours, zone.key, start, end)
 
     person = Someone("a", zone, free, 672, dates, [])
     expected = {start + place for place, is_free in enumerate(free_minutes(person, start, end)) if is_free}
@@ -29,7 +29,7 @@ def test_minutes_match_the_model(clock: tuple[ZoneInfo, int], free: int, data: s
 
 
 def test_weekdays_can_cover_a_year() -> None:
-    days = find_minutes({"monday": 1}, "Europe/Berlin", 0, timedelta(days=364) // timedelta(minutes=1))
+    days = hours_to_intervals({"monday": 1}, "Europe/Berlin", 0, timedelta(days=364) // timedelta(minutes=1))
 
     assert len(days) == 52
     assert {end - start for start, end in days} == {15}

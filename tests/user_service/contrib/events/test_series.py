@@ -17,7 +17,7 @@ from tests.support.pages import read_form
 from tests.support.problems import faults
 from tests.user_service.contrib.visits import create, press, save
 from user_service.contrib.events import store as events
-from user_service.contrib.events.services.reservations import free_strays, hold
+from user_service.contrib.events.services.reservations import hold_reservations, release_orphaned_reservations
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 
@@ -134,7 +134,7 @@ def test_reader_frees_times_that_an_earlier_release_has_left_behind(choir, call,
     redis = django_redis.get_redis_connection()
     [event] = redis.scan_iter(f"event:*{choir.path.rpartition('/')[2]}")
     redis.delete(event)
-    free_strays(users.fetch_page("", 100))
+    release_orphaned_reservations(users.fetch_page("", 100))
 
     assert busy_starts(call) == kept
 
@@ -144,12 +144,12 @@ def test_reader_leaves_a_booking_under_way_alone(choir, call):
     seen = []
 
     def agree(lease):
-        free_strays(users.fetch_page("", 100))
+        release_orphaned_reservations(users.fetch_page("", 100))
         seen.extend(busy_starts(call))
-        return events.change(event_id, lambda record: record, lease)
+        return events.update(event_id, lambda record: record, lease)
 
     start = int(MEETINGS[0].timestamp()) // 60
-    hold(event_id, [(start, start + 90)], ["ann@example.org"], list, agree)
+    hold_reservations(event_id, [(start, start + 90)], ["ann@example.org"], list, agree)
 
     assert seen == MEETINGS[:1]
     assert busy_starts(call) == []

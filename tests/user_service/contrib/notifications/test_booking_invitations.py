@@ -63,7 +63,7 @@ def test_invitation_to_a_whole_day_has_its_date(call: Any, make: Any, take: Any)
     event = make(dates=["2030-01-12"], start="00:00", end="24:00", duration=1440)
     day = {"start": "2030-01-12T00:00:00+01:00", "end": "2030-01-13T00:00:00+01:00"}
     call("PUT", f"{event.path}/slot", day, event.key)
-    events.change(event.path[8:], lambda each: each._replace(event=replace(each.event, invited={ANN: "en-GB"})))
+    events.update(event.path[8:], lambda each: each._replace(event=replace(each.event, invited={ANN: "en-GB"})))
 
     [(found, text)] = take()
 

@@ -10,7 +10,7 @@ from icalendar import Calendar
 
 from tests.support.pages import read_form
 from tests.user_service.contrib.visits import DAY, confirm, create, save
-from user_service.contrib.events.store import MAX_PEOPLE
+from user_service.contrib.events.store import MAX_PARTICIPANTS
 from user_service.contrib.notifications import store as mail
 
 EVE = "eve@example.org"
@@ -166,7 +166,7 @@ def test_bad_input_is_refused(organizer: Client, take: Any) -> None:
     path = create(organizer)
 
     assert ask(organizer, path, "no email").status_code == 400
-    assert ask(organizer, path, count=str(MAX_PEOPLE + 1)).status_code == 409
+    assert ask(organizer, path, count=str(MAX_PARTICIPANTS + 1)).status_code == 409
     for link in ("token=x", "stop="):
         assert organizer.get(f"{path}/mail?{link}").status_code == 404
         assert organizer.post(f"{path}/mail?{link}").status_code == 404

@@ -7,6 +7,7 @@ from typing import Any
 
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
+from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail
 
@@ -24,9 +25,9 @@ from common.api.serializers import (
 )
 from common.domain import timezones, week
 from common.domain.timezones import EPOCH, MINUTE
-from user_service.contrib.events.identifiers import fold_name
-from user_service.contrib.events.models import Event, find_minutes
-from user_service.contrib.events.store import MAX_PEOPLE
+from user_service.contrib.events.identifiers import normalize_name
+from user_service.contrib.events.models import Event, hours_to_intervals
+from user_service.contrib.events.store import MAX_PARTICIPANTS
 from user_service.weeks.fields import DateField, EndField, StartField
 
 TITLE_MAX_LENGTH = 200
@@ -64,7 +65,7 @@ class NewNameField(NameField):
 
     def to_internal_value(self, data: Any) -> str:
         name = super().to_internal_value(data)
-        if fold_name(name) in (".", ".."):  # clients resolve these in a path, which then means the whole event
+        if normalize_name(name) in (".", ".."):  # clients resolve these in a path, which then means the whole event
             self.fail("dots")
         return name
 
@@ -124,7 +125,7 @@ class PlainFieldsSerializer(MeetingSerializer):
         default=None,
         allow_null=True,
         min_value=1,
-        max_value=MAX_PEOPLE,
+        max_value=MAX_PARTICIPANTS,
         help_text="How many of the people are enough. By default all of them.",
     )
 
@@ -178,7 +179,8 @@ class EventFieldsSerializer(StrictSerializer, PlainFieldsSerializer):
 
 
 @with_examples({"Lunch on one of two days": NEW_EVENT})
-class NewEventSerializer(EventFieldsSerializer):
+@extend_schema_serializer(component_name="NewEvent")
+class EventCreateSerializer(EventFieldsSerializer):
     """A new event. It has either dates or weekdays."""
 
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
@@ -190,12 +192,13 @@ class NewEventSerializer(EventFieldsSerializer):
 
 
 @with_examples({"One more date": {"dates": ["2030-01-08", "2030-01-10"]}})
-class EventChangesSerializer(EventFieldsSerializer):
+@extend_schema_serializer(component_name="EventChanges")
+class EventUpdateSerializer(EventFieldsSerializer):
     """Changes of an event. Answers stay, also those for dates that are removed."""
 
     required_people = ListField(
         child=NameField(),
-        max_length=MAX_PEOPLE,
+        max_length=MAX_PARTICIPANTS,
         help_text="The names of the people who must come. The others are then optional. By default all count alike.",
     )
 
@@ -249,7 +252,12 @@ def find_faults(event: Event, changed: Collection[str]) -> Errors:
     if event.dates and "dates" in changed and event.dates[-1] < today:
         faults["dates"] = [ErrorDetail(gettext("All of these dates are in the past."), code="past")]
     has_new_hours = not {"dates", "start", "end", "timezone", "other_hours"}.isdisjoint(changed)
-    if event.dates and has_new_hours and not faults and not find_minutes(event.hours, event.timezone, *event.span()):
+    if (
+        event.dates
+        and has_new_hours
+        and not faults
+        and not hours_to_intervals(event.hours, event.timezone, *event.span())
+    ):
         message = gettext("The clocks in %(zone)s go forward then, so these hours do not exist. Choose others.")
         faults["start"] = [ErrorDetail(message % {"zone": event.timezone}, code="skipped")]
     return faults

@@ -32,9 +32,9 @@ from common.server.turns import acquire_heavy_request_permit
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
 from user_service.contrib.events import store as events
-from user_service.contrib.events.models import Answer, Event, Record, Slot, find_minutes
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot, hours_to_intervals
 from user_service.contrib.events.permissions import EventBaseView
-from user_service.contrib.events.services.reservations import find_other_busy
+from user_service.contrib.events.services.reservations import get_other_busy_intervals
 from user_service.store import group_availability
 from user_service.store.group_availability import Availability
 from user_service.weeks.views import AvailabilityBatchSerializer
@@ -46,10 +46,10 @@ REACH = timedelta(days=366)  # of an answer to an event on weekdays, which asks 
 # Answers with many short intervals take up to a second of computation if there are more people.
 SMALL_PEOPLE = 50
 # In one answer, for all people together: 200 people with three busy times a day have fewer in a year.
-MAX_GROUP_INTERVALS = 300_000
+MAX_TOTAL_INTERVALS = 300_000
 
 
-def change_hours(record: Record, event: Event) -> Record:
+def change_hours(record: EventAggregate, event: Event) -> EventAggregate:
     """Return the record with a changed event. Answers stay those to the hours that their people have seen."""
     before = record.event
     if (event.hours, event.timezone) == (before.hours, before.timezone):
@@ -63,7 +63,9 @@ def change_hours(record: Record, event: Event) -> Record:
     return record._replace(event=event, answers=answers)
 
 
-def find_absence(event: Event, answer: Answer, user: Availability | None, hours: Intervals, now: datetime) -> Intervals:
+def get_unavailable_intervals(
+    event: Event, answer: Participant, user: Availability | None, hours: Intervals, now: datetime
+) -> Intervals:
     """Return when a person is not free in these hours of the event. Hours that a user has not confirmed are included.
 
     `user` is None for guests, and if the user was deleted. If the event is about whole days, theirs count: those of
@@ -77,7 +79,7 @@ def find_absence(event: Event, answer: Answer, user: Availability | None, hours:
         days = dict(zip(week.DAYS, week.to_days(week.from_hex(user.week)), strict=True))
         days |= {day: week.day_from_hex(free) for day, free in user.overrides.items()}
         zone = user.timezone
-    free = find_minutes(days, zone, *_reach(event, start, end))
+    free = hours_to_intervals(days, zone, *_reach(event, start, end))
     if user:
         free = subtract(free, tuple(user.busy))
     if event.is_about_days:
@@ -86,8 +88,8 @@ def find_absence(event: Event, answer: Answer, user: Availability | None, hours:
     return merge([*busy, *subtract(hours, _find_asked(event, answer, start, end, now))]) if user else busy
 
 
-def fetch_availability(event: Event, emails: Sequence[str], start: int, end: int) -> list[Availability]:
-    """Return the users with all that `find_absence` needs between two minutes. Leave out emails that no user has."""
+def get_user_availability(event: Event, emails: Sequence[str], start: int, end: int) -> list[Availability]:
+    """Return the users with their availability between two minutes. Omit unknown emails."""
     return group_availability.fetch_many(emails, *_reach(event, start, end))[0]
 
 
@@ -113,36 +115,36 @@ def _find_free_days(event: Event, free: Intervals, own: ZoneInfo, span: Slot, *,
     return merge(found)
 
 
-def find_unconfirmed(record: Record, now: datetime) -> set[str]:
+def get_unconfirmed_names(record: EventAggregate, now: datetime) -> set[str]:
     """Return the keys of the answers that are not for all hours of the event, because it has got more."""
     event = record.event
     here = event.hours, event.timezone
-    others = {name: answer for name, answer in record.answers.items() if answer.find_seen(event) != here}
+    others = {name: answer for name, answer in record.answers.items() if answer.resolve_seen_hours(event) != here}
     if not others:
         return set()
     today = (now - EPOCH) // MINUTE
     start, end = event.span() if event.dates else (today, today + len(week.DAYS) * DAY_MINUTES)
-    hours = find_minutes(event.hours, event.timezone, start, end)
+    hours = hours_to_intervals(event.hours, event.timezone, start, end)
     return {name for name, answer in others.items() if subtract(hours, _find_asked(event, answer, start, end, now))}
 
 
-def _find_asked(event: Event, answer: Answer, start: int, end: int, now: datetime) -> Intervals:
+def _find_asked(event: Event, answer: Participant, start: int, end: int, now: datetime) -> Intervals:
     if event.buffer is not None:  # a booking counts all hours
         return ((start, end),)
-    hours, timezone = answer.find_seen(event)
-    asked = find_minutes(hours, timezone, start, end)
+    hours, timezone = answer.resolve_seen_hours(event)
+    asked = hours_to_intervals(hours, timezone, start, end)
     if answer.email and hours.keys() <= set(week.DAYS):
         # Today has begun a day ago at most.
         return tuple(clip(asked, (now - DAY - EPOCH) // MINUTE, (now + REACH - EPOCH) // MINUTE))
     return asked
 
 
-def find_missed(
-    record: Record,
-    people: Mapping[str, Answer | None],
+def get_conflicts(
+    record: EventAggregate,
+    people: Mapping[str, Participant | None],
     meetings: Sequence[Slot],
     buffer: int = 0,
-    moved: Record | None = None,
+    moved: EventAggregate | None = None,
 ) -> dict[str, list[Slot]]:
     """Return to which of these meetings people cannot come, by name, whatever this event and `moved` have agreed on.
 
@@ -161,12 +163,12 @@ def find_missed(
         is_booking = event.buffer is not None
         return around if is_booking else _find_asked(event, answers[user.email], around[0][0], around[-1][1], now)
 
-    found = fetch_availability(event, [*answers], meetings[0][0], meetings[-1][1])
-    left = leave_out([record, moved] if moved else [record], found, find_shown, meetings, buffer)
+    found = get_user_availability(event, [*answers], meetings[0][0], meetings[-1][1])
+    left = exclude_reservations([record, moved] if moved else [record], found, find_shown, meetings, buffer)
     users = {user.email: user for user in left if user.id == answers[user.email].user_id}
     hours, missed = tuple(meetings), {}
     for name, answer in yield_often(people.items()):
-        busy = find_absence(event, answer, users.get(answer.email), hours, now) if answer else hours
+        busy = get_unavailable_intervals(event, answer, users.get(answer.email), hours, now) if answer else hours
         if event.buffer is not None:
             busy = tuple(clip(busy, (now - EPOCH) // MINUTE, FOREVER))
         if slots := [slot for slot in meetings if clip(busy, *slot)]:
@@ -174,8 +176,8 @@ def find_missed(
     return missed
 
 
-def leave_out(
-    records: Sequence[Record],
+def exclude_reservations(
+    records: Sequence[EventAggregate],
     users: Sequence[Availability],
     find_slots: Callable[[Availability], Sequence[Slot]],
     meetings: Sequence[Slot] = (),
@@ -188,8 +190,8 @@ def leave_out(
     ids, known = [record.event.id for record in records], {user.email: user for user in users}
     for _, stored, own in yield_often(calendars.iter_user_calendars(list(known), RESERVATIONS_CALENDAR)):
         user = known[stored.email]
-        earlier = [each for record in records for each in record.list_earlier(user.id, user.timezone)]
-        busy = find_other_busy(own, ids, find_slots(user), earlier, meetings, buffer)
+        earlier = [each for record in records for each in record.past_slots_for_user(user.id, user.timezone)]
+        busy = get_other_busy_intervals(own, ids, find_slots(user), earlier, meetings, buffer)
         yield user._replace(busy=compact(widen(busy, buffer)))
 
 
@@ -277,7 +279,7 @@ def represent_group(event: str, run_over: int, min_attendees: int | None = None,
         acquire_heavy_request_permit()
     window = _find_window(record.event, asked, now)
     end = window.extend(run_over).end
-    hours = find_minutes(record.event.hours, record.event.timezone, window.start, end)
+    hours = hours_to_intervals(record.event.hours, record.event.timezone, window.start, end)
     if not hours:
         message = "The event has no hours in this window."
         raise ValidationError({"start": ErrorDetail(message, code="invalid_window")})
@@ -286,13 +288,15 @@ def represent_group(event: str, run_over: int, min_attendees: int | None = None,
     if_needed: dict[str, Sequence[tuple[int, int]]] = {}
     count = 0
     for place, answer in enumerate(yield_often(record.answers.values()), 1):
-        busy[answer.name] = find_absence(record.event, answer, users.get(answer.user_id), hours, now)
+        busy[answer.name] = get_unavailable_intervals(record.event, answer, users.get(answer.user_id), hours, now)
         if answer.if_needed:
             gladly = {day: free & ~answer.if_needed.get(day, 0) for day, free in answer.hours.items()}
-            if_needed[answer.name] = find_absence(record.event, replace(answer, hours=gladly), None, hours, now)
+            if_needed[answer.name] = get_unavailable_intervals(
+                record.event, replace(answer, hours=gladly), None, hours, now
+            )
         count += len(busy[answer.name]) + len(if_needed.get(answer.name, ()))
-        if count > MAX_GROUP_INTERVALS:
-            share = MAX_GROUP_INTERVALS * place / (count * len(record.answers))  # if the others have as many
+        if count > MAX_TOTAL_INTERVALS:
+            share = MAX_TOTAL_INTERVALS * place / (count * len(record.answers))  # if the others have as many
             weeks = max(1, int((end - window.start) * MINUTE / timedelta(weeks=1) * share))
             message = f"These people are free at too many separate times. Ask about a window of {weeks} weeks at most."
             raise ValidationError({"end": ErrorDetail(message, code="invalid_window")})
@@ -314,7 +318,7 @@ def represent_group(event: str, run_over: int, min_attendees: int | None = None,
     }
 
 
-def _choose_people(record: Record, quorum: int | None) -> dict[str, Any]:
+def _choose_people(record: EventAggregate, quorum: int | None) -> dict[str, Any]:
     """Return the people who count towards the quorum, the optional ones, and those who must come in any case."""
     names = [answer.name for answer in record.answers.values()]
     required = [answer.name for name, answer in record.answers.items() if name in record.event.required]
@@ -336,13 +340,13 @@ def _find_window(event: Event, fields: Mapping[str, Any], now: datetime) -> Wind
         raise ValidationError({"repeat": ErrorDetail(message, code="single_dates")})
     if event.dates:
         first, last = event.span()
-        upcoming = find_first_start(event, zone, now)
+        upcoming = compute_earliest_start(event, zone, now)
         start = start or EPOCH + (max(first, upcoming) if upcoming < last else first) * MINUTE
         end = end or EPOCH + last * MINUTE
     else:
         here = now.astimezone(timezones.get_timezone(event.timezone))
         midnight = here.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
-        hours = find_minutes(event.hours, event.timezone, (midnight - EPOCH) // MINUTE, (now - EPOCH) // MINUTE)
+        hours = hours_to_intervals(event.hours, event.timezone, (midnight - EPOCH) // MINUTE, (now - EPOCH) // MINUTE)
         start = start or (midnight + DAY if hours else midnight)  # each weekday once, with all of its hours
     try:
         return resolve(start, end, zone, now, is_series="repeat" in fields)
@@ -350,17 +354,17 @@ def _find_window(event: Event, fields: Mapping[str, Any], now: datetime) -> Wind
         raise ValidationError({fault.field: ErrorDetail(str(fault), code="invalid_window")}) from None
 
 
-def find_first_start(event: Event, zone: ZoneInfo, now: datetime) -> int:
+def compute_earliest_start(event: Event, zone: ZoneInfo, now: datetime) -> int:
     """Return the minute from which on a meeting can still begin: a quarter of an hour, or today for a whole day."""
     if event.is_about_days:
         return get_day_bounds(now.astimezone(zone).date(), zone)[0]
     return -((EPOCH - now) // (week.QUARTER_MINUTES * MINUTE)) * week.QUARTER_MINUTES
 
 
-def _fetch_users(record: Record, start: int, end: int) -> dict[str, Availability]:
+def _fetch_users(record: EventAggregate, start: int, end: int) -> dict[str, Availability]:
     """Return the users who answer by stored week, by id: another user may have the email by now."""
     ids = {answer.user_id: answer.email for answer in record.answers.values() if answer.email}
-    found = [user for user in fetch_availability(record.event, [*ids.values()], start, end) if user.id in ids]
+    found = [user for user in get_user_availability(record.event, [*ids.values()], start, end) if user.id in ids]
     is_known = record.event.slot or record.event.earlier
-    users = leave_out([record], found, lambda _: [_reach(record.event, start, end)]) if is_known else found
+    users = exclude_reservations([record], found, lambda _: [_reach(record.event, start, end)]) if is_known else found
     return {user.id: user for user in users}

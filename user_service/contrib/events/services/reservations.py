@@ -29,73 +29,73 @@ from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import BUSY, OK, RESERVATIONS_CALENDAR, Calendar, is_reservations_calendar
 from user_service.contrib.events import store as events
 from user_service.contrib.events.identifiers import ID_LENGTH
-from user_service.contrib.events.models import KEPT, Record, Slot
+from user_service.contrib.events.models import RETENTION, EventAggregate, Slot
 from user_service.contrib.events.store import Lease, LeaseLost
 from user_service.models.user import User
 
 _LOOKS, _PAUSE_SECONDS = 40, 0.05  # until others have given way
 # After the id of an event: an hour that is held until the event has it, and one in which the user was busy before.
 _HELD, _TAKEN = "?", "!"
-BOOKED = "B"  # how the ids of events begin that store a booking
+BOOKING_ID_PREFIX = "B"  # how the ids of events begin that store a booking
 
 
-class Taken(Conflict):
+class ReservationConflict(Conflict):
     """The people, or their time, have changed since they were checked."""
 
 
-def settle(event_id: str, more: Collection[str] = ()) -> None:
+def sync_reservations(event_id: str, more: Collection[str] = ()) -> None:
     """Make the users of an event, and `more` emails, busy at its agreed times, and free at earlier ones.
 
     If this fails, the calendar reader goes on with it.
     """
     # LeaseLost: another process does the same for a later state of the event.
     with suppress(ServiceUnavailable, LeaseLost):
-        while (lease := events.take_lease(event_id, more)).emails:
+        while (lease := events.acquire_lease(event_id, more)).emails:
             _write_hours(lease, lease.emails)
-            if events.finish(lease):
+            if events.release_lease(lease):
                 return  # otherwise, the event has changed meanwhile
 
 
-def settle_due(**_: Any) -> None:
+def sync_stalled_reservations(**_: Any) -> None:
     """Settle the events that failed requests have left behind."""
-    for event_id in events.find_unsettled():
-        settle(event_id)
+    for event_id in events.get_stalled_event_ids():
+        sync_reservations(event_id)
 
 
-def free_strays(page: Sequence[User], **_: Any) -> None:
+def release_orphaned_reservations(page: Sequence[User], **_: Any) -> None:
     """Free users at times that no event has. Releases up to 1.2 leave later meetings of a series behind."""
     now = int(time.time()) // 60
     strays: dict[str, set[str]] = defaultdict(set)
-    found: dict[str, Record | None] = {}
+    found: dict[str, EventAggregate | None] = {}
     known = {user.email: user for user in page if user.calendars}
     for owner, calendar in calendars.get_reservations_calendars(list(known)).items():
         _, slots = _read_hours(calendar)
         for key, slot in slots.items():
             event_id = key[:ID_LENGTH]
-            # An hour that is held has no event yet. If its process has died, `settle_due` frees it.
+            # An hour that is held has no event yet. If its process has died, `sync_stalled_reservations` frees it.
             if slot[1] <= now or f"{event_id}{_HELD}" in slots:
                 continue
             if event_id not in found:
-                found[event_id] = events.find_record(event_id)
+                found[event_id] = events.get_or_none(event_id)
             record, user = found[event_id], known[owner]
             if record is None or slot not in record.list_busy(owner, user.id, user.timezone):
                 strays[event_id].add(owner)
     for event_id, emails in strays.items():
-        settle(event_id, emails)
+        sync_reservations(event_id, emails)
 
 
-def hold(
+def hold_reservations(
     event_id: str,
     slots: Sequence[Slot],
     emails: Sequence[str],
     find_missed: Callable[[], object],
-    agree: Callable[[str], Record],
-) -> Record:
+    agree: Callable[[str], EventAggregate],
+) -> EventAggregate:
     """Hold hours of these users while `agree` stores them, with the token of the lease. Return the changed event.
 
     `find_missed` returns who is not free. Raise Taken, LeaseLost, and what `agree` raises: the hours are free again.
     """
-    lease = events.take_lease(event_id, emails)
+    lease = events.acquire_lease(event_id, emails)
     try:
         if emails:
             _write_hours(lease, emails, slots)
@@ -104,9 +104,9 @@ def hold(
     except LeaseLost:  # the process that has the lease now also releases these users
         raise
     except Exception:
-        settle(event_id)
+        sync_reservations(event_id)
         raise
-    settle(event_id)
+    sync_reservations(event_id)
     return agreed
 
 
@@ -120,11 +120,11 @@ def _wait_for_others(lease: Lease, emails: Sequence[str], find_missed: Callable[
         if not others or min(others) < lease.event_id:
             break
         time.sleep(_PAUSE_SECONDS)
-        events.keep_lease(lease)
-    raise Taken
+        events.extend_lease(lease)
+    raise ReservationConflict
 
 
-def find_other_busy(
+def get_other_busy_intervals(
     stored: Mapping[str, Calendar],
     event_ids: Collection[str],
     slots: Sequence[Slot],
@@ -165,13 +165,13 @@ def _write_hours(lease: Lease, emails: Sequence[str], held: Sequence[Slot] = ())
         taken = [slot for key, slot in own.items() if _TAKEN in key]
         new = [slot for slot in agreed if slot[1] > now and slot not in own.values()]
         if new and lease.record and user.id in lease.record.event.members:  # who joins later may have the invitation
-            earlier = lease.record.list_earlier(user.id, user.timezone)
-            busy = find_other_busy(stored, [lease.event_id], new, earlier)
+            earlier = lease.record.past_slots_for_user(user.id, user.timezone)
+            busy = get_other_busy_intervals(stored, [lease.event_id], new, earlier)
             taken += [slot for slot in new if not subtract([slot], busy)]
         # The first one has the id alone, as releases before series read it.
         slots |= {f"{lease.event_id}{number or ''}": slot for number, slot in enumerate(agreed)}
         slots |= {f"{lease.event_id}{_TAKEN}{slot[0]}": slot for slot in taken if slot in agreed}
-        slots = {key: slot for key, slot in slots.items() if slot[1] > now - KEPT // MINUTE}
+        slots = {key: slot for key, slot in slots.items() if slot[1] > now - RETENTION // MINUTE}
         slots |= {f"{lease.event_id}{_HELD}{number or ''}": slot for number, slot in enumerate(held)}
         if not slots:
             return None
@@ -181,10 +181,10 @@ def _write_hours(lease: Lease, emails: Sequence[str], held: Sequence[Slot] = ())
         )
 
     # Check the lease after reading the records: a process that takes it later then overwrites us, or makes us retry.
-    calendars.change_calendars(emails, RESERVATIONS_CALENDAR, edit, partial(events.keep_lease, lease))
+    calendars.change_calendars(emails, RESERVATIONS_CALENDAR, edit, partial(events.extend_lease, lease))
 
 
-def find_bookings(emails: Sequence[str], start: int, end: int, prefix: str = BOOKED) -> dict[str, int]:
+def get_reserved_events(emails: Sequence[str], start: int, end: int, prefix: str = BOOKING_ID_PREFIX) -> dict[str, int]:
     """Return the first minute at which any of these users is booked in a window, by the id that stores the booking.
 
     Without the `prefix`, these may be events, too.

@@ -10,7 +10,7 @@ from typing import Any, Literal
 
 from django.utils import timezone
 from django.utils.translation import gettext
-from drf_spectacular.utils import OpenApiExample, extend_schema, extend_schema_field
+from drf_spectacular.utils import OpenApiExample, extend_schema, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.request import Request
@@ -27,14 +27,20 @@ from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.access.callers import FREEBUSY, SELF, WRITE_USERS, Caller, HiddenUsers, check_scopes, fetch_shared
 from user_service.contrib.events import store as events
-from user_service.contrib.events.formatting import shorten
+from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.ical import EVENT, SLOT, EventSerializer, respond
-from user_service.contrib.events.models import Answer, Event, Record, Series, Slot, find_minutes
-from user_service.contrib.events.permissions import BY_ID, Credentials, EventBaseView, KeyNeeded, read_credentials
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Series, Slot, hours_to_intervals
+from user_service.contrib.events.permissions import (
+    EVENT_ID_PARAMETER,
+    Credentials,
+    EventBaseView,
+    KeyRequired,
+    get_credentials,
+)
 from user_service.contrib.events.serializers.events import NameField, SlotSerializer
-from user_service.contrib.events.services.availability import find_missed
-from user_service.contrib.events.services.reservations import Taken, hold, settle
-from user_service.contrib.events.store import MAX_PEOPLE, LeaseLost, TooManyEventChanges
+from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.services.reservations import ReservationConflict, hold_reservations, sync_reservations
+from user_service.contrib.events.store import MAX_PARTICIPANTS, LeaseLost, TooManyEventChanges
 from user_service.store.group_availability import Availability
 from user_service.weeks.fields import DateField
 
@@ -43,13 +49,13 @@ ATTEMPTS = 20
 PAUSE_SECONDS = 0.2  # at most, before the next attempt
 
 # The names of people, or True for all who count.
-People = Sequence[str] | Literal[True]
+ParticipantSelection = Sequence[str] | Literal[True]
 # Their answers by name. Someone who has not answered has None.
-Asked = Mapping[str, Answer | None]
+ParticipantsByName = Mapping[str, Participant | None]
 
 
 @extend_schema_field(
-    {"oneOf": [{"const": True}, {"type": "array", "items": {"type": "string"}, "maxItems": MAX_PEOPLE}]}
+    {"oneOf": [{"const": True}, {"type": "array", "items": {"type": "string"}, "maxItems": MAX_PARTICIPANTS}]}
 )
 class PeopleField(ListField):
     """The names of people, or True for all who count."""
@@ -77,7 +83,7 @@ class SlotSeriesSerializer(serializers.Serializer[Any]):
     )
 
 
-def check_repeats(values: Mapping[str, Any]) -> Errors:
+def get_series_errors(values: Mapping[str, Any]) -> Errors:
     """Check that the fields of a SlotSeriesSerializer belong together."""
     if "repeat" not in values:
         names = [name for name in ("until", "skipped") if name in values]
@@ -90,19 +96,20 @@ def check_repeats(values: Mapping[str, Any]) -> Errors:
     return {}
 
 
-class NewSlotSerializer(SlotSerializer, SlotSeriesSerializer):
+@extend_schema_serializer(component_name="NewSlot")
+class ScheduleSerializer(SlotSerializer, SlotSeriesSerializer):
     """The time on which the group agrees."""
 
     if_free = PeopleField(
         required=False,
-        max_length=MAX_PEOPLE,
+        max_length=MAX_PARTICIPANTS,
         help_text="Only agree if these people are free then: their names, or `true` for those who must come, which are "
         "all people unless the event names some. By default, this is not checked.",
     )
     buffer = BufferField()
 
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
-        if faults := errors or super().cross_check(values, errors) or check_repeats(values):
+        if faults := errors or super().cross_check(values, errors) or get_series_errors(values):
             return faults
         now = timezone.now()
         if values["end"] <= now and values.get("until", date.min) < now.date():
@@ -115,12 +122,12 @@ class NewSlotSerializer(SlotSerializer, SlotSeriesSerializer):
         return {}
 
 
-def read_slot(body: Mapping[str, Any]) -> Slot:
+def to_slot(body: Mapping[str, Any]) -> Slot:
     """Return the whole minutes of a validated SlotSerializer."""
     return (body["start"] - EPOCH) // MINUTE, -((EPOCH - body["end"]) // MINUTE)
 
 
-def read_series(body: Mapping[str, Any]) -> Series | None:
+def to_series(body: Mapping[str, Any]) -> Series | None:
     """Return the series of a validated SlotSeriesSerializer, if it has one."""
     return Series(body["repeat"], body["until"], tuple(body.get("skipped", ()))) if "repeat" in body else None
 
@@ -133,7 +140,7 @@ class NotFree(Conflict):
     @property
     def advice(self) -> str:
         """The error in the words of pages."""
-        return gettext("%(names)s can’t come then") % {"names": shorten(self.extra["people"])}
+        return gettext("%(names)s can’t come then") % {"names": format_truncated_list(self.extra["people"])}
 
 
 class OutsideHours(Conflict):
@@ -143,20 +150,20 @@ class OutsideHours(Conflict):
     default_detail = "This time is outside the event's hours. Choose another one, or leave out if_free."
 
 
-def check_hours(event: Event) -> None:
+def check_within_hours(event: Event) -> None:
     """Raise OutsideHours. Check this before reading weeks: organizers must not probe hours outside the event."""
-    if event.slot and find_minutes(event.hours, event.timezone, *event.slot) != (event.slot,):
+    if event.slot and hours_to_intervals(event.hours, event.timezone, *event.slot) != (event.slot,):
         raise OutsideHours
 
 
-def agree(
+def schedule_event(
     event_id: str,
     slot: Slot | None,
     credentials: Credentials,
     series: Series | None = None,
-    if_free: People | None = None,
+    if_free: ParticipantSelection | None = None,
     buffer: int = 0,
-) -> Record:
+) -> EventAggregate:
     """Set the agreed time, or open the event again. Those who answered as users are busy then everywhere else.
 
     A booked meeting only moves to a time that suits all its people, and never loses its time.
@@ -166,32 +173,32 @@ def agree(
     raises.
     """
 
-    def edit(record: Record) -> Record:
-        credentials.check_change(record)
+    def edit(record: EventAggregate) -> EventAggregate:
+        credentials.check_can_change(record)
         if record.event.buffer is not None:
             return _move(record, slot, series, credentials)
         left = record.event.left if slot == record.event.slot else ()
         event = replace(record.event, slot=slot, series=series, left=left)
-        check_series(event)
+        validate_series(event)
         if if_free is not None:
-            check_hours(event)
+            check_within_hours(event)
         return record._replace(event=event)
 
-    def find_asked(before: Record, after: Record) -> Asked:
-        names = [answer.name for answer in after.counting] if if_free is True else if_free or ()
+    def find_asked(before: EventAggregate, after: EventAggregate) -> ParticipantsByName:
+        names = [answer.name for answer in after.required_participants] if if_free is True else if_free or ()
         return {name: after.find(name) for name in names}
 
     booked = events.get(event_id).event
     if booked.buffer is not None:
-        return change_if_free(event_id, edit, buffer=booked.buffer)
+        return update_if_free(event_id, edit, buffer=booked.buffer)
     if slot and if_free is not None:
-        return change_if_free(event_id, edit, find_asked, buffer)
-    record = events.change(event_id, edit)
-    settle(event_id)
+        return update_if_free(event_id, edit, find_asked, buffer)
+    record = events.update(event_id, edit)
+    sync_reservations(event_id)
     return record
 
 
-def schedule(event: Event, slot: Slot, series: Series | None) -> Event:
+def with_booking_time(event: Event, slot: Slot, series: Series | None) -> Event:
     """Return a booked meeting at this time. Raise ValidationError for a series that it cannot have.
 
     It has no other hours: everyone with the link can ask when its people are free in these.
@@ -201,33 +208,33 @@ def schedule(event: Event, slot: Slot, series: Series | None) -> Event:
     end = -(-(last.hour * 60 + last.minute) // week.QUARTER_MINUTES) or week.QUARTERS_PER_DAY
     hours: dict[str, Any] = {"dates": (first.date(),), "start": start, "end": end, "duration": slot[1] - slot[0]}
     event = replace(event, slot=slot, series=series, **hours)
-    check_series(event)
+    validate_series(event)
     return event
 
 
-def _move(record: Record, slot: Slot | None, series: Series | None, credentials: Credentials) -> Record:
+def _move(record: EventAggregate, slot: Slot | None, series: Series | None, credentials: Credentials) -> EventAggregate:
     """Return a booked meeting at another time. Its organizer must still see when its people are free."""
     if slot is None:
         raise Conflict("This meeting was booked for its time. Delete the event to cancel it.")
-    event = schedule(record.event, slot, series)
+    event = with_booking_time(record.event, slot, series)
     if not {*event.meetings} <= {*record.event.meetings}:
-        _, hidden = fetch_bookable(credentials.caller, [answer.email for answer in record.answers.values()])
+        _, hidden = get_bookable_users(credentials.caller, [answer.email for answer in record.answers.values()])
         if hidden:
             raise HiddenUsers(hidden)
     return record._replace(event=event)
 
 
-def fetch_bookable(caller: Caller | None, emails: Collection[str]) -> tuple[list[Availability], list[str]]:
+def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[list[Availability], list[str]]:
     """Return the users whom a caller can book, who see when they are free, and the emails of others."""
     if caller is None:
-        raise KeyNeeded("Log in to book people.")
+        raise KeyRequired("Log in to book people.")
     for scope in (SELF, FREEBUSY):
         check_scopes(caller, (scope, WRITE_USERS))
     bearer.acts_on_other_user.set(True)  # for the audit log
     return fetch_shared(caller, sorted(emails))
 
 
-def check_series(event: Event) -> None:
+def validate_series(event: Event) -> None:
     """Raise ValidationError if the event cannot have its series."""
     if not (event.slot and event.series):
         return
@@ -246,7 +253,7 @@ def check_series(event: Event) -> None:
     raise ValidationError({field: [ErrorDetail(message, code=code)]})
 
 
-def find_joining(before: Record, after: Record) -> Asked:
+def find_joining(before: EventAggregate, after: EventAggregate) -> ParticipantsByName:
     """Return the people whose answer to an agreed time is new. With a new time, these are all."""
     if after.event.series and after.event.buffer is None:
         raise ValidationError({"if_free": [ErrorDetail(_MAY_MISS_DATES, code="one_of")]})
@@ -255,14 +262,14 @@ def find_joining(before: Record, after: Record) -> Asked:
     return {answer.name: answer for name, answer in people if known.get(name) != answer}
 
 
-def change_if_free(
+def update_if_free(
     event_id: str,
-    edit: Callable[[Record], Record],
-    find_asked: Callable[[Record, Record], Asked] = find_joining,
+    edit: Callable[[EventAggregate], EventAggregate],
+    find_asked: Callable[[EventAggregate, EventAggregate], ParticipantsByName] = find_joining,
     buffer: int = 0,
-    new: Record | None = None,
-    moved: Record | None = None,
-) -> Record:
+    new: EventAggregate | None = None,
+    moved: EventAggregate | None = None,
+) -> EventAggregate:
     """Store what `edit` returns if the people whom `find_asked` returns are free at all of its meetings.
 
     They need `buffer` minutes before and after each, too. Of a series that a person has booked, one date for each is
@@ -270,10 +277,10 @@ def change_if_free(
     Otherwise change nothing, and raise NotFree, TooManyEventChanges, or what `edit` raises.
     """
 
-    def confirm(expected: tuple[list[Slot], Asked], record: Record) -> Record:
+    def confirm(expected: tuple[list[Slot], ParticipantsByName], record: EventAggregate) -> EventAggregate:
         after = edit(record)
         if (after.event.meetings, find_asked(record, after)) != expected:
-            raise Taken
+            raise ReservationConflict
         return after
 
     for _ in range(ATTEMPTS):
@@ -284,19 +291,19 @@ def change_if_free(
         if missed := check():
             raise _refuse(after.event, missed)
         emails = [answer.email for answer in asked.values() if answer and answer.email]
-        change = partial(events.change, event_id, partial(confirm, (meetings, asked)), new=new)
+        change = partial(events.update, event_id, partial(confirm, (meetings, asked)), new=new)
         try:
-            return hold(event_id, meetings, emails, check, change)
-        except (LeaseLost, Taken):
+            return hold_reservations(event_id, meetings, emails, check, change)
+        except (LeaseLost, ReservationConflict):
             time.sleep(random.uniform(0, PAUSE_SECONDS))  # noqa: S311
     raise TooManyEventChanges
 
 
 def _find_missed(
-    event: Event, before: Record, asked: Asked, buffer: int, moved: Record | None
+    event: Event, before: EventAggregate, asked: ParticipantsByName, buffer: int, moved: EventAggregate | None
 ) -> dict[str, list[Slot]]:
     """Return to which meetings people cannot come. Of a series that a person has booked, one date is enough."""
-    missed = find_missed(before, asked, event.meetings, buffer, moved)
+    missed = get_conflicts(before, asked, event.meetings, buffer, moved)
     may_miss = event.series is not None and event.uid is None
     return {name: slots for name, slots in missed.items() if not may_miss or len(slots) == len(event.meetings)}
 
@@ -305,18 +312,18 @@ def _refuse(event: Event, missed: Mapping[str, Sequence[Slot]]) -> NotFree:
     """Return the error for people who are not free at some of the meetings."""
     people, when, more = list(missed), "at this time", {}
     if event.series:
-        days = {slot: str(day) for day, slot in event.agreed_dates.items()}
+        days = {slot: str(day) for day, slot in event.occurrences.items()}
         when, more = "on all dates", {"absences": {name: [days[slot] for slot in missed[name]] for name in people}}
     return NotFree(
         f"{format_names(people)} {'is' if len(people) == 1 else 'are'} not free {when}.", people=people, **more
     )
 
 
-@with_etag(BY_ID)
+@with_etag(EVENT_ID_PARAMETER)
 class SlotView(EventBaseView):
     """The agreed time of an event."""
 
-    serializer_class = NewSlotSerializer
+    serializer_class = ScheduleSerializer
 
     @extend_schema(
         operation_id="agree_on_slot",
@@ -334,8 +341,8 @@ class SlotView(EventBaseView):
         response is a 409 if people are not free any more, with their names in `people`.
         """
         body = self.validate_body()
-        when = read_slot(body), read_credentials(request), read_series(body)
-        return respond(request, agree(event_id, *when, body.get("if_free"), body["buffer"]))
+        when = to_slot(body), get_credentials(request), to_series(body)
+        return respond(request, schedule_event(event_id, *when, body.get("if_free"), body["buffer"]))
 
     @extend_schema(operation_id="drop_slot", responses={200: EventSerializer})
     def delete(self, request: Request, event_id: str) -> Response:
@@ -343,4 +350,4 @@ class SlotView(EventBaseView):
 
         Needs the organizer's key. The event takes answers again.
         """
-        return respond(request, agree(event_id, None, read_credentials(request)))
+        return respond(request, schedule_event(event_id, None, get_credentials(request)))

@@ -28,39 +28,39 @@ from common.urls import NotFoundView
 from user_service.contrib.events import permissions
 from user_service.contrib.events import store as events
 from user_service.contrib.events.ical import CreatedEventSerializer, EventSerializer, respond
-from user_service.contrib.events.identifiers import ID_LENGTH, digest_key, new_key
-from user_service.contrib.events.models import Event, Record
+from user_service.contrib.events.identifiers import ID_LENGTH, generate_key, hash_key
+from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.serializers.events import (
-    EventChangesSerializer,
-    NewEventSerializer,
+    EventCreateSerializer,
+    EventUpdateSerializer,
     find_faults,
     normalize,
 )
 from user_service.contrib.events.services.availability import change_hours
-from user_service.contrib.events.services.reservations import settle
+from user_service.contrib.events.services.reservations import sync_reservations
 
-MAX_FOLLOWED = 1000
+MAX_POLLED_EVENTS = 1000
 _LOCATION = OpenApiParameter(
     "Location", location=OpenApiParameter.HEADER, response=[201], description="The path of the event."
 )
 
 
-def create_event(fields: Mapping[str, Any], creator: str | None = None) -> tuple[Record, str]:
+def create_event(fields: Mapping[str, Any], creator: str | None = None) -> tuple[EventAggregate, str]:
     """Return an event, and the organizer's key, which is shown only once."""
-    event_id, key = new_key(ID_LENGTH), new_key()
-    event = Event(id=event_id, created_at=timezone.now(), key=digest_key(key), creator=creator, **normalize(fields))
-    return events.change(event.id, lambda record: record, new=Record(event, {}, 0, 0)), key
+    event_id, key = generate_key(ID_LENGTH), generate_key()
+    event = Event(id=event_id, created_at=timezone.now(), key=hash_key(key), creator=creator, **normalize(fields))
+    return events.update(event.id, lambda record: record, new=EventAggregate(event, {}, 0, 0)), key
 
 
-def change_event(event_id: str, changes: Mapping[str, Any], credentials: permissions.Credentials) -> Record:
+def update_event(event_id: str, changes: Mapping[str, Any], credentials: permissions.Credentials) -> EventAggregate:
     """Store these validated changes. Answers stay as they are, also in hours that are added.
 
     Raise ValidationError, UnknownEvent, and what `check_change` raises.
     """
     fields = normalize(changes)
 
-    def edit(record: Record) -> Record:
-        credentials.check_change(record)
+    def edit(record: EventAggregate) -> EventAggregate:
+        credentials.check_can_change(record)
         if record.event.buffer is not None and (others := changes.keys() - {"title", "place"}):
             message = "This meeting was booked: only its title and place can change here. PUT .../slot moves it."
             raise ValidationError({name: [ErrorDetail(message, code="booked")] for name in sorted(others)})
@@ -81,22 +81,22 @@ def change_event(event_id: str, changes: Mapping[str, Any], credentials: permiss
             event = replace(event, required=tuple(sorted(required)))
         return change_hours(record, event)
 
-    record = events.change(event_id, edit)
+    record = events.update(event_id, edit)
     if record.event.series:  # it keeps its time by the clock of the event's time zone, which may be another one now
-        settle(event_id)
+        sync_reservations(event_id)
     return record
 
 
 def delete_event(event_id: str, credentials: permissions.Credentials) -> None:
     """Remove an event with all answers. Raise UnknownEvent, and what `check_change` raises."""
-    events.delete(event_id, credentials.check_change)
-    settle(event_id)
+    events.delete(event_id, credentials.check_can_change)
+    sync_reservations(event_id)
 
 
 class EventsView(permissions.EventBaseView):
     """New events."""
 
-    serializer_class = NewEventSerializer
+    serializer_class = EventCreateSerializer
 
     @extend_schema(
         operation_id="create_event", responses={201: CreatedEventSerializer}, parameters=[ETAG_HEADER, _LOCATION]
@@ -106,8 +106,8 @@ class EventsView(permissions.EventBaseView):
 
         The answer has the organizer's `key`, which is shown only once. Share the link of the page, `url`.
         """
-        credentials = permissions.read_credentials(request)
-        permissions.check_may_create(credentials.caller)
+        credentials = permissions.get_credentials(request)
+        permissions.check_can_create(credentials.caller)
         fields = self.validate_body()
         credentials.limit("new")
         record, key = create_event(fields, credentials.creator)
@@ -126,13 +126,13 @@ class EventQuerySerializer(StrictSerializer):
     )
 
 
-@with_etag(permissions.BY_ID)
+@with_etag(permissions.EVENT_ID_PARAMETER)
 class EventView(permissions.EventBaseView):
     """One event."""
 
     parameters = EventQuerySerializer
     renderer_classes = [*ServiceView.renderer_classes, calendars.CalendarRenderer]
-    serializer_class = EventChangesSerializer
+    serializer_class = EventUpdateSerializer
 
     @extend_schema(operation_id="read_event", responses=EventSerializer)
     def get(self, request: Request, event_id: str) -> Response:
@@ -149,7 +149,7 @@ class EventView(permissions.EventBaseView):
 
         Needs the organizer's key. Answers stay, also if the dates change.
         """
-        return respond(request, change_event(event_id, self.validate_body(), permissions.read_credentials(request)))
+        return respond(request, update_event(event_id, self.validate_body(), permissions.get_credentials(request)))
 
     @extend_schema(operation_id="delete_event", responses=no_content("The event is deleted."))
     def delete(self, request: Request, event_id: str) -> Response:
@@ -157,7 +157,7 @@ class EventView(permissions.EventBaseView):
 
         Needs the organizer's key.
         """
-        delete_event(event_id, permissions.read_credentials(request))
+        delete_event(event_id, permissions.get_credentials(request))
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
@@ -166,7 +166,7 @@ def _read_revisions(data: Any) -> dict[str, int]:
     is_valid = all(
         re.fullmatch(EVENT_ID_PATTERN, event_id) and type(known) is int for event_id, known in revisions.items()
     )
-    if len(revisions) > MAX_FOLLOWED or not is_valid:
+    if len(revisions) > MAX_POLLED_EVENTS or not is_valid:
         raise ValueError
     return revisions
 
@@ -176,7 +176,7 @@ class FollowedEventsSerializer(StrictSerializer):
 
     events = extend_schema_field({"type": "object", "additionalProperties": {"type": "integer"}})(ParsedField)(
         _read_revisions,
-        f"Send an object with up to {MAX_FOLLOWED} event ids, each with a number.",
+        f"Send an object with up to {MAX_POLLED_EVENTS} event ids, each with a number.",
         help_text="The last known number of each event, by id. At first 0.",
     )
 
@@ -200,7 +200,7 @@ class ChangesView(permissions.EventBaseView):
         returned; null means that there is no such event any more.
         """
         known = self.validate_body()["events"]
-        found = events.find_revisions(list(known))
+        found = events.get_revisions(list(known))
         return Response(
             {"events": {event_id: number for event_id, number in found.items() if number != known[event_id]}}
         )

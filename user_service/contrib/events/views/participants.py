@@ -4,7 +4,7 @@ from datetime import date
 from http import HTTPStatus
 from typing import Any, ClassVar
 
-from drf_spectacular.utils import extend_schema
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail
 from rest_framework.request import Request
@@ -24,8 +24,8 @@ from common.api.serializers import (
 )
 from common.domain import week
 from user_service.contrib.events.ical import BEN, KEY
-from user_service.contrib.events.models import Answer, Event, format_utc
-from user_service.contrib.events.permissions import BY_ID, EventBaseView, owns_email, read_credentials
+from user_service.contrib.events.models import Event, Participant, format_utc
+from user_service.contrib.events.permissions import EVENT_ID_PARAMETER, EventBaseView, get_credentials, owns_email
 from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, NameField, NewNameField
 from user_service.contrib.events.services import participants
 from user_service.weeks.fields import FOR_A_NIGHT, MIDNIGHT, DateField, EndField, StartField
@@ -52,7 +52,8 @@ class AnswerIntervalSerializer(StrictSerializer):
 
 
 @with_examples({"After noon": {"intervals": INTERVALS}, "A user's week": {"email": "ben@example.org"}})
-class NewAnswerSerializer(StrictSerializer):
+@extend_schema_serializer(component_name="NewAnswer")
+class ResponseInputSerializer(StrictSerializer):
     """The answer of one person: intervals, or the email of a user to answer with the stored week."""
 
     alternatives: ClassVar[tuple[str, ...]] = ("intervals", "email")
@@ -108,7 +109,7 @@ class AnswerKeySerializer(serializers.Serializer[Any]):
     key = serializers.CharField()
 
 
-def represent_answer(event: Event, answer: Answer) -> dict[str, Any]:
+def represent_answer(event: Event, answer: Participant) -> dict[str, Any]:
     """Return one answer. It does not repeat a stored week, which is at /users.
 
     The email of a deleted user is omitted: another user may have it by now.
@@ -119,7 +120,7 @@ def represent_answer(event: Event, answer: Answer) -> dict[str, Any]:
     return shown | {"intervals": [] if answer.email else _represent_intervals(event, answer)}
 
 
-def _represent_intervals(event: Event, answer: Answer) -> list[dict[str, Any]]:
+def _represent_intervals(event: Event, answer: Participant) -> list[dict[str, Any]]:
     """Return the answer as it could be sent again: without dates that the event no longer has."""
     kind = "date" if event.dates else "day"
     intervals = []
@@ -137,11 +138,11 @@ def _represent_intervals(event: Event, answer: Answer) -> list[dict[str, Any]]:
     return sorted(intervals, key=lambda interval: (order.get(interval[kind], interval[kind]), interval["start"]))
 
 
-@with_etag(BY_ID, _NAME)
+@with_etag(EVENT_ID_PARAMETER, _NAME)
 class PersonView(EventBaseView):
     """The answer of one person."""
 
-    serializer_class = NewAnswerSerializer
+    serializer_class = ResponseInputSerializer
 
     @extend_schema(operation_id="read_answer", responses=AnswerSerializer)
     def get(self, request: Request, event_id: str, name: str) -> Response:
@@ -149,8 +150,8 @@ class PersonView(EventBaseView):
 
         Needs the key of this person or of the organizer.
         """
-        event, answer = participants.find_answer(
-            event_id, validate_path_param("name", NameField(), name), read_credentials(request)
+        event, answer = participants.get_participant(
+            event_id, validate_path_param("name", NameField(), name), get_credentials(request)
         )
         return Response(represent_answer(event, answer), headers={"ETag": answer.version})
 
@@ -161,7 +162,7 @@ class PersonView(EventBaseView):
         A new name needs no key, and the answer has one. An existing name needs its key, or the organizer's. To repeat a
         request safely, send a key of your own from the start: 24 characters of 0-9 and a-z without i, l, o and u.
         """
-        credentials = read_credentials(request)
+        credentials = get_credentials(request)
         body, name = self.validate_body(), validate_path_param("name", NewNameField(), name)
         if new_name := body.pop("name", ""):
             saved = participants.save_form(event_id, new_name, body, credentials, before=name)
@@ -178,11 +179,13 @@ class PersonView(EventBaseView):
 
         Needs the key of this person or of the organizer.
         """
-        participants.remove_answer(event_id, validate_path_param("name", NameField(), name), read_credentials(request))
+        participants.remove_participant(
+            event_id, validate_path_param("name", NameField(), name), get_credentials(request)
+        )
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
-@extend_schema(parameters=[BY_ID, _NAME])
+@extend_schema(parameters=[EVENT_ID_PARAMETER, _NAME])
 class KeyView(EventBaseView):
     """The key of one person."""
 
@@ -193,4 +196,4 @@ class KeyView(EventBaseView):
         Needs the organizer's key. The old one ends.
         """
         name = validate_path_param("name", NameField(), name)
-        return Response({"key": participants.renew_key(event_id, name, read_credentials(request))})
+        return Response({"key": participants.renew_participant_key(event_id, name, get_credentials(request))})

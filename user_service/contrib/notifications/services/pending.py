@@ -25,11 +25,16 @@ from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.web.formatting import format_day, format_slot
 from user_service.contrib.calendars.crypto import get_fernet
-from user_service.contrib.events.formatting import describe_absences, describe_agreed, describe_exceptions, shorten
-from user_service.contrib.events.ical import find_address, find_notice, write_meeting
-from user_service.contrib.events.models import OPEN, Record, find_expiry, move
+from user_service.contrib.events.formatting import (
+    format_absences,
+    format_schedule,
+    format_series_exceptions,
+    format_truncated_list,
+)
+from user_service.contrib.events.ical import build_event_url, find_notice, write_meeting
+from user_service.contrib.events.models import OPEN, EventAggregate, compute_expiry, move_slot
 from user_service.contrib.events.notice import Notice
-from user_service.contrib.events.services.availability import find_missed, find_unconfirmed
+from user_service.contrib.events.services.availability import get_conflicts, get_unconfirmed_names
 from user_service.models.user import decode
 from user_service.store import users
 
@@ -38,7 +43,7 @@ MOST_REFUSED_QUESTIONS = 5  # people mistype addresses
 _UNSUBSCRIBE = "List-Unsubscribe"
 
 
-def find_changes(told: Mapping[str, Notice], record: Record | None) -> dict[str, Notice]:
+def find_changes(told: Mapping[str, Notice], record: EventAggregate | None) -> dict[str, Notice]:
     """Return what people do not know yet, by name in the store, and the questions there. Skip meetings that are over.
 
     What `is_sent` already is to be forgotten: there is nothing to cancel.
@@ -65,11 +70,11 @@ def find_changes(told: Mapping[str, Notice], record: Record | None) -> dict[str,
     return changes
 
 
-def _find_invitations(told: Mapping[str, Notice], record: Record) -> Iterator[tuple[str, Notice]]:
+def _find_invitations(told: Mapping[str, Notice], record: EventAggregate) -> Iterator[tuple[str, Notice]]:
     """Yield the agreed time as each person is to know it: by the clock of their answer, on the dates when they come."""
     event, write = record.event, cache(partial(write_time, record))
     coming = [meeting for meeting in event.meetings if EPOCH + meeting[1] * MINUTE > timezone.now()]
-    find_absent = cache(partial(find_missed, record, record.answers, coming))
+    find_absent = cache(partial(get_conflicts, record, record.answers, coming))
     emails = [*record.invited, *(each.email for each in record.answers.values() if each.email)]
     found = zip(emails, users.fetch_records(emails), strict=True)
     zones = {email: decode(email, stored).timezone for email, stored in found if stored}
@@ -78,8 +83,12 @@ def _find_invitations(told: Mapping[str, Notice], record: Record) -> Iterator[tu
     default = next((zone for zone in usual if zone != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)
     for email, language in record.invited.items():
         is_organizer = event.uid is None and email in event.invited
-        own = {k: a for k, a in record.answers.items() if a.mailbox == email or (is_organizer and a.key == event.key)}
-        attended = event.leave_out(set.intersection(*({*each.absences} for each in own.values())) if own else ())
+        own = {
+            k: a
+            for k, a in record.answers.items()
+            if a.notification_email == email or (is_organizer and a.key == event.key)
+        }
+        attended = event.without_dates(set.intersection(*({*each.absences} for each in own.values())) if own else ())
         if not attended.slot:
             continue
         notice, before = find_notice(record._replace(event=attended)), told.get(email)
@@ -105,14 +114,14 @@ def _find_invitations(told: Mapping[str, Notice], record: Record) -> Iterator[tu
         yield email, notice
 
 
-def write_time(record: Record, timezone_name: str, language: str) -> str:
+def write_time(record: EventAggregate, timezone_name: str, language: str) -> str:
     """Return the agreed time in words, such as `Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)`."""
     event, end = record.event, f" ({timezone_name})"
-    if event.slot and event.find_date(event.slot):  # a whole day is the same date everywhere
+    if event.slot and event.all_day_date(event.slot):  # a whole day is the same date everywhere
         timezone_name, end = event.timezone, ""
     values = event, timezones.get_timezone(timezone_name), timezone.now(), language
     with override(language):
-        return "\n".join([f"{describe_agreed(*values)}{end}", *describe_exceptions(*values)])
+        return "\n".join([f"{format_schedule(*values)}{end}", *format_series_exceptions(*values)])
 
 
 def _describe_changes(known: Sequence[Any], notice: Notice, text: str, timezone_name: str, language: str) -> str:
@@ -124,9 +133,9 @@ def _describe_changes(known: Sequence[Any], notice: Notice, text: str, timezone_
         changes = (gettext("Not on %(days)s"), before, after), (gettext("Also on %(days)s"), after, before)
         for change, starts, others in changes:
             if days := [format_day(to_local(at, zone), language) for at in starts if at > now and at not in others]:
-                lines.append(change % {"days": shorten(days)})
+                lines.append(change % {"days": format_truncated_list(days)})
         if not {*before} & {*after} or end - start != notice.end - notice.start:
-            moved = move((start, end), next((at for at in before if at > now), start), zone)
+            moved = move_slot((start, end), next((at for at in before if at > now), start), zone)
             time, *_ = text.splitlines()
             old = format_slot(moved, zone, language)
             lines = [gettext("New time: %(time)s") % {"time": time}, gettext("Until now: %(time)s") % {"time": old}]
@@ -137,10 +146,10 @@ def _describe_changes(known: Sequence[Any], notice: Notice, text: str, timezone_
     return "\n".join(lines)
 
 
-def _find_words(told: Mapping[str, Notice], record: Record) -> Iterator[tuple[str, Notice]]:
+def _find_words(told: Mapping[str, Notice], record: EventAggregate) -> Iterator[tuple[str, Notice]]:
     """Yield what else people hear of once: enough answers, who cannot come any more, and new days to answer for."""
     event, answers, now = record.event, record.answers.values(), timezone.now()
-    end, link = find_expiry(event, record.changed_at) // 60, find_address(event)
+    end, link = compute_expiry(event, record.changed_at) // 60, build_event_url(event)
 
     def write(name: str, language: str, *lines: str) -> tuple[str, Notice]:
         before = told.get(name)
@@ -153,22 +162,24 @@ def _find_words(told: Mapping[str, Notice], record: Record) -> Iterator[tuple[st
             with override(language := record.invited[email]):
                 text = ngettext("%(count)s person has answered", "%(count)s people have answered", count)
             yield write(f"{email} {count}", language, text % {"count": count})
-    own = {each.mailbox: each.language for each in answers if each.mailbox and each.key == event.key}
+    own = {
+        each.notification_email: each.language for each in answers if each.notification_email and each.key == event.key
+    }
     for email, language in {**event.invited, **own}.items() if event.slot and event.uid is None else ():
         with override(language):
             left = gettext("Can’t come any more:")
-            absences = describe_absences(record, timezones.get_timezone(event.timezone), now, language)
+            absences = format_absences(record, timezones.get_timezone(event.timezone), now, language)
         yield from (
             write(f"{email} -{name}", language, f"{left} {name}") for name in event.left if not record.find(name)
         )
         yield from [write(f"{email} -", language, *absences)] if absences else ()
-    unconfirmed = find_unconfirmed(record, now) if event.state(now) == OPEN else ()
-    for answer in (record.answers[name] for name in unconfirmed if record.answers[name].mailbox):
-        seen, _ = answer.find_seen(event)
+    unconfirmed = get_unconfirmed_names(record, now) if event.state(now) == OPEN else ()
+    for answer in (record.answers[name] for name in unconfirmed if record.answers[name].notification_email):
+        seen, _ = answer.resolve_seen_hours(event)
         with override(answer.language):
             text = gettext("There are new days or hours. Until you answer for them, you count as not free then.")
             days = [format_day(day, answer.language) for day in event.dates if str(day) not in seen]
-        yield write(f"{answer.mailbox} +{answer.name}", answer.language, text, *days)
+        yield write(f"{answer.notification_email} +{answer.name}", answer.language, text, *days)
 
 
 def write_message(event_id: str, name: str, notice: Notice) -> EmailMessage:

@@ -27,27 +27,27 @@ from common.web.i18n import get_page_language
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView
 from user_service.access.callers import Caller, caller_of
-from user_service.contrib.bookings.views import NewBookingSerializer
+from user_service.contrib.bookings.views import BookingInputSerializer
 from user_service.contrib.events import store as events
-from user_service.contrib.events.formatting import describe_agreed, shorten
+from user_service.contrib.events.formatting import format_schedule, format_truncated_list
 from user_service.contrib.events.identifiers import (
     ID_LENGTH,
     NO_KEY,
     derive_key,
-    digest_key,
-    fold_name,
+    generate_key,
+    hash_key,
     is_key,
-    new_key,
+    normalize_name,
 )
-from user_service.contrib.events.models import Answer, Event, Record
-from user_service.contrib.events.permissions import Credentials, check_may_create, find_client
+from user_service.contrib.events.models import Event, EventAggregate, Participant
+from user_service.contrib.events.permissions import Credentials, check_can_create, get_client_address
 from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.events.services import schedule as slots
 from user_service.contrib.pages.cookies import EventPageView, keep_key
 from user_service.store import users
 
 
-class MeetingSerializer(NewBookingSerializer):
+class MeetingSerializer(BookingInputSerializer):
     """The fields of a booking. Everybody is invited, and has to be free."""
 
     invite = if_free = booking = None  # type: ignore[assignment]
@@ -61,7 +61,7 @@ class BookView(PageView):
     def get(self, request: HttpRequest) -> HttpResponse:
         if not request.GET:
             return HttpResponseRedirect(START_PATH)
-        key = new_key()
+        key = generate_key()
         return self._show(plan(request, key), key)
 
     def post(self, request: HttpRequest) -> HttpResponse:
@@ -70,9 +70,11 @@ class BookView(PageView):
         if not is_key(key):
             raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
         planned = plan(request, key)
-        Credentials(address=caller_of(request).email or find_client(request)).limit("mail")  # a company has one address
+        Credentials(address=caller_of(request).email or get_client_address(request)).limit(
+            "mail"
+        )  # a company has one address
         try:
-            slots.change_if_free(
+            slots.update_if_free(
                 planned.event.id,
                 lambda record: record if record.revision else planned,
                 buffer=planned.event.buffer or 0,
@@ -84,13 +86,13 @@ class BookView(PageView):
         keep_key(request, response, planned.event.id, key)
         return response
 
-    def _show(self, planned: Record, key: str, missing: str = "", status: int = 200) -> HttpResponse:
+    def _show(self, planned: EventAggregate, key: str, missing: str = "", status: int = 200) -> HttpResponse:
         event, people = planned.event, planned.answers.values()
         question = {"attendees": [answer.email for answer in people], "duration": event.duration}
         question |= {"repeat": event.series.repeat} if event.series else {}
         context = {
             "event": event,
-            "time": describe_agreed(
+            "time": format_schedule(
                 event, timezones.get_timezone(event.timezone), timezone.now(), get_page_language(self.request)
             ),
             "people": join_words([answer.name for answer in people]),
@@ -111,23 +113,23 @@ class InvitePageView(EventPageView):
         credentials.limit("mail")
         email = parse_email(request.POST.get("email", ""))
 
-        def add(record: Record) -> Record:
+        def add(record: EventAggregate) -> EventAggregate:
             if record.event.buffer is None or any(answer.email == email for answer in record.answers.values()):
                 return record  # people answer a question themselves
             new = find_people(credentials.caller, [email], get_page_language(request), now, record.answers)
             return record._replace(answers={**record.answers, **new})
 
-        slots.change_if_free(event_id, add, buffer=event.buffer or 0)
+        slots.update_if_free(event_id, add, buffer=event.buffer or 0)
         return HttpResponseRedirect(f"/event/{event_id}#people")
 
 
-def plan(request: HttpRequest, key: str) -> Record:
+def plan(request: HttpRequest, key: str) -> EventAggregate:
     """Return the event that the query and the form describe, with all its people. Visitors take part themselves.
 
     Raise ValidationError, PermissionDenied, and what `find_people` raises.
     """
     caller, sent, language, now = caller_of(request), request.GET.copy(), get_page_language(request), timezone.now()
-    check_may_create(caller)
+    check_can_create(caller)
     form = request.POST or request.GET  # a link may fill it in
     typed = form.get("title", "").strip()
     sent["title"], sent["place"] = typed or "-", form.get("place", "")
@@ -137,12 +139,14 @@ def plan(request: HttpRequest, key: str) -> Record:
         (name for name, each in people.items() if each.email == (caller.email or get_visitor_email(request))), None
     )
     if own:
-        people[own] = replace(people[own], key=digest_key(key))
+        people[own] = replace(people[own], key=hash_key(key))
     event = Event(
         id=derive_key(key, "")[:ID_LENGTH],
         created_at=now,
-        key=digest_key(key),
-        title=fields["title"] if typed else shorten([each.name for each in people.values()])[:TITLE_MAX_LENGTH],
+        key=hash_key(key),
+        title=fields["title"]
+        if typed
+        else format_truncated_list([each.name for each in people.values()])[:TITLE_MAX_LENGTH],
         place=fields["place"] or None,
         timezone=fields.get("timezone", timezones.DEFAULT_TIMEZONE),
         start=0,
@@ -150,36 +154,36 @@ def plan(request: HttpRequest, key: str) -> Record:
         buffer=fields["buffer"],
         creator=caller.user_id or None,
     )
-    event = slots.schedule(event, slots.read_slot(fields), slots.read_series(fields))
+    event = slots.with_booking_time(event, slots.to_slot(fields), slots.to_series(fields))
     if EPOCH + event.meetings[-1][1] * MINUTE <= now:
         raise ValidationError({"end": [ErrorDetail(gettext("This time has passed."), code="past")]})
-    return Record(event, people, 0, 0)
+    return EventAggregate(event, people, 0, 0)
 
 
 def find_people(
     caller: Caller | None, emails: Collection[str], language: str, now: datetime, known: Collection[str] = ()
-) -> dict[str, Answer]:
+) -> dict[str, Participant]:
     """Return the answers of these users, by names that differ from those that are `known`.
 
     Callers can book those whose free time they see. Raise KeyNeeded, PermissionDenied, or UnknownUser.
     """
-    found, unknown = slots.fetch_bookable(caller, emails)
+    found, unknown = slots.get_bookable_users(caller, emails)
     if unknown:
         raise users.UnknownUser(", ".join(unknown))
-    people: dict[str, Answer] = {}
+    people: dict[str, Participant] = {}
     for user in found:
         user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without one
         spellings = chain([user.name, user.email], (f"{number} {user.email}" for number in count(2)))
         names = (spelling.replace("/", " ").strip()[:NAME_MAX_LENGTH] for spelling in spellings)
-        name = next(each for each in names if fold_name(each) not in {"", ".", "..", *known, *people})
-        people[fold_name(name)] = Answer(
+        name = next(each for each in names if normalize_name(each) not in {"", ".", "..", *known, *people})
+        people[normalize_name(name)] = Participant(
             name=name,
             key=NO_KEY + user_id,
             answered_at=now,
             timezone=user.timezone,
             email=user.email,
             user_id=user_id,
-            mailbox=user.email if settings.MAIL_URL and settings.CALENDAR_KEYS else "",
+            notification_email=user.email if settings.MAIL_URL and settings.CALENDAR_KEYS else "",
             language=language,
         )
     return people

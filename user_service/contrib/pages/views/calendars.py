@@ -18,7 +18,7 @@ from common.domain.timezones import to_local
 from common.server.middleware import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
 from user_service.access.callers import is_owner
-from user_service.contrib.bookings.lists import find_feed, renew_feed
+from user_service.contrib.bookings.lists import build_feed_url, renew_feed_secret
 from user_service.contrib.calendars import exceptions, models, services
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.connect import services as connections
@@ -237,7 +237,7 @@ class CalendarsPageView(PageView):
             connections.select_calendars(email, name, request.POST.getlist("counts"))
             return HttpResponseRedirect(saved)
         if "feed" in request.POST:
-            renew_feed(email, request.POST["feed"])
+            renew_feed_secret(email, request.POST["feed"])
             return HttpResponseRedirect(f"{week_path(email)}/calendars#bookings")
         for action, act in (("read", services.refresh_calendar), ("remove", connections.remove_calendar)):
             if name := request.POST.get(action):
@@ -285,7 +285,7 @@ def show_calendars(
         is_own = is_owner(request, email)
         seen = [calendar if is_own else calendar.hide_names() for calendar in stored.values()]
         lines = [describe_calendar(email, calendar, zone, is_own=is_own) for calendar in seen]
-        context |= {"timezone": user.timezone, "lines": lines, "feed": find_feed(request, user), "user": user}
+        context |= {"timezone": user.timezone, "lines": lines, "feed": build_feed_url(request, user), "user": user}
     response = render(request, "user_service/calendars.html", context, status=status)
     # The form may contain the URL of a feed, which is a secret.
     response.headers["Cache-Control"] = "no-store"

@@ -28,17 +28,17 @@ from common.web.i18n import get_page_language, week_starts_on_sunday
 from common.web.links import START_PATH
 from common.web.views import PageView
 from user_service.contrib.events import store as events
-from user_service.contrib.events.formatting import describe_days, describe_length
-from user_service.contrib.events.models import Event, Record
-from user_service.contrib.events.permissions import Credentials, check_may_create, find_client
+from user_service.contrib.events.formatting import format_days, format_duration
+from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.permissions import Credentials, check_can_create, get_client_address
 from user_service.contrib.events.serializers.events import (
     MAX_DATES,
     TITLE_MAX_LENGTH,
-    EventChangesSerializer,
-    NewEventSerializer,
+    EventCreateSerializer,
+    EventUpdateSerializer,
     normalize,
 )
-from user_service.contrib.events.views.events import change_event, create_event, delete_event
+from user_service.contrib.events.views.events import create_event, delete_event, update_event
 from user_service.contrib.pages.cookies import keep_key, list_opened, read_caller
 from user_service.contrib.pages.views.schedule import AskingView
 from user_service.weeks.fields import MIDNIGHT
@@ -105,7 +105,7 @@ class EventForm(SerializerForm):
         label=gettext_lazy("How many must come?"),
         help_text=gettext_lazy("Leave empty for all."),
         min_value=1,
-        max_value=events.MAX_PEOPLE,
+        max_value=events.MAX_PARTICIPANTS,
         required=False,
         widget=forms.NumberInput({"inputmode": "numeric"}),
     )
@@ -126,7 +126,7 @@ class EventForm(SerializerForm):
         if sunday:
             weekdays = self.fields["weekdays"]
             weekdays.choices = [*weekdays.choices[-1:], *weekdays.choices[:-1]]  # type: ignore[attr-defined]
-        self.fields["duration"].choices = [(minutes, describe_length(minutes)) for minutes in lengths]  # type: ignore[attr-defined]
+        self.fields["duration"].choices = [(minutes, format_duration(minutes)) for minutes in lengths]  # type: ignore[attr-defined]
         if self.is_bound or "timezone" in self.initial:
             del self.fields["timezone"].widget.attrs["data-own-zone"]
 
@@ -197,7 +197,7 @@ class NewEventForm(EventForm):
     def clean(self) -> None:
         if not self.errors:
             fields = self.read_fields()
-            self.event = {} if self.errors else self.validate_with(NewEventSerializer, fields)
+            self.event = {} if self.errors else self.validate_with(EventCreateSerializer, fields)
             if self.event:
                 new = Event(id="", key="", created_at=timezone.now(), **normalize(self.event))
                 self.check_times(new, self.event)
@@ -230,7 +230,7 @@ class ChangeEventForm(EventForm):
         if changed & {"weekend_start", "weekend_end", "all_day", _DATES, _WEEKDAYS}:
             changed.add("other_hours")
         changes = {name: value for name, value in fields.items() if name in changed}
-        self.changes = {} if self.errors else self.validate_with(EventChangesSerializer, changes)
+        self.changes = {} if self.errors else self.validate_with(EventUpdateSerializer, changes)
         self.check_times(replace(self.event, **normalize(self.changes)), self.changes)
 
 
@@ -311,11 +311,11 @@ class ChangeEventView(AskingView):
         form = ChangeEventForm(request.POST, event=record.event, sunday=week_starts_on_sunday(request))
         if form.is_valid() and (question := self._ask_about(record, form.changes)):
             return question
-        if form.save(lambda: change_event(event_id, form.changes, self.credentials())):
+        if form.save(lambda: update_event(event_id, form.changes, self.credentials())):
             return HttpResponseRedirect(f"/event/{event_id}")
         return self.render_to_response({"event": record.event, "form": form}, status=form.status)
 
-    def _delete(self, record: Record) -> HttpResponse:
+    def _delete(self, record: EventAggregate) -> HttpResponse:
         event, count = record.event, len(record.answers)
         if self.is_sure("delete"):
             delete_event(event.id, self.credentials())
@@ -332,7 +332,7 @@ class ChangeEventView(AskingView):
         title = gettext("Delete %(title)s?") % {"title": event.title}
         return self.ask(event.id, "delete", title, text, gettext("Delete the event"))
 
-    def _ask_about(self, record: Record, changes: Mapping[str, Any]) -> HttpResponse | None:
+    def _ask_about(self, record: EventAggregate, changes: Mapping[str, Any]) -> HttpResponse | None:
         """Ask before people have to answer again, and before an agreed time stays that may not fit any more."""
         event, count = record.event, len(record.answers)
         other = _WEEKDAYS if event.dates else _DATES
@@ -365,10 +365,10 @@ class NewEventView(PageView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the events that this browser has opened, and when each meets or, before it agrees, the days."""
         opened, language = [], get_page_language(self.request)
-        for event in events.find(list_opened(self.request)):
-            when = describe_days(event, language)
+        for event in events.get_events(list_opened(self.request)):
+            when = format_days(event, language)
             if slot := event.next_meeting(timezone.now()):
-                own = "" if event.find_date(slot) else get_visitor_timezone(self.request)
+                own = "" if event.all_day_date(slot) else get_visitor_timezone(self.request)
                 when = format_slot(slot, timezones.get_timezone(own or event.timezone), language)
             opened.append((event, when))
         return super().get_context_data(opened=opened, **kwargs)
@@ -383,17 +383,17 @@ class NewEventView(PageView):
         return NewEventForm(sent, today=today, sunday=week_starts_on_sunday(self.request), initial=initial)
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        check_may_create(read_caller(request))
+        check_can_create(read_caller(request))
         sent = request.GET if "month" in request.GET else None
         return self.render_to_response(self.get_context_data(form=self.get_form(sent)))
 
     def post(self, request: HttpRequest) -> HttpResponse:
         caller = read_caller(request)
-        check_may_create(caller)
+        check_can_create(caller)
         form = self.get_form(request.POST)
 
         def create() -> HttpResponse:
-            Credentials(None, caller, find_client(request)).limit("new")
+            Credentials(None, caller, get_client_address(request)).limit("new")
             record, key = create_event(form.event)
             response = HttpResponseRedirect(f"/event/{record.event.id}")
             keep_key(request, response, record.event.id, key)

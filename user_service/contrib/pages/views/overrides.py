@@ -18,7 +18,7 @@ from common.domain import timezones
 from common.web.formatting import format_day
 from common.web.i18n import get_page_language
 from common.web.views import PageView
-from user_service.contrib.events.formatting import describe_day
+from user_service.contrib.events.formatting import format_day_hours
 from user_service.contrib.pages.views.week import find_owner, link_week, week_path
 from user_service.models.user import User, overrides_version
 from user_service.store import users
@@ -147,5 +147,5 @@ def find_runs(overrides: Overrides, language: str) -> Iterator[dict[str, Any]]:
         for free, group in itertools.groupby(dates, overrides.__getitem__):
             days = list(group)
             words = [f"{format_day(day, language)} {day.year}" for day in sorted({days[0], days[-1]})]
-            times = gettext("Free %(times)s") % {"times": describe_day(free)} if free else str(CHOICES[AWAY])
+            times = gettext("Free %(times)s") % {"times": format_day_hours(free)} if free else str(CHOICES[AWAY])
             yield {"first": days[0], "last": days[-1], "days": len(days), "words": words, "free": times}

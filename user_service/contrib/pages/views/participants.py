@@ -29,13 +29,17 @@ from common.web import links as web_links
 from common.web.formatting import format_day_and_time
 from user_service.contrib.events import formatting
 from user_service.contrib.events import store as events
-from user_service.contrib.events.ical import find_address
-from user_service.contrib.events.identifiers import new_key
-from user_service.contrib.events.models import OPEN, Answer, Event, Record, find_minutes
+from user_service.contrib.events.ical import build_event_url
+from user_service.contrib.events.identifiers import generate_key
+from user_service.contrib.events.models import OPEN, Event, EventAggregate, Participant, hours_to_intervals
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, NewNameField
 from user_service.contrib.events.services import participants
-from user_service.contrib.events.services.availability import fetch_availability, find_absence, find_unconfirmed
+from user_service.contrib.events.services.availability import (
+    get_unavailable_intervals,
+    get_unconfirmed_names,
+    get_user_availability,
+)
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages import grid as pages_grid
 
@@ -75,7 +79,7 @@ class Sheet(NamedTuple):
     form: AnswerForm
     marks: pages_grid.Marks
     zone: ZoneInfo
-    answer: Answer | None = None
+    answer: Participant | None = None
 
 
 class AnswerPageView(cookies.EventPageView):
@@ -100,7 +104,7 @@ class AnswerPageView(cookies.EventPageView):
         response = self._show(record, credentials, Sheet(form, marks, zone, answer))
         if cookies.read_key(request) is None:
             # Set it with the first page, so that sending the form twice does not add a second person.
-            cookies.keep_key(request, response, record.event.id, new_key())
+            cookies.keep_key(request, response, record.event.id, generate_key())
         cookies.keep_opened(request, response, event_id)
         if "clock" in request.GET:
             cookies.set_cookie(request, response, cookies.CLOCK, request.GET["clock"][:5], request.path)
@@ -127,7 +131,7 @@ class AnswerPageView(cookies.EventPageView):
             cookies.set_cookie(request, response, cookies.SAVED, "1", request.path, seconds=60)
         return response
 
-    def _save(self, record: Record, credentials: Credentials, sheet: Sheet) -> participants.SavedAnswer:
+    def _save(self, record: EventAggregate, credentials: Credentials, sheet: Sheet) -> participants.SavedResponse:
         """Store the answer. Raise Unsure about a new name, which may be that of another person."""
         request, sent, marks, stored = self.request, sheet.form.cleaned_data, sheet.marks, sheet.answer
         name, shown = sent["name"], pages_grid.read_cells(sent["shown"].split())
@@ -137,7 +141,7 @@ class AnswerPageView(cookies.EventPageView):
         fields: dict[str, Any] = {}
         if email := sent["week"]:
             fields = {"email": email}
-            name = name or participants.find_user(email, credentials).name.replace("/", " ")[:NAME_MAX_LENGTH]
+            name = name or participants.get_responding_user(email, credentials).name.replace("/", " ")[:NAME_MAX_LENGTH]
         elif not (stored and stored.email and marks == shown):  # otherwise a stored week goes on answering
             if stored and "shown" in request.POST:  # another tab may have saved a newer answer
                 marks = marks.merge(shown, _read_marks(record, stored, sheet.zone))
@@ -148,7 +152,7 @@ class AnswerPageView(cookies.EventPageView):
         before = None if is_new else sent["before"]
         return participants.save_form(record.event.id, name, fields, credentials, before=before)
 
-    def find_zone(self, record: Record) -> ZoneInfo:
+    def find_zone(self, record: EventAggregate) -> ZoneInfo:
         """Return the time zone of the marks that were sent, else the visitor's own, unless they want the event's.
 
         A whole day is the same date everywhere, so it is shown as the event has it.
@@ -162,12 +166,12 @@ class AnswerPageView(cookies.EventPageView):
             next(zone for zone in (sent, own, record.event.timezone) if zone in timezones.get_timezone_names())
         )
 
-    def _show(self, record: Record, credentials: Credentials, sheet: Sheet) -> HttpResponse:
+    def _show(self, record: EventAggregate, credentials: Credentials, sheet: Sheet) -> HttpResponse:
         """Render the page, with the values that several of its parts need, and then those of each part."""
         event, now, language = record.event, timezone.now(), i18n.get_page_language(self.request)
         is_organizer = credentials.is_organizer(event)
         is_other = is_organizer and "person" in self.request.GET
-        span, link = pages_grid.find_span(record, sheet.zone, now), find_address(event, self.request)
+        span, link = pages_grid.find_span(record, sheet.zone, now), build_event_url(event, self.request)
         grid = pages_grid.build_grid(event, span, sheet.zone, sheet.marks, now, language)
         people, own_name = list_people(record, credentials), sheet.answer and sheet.answer.name
         has_marks = any(cell and cell.is_marked for _, cells in grid.rows for cell in cells)
@@ -208,15 +212,15 @@ class AnswerPageView(cookies.EventPageView):
         clocks = describe_clocks(event, (zone.key, other), timezone.now())
         clock = timezones.get_timezone(own_zone) if event.is_about_days else zone
         return {
-            "days": formatting.describe_days(event, language),
-            "length": formatting.describe_length(event.duration),
+            "days": formatting.format_days(event, language),
+            "length": formatting.format_duration(event.duration),
             "last_answer": event.closes_at and format_day_and_time(to_local(event.closes_at, clock), language),
             "other_zone": other if len({tuple(each[:2] for each in clock) for clock in clocks.values()}) > 1 else "",
             "clocks": json.dumps(clocks),
         }
 
     def _describe_outcome(
-        self, record: Record, sheet: Sheet, people: list[dict[str, Any]], link: str, *, is_organizer: bool
+        self, record: EventAggregate, sheet: Sheet, people: list[dict[str, Any]], link: str, *, is_organizer: bool
     ) -> dict[str, Any]:
         """Return the values of event_outcome.html: the agreed time and who misses it, or whose answer is missing."""
         language = i18n.get_page_language(self.request)
@@ -226,21 +230,21 @@ class AnswerPageView(cookies.EventPageView):
             "agreement": describe_agreement(record.event, sheet.zone, language, link),
             "left": left,
             "has_left": self.request.COOKIES.get(cookies.LEFT, "") in map(quote, left),
-            "absences": formatting.describe_absences(record, sheet.zone, timezone.now(), language)
+            "absences": formatting.format_absences(record, sheet.zone, timezone.now(), language)
             if is_organizer
             else [],
             "own_absences": sheet.answer and [*map(str, sheet.answer.absences)],
-            "names": people and formatting.shorten([each["name"] for each in people]),
-            "unconfirmed": unconfirmed and formatting.shorten(unconfirmed),
+            "names": people and formatting.format_truncated_list([each["name"] for each in people]),
+            "unconfirmed": unconfirmed and formatting.format_truncated_list(unconfirmed),
         }
 
     def _describe_offers(
-        self, record: Record, credentials: Credentials, sheet: Sheet, span: tuple[int, int]
+        self, record: EventAggregate, credentials: Credentials, sheet: Sheet, span: tuple[int, int]
     ) -> dict[str, Any]:
         """Return what event_answer.html offers above the grid: the visitor's week, and others who use this browser."""
         email = (credentials.caller.email if credentials.caller else None) or get_visitor_email(self.request)
         has_offer, now = email and all(each.email != email for each in record.answers.values()), timezone.now()
-        visitor = Answer(name="", key="", answered_at=now, email=email)
+        visitor = Participant(name="", key="", answered_at=now, email=email)
         own_week = find_week(record.event, visitor, span, now) if has_offer else None
         if own_week and not sheet.answer:
             sheet.form.initial["name"] = own_week["name"].replace("/", " ")[:NAME_MAX_LENGTH]
@@ -248,10 +252,10 @@ class AnswerPageView(cookies.EventPageView):
         own_name = sheet.answer and sheet.answer.name
         return {"own_week": own_week, "others_here": [name for name in others if name != own_name]}
 
-    def _describe_links(self, record: Record, credentials: Credentials, link: str) -> dict[str, Any]:
+    def _describe_links(self, record: EventAggregate, credentials: Credentials, link: str) -> dict[str, Any]:
         """Return the values of event_links.html and event_subscription.html."""
         keys = Credentials(credentials.key)  # a login needs none
-        has_key = keys.is_organizer(record.event) or keys.find_own(record)
+        has_key = keys.is_organizer(record.event) or keys.get_own_participant(record)
         feed = urlencode({"format": calendars.FORMAT, "language": get_language()})
         return {
             "personal_link": f"{link}#{credentials.key}" if has_key else "",
@@ -260,16 +264,16 @@ class AnswerPageView(cookies.EventPageView):
         }
 
 
-def _find_answer(record: Record, credentials: Credentials, name: str | None) -> Answer | None:
+def _find_answer(record: EventAggregate, credentials: Credentials, name: str | None) -> Participant | None:
     """Return the answer to show: of this person, if the visitor may change it, or the visitor's own."""
     is_organizer = credentials.is_organizer(record.event)
     answer = record.find(name) if name else None
-    if answer and (is_organizer or credentials.is_person(answer)):
+    if answer and (is_organizer or credentials.is_participant(answer)):
         return answer
-    return None if name is not None and is_organizer else credentials.find_own(record)
+    return None if name is not None and is_organizer else credentials.get_own_participant(record)
 
 
-def _read_marks(record: Record, answer: Answer, zone: ZoneInfo) -> pages_grid.Marks:
+def _read_marks(record: EventAggregate, answer: Participant, zone: ZoneInfo) -> pages_grid.Marks:
     """Return the marks of an answer. Those of a stored week are the hours in which the user is free."""
     event, now = record.event, timezone.now()
     span = pages_grid.find_span(record, zone, now)
@@ -277,13 +281,13 @@ def _read_marks(record: Record, answer: Answer, zone: ZoneInfo) -> pages_grid.Ma
     return pages_grid.read_answer(event, answer, span, zone, now, own["free"] if own else ())
 
 
-def find_week(event: Event, answer: Answer, span: tuple[int, int], now: datetime) -> dict[str, Any] | None:
+def find_week(event: Event, answer: Participant, span: tuple[int, int], now: datetime) -> dict[str, Any] | None:
     """Return whose stored week answers, and when they are free in the hours of the grid, or None without this user."""
-    users = fetch_availability(event, [answer.email], *span)
+    users = get_user_availability(event, [answer.email], *span)
     if not users:
         return None
-    hours = find_minutes(event.hours, event.timezone, *span)
-    busy = find_absence(event, answer, users[0], hours, now)
+    hours = hours_to_intervals(event.hours, event.timezone, *span)
+    busy = get_unavailable_intervals(event, answer, users[0], hours, now)
     return {"email": answer.email, "name": users[0].name, "free": subtract(hours, busy)}
 
 
@@ -309,30 +313,30 @@ def describe_agreement(event: Event, zone: ZoneInfo, language: str, link: str) -
     """
     if event.slot is None:
         return {}
-    now, own, day = timezone.now(), timezones.get_timezone(event.timezone), event.find_date(event.slot)
+    now, own, day = timezone.now(), timezones.get_timezone(event.timezone), event.all_day_date(event.slot)
     start, end = (day, day + DAY) if day else (EPOCH + minute * MINUTE for minute in event.slot)
     values = {
         "title": event.title,
-        "time": formatting.describe_agreed(event, own, now, language),
+        "time": formatting.format_schedule(event, own, now, language),
         "zone": event.timezone,
     }
     message = ("%(title)s: %(time)s" if day else gettext("%(title)s: %(time)s (%(zone)s time)")) % values
-    zone, exceptions = own if day else zone, formatting.describe_exceptions(event, own, now, language)
+    zone, exceptions = own if day else zone, formatting.format_series_exceptions(event, own, now, language)
     google = links.build_google_calendar_url(event.title, start, end, details=link, location=event.place or "")
     return {
-        "time": formatting.describe_agreed(event, zone, now, language),
+        "time": formatting.format_schedule(event, zone, now, language),
         "is_day": bool(day),
-        "exceptions": formatting.describe_exceptions(event, zone, now, language),
-        "dates": formatting.list_dates(event, zone, now, language),
+        "exceptions": formatting.format_series_exceptions(event, zone, now, language),
+        "dates": formatting.get_upcoming_dates(event, zone, now, language),
         "message": "\n".join(filter(None, [message, *exceptions, event.place])),
         "google": "" if event.series else google,  # such a link cannot leave out a date
     }
 
 
-def list_people(record: Record, credentials: Credentials) -> list[dict[str, Any]]:
+def list_people(record: EventAggregate, credentials: Credentials) -> list[dict[str, Any]]:
     """Return those who have answered, and what the visitor may do with each answer."""
     is_organizer, required = credentials.is_organizer(record.event), record.event.required
-    unconfirmed, own = find_unconfirmed(record, timezone.now()), credentials.find_own(record)
+    unconfirmed, own = get_unconfirmed_names(record, timezone.now()), credentials.get_own_participant(record)
     return [
         {
             "name": answer.name,
@@ -341,13 +345,15 @@ def list_people(record: Record, credentials: Credentials) -> list[dict[str, Any]
             "is_unconfirmed": name in unconfirmed,
             "is_required": name in required,
             "is_own": answer is own,
-            "can_change": is_organizer or credentials.is_person(answer),
+            "can_change": is_organizer or credentials.is_participant(answer),
         }
         for name, answer in record.answers.items()
     ]
 
 
-def ask_group(request: HttpRequest, record: Record, start: int, zone: ZoneInfo, first_hour: int) -> dict[str, str]:
+def ask_group(
+    request: HttpRequest, record: EventAggregate, start: int, zone: ZoneInfo, first_hour: int
+) -> dict[str, str]:
     """Return the addresses at which the other services answer for the group; none without answers, or for a booking.
 
     For weekdays, the heat map has the week of the grid, which begins at `start`, and the best times repeat every week.

@@ -22,13 +22,18 @@ from common.domain.window import FIRST_YEAR, LAST_YEAR
 from common.web.formatting import format_day
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as events
-from user_service.contrib.events.formatting import describe_agreed, shorten, write_meetings, write_slot
-from user_service.contrib.events.ical import find_address, write_appointment
-from user_service.contrib.events.models import Event, Record, Series, Slot
+from user_service.contrib.events.formatting import (
+    format_meetings_value,
+    format_schedule,
+    format_slot_value,
+    format_truncated_list,
+)
+from user_service.contrib.events.ical import build_appointment_calendar, build_event_url
+from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
 from user_service.contrib.events.services import participants
 from user_service.contrib.events.services import schedule as slots
-from user_service.contrib.events.services.availability import find_missed
-from user_service.contrib.events.views.events import change_event
+from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.views.events import update_event
 from user_service.contrib.pages.cookies import LEFT, EventPageView, set_cookie
 
 
@@ -63,7 +68,7 @@ class SlotPageView(AskingView):
             return self._change_date(record.event, record.event.series)
         try:
             event, people = _read_slot(request, record)
-            agreed = write_meetings(record.event.agreed_dates, record.event.meetings)
+            agreed = format_meetings_value(record.event.occurrences, record.event.meetings)
             if event.buffer is not None:
                 people = None  # all have to be free
             elif agreed and not self.is_sure(agreed):
@@ -71,12 +76,12 @@ class SlotPageView(AskingView):
             if self.is_sure("agree"):
                 people = None
             elif event.series and people is not None:
-                slots.check_series(event)
-                slots.check_hours(event)
+                slots.validate_series(event)
+                slots.check_within_hours(event)
                 if question := self._ask_about_dates(record, event, people):
                     return question
                 people = None
-            slots.agree(event_id, event.slot, self.credentials(), event.series, people)
+            slots.schedule_event(event_id, event.slot, self.credentials(), event.series, people)
         except (slots.NotFree, slots.OutsideHours) as fault:
             if event.buffer is not None:
                 raise
@@ -88,40 +93,44 @@ class SlotPageView(AskingView):
         return HttpResponseRedirect(f"/event/{event_id}")
 
     def _change_date(self, event: Event, series: Series) -> HttpResponse:
-        sent, dates, meetings = self.request.POST, event.all_dates, event.meetings
+        sent, dates, meetings = self.request.POST, event.all_occurrences, event.meetings
         skipped = {day for day, each in dates.items() if each not in meetings or str(day) == sent.get("skip")}
         skipped -= {day for day in dates if str(day) == sent.get("hold")}
         first = next((day for day in dates if day not in skipped), None)
         if first is None:
             raise InvalidRequest(gettext("Choose a day and a time."))
         series = series._replace(skipped=tuple(sorted(skipped)))
-        slots.agree(event.id, dates[first], self.credentials(), series)
+        slots.schedule_event(event.id, dates[first], self.credentials(), series)
         return HttpResponseRedirect(f"/event/{event.id}#dates")  # browsers open what is around it
 
-    def _ask_about_dates(self, record: Record, event: Event, people: slots.People) -> HttpResponse | None:
+    def _ask_about_dates(
+        self, record: EventAggregate, event: Event, people: slots.ParticipantSelection
+    ) -> HttpResponse | None:
         """Ask if nobody can come on some dates of the event's new series, or not all who must, or of these people.
 
         The page has shown who else is missing, unless the time was typed.
         """
         zone, language = timezones.get_timezone(event.timezone), get_page_language(self.request)
-        must = [answer.name for answer in record.counting]
+        must = [answer.name for answer in record.required_participants]
         if people is not True:
             must = [each.name for key, each in record.answers.items() if key in event.required or each.name in people]
         held: list[Slot] = []
         without: dict[str, list[str]] = {}
-        missed = find_missed(record, {each.name: each for each in record.answers.values()}, event.meetings)
+        missed = get_conflicts(record, {each.name: each for each in record.answers.values()}, event.meetings)
         for meeting in event.meetings:
             missing = [name for name, meetings in missed.items() if meeting in meetings]
             if names := missing if len(missing) == len(record.answers) else [name for name in must if name in missing]:
-                without.setdefault(shorten(names), []).append(format_day(to_local(meeting[0], zone), language))
+                without.setdefault(format_truncated_list(names), []).append(
+                    format_day(to_local(meeting[0], zone), language)
+                )
             else:
                 held.append(meeting)
         if not without:
             return None
         text = gettext("Without %(names)s: %(dates)s")
-        texts = [text % {"names": names, "dates": shorten(days)} for names, days in without.items()]
-        slot = write_meetings(event.agreed_dates, held)
-        return self._ask_anyway(event, gettext("Not everyone can come then"), shorten(texts), slot=slot)
+        texts = [text % {"names": names, "dates": format_truncated_list(days)} for names, days in without.items()]
+        slot = format_meetings_value(event.occurrences, held)
+        return self._ask_anyway(event, gettext("Not everyone can come then"), format_truncated_list(texts), slot=slot)
 
     def _ask_to_agree(self, event: Event, fault: slots.NotFree | slots.OutsideHours) -> HttpResponse:
         title = gettext("That’s outside the hours of this event")
@@ -149,10 +158,10 @@ class SlotPageView(AskingView):
 
     def _name(self, event: Event) -> str:
         zone, language = timezones.get_timezone(event.timezone), get_page_language(self.request)
-        return describe_agreed(event, zone, timezone.now(), language) if event.slot else ""
+        return format_schedule(event, zone, timezone.now(), language) if event.slot else ""
 
 
-def _read_slot(request: HttpRequest, record: Record) -> tuple[Event, slots.People | None]:
+def _read_slot(request: HttpRequest, record: EventAggregate) -> tuple[Event, slots.ParticipantSelection | None]:
     """Return the event with the time that was sent, and who has to be free then; None if nobody has.
 
     These include all who have answered since the page was loaded. Raise RefusedRequest and ValidationError.
@@ -163,14 +172,14 @@ def _read_slot(request: HttpRequest, record: Record) -> tuple[Event, slots.Peopl
     start, _, rest = request.POST.get("slot", "").partition("/")
     end, *more = rest.split("/")  # the people who can come, or the dates without a meeting
     newer = [each.name for each in record.answers.values() if known is not None and each.name not in known.split("/")]
-    people: slots.People = [*more, *newer] if start else True
+    people: slots.ParticipantSelection = [*more, *newer] if start else True
     if not start:
         with suppress(ValueError):  # a `datetime-local` field, by the clock that the page showed
             zone = timezones.get_timezone(request.POST.get("timezone", ""))
             typed = datetime.fromisoformat(request.POST.get("begin", "")).replace(tzinfo=None)
             if FIRST_YEAR < typed.year <= LAST_YEAR:
                 begin = from_local(typed, zone)
-                start, end = write_slot((begin, compute_meeting_end(begin, event.duration, zone))).split("/")
+                start, end = format_slot_value((begin, compute_meeting_end(begin, event.duration, zone))).split("/")
     if not start:
         raise InvalidRequest(gettext("Choose a day and a time."))
     sent: dict[str, Any] = {"start": start, "end": end}
@@ -180,8 +189,8 @@ def _read_slot(request: HttpRequest, record: Record) -> tuple[Event, slots.Peopl
     elif repeat := request.POST.get("repeat"):
         until = request.POST.get("until")
         sent |= {"repeat": repeat, "skipped": more} | ({"until": until} if until else {})
-    values = validate(slots.NewSlotSerializer, sent)
-    return replace(event, slot=slots.read_slot(values), series=slots.read_series(values)), people
+    values = validate(slots.ScheduleSerializer, sent)
+    return replace(event, slot=slots.to_slot(values), series=slots.to_series(values)), people
 
 
 class PeoplePageView(AskingView):
@@ -195,24 +204,25 @@ class PeoplePageView(AskingView):
                 return HttpResponseRedirect(f"/event/{event_id}#people")
             if not credentials.is_organizer(record.event):
                 credentials = self.find_person(record, name)
-            if not credentials.is_person(answer):
+            if not credentials.is_participant(answer):
                 self.check_organizer(record.event)
             if not self.is_sure("remove"):
-                return self._ask_to_remove(record.event, name, is_own=answer is credentials.find_own(record))
-            participants.remove_answer(event_id, name, credentials)
+                return self._ask_to_remove(record.event, name, is_own=answer is credentials.get_own_participant(record))
+            participants.remove_participant(event_id, name, credentials)
             response = HttpResponseRedirect(f"/event/{event_id}#{'outcome' if record.event.slot else 'people'}")
             set_cookie(request, response, LEFT, quote(answer.name), f"/event/{event_id}")
             return response
         self.check_organizer(record.event)
         name = request.POST.get("renew")
         if not name:
-            change_event(event_id, {"required_people": request.POST.getlist("required")}, credentials)
+            update_event(event_id, {"required_people": request.POST.getlist("required")}, credentials)
             return HttpResponseRedirect(f"/event/{event_id}#people")
         if not self.is_sure("renew"):
             title = gettext("New link for %(name)s?") % {"name": name}
             text = gettext("With it, %(name)s can answer on any device. The link that %(name)s has now stops working.")
             return self.ask(event_id, "renew", title, text % {"name": name}, gettext("Make a new link"))
-        link = f"{find_address(record.event, request)}#{participants.renew_key(event_id, name, credentials)}"
+        key = participants.renew_participant_key(event_id, name, credentials)
+        link = f"{build_event_url(record.event, request)}#{key}"
         context = {"name": name, "link": link, "back": f"/event/{event_id}"}
         return render(request, "user_service/event_link.html", context)
 
@@ -237,7 +247,7 @@ class AbsencePageView(EventPageView):
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         sent, name = request.POST, request.POST.get("person", "")
         credentials, is_absent = self.find_person(events.get(event_id), name), "miss" in sent
-        participants.change_absence(
+        participants.set_absence(
             event_id, name, sent.get("miss", sent.get("come", "")), credentials, is_absent=is_absent
         )
         return HttpResponseRedirect(f"/event/{event_id}#absences")
@@ -248,13 +258,13 @@ class EventFileView(EventPageView):
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         record = events.get(event_id)
-        if own := self.credentials().find_own(record):
-            record = record._replace(event=record.event.leave_out(own.absences))
+        if own := self.credentials().get_own_participant(record):
+            record = record._replace(event=record.event.without_dates(own.absences))
         if record.event.slot is None:
             raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
         name = f"{record.event.title.replace('/', '-')}.{calendars.FORMAT}"
         return HttpResponse(
-            write_appointment(record, find_address(record.event, request)).to_ical(),
+            build_appointment_calendar(record, build_event_url(record.event, request)).to_ical(),
             content_type=f"{calendars.MEDIA_TYPE}; charset=utf-8",
             headers={"Content-Disposition": str(content_disposition_header(as_attachment=True, filename=name))},
         )

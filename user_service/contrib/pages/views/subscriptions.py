@@ -21,12 +21,12 @@ from common.api.emails import parse_email
 from common.api.exceptions import Conflict, InvalidRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as events
-from user_service.contrib.events.ical import find_address
-from user_service.contrib.events.models import Record
+from user_service.contrib.events.ical import build_event_url
+from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.participants import UnknownPerson, remove_answer
-from user_service.contrib.events.store import MAX_PEOPLE, TooManyPeople
+from user_service.contrib.events.services.participants import UnknownParticipant, remove_participant
+from user_service.contrib.events.store import MAX_PARTICIPANTS, TooManyParticipants
 from user_service.contrib.notifications import store as mail
 from user_service.contrib.notifications.services.pending import read_token, write_time, write_token
 from user_service.contrib.pages.cookies import keep_key
@@ -44,7 +44,9 @@ class MailPageView(AskingView):
         if "stop" in request.GET:
             [email] = read_token(request.GET["stop"], f"stop {event_id}")
             record = events.get(event_id)
-            people = [each for each in record.answers.values() if record.event.slot and each.mailbox == email]
+            people = [
+                each for each in record.answers.values() if record.event.slot and each.notification_email == email
+            ]
             title = gettext("Can’t come, or no more mail?") if people else gettext("No more mail about this event?")
             zone = people[0].timezone if people else record.event.timezone
             time = write_time(record, zone, get_page_language(request)) if record.event.slot else ""
@@ -64,14 +66,14 @@ class MailPageView(AskingView):
                 if event.slot is None:
                     text = gettext("No time is agreed at the moment. Go back to the event, and reload the page.")
                     raise Conflict(text)
-                with suppress(UnknownPerson):  # a second click
-                    remove_answer(event_id, name, Credentials(mailbox=email))
+                with suppress(UnknownParticipant):  # a second click
+                    remove_participant(event_id, name, Credentials(notification_email=email))
                 return self._say(event.title, gettext("The organizer sees that you can’t come."))
-            events.change(event_id, lambda record: _leave_out(record, email))
+            events.update(event_id, lambda record: _leave_out(record, email))
             return self._say(gettext("No more mail about this event"), _explain_end(email))
         if "token" in request.GET:
             email, key, count, language, *own_key = read_token(request.GET["token"], event_id)
-            events.change(event_id, lambda record: _invite(record, email, key, count, language))
+            events.update(event_id, lambda record: _invite(record, email, key, count, language))
             response = self._say(gettext("We’ll keep you posted"), _explain_mail())
             if any(own_key):  # people read mail on their other devices, too. Links of 1.5 have none
                 keep_key(request, response, event_id, own_key[0])
@@ -80,7 +82,7 @@ class MailPageView(AskingView):
 
     def _send_question(self, request: HttpRequest, event_id: str) -> HttpResponse:
         record, credentials = events.get(event_id), self.credentials()
-        is_organizer, own = credentials.is_organizer(record.event), credentials.find_own(record)
+        is_organizer, own = credentials.is_organizer(record.event), credentials.get_own_participant(record)
         if not (is_organizer or own or record.event.buffer is not None):
             return super().get(request, event_id)  # there, people can answer
         credentials.limit("mail")
@@ -91,26 +93,26 @@ class MailPageView(AskingView):
         if not (settings.MAIL_URL and settings.CALENDAR_KEYS):
             raise InvalidRequest(gettext("This site sends no mail."))
         count = (is_organizer and request.POST.get("count")) or "0"
-        if not count.isdecimal() or int(count[:4]) > MAX_PEOPLE:
-            raise TooManyPeople
+        if not count.isdecimal() or int(count[:4]) > MAX_PARTICIPANTS:
+            raise TooManyParticipants
         sent = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
         end, language = int(time()) // 60 + QUESTION_MINUTES, get_page_language(request)
         if not (is_organizer or own):  # calendar programs may hide the text of an invitation, with the way out
             if email in record.invited:  # nobody else learns who is
-                link = f"{find_address(record.event)}/mail?stop={write_token(f'stop {event_id}', email)}"
+                link = f"{build_event_url(record.event)}/mail?stop={write_token(f'stop {event_id}', email)}"
                 text = f"{gettext('Can’t come, or no more mail?')} {link}"
                 notice = Notice(event_id, 0, end, record.event.title, is_canceled=True, text=text)
                 mail.ask(event_id, email, write_token(event_id, email), notice)
             return self._say(gettext("Check your inbox"), sent % {"email": email})
         is_guest = own and not is_organizer
         wish = own.key if own and is_guest else "", int(count)
-        own_key = credentials.key if is_guest and Credentials(credentials.key).find_own(record) else ""
+        own_key = credentials.key if is_guest and Credentials(credentials.key).get_own_participant(record) else ""
         token = write_token(event_id, email, *wish, language, own_key)
         text = gettext(
             "Would you like to get the time of an event by mail? Open this page, and press the button:\n\n"
             "%(link)s\n\nIf you didn’t ask for this, ignore this mail."
         )
-        text %= {"link": f"{find_address(record.event)}/mail?token={token}"}
+        text %= {"link": f"{build_event_url(record.event)}/mail?token={token}"}
         notice = Notice(event_id, 0, end, gettext("Mail from W2Meet?"), is_canceled=True, text=text)
         mail.ask(event_id, email, token, notice, " ".join(map(str, wish)))  # others may share the mailbox
         return self._say(gettext("Check your inbox"), sent % {"email": email})
@@ -128,27 +130,27 @@ def _explain_end(email: str) -> str:
     return gettext("We won’t mail %(email)s again, even if the time changes.") % {"email": email}
 
 
-def _invite(record: Record, email: str, key: str, count: int, language: str) -> Record:
+def _invite(record: EventAggregate, email: str, key: str, count: int, language: str) -> EventAggregate:
     """Return the record with a mailbox of the organizer or, with the digest of their `key`, of one who has answered."""
     event, answers = record.event, record.answers
     if key:
         name = next((name for name, answer in answers.items() if answer.key == key), None)
         if name is None:
-            raise UnknownPerson(email)
-        answer = replace(answers[name], mailbox=email, language=language)
+            raise UnknownParticipant(email)
+        answer = replace(answers[name], notification_email=email, language=language)
         return record._replace(answers={**answers, name: answer})
-    if len(event.invited) >= MAX_PEOPLE:
-        raise TooManyPeople
+    if len(event.invited) >= MAX_PARTICIPANTS:
+        raise TooManyParticipants
     waiting = {**event.waiting, email: count} if count else event.waiting
     return record._replace(event=replace(event, invited={**event.invited, email: language}, waiting=waiting))
 
 
-def _leave_out(record: Record, email: str) -> Record:
+def _leave_out(record: EventAggregate, email: str) -> EventAggregate:
     invited, waiting = dict(record.event.invited), dict(record.event.waiting)
     for each in (invited, waiting):
         each.pop(email, None)
     answers = {
-        name: replace(answer, mailbox="", language="") if answer.mailbox == email else answer
+        name: replace(answer, notification_email="", language="") if answer.notification_email == email else answer
         for name, answer in record.answers.items()
     }
     return record._replace(event=replace(record.event, invited=invited, waiting=waiting), answers=answers)

@@ -24,7 +24,7 @@ from common.domain import timezones, week
 from common.web import links, views
 from common.web.formatting import format_weekday
 from user_service.access.callers import SELF, WRITE_USERS, caller_of, check_scopes, create_user
-from user_service.contrib.events.formatting import describe_day
+from user_service.contrib.events.formatting import format_day_hours
 from user_service.models.user import EVERYONE, LIST, NOBODY, Sharing, User, change, user_version
 from user_service.store import users
 from user_service.store.users import EmailTaken
@@ -320,7 +320,9 @@ def show_week(request: HttpRequest, email: str, form: WeekForm) -> HttpResponse:
 
 def show_both(request: HttpRequest, stored: User, sent: User) -> HttpResponse:
     """Return a page that shows both weeks, and offers the choice between them."""
-    weeks = ([describe_day(free) or gettext("not free") for free in week.to_days(user.week)] for user in (stored, sent))
+    weeks = (
+        [format_day_hours(free) or gettext("not free") for free in week.to_days(user.week)] for user in (stored, sent)
+    )
     mine = request.POST.copy()
     mine["version"] = user_version(stored)
     form = WeekForm(mine)

@@ -7,8 +7,8 @@ from django.core.management.base import CommandParser
 from common.api.serializers import IntegerField, describe, validate
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
-from user_service.contrib.events.ical import find_address, represent_event
-from user_service.contrib.events.serializers.events import NewEventSerializer, PlainFieldsSerializer
+from user_service.contrib.events.ical import build_event_url, represent_event
+from user_service.contrib.events.serializers.events import EventCreateSerializer, PlainFieldsSerializer
 from user_service.contrib.events.views.events import create_event
 
 
@@ -38,9 +38,9 @@ class Command(ServiceCommand):
 
     def answer(self, values: dict[str, Any]) -> dict[str, Any]:
         """Return the new event with the organizer's key."""
-        fields = {name: values[name] for name in NewEventSerializer().get_fields() if values.get(name) is not None}
-        record, key = create_event(validate(NewEventSerializer, fields))
-        return represent_event(record) | {"url": find_address(record.event), "key": key}
+        fields = {name: values[name] for name in EventCreateSerializer().get_fields() if values.get(name) is not None}
+        record, key = create_event(validate(EventCreateSerializer, fields))
+        return represent_event(record) | {"url": build_event_url(record.event), "key": key}
 
     def show(self, answer: dict[str, Any]) -> None:
         self.write(f"For everyone       {answer['url']}")

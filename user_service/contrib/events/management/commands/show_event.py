@@ -5,8 +5,8 @@ from typing import Any
 
 from common.management.base import ServiceCommand
 from user_service.contrib.events import store as events
-from user_service.contrib.events.ical import find_address, represent_event
-from user_service.contrib.events.identifiers import digest_key, new_key
+from user_service.contrib.events.ical import build_event_url, represent_event
+from user_service.contrib.events.identifiers import generate_key, hash_key
 
 
 class Command(ServiceCommand):
@@ -21,10 +21,10 @@ class Command(ServiceCommand):
     def answer(self, values: dict[str, Any]) -> dict[str, Any]:
         event_id = values["event"].partition("#")[0].rstrip("/").rpartition("/")[2].lower()
         record = events.get(event_id)
-        shown = represent_event(record) | {"url": find_address(record.event)}
+        shown = represent_event(record) | {"url": build_event_url(record.event)}
         if values["new_key"]:  # last: the old one ends only if it can be shown
-            shown["key"] = key = new_key()
-            events.change(event_id, lambda record: record._replace(event=replace(record.event, key=digest_key(key))))
+            shown["key"] = key = generate_key()
+            events.update(event_id, lambda record: record._replace(event=replace(record.event, key=hash_key(key))))
         return shown
 
     def show(self, answer: dict[str, Any]) -> None:
