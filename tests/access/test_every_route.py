@@ -3,11 +3,11 @@
 import pytest
 import requests
 
-from compose.run import SERVICES
+from compose.launcher.run import SERVICES
 from tests.access.conftest import bear
 from tests.support.pages import BROWSER
 from tests.support.problems import CONTENT_TYPE
-from tests.support.routes import Route, routes_of
+from tests.support.routes import Route, get_routes
 from tests.support.servers import Service
 
 SECRET = "/users/ann@example.org/bookings/secret"  # an address that only its user knows
@@ -24,7 +24,7 @@ BODIES = ("POST", "PUT", "PATCH")
 
 def closed_routes(service: str) -> list[Route]:
     """Return the routes that need credentials. Events have keys of their own: see test_events.py."""
-    return [route for route in routes_of(service) if route.path not in OPEN and not route.path.startswith("/event")]
+    return [route for route in get_routes(service) if route.path not in OPEN and not route.path.startswith("/event")]
 
 
 def is_page(route: Route) -> bool:
@@ -58,7 +58,7 @@ def test_pages_without_a_session_redirect_to_the_login(service: str, system: dic
 @pytest.mark.parametrize("service", SERVICES)
 def test_open_routes_ignore_credentials(service: str, system: dict[str, Service]) -> None:
     for path in sorted(
-        (OPEN & {route.path for route in routes_of(service)}) - {"/login/callback", "/login/provider", SECRET}
+        (OPEN & {route.path for route in get_routes(service)}) - {"/login/callback", "/login/provider", SECRET}
     ):
         for headers in ({}, {"Authorization": "Bearer nonsense"}):
             answer = requests.get(system[service].url + path, headers=headers, timeout=30, allow_redirects=False)
@@ -71,7 +71,7 @@ def test_open_routes_ignore_credentials(service: str, system: dict[str, Service]
 def test_no_route_returns_a_server_error_to_a_browser(service: str, system: dict[str, Service], root: str) -> None:
     headers = bear(root) | {"Accept": BROWSER, "Sec-Fetch-Site": "same-origin"}
     with requests.Session() as session:
-        for method, path in routes_of(service):
+        for method, path in get_routes(service):
             if method not in ("GET", "DELETE", *BODIES) or path.startswith(("/login/provider", "/connect/")):
                 continue  # there is no provider
             body = {"json": {}} if method == "PUT" else {"files": {"name": (None, "Ann")}} if method in BODIES else {}

@@ -11,7 +11,7 @@ from rest_framework.test import APIClient
 from tests.access.conftest import ANN, Ask, Issue, bear, get
 from tests.support.problems import assert_problem
 from tests.support.servers import Service, eventually
-from tests.support.user_checks import at_once
+from tests.support.threads import call_concurrently
 
 LIMIT = 40
 SECONDS_EACH = 60 / LIMIT  # until another request is allowed
@@ -31,7 +31,7 @@ def test_parallel_requests_do_not_exceed_the_limit(ann: str, issue: Issue) -> No
 
     begun = time.monotonic()
     statuses = Counter(
-        status for found in at_once([partial(ask_often, number) for number in range(16)]) for status in found
+        status for found in call_concurrently([partial(ask_often, number) for number in range(16)]) for status in found
     )
 
     assert statuses.keys() == {200, 429}

@@ -9,9 +9,9 @@ import requests
 
 from tests.access.conftest import ANN, BOB, Ask, bear, get
 from tests.support.commands import run
-from tests.support.neighbour import Neighbour, answers, problem
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
+from tests.support.stub_server import StubServer, respond_with, respond_with_problem
 
 ABOVE = ("availability-service", "suggestion-service")
 PATHS = {"availability-service": "/availability/common", "suggestion-service": "/suggestions"}
@@ -73,47 +73,49 @@ REFUSALS = {
 
 
 @pytest.fixture(scope="module")
-def service(neighbour: Neighbour) -> Iterator[Service]:
+def service(stub_server: StubServer) -> Iterator[Service]:
     """availability-service, with a fake user-service."""
-    with Service("availability-service", USER_SERVICE_URL=neighbour.url) as service:
+    with Service("availability-service", USER_SERVICE_URL=stub_server.url) as service:
         yield service
 
 
 @pytest.mark.parametrize("status", REFUSALS)
-def test_refusals_are_relayed_with_their_headers(status: int, neighbour: Neighbour, service: Service) -> None:
+def test_refusals_are_relayed_with_their_headers(status: int, stub_server: StubServer, service: Service) -> None:
     line, code, header = REFUSALS[status]
     body = {"type": f"urn:w2meet:problem:{code}", "detail": "The reason."}
-    neighbour.behave = answers(body, line, "application/problem+json", header)
+    stub_server.behave = respond_with(body, line, "application/problem+json", header)
 
     refused = get(service, "/availability/common", "a-token", attendees=ANN)
 
     assert_problem(refused, status, "The reason.", code=code)
     name, _, value = header.partition(": ")
     assert refused.headers.get(name) == (None if name == "X-Other" else value)
-    assert neighbour.received[-1].headers["Authorization"] == "Bearer a-token"
+    assert stub_server.received[-1].headers["Authorization"] == "Bearer a-token"
 
 
 @pytest.mark.parametrize("path", ["/availability/common", "/nothing"])
-def test_every_path_returns_503_while_user_service_is_down(path: str, neighbour: Neighbour, service: Service) -> None:
-    neighbour.behave = problem("503 Service Unavailable", "unavailable")
+def test_every_path_returns_503_while_user_service_is_down(
+    path: str, stub_server: StubServer, service: Service
+) -> None:
+    stub_server.behave = respond_with_problem("503 Service Unavailable", "unavailable")
 
     assert_problem(get(service, path, "a-token"), 503)
 
 
-def test_a_call_without_a_token_sends_no_request_to_user_service(neighbour: Neighbour, service: Service) -> None:
-    before = len(neighbour.received)
+def test_a_call_without_a_token_sends_no_request_to_user_service(stub_server: StubServer, service: Service) -> None:
+    before = len(stub_server.received)
 
     assert_problem(get(service, "/availability/common", attendees=ANN), 401)
 
-    assert len(neighbour.received) == before
+    assert len(stub_server.received) == before
 
 
-def test_health_does_not_pass_tokens_on(neighbour: Neighbour, service: Service) -> None:
-    neighbour.behave = answers({"service": "user-service", "status": "healthy", "dependencies": {}})
+def test_health_does_not_pass_tokens_on(stub_server: StubServer, service: Service) -> None:
+    stub_server.behave = respond_with({"service": "user-service", "status": "healthy", "dependencies": {}})
 
     for token in (None, "a-token"):
         assert get(service, "/health", token).status_code == 200
-        assert neighbour.received[-1].headers["Authorization"] is None
+        assert stub_server.received[-1].headers["Authorization"] is None
 
 
 @pytest.mark.long

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue, get
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Service
 from user_service.access.callers import FREEBUSY_ALL, READ_USERS, SELF
 
@@ -138,7 +138,7 @@ def _at(unknown: Any, hidden: Any) -> bytes:
 def test_bad_input_changes_nothing(body: dict[str, Any], fault: tuple[str, str], bob: str, ask: Ask) -> None:
     share(ask, bob, BOB, "nobody")
 
-    assert faults(ask("PUT", f"/users/{BOB}/sharing", bob, body)) == [fault]
+    assert get_field_errors(ask("PUT", f"/users/{BOB}/sharing", bob, body)) == [fault]
     assert ask("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
 
 

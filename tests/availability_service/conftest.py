@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.neighbour import Neighbour
 from tests.support.servers import Service
 from tests.support.service_settings import use_service_settings
+from tests.support.stub_server import StubServer
 
 
 @pytest.fixture(scope="package", autouse=True)
@@ -31,14 +31,14 @@ def common(client: APIClient, users: Service) -> Callable[..., Any]:
 
 
 @pytest.fixture(scope="package")
-def neighbour() -> Iterator[Neighbour]:
+def stub_server() -> Iterator[StubServer]:
     """Stand in for user-service."""
-    with Neighbour() as started:
+    with StubServer() as started:
         yield started
 
 
 @pytest.fixture(scope="package")
-def service(neighbour: Neighbour) -> Iterator[Service]:
+def service(stub_server: StubServer) -> Iterator[Service]:
     """A running availability-service that calls the neighbour."""
-    with Service("availability-service", USER_SERVICE_URL=neighbour.url) as running:
+    with Service("availability-service", USER_SERVICE_URL=stub_server.url) as running:
         yield running

@@ -7,7 +7,7 @@ import pytest
 import requests
 
 from tests.availability_service.test_common import WEEK
-from tests.support.people import Store
+from tests.support.factories import StoreUser
 from tests.support.servers import Service
 
 Ask = Callable[..., Any]
@@ -25,8 +25,8 @@ def meet(start: str, end: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("why", ["week", "date"])
-def test_blocker_has_a_reason(why: str, users: Service, person: Store, common: Ask) -> None:
-    ann, bob = person("ann", "monday 09-12"), person("bob", "monday 09-12", "tuesday 09-12")
+def test_blocker_has_a_reason(why: str, users: Service, store_user: StoreUser, common: Ask) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 09-12", "tuesday 09-12")
     if why == "week":
         put(users, bob, "availability", {"intervals": [{"day": "tuesday", "start": "09:00", "end": "12:00"}]})
     if why == "date":

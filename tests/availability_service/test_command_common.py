@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from tests.support.commands import call, run, run_on_terminal
-from tests.support.people import Store, email
+from tests.support.factories import StoreUser, email
 from tests.support.servers import HOST, free_port
 
 ANN, BOB, CYD = map(email, ("ann", "bob", "cyd"))
@@ -14,11 +14,11 @@ WINDOW = ["--start", "2026-11-23", "--end", "2026-11-24"]
 
 
 @pytest.fixture(autouse=True)
-def _people(person: Store) -> None:
+def _people(store_user: StoreUser) -> None:
     """Ann and Bob share a morning hour on Mondays; Cyd has an evening."""
-    person("ann", "monday 09-11")
-    person("bob", "monday 10-12")
-    person("cyd", "monday 20-21")
+    store_user("ann", "monday 09-11")
+    store_user("bob", "monday 10-12")
+    store_user("cyd", "monday 20-21")
 
 
 def common(*arguments: str) -> Any:

@@ -6,7 +6,7 @@ from typing import Any
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
 from tests.support.servers import Service
 
 Ask = Callable[..., Any]
@@ -19,9 +19,9 @@ def spans(answer: Any) -> list[tuple[str, str]]:
     return [(interval["start"], interval["end"]) for interval in answer["common"]]
 
 
-def test_two_people_meet_when_both_are_free(person: Store, common: Ask) -> None:
-    ann = person("ann", "monday 09-12", "wednesday 14-18")
-    bob = person("bob", "monday 08-11", "friday 10-12")
+def test_two_people_meet_when_both_are_free(store_user: StoreUser, common: Ask) -> None:
+    ann = store_user("ann", "monday 09-12", "wednesday 14-18")
+    bob = store_user("bob", "monday 08-11", "friday 10-12")
 
     assert common(ann, bob, timezone="Europe/Berlin", **WEEK) == {
         "attendees": [ann, bob],
@@ -41,8 +41,12 @@ def test_two_people_meet_when_both_are_free(person: Store, common: Ask) -> None:
     }
 
 
-def test_get_and_post_return_the_same(person: Store, client: APIClient) -> None:
-    ann, bob, cyd = person("ann", "monday 09-12"), person("bob", "monday 08-11"), person("cyd", "monday 10-13")
+def test_get_and_post_return_the_same(store_user: StoreUser, client: APIClient) -> None:
+    ann, bob, cyd = (
+        store_user("ann", "monday 09-12"),
+        store_user("bob", "monday 08-11"),
+        store_user("cyd", "monday 10-13"),
+    )
     question: dict[str, Any] = {
         "attendees": [bob, ann],
         "optional_attendees": [cyd],
@@ -60,8 +64,8 @@ def test_get_and_post_return_the_same(person: Store, client: APIClient) -> None:
     assert len(by_query.json()["common"]) == 4
 
 
-def test_weeks_of_quarters_and_of_hours_overlap_exactly(person: Store, common: Ask) -> None:
-    group = [person("ann", "monday 08:30-12:15"), person("bob", "monday 08-10", "monday 12-13")]
+def test_weeks_of_quarters_and_of_hours_overlap_exactly(store_user: StoreUser, common: Ask) -> None:
+    group = [store_user("ann", "monday 08:30-12:15"), store_user("bob", "monday 08-10", "monday 12-13")]
 
     found = common(*group, start="2026-11-23", timezone="UTC")["common"]
 
@@ -71,8 +75,8 @@ def test_weeks_of_quarters_and_of_hours_overlap_exactly(person: Store, common: A
     ]
 
 
-def test_override_replaces_the_week_on_its_date(users: Service, person: Store, common: Ask) -> None:
-    group = [person("ann", "monday 09-12", "tuesday 09-12", timezone="Europe/Berlin"), person("bob", *ALWAYS)]
+def test_override_replaces_the_week_on_its_date(users: Service, store_user: StoreUser, common: Ask) -> None:
+    group = [store_user("ann", "monday 09-12", "tuesday 09-12", timezone="Europe/Berlin"), store_user("bob", *ALWAYS)]
     for day, free in (("2026-11-23", []), ("2026-11-25", [{"start": "22:30", "end": "24:00"}])):
         url = f"{users.url}/users/{group[0]}/overrides/{day}"
         assert requests.put(url, json={"intervals": free}, timeout=30).status_code == 201
@@ -83,8 +87,8 @@ def test_override_replaces_the_week_on_its_date(users: Service, person: Store, c
     ]
 
 
-def test_repeated_attendees_count_once_in_any_order(person: Store, common: Ask) -> None:
-    ann, bob = person("ann", "monday 09-12"), person("bob", "monday 08-11")
+def test_repeated_attendees_count_once_in_any_order(store_user: StoreUser, common: Ask) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")
 
     answer = common(" BOB@Example.org ", ann, "Ann@example.ORG", bob, min_attendees=2, **WEEK)
 
@@ -92,8 +96,8 @@ def test_repeated_attendees_count_once_in_any_order(person: Store, common: Ask) 
     assert answer == common(ann, bob, min_attendees=2, **WEEK)
 
 
-def test_emails_may_contain_special_characters(users: Service, person: Store, common: Ask) -> None:
-    odd = [person(name, "monday 09-12") for name in ("a+b", "o'neill", "a/b", "a%2fb", "a{&?#}=b")]
+def test_emails_may_contain_special_characters(users: Service, store_user: StoreUser, common: Ask) -> None:
+    odd = [store_user(name, "monday 09-12") for name in ("a+b", "o'neill", "a/b", "a%2fb", "a{&?#}=b")]
 
     answer = common(*odd, **WEEK)
 
@@ -101,16 +105,16 @@ def test_emails_may_contain_special_characters(users: Service, person: Store, co
     assert len(answer["common"]) == 1
 
 
-def test_free_time_across_midnight_is_one_interval(person: Store, common: Ask) -> None:
-    answer = common(person("ann", "sunday 22-24", "monday 00-03"), start="2026-11-29", end="2026-12-01")
+def test_free_time_across_midnight_is_one_interval(store_user: StoreUser, common: Ask) -> None:
+    answer = common(store_user("ann", "sunday 22-24", "monday 00-03"), start="2026-11-29", end="2026-12-01")
 
     assert spans(answer) == [("2026-11-29T22:00:00+00:00", "2026-11-30T03:00:00+00:00")]
     assert answer["common"][0]["day"] == "sunday"
     assert answer["common"][0]["minutes"] == 300
 
 
-def test_changed_week_takes_effect_at_once(users: Service, person: Store, common: Ask) -> None:
-    ann = person("ann", "monday 09-12")
+def test_changed_week_takes_effect_at_once(users: Service, store_user: StoreUser, common: Ask) -> None:
+    ann = store_user("ann", "monday 09-12")
     assert common(ann, **WEEK)["common"]
 
     requests.put(f"{users.url}/users/{ann}/availability", json={"intervals": []}, timeout=30).raise_for_status()

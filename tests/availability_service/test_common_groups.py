@@ -7,13 +7,13 @@ from rest_framework.test import APIClient
 
 from common.domain.week import DAYS
 from tests.availability_service.test_common import WEEK, Ask, spans
-from tests.support.people import Store, email
+from tests.support.factories import StoreUser, email
 
 
 @pytest.fixture
-def three(person: Store) -> list[str]:
+def three(store_user: StoreUser) -> list[str]:
     """Ann is free from 9 to 12, Bob from 8 to 11, Cyd from 10 to 13."""
-    return [person("ann", "monday 09-12"), person("bob", "monday 08-11"), person("cyd", "monday 10-13")]
+    return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11"), store_user("cyd", "monday 10-13")]
 
 
 def present(answer: Any) -> list[tuple[str, str, str]]:
@@ -75,8 +75,8 @@ def test_attendee_in_both_lists_is_required(three: list[str], common: Ask) -> No
     assert answer == common(*three[:2], **WEEK)
 
 
-def test_adjacent_intervals_of_the_same_people_are_merged(person: Store, common: Ask) -> None:
-    ann, bob = person("ann", "monday 22-24", "tuesday 00-02"), person("bob", "monday 12-13")
+def test_adjacent_intervals_of_the_same_people_are_merged(store_user: StoreUser, common: Ask) -> None:
+    ann, bob = store_user("ann", "monday 22-24", "tuesday 00-02"), store_user("bob", "monday 12-13")
 
     answer = common(ann, bob, min_attendees=1, **WEEK)
 
@@ -90,16 +90,16 @@ def test_names_false_leaves_out_names(three: list[str], common: Ask) -> None:
     assert all(interval.keys().isdisjoint({"available", "missing"}) for interval in answer["common"])
 
 
-def test_names_false_leaves_out_blockers(person: Store, common: Ask) -> None:
-    answer = common(person("ann", "monday 09-12"), person("bob"), names="false", **WEEK)
+def test_names_false_leaves_out_blockers(store_user: StoreUser, common: Ask) -> None:
+    answer = common(store_user("ann", "monday 09-12"), store_user("bob"), names="false", **WEEK)
 
     assert answer["blockers_count"] == 1
     assert "blockers" not in answer
 
 
-def test_names_are_off_by_default_above_100_attendees(person: Store, client: APIClient) -> None:
-    hundred = [person(f"p{number:03}", "monday 09-10") for number in range(100)]
-    last = person("zoe")
+def test_names_are_off_by_default_above_100_attendees(store_user: StoreUser, client: APIClient) -> None:
+    hundred = [store_user(f"p{number:03}", "monday 09-10") for number in range(100)]
+    last = store_user("zoe")
     question = {"attendees": hundred, "min_attendees": 100, **WEEK}
     more = question | {"optional_attendees": [last]}
 
@@ -113,8 +113,8 @@ def test_names_are_off_by_default_above_100_attendees(person: Store, client: API
     assert intervals(more | {"names": True})[0]["missing"] == [last]
 
 
-def test_people_without_free_time_in_the_window_are_blockers(person: Store, common: Ask) -> None:
-    ann, bob, cyd = person("ann", "monday 09-12"), person("bob", "friday 09-12"), person("cyd")
+def test_people_without_free_time_in_the_window_are_blockers(store_user: StoreUser, common: Ask) -> None:
+    ann, bob, cyd = store_user("ann", "monday 09-12"), store_user("bob", "friday 09-12"), store_user("cyd")
 
     answer = common(ann, bob, cyd, start="2026-11-23", end="2026-11-24")
 
@@ -124,8 +124,8 @@ def test_people_without_free_time_in_the_window_are_blockers(person: Store, comm
     assert answer["blockers_count"] == 2
 
 
-def test_optional_attendees_are_never_blockers(person: Store, common: Ask) -> None:
-    ann, bob = person("ann", "monday 09-12"), person("bob")
+def test_optional_attendees_are_never_blockers(store_user: StoreUser, common: Ask) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob")
 
     answer = common(ann, optional_attendees=bob, **WEEK)
 
@@ -135,11 +135,11 @@ def test_optional_attendees_are_never_blockers(person: Store, common: Ask) -> No
 
 
 @pytest.mark.long
-def test_too_many_names_are_refused(person: Store, client: APIClient) -> None:
+def test_too_many_names_are_refused(store_user: StoreUser, client: APIClient) -> None:
     every_other_hour = [f"{day} {hour:02}-{hour + 1:02}" for day in DAYS for hour in range(0, 24, 2)]
     zones = ["UTC", "Asia/Kathmandu", "Asia/Kolkata"]
-    few = [person(f"p{number}", *every_other_hour, timezone=zone) for number, zone in enumerate(zones)]
-    many = [person(f"q{number}") for number in range(200)]
+    few = [store_user(f"p{number}", *every_other_hour, timezone=zone) for number, zone in enumerate(zones)]
+    many = [store_user(f"q{number}") for number in range(200)]
     question = {
         "attendees": few + many,
         "min_attendees": 1,

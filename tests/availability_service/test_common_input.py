@@ -8,15 +8,15 @@ import redis
 from rest_framework.test import APIClient
 
 from tests.availability_service.test_common import Ask
-from tests.support.people import Store, email, emails
-from tests.support.problems import faults
+from tests.support.factories import StoreUser, email, emails
+from tests.support.problems import get_field_errors
 from tests.support.servers import Service, eventually
 
 PATH = "/availability/common"
 
 
-def test_unknown_attendees_are_all_listed(person: Store, common: Ask) -> None:
-    ann = person("ann", "monday 09-12")
+def test_unknown_attendees_are_all_listed(store_user: StoreUser, common: Ask) -> None:
+    ann = store_user("ann", "monday 09-12")
 
     answer = common("zoe@example.org", ann, "Bob@example.org", optional_attendees="max@example.org", status=404)
 
@@ -38,7 +38,7 @@ def test_unknown_attendees_are_all_listed(person: Store, common: Ask) -> None:
     ],
 )
 def test_an_invalid_parameter_is_named(client: APIClient, query: str, expected: list[tuple[str, str]]) -> None:
-    assert faults(client.get(f"{PATH}?{query}")) == expected
+    assert get_field_errors(client.get(f"{PATH}?{query}")) == expected
 
 
 def test_all_errors_are_returned_at_once(client: APIClient) -> None:
@@ -55,7 +55,7 @@ def test_all_errors_are_returned_at_once(client: APIClient) -> None:
 
     answer = client.post(PATH, question, format="json")
 
-    assert faults(answer) == [
+    assert get_field_errors(answer) == [
         ("attendees[1]", "invalid"),
         ("end", "invalid_time"),
         ("min_attendees", "min_value"),
@@ -72,7 +72,7 @@ def test_errors_across_parameters_are_returned_with_the_others(client: APIClient
 
     answer = client.get(PATH, question)
 
-    assert faults(answer) == [("end", "invalid_window"), ("min_attendees", "max_value"), ("names", "invalid")]
+    assert get_field_errors(answer) == [("end", "invalid_window"), ("min_attendees", "max_value"), ("names", "invalid")]
 
 
 def test_a_query_takes_50_attendees_and_mentions_post(common: Ask) -> None:
@@ -92,9 +92,9 @@ def test_repeated_attendees_count_once(common: Ask) -> None:
     assert len(answer["unknown_attendees"]) == 50
 
 
-def test_10000_attendees_are_fetched_with_one_redis_command(person: Store, client: APIClient) -> None:
+def test_10000_attendees_are_fetched_with_one_redis_command(store_user: StoreUser, client: APIClient) -> None:
     with redis.Redis.from_url(os.environ["REDIS_URL"]) as connection:
-        person("ann")
+        store_user("ann")
         connection.config_resetstat()
         question = {"attendees": emails(6_000), "optional_attendees": emails(10_000)}
 

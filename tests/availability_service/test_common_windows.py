@@ -7,8 +7,8 @@ import pytest
 from time_machine import TimeMachineFixture
 
 from tests.availability_service.test_common import Ask, spans
-from tests.support.domain import minute
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
+from tests.support.reference_model import minute
 
 Freeze = Callable[[str], None]
 
@@ -22,9 +22,9 @@ def freeze(time_machine: TimeMachineFixture) -> Freeze:
 
 
 def test_default_window_is_a_week_from_the_next_hour_by_the_clock_of_the_request(
-    freeze: Freeze, person: Store, common: Ask
+    freeze: Freeze, store_user: StoreUser, common: Ask
 ) -> None:
-    ann = person("ann", *ALWAYS, timezone=BERLIN)
+    ann = store_user("ann", *ALWAYS, timezone=BERLIN)
     freeze("2026-10-21T10:20:30Z")
 
     answer = common(ann, timezone=BERLIN)
@@ -33,8 +33,8 @@ def test_default_window_is_a_week_from_the_next_hour_by_the_clock_of_the_request
     assert (answer["start"], answer["end"]) == spans(answer)[0]
 
 
-def test_window_may_have_a_time_and_a_date(person: Store, common: Ask) -> None:
-    answer = common(person("ann"), timezone=KATHMANDU, start="2026-11-23t09:00z", end="2026-11-24")
+def test_window_may_have_a_time_and_a_date(store_user: StoreUser, common: Ask) -> None:
+    answer = common(store_user("ann"), timezone=KATHMANDU, start="2026-11-23t09:00z", end="2026-11-24")
 
     assert (answer["start"], answer["end"]) == ("2026-11-23T14:45:00+05:45", "2026-11-24T00:00:00+05:45")
 
@@ -59,14 +59,14 @@ def test_window_may_have_a_time_and_a_date(person: Store, common: Ask) -> None:
     ids=["quarters of an hour", "a repeated hour", "a skipped hour"],
 )
 def test_clock_changes_of_each_attendee_are_applied(
-    person: Store,
+    store_user: StoreUser,
     common: Ask,
     people: list[tuple[str, str]],
     zone: str,
     days: tuple[str, str],
     expected: list[tuple[str, str]],
 ) -> None:
-    emails = [person(f"p{number}", hours, timezone=clock) for number, (hours, clock) in enumerate(people)]
+    emails = [store_user(f"p{number}", hours, timezone=clock) for number, (hours, clock) in enumerate(people)]
 
     answer = common(*emails, timezone=zone, start=days[0], end=days[1])
 
@@ -99,9 +99,9 @@ def test_error_about_an_invalid_window_names_one_parameter(
     assert says in error["message"]
 
 
-def test_time_zone_defaults_to_the_one_that_all_attendees_share(person: Store, common: Ask) -> None:
-    ann, bob = (person(name, "monday 09-12", timezone="Europe/Berlin") for name in ("ann", "bob"))
-    kim = person("kim", "monday 09-12", timezone="Asia/Kathmandu")
+def test_time_zone_defaults_to_the_one_that_all_attendees_share(store_user: StoreUser, common: Ask) -> None:
+    ann, bob = (store_user(name, "monday 09-12", timezone="Europe/Berlin") for name in ("ann", "bob"))
+    kim = store_user("kim", "monday 09-12", timezone="Asia/Kathmandu")
     monday = {"start": "2026-11-23", "end": "2026-11-24"}
 
     shared = common(ann, bob, optional_attendees=kim, **monday)
@@ -112,9 +112,9 @@ def test_time_zone_defaults_to_the_one_that_all_attendees_share(person: Store, c
     assert (mixed["timezone"], mixed["start"]) == ("UTC", "2026-11-23T00:00:00+00:00")
 
 
-def test_window_may_be_valid_in_the_shared_time_zone_alone(person: Store, common: Ask) -> None:
-    kim = person("kim", "monday 00-24", timezone="Pacific/Auckland")
-    ann = person("ann", "monday 00-24")
+def test_window_may_be_valid_in_the_shared_time_zone_alone(store_user: StoreUser, common: Ask) -> None:
+    kim = store_user("kim", "monday 00-24", timezone="Pacific/Auckland")
+    ann = store_user("ann", "monday 00-24")
     # Monday began at 11:00 UTC on Sunday in Auckland.
     monday = {"start": "2026-11-23", "end": "2026-11-22T13:00:00Z"}
 
@@ -123,14 +123,14 @@ def test_window_may_be_valid_in_the_shared_time_zone_alone(person: Store, common
     assert (error["field"], error["code"]) == ("end", "invalid_window")
 
 
-def test_one_parameter_may_list_several_attendees(person: Store, common: Ask) -> None:
-    ann, bob = person("ann", "monday 09-12"), person("bob", "monday 09-12")
+def test_one_parameter_may_list_several_attendees(store_user: StoreUser, common: Ask) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 09-12")
 
     assert common(f"{ann}, {bob}")["attendees"] == [ann, bob]
 
 
-def test_compact_encoding_returns_minutes_and_bits(person: Store, common: Ask) -> None:
-    ann = person("ann", "monday 09-12")
+def test_compact_encoding_returns_minutes_and_bits(store_user: StoreUser, common: Ask) -> None:
+    ann = store_user("ann", "monday 09-12")
     monday = {"start": "2026-11-23", "end": "2026-11-24"}
 
     answer = common(ann, encoding="compact", **monday)
@@ -151,8 +151,8 @@ def test_compact_encoding_returns_minutes_and_bits(person: Store, common: Ask) -
     ],
 )
 def test_local_times_are_those_of_the_given_timezone(
-    person: Store, common: Ask, start: str, end: str, expected: tuple[str, str]
+    store_user: StoreUser, common: Ask, start: str, end: str, expected: tuple[str, str]
 ) -> None:
-    answer = common(person("ann", *ALWAYS), timezone="Europe/Berlin", start=start, end=end)
+    answer = common(store_user("ann", *ALWAYS), timezone="Europe/Berlin", start=start, end=end)
 
     assert (answer["start"], answer["end"]) == expected

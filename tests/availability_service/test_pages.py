@@ -3,12 +3,12 @@
 from rest_framework.test import APIClient
 
 from tests.availability_service.test_common import WEEK
+from tests.support.factories import StoreUser
 from tests.support.pages import BROWSER
-from tests.support.people import Store
 
 
-def test_a_browser_gets_the_browsable_api(person: Store, client: APIClient) -> None:
-    question = {"attendees": [person("ann", "monday 09-12"), person("bob", "monday 08-11")], **WEEK}
+def test_a_browser_gets_the_browsable_api(store_user: StoreUser, client: APIClient) -> None:
+    question = {"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")], **WEEK}
 
     answer = client.get("/availability/common", question, headers={"Accept": BROWSER})
 

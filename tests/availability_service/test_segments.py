@@ -6,10 +6,10 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.availability_service.test_common import WEEK
-from tests.support.domain import minute
+from tests.support.factories import StoreUser
 from tests.support.pages import BROWSER
-from tests.support.people import Store
-from tests.support.problems import faults
+from tests.support.problems import get_field_errors
+from tests.support.reference_model import minute
 from tests.support.servers import Service
 
 PATH = "/availability/segments"
@@ -17,9 +17,9 @@ SEVEN = minute("2026-11-23T07:00Z")
 
 
 @pytest.fixture
-def group(person: Store) -> list[str]:
+def group(store_user: StoreUser) -> list[str]:
     """Store Ann, who is free from 9 to 12 UTC, and Bob, who is free from 7 to 10 UTC."""
-    return [person("ann", "monday 09-12"), person("bob", "monday 08-11", timezone="Europe/Berlin")]
+    return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11", timezone="Europe/Berlin")]
 
 
 def segments(answer: Any) -> list[tuple[int, int, set[str]]]:
@@ -41,8 +41,8 @@ def test_times_are_minutes_and_people_are_bits(group: list[str], client: APIClie
     assert segments(answer) == [(0, 120, {bob}), (120, 180, {ann, bob}), (180, 300, {ann})]
 
 
-def test_blockers_are_bits_too(group: list[str], person: Store, client: APIClient) -> None:
-    idle = person("idle")
+def test_blockers_are_bits_too(group: list[str], store_user: StoreUser, client: APIClient) -> None:
+    idle = store_user("idle")
 
     answer = client.post(PATH, {"attendees": [*group, idle], **WEEK}, format="json").json()
 
@@ -63,7 +63,7 @@ def test_page_with_a_response_still_has_the_request_form(group: list[str], clien
 def test_names_is_an_unknown_field(users: Service, client: APIClient) -> None:
     answer = client.post(PATH, {"attendees": ["a@b.cd"], "names": False}, format="json")
 
-    assert faults(answer) == [("names", "unknown")]
+    assert get_field_errors(answer) == [("names", "unknown")]
 
 
 def test_get_is_not_allowed(client: APIClient) -> None:

@@ -4,18 +4,18 @@ import pytest
 import requests
 
 from tests.availability_service.test_common import WEEK
-from tests.support.neighbour import Neighbour, answers, problem
-from tests.support.people import email
-from tests.support.scrape import sample
+from tests.support.factories import email
+from tests.support.metrics import sample
 from tests.support.servers import Service
+from tests.support.stub_server import StubServer, respond_with, respond_with_problem
 
 PARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 FINE = {"timezones": {"UTC": {email("ann"): "f" * 42}}, "unknown": []}
 
 
 @pytest.fixture(autouse=True)
-def _fine(neighbour: Neighbour) -> None:
-    neighbour.behave = answers(FINE)
+def _fine(stub_server: StubServer) -> None:
+    stub_server.behave = respond_with(FINE)
 
 
 def ask(service: Service, **headers: str) -> int:
@@ -24,18 +24,18 @@ def ask(service: Service, **headers: str) -> int:
     return answer.status_code
 
 
-def passed_on(service: Service, neighbour: Neighbour, **headers: str) -> tuple[str | None, str | None]:
+def passed_on(service: Service, stub_server: StubServer, **headers: str) -> tuple[str | None, str | None]:
     """Return `traceparent` and `tracestate` as user-service receives them."""
-    neighbour.received.clear()
+    stub_server.received.clear()
     assert ask(service, **headers) == 200
-    (received,) = neighbour.received
+    (received,) = stub_server.received
     return received.headers["traceparent"], received.headers["tracestate"]
 
 
 @pytest.mark.parametrize("parent", [PARENT, PARENT.replace("00-", "01-", 1), f"cc{PARENT[2:]}-what-will-be"])
-def test_a_valid_trace_is_passed_on(service: Service, neighbour: Neighbour, parent: str) -> None:
-    assert passed_on(service, neighbour, traceparent=parent) == (parent, None)
-    assert passed_on(service, neighbour, traceparent=parent, tracestate="a=1,b=2") == (parent, "a=1,b=2")
+def test_a_valid_trace_is_passed_on(service: Service, stub_server: StubServer, parent: str) -> None:
+    assert passed_on(service, stub_server, traceparent=parent) == (parent, None)
+    assert passed_on(service, stub_server, traceparent=parent, tracestate="a=1,b=2") == (parent, "a=1,b=2")
 
 
 @pytest.mark.parametrize(
@@ -51,18 +51,18 @@ def test_a_valid_trace_is_passed_on(service: Service, neighbour: Neighbour, pare
         PARENT.replace("00f067aa0ba902b7", "0" * 16),
     ],
 )
-def test_an_invalid_trace_is_not_passed_on(service: Service, neighbour: Neighbour, parent: str) -> None:
-    assert passed_on(service, neighbour, traceparent=parent, tracestate="a=1") == (None, None)
+def test_an_invalid_trace_is_not_passed_on(service: Service, stub_server: StubServer, parent: str) -> None:
+    assert passed_on(service, stub_server, traceparent=parent, tracestate="a=1") == (None, None)
 
 
-def test_a_trace_ends_with_its_request(service: Service, neighbour: Neighbour) -> None:
-    assert passed_on(service, neighbour, traceparent=PARENT) == (PARENT, None)
-    assert passed_on(service, neighbour) == (None, None)
+def test_a_trace_ends_with_its_request(service: Service, stub_server: StubServer) -> None:
+    assert passed_on(service, stub_server, traceparent=PARENT) == (PARENT, None)
+    assert passed_on(service, stub_server) == (None, None)
 
 
-def test_errors_of_user_service_are_counted_but_not_those_of_clients(service: Service, neighbour: Neighbour) -> None:
+def test_errors_of_user_service_are_counted_but_not_those_of_clients(service: Service, stub_server: StubServer) -> None:
     for status, code in (("503 Service Unavailable", "unavailable"), ("413 Content Too Large", "body-too-large")):
-        neighbour.behave = problem(status, code)
+        stub_server.behave = respond_with_problem(status, code)
         ask(service)
 
     def errors(code: str) -> float | None:

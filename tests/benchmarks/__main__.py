@@ -19,8 +19,8 @@ from tests.benchmarks import bookings, events, growth, meetings, nodes, picture,
 from tests.benchmarks import calendars as reading
 from tests.benchmarks.load import Row, Times, one_by_one, timed, together
 from tests.benchmarks.questions import Calls
+from tests.support.redis_data import stored_emails
 from tests.support.servers import System
-from tests.support.stored import stored_emails
 from user_service.store import keys
 
 GROUPS = (10, 100, 1_000, 10_000)

@@ -15,7 +15,7 @@ import requests
 from common.domain.intervals import merge
 from common.domain.timezones import EPOCH, MINUTE
 from tests.benchmarks.meetings import meetings
-from tests.support.people import ALWAYS, store
+from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Redis, Service
 
 SIZES = (2, 10, 50, 250)
@@ -36,7 +36,7 @@ def measure() -> Iterator[str]:
         Redis(folder) as redis,
         Service("user-service", REDIS_URL=redis.url, WEB_CONCURRENCY="1", LOG_LEVEL="ERROR") as service,
     ):
-        people = [store(service.url, f"p{number}", *ALWAYS) for number in range(SIZES[-1])]
+        people = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(SIZES[-1])]
         for number, person in enumerate(people):
             found = ((EPOCH + minute * MINUTE for minute in slot) for slot in merge(meetings(number)))
             busy = [{"start": start.isoformat(), "end": end.isoformat()} for start, end in found]

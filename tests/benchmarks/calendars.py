@@ -21,10 +21,10 @@ from cryptography.fernet import Fernet
 from tests.support.calendar_providers import PASSWORD, USERNAME, Nextcloud
 from tests.support.certificates import create_server_context
 from tests.support.commands import command
-from tests.support.neighbour import Neighbour, answers
+from tests.support.factories import create_user
 from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.people import store
 from tests.support.servers import HOST, Redis, Server, Service, eventually
+from tests.support.stub_server import StubServer, respond_with
 from user_service.store import keys
 
 COUNT = 20  # calendars, each of another user
@@ -33,7 +33,7 @@ SIZES = (20, 500)  # events
 PATIENCE_SECONDS = 300.0
 
 
-class Feed(Neighbour):
+class Feed(StubServer):
     """A calendar file that has the time of the request in each event, as those of Google and Outlook do."""
 
     def __init__(self, size: int) -> None:
@@ -45,9 +45,9 @@ class Feed(Neighbour):
 
     def _behave(self, connection: socket.socket) -> None:
         if self.knows_versions and self.received[-1].headers.get("If-None-Match"):
-            answers(b"", "304 Not Modified", "text/calendar")(connection)
+            respond_with(b"", "304 Not Modified", "text/calendar")(connection)
         else:
-            answers(self._write(len(self.received)), "200 OK", "text/calendar", 'ETag: "1"')(connection)
+            respond_with(self._write(len(self.received)), "200 OK", "text/calendar", 'ETag: "1"')(connection)
 
     def _write(self, request: int) -> bytes:
         stamp = f"{datetime.now(UTC) + timedelta(seconds=request):%Y%m%dT%H%M%SZ}"
@@ -118,7 +118,7 @@ class Bench:
         """Replace all calendars by new ones of this source, each of another user, and read them."""
         self.calendars = []
         for number in range(COUNT):
-            person = store(self.users, f"{name}{number}", timezone="Europe/Berlin")
+            person = create_user(self.users, f"{name}{number}", timezone="Europe/Berlin")
             self.calendars.append(f"{self.users}/users/{person}/calendars/work")
             calendar = requests.put(self.calendars[-1], json=source, timeout=30).json()
             if calendar["connect_url"]:

@@ -17,7 +17,7 @@ import requests
 
 from common.domain.week import DAYS
 from tests.benchmarks.time_zones import ZONES, start_services, write_time
-from tests.support.people import ALWAYS, store
+from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Service
 
 GROUPS = (25, 50, 100, 200)
@@ -58,7 +58,8 @@ def agree(users: str, people: Sequence[str]) -> float:
 def suggest(users: str, suggestions: str, zones: Sequence[str]) -> float:
     """Return the seconds for a suggested series. Its people are spread over these time zones."""
     people = [
-        store(users, f"z{len(zones)}-{number}", *ALWAYS, timezone=zones[number % len(zones)]) for number in range(50)
+        create_user(users, f"z{len(zones)}-{number}", *ALWAYS, timezone=zones[number % len(zones)])
+        for number in range(50)
     ]
     began = time.monotonic()
     answer = send("POST", f"{suggestions}/suggestions", {"attendees": people, "timezone": "UTC", **YEAR, **OPTIONS})
@@ -111,7 +112,7 @@ def measure() -> Iterator[str]:
     """Yield the figures as text."""
     with start_services(**PATIENCE) as services:
         users, _, suggestions = (service.url for service in services)
-        people = [store(users, f"p{number:03}", *ALWAYS) for number in range(GROUPS[-1])]
+        people = [create_user(users, f"p{number:03}", *ALWAYS) for number in range(GROUPS[-1])]
         for count in GROUPS:
             yield f"everyone busy at a series, {count} people: {agree(users, people[:count]):.1f} s"
         for count in (1, 50):

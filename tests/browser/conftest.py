@@ -8,7 +8,7 @@ import requests
 from cryptography.fernet import Fernet
 from playwright.sync_api import Browser, Locator, Page, expect, sync_playwright
 
-from tests.support import chromium, people
+from tests.support import chromium, factories
 from tests.support.servers import System
 
 ZONE = "Europe/Berlin"
@@ -77,7 +77,7 @@ def system(browser: Browser, tmp_path_factory: pytest.TempPathFactory) -> Iterat
 @pytest.fixture
 def ann(system: System) -> Iterator[str]:
     """The path of Ann, who is free on Mondays from 9 to 12."""
-    email = people.store(system.users, "ann", "monday 09-12", timezone=ZONE)
+    email = factories.create_user(system.users, "ann", "monday 09-12", timezone=ZONE)
     yield f"/users/{email}"
     requests.delete(f"{system.users}/users/{email}", timeout=30)
 
@@ -85,7 +85,7 @@ def ann(system: System) -> Iterator[str]:
 @pytest.fixture
 def bob(system: System) -> Iterator[str]:
     """The email of Bob, who is free on Mondays from 10 to 14."""
-    email = people.store(system.users, "bob", "monday 10-14", timezone=ZONE)
+    email = factories.create_user(system.users, "bob", "monday 10-14", timezone=ZONE)
     yield email
     requests.delete(f"{system.users}/users/{email}", timeout=30)
 
@@ -99,7 +99,7 @@ def open_page(browser: Browser, system: System) -> Iterator[Open]:
     def open_page(address: str, **options: Any) -> Page:
         context = browser.new_context(**{"viewport": {"width": 1200, "height": 900}, "locale": "en-GB"} | options)
         contexts.append(context)
-        watches.append(chromium.Watch(context, tuple(system.urls.values())))
+        watches.append(chromium.ErrorCollector(context, tuple(system.urls.values())))
         page = context.new_page()
         page.goto(address)
         return page

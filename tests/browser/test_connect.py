@@ -7,7 +7,7 @@ import pytest
 import requests
 from playwright.sync_api import Browser, expect
 
-from tests.support.chromium import Watch
+from tests.support.chromium import ErrorCollector
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google
 from tests.support.servers import System
 
@@ -23,7 +23,7 @@ def test_google_calendar_is_connected_with_two_clicks(browser: Browser, tmp_path
             user = {"email": "ann@example.org", "name": "Ann"}
             assert requests.post(f"{system.users}/users", json=user, timeout=30).ok
             context = browser.new_context()
-            watch = Watch(context, (google.url, *system.urls.values()))
+            watch = ErrorCollector(context, (google.url, *system.urls.values()))
             page = context.new_page()
             page.goto(f"{system.users}/week/ann@example.org/calendars")
 

@@ -12,7 +12,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.conftest import PHONE, ZONE, Fingers, Open, center
 from tests.browser.events import DAY, Event, at, choose_start, hour
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import System
 
 DESKTOP: dict[str, Any] = {"viewport": {"width": 1280, "height": 900}}
@@ -92,7 +92,7 @@ class Person:
 @pytest.fixture
 def eva_email(system: System) -> Iterator[str]:
     """The email of Eva, who has stored that she is free on this evening."""
-    email = people.store(system.users, "eva", f"{DAY:%A} 18-23".lower(), timezone=ZONE)
+    email = factories.create_user(system.users, "eva", f"{DAY:%A} 18-23".lower(), timezone=ZONE)
     yield email
     requests.delete(f"{system.users}/users/{email}", timeout=30)
 

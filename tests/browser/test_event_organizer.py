@@ -11,7 +11,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.conftest import PHONE, SWITCH_TAB, ZONE, Open, center
 from tests.browser.events import DAY, Event, answer, choose_start, now, stop_updates, take_clock
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.long
@@ -334,7 +334,7 @@ def test_weekdays_can_also_have_a_single_time(open_page: Open, practice: Event) 
 def test_evening_of_each_week_may_start_after_midnight(open_page: Open, system: System, monday: date) -> None:
     """A date without a meeting is then the next one, too."""
     event = Event(system, dates=None, weekdays=["sunday", "monday"], start="20:00", end="02:00")
-    night = people.store(system.users, "owl", "sunday 20-24", "monday 00-02", timezone=ZONE)
+    night = factories.create_user(system.users, "owl", "sunday 20-24", "monday 00-02", timezone=ZONE)
     away = monday + timedelta(days=14)
     for day in (away - timedelta(days=1), away):
         requests.put(f"{system.users}/users/{night}/overrides/{day}", json={"intervals": []}, timeout=30)

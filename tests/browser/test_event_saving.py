@@ -8,7 +8,7 @@ from playwright.sync_api import Page, Route, expect
 
 from tests.browser.conftest import ZONE, Open
 from tests.browser.events import DAY, Event, answer, hour, save, stop_updates
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import System
 
 pytestmark = pytest.mark.long
@@ -156,7 +156,7 @@ def test_organizer_does_not_replace_a_guest_of_the_same_name(open_page: Open, ev
 
 def test_stored_week_goes_on_answering_until_hours_are_painted(open_page: Open, system: System) -> None:
     event = Event(system, dates=[str(DAY + timedelta(days=number)) for number in range(14)])  # half are out of sight
-    email = people.store(system.users, "wendy", *people.ALWAYS, timezone=ZONE)
+    email = factories.create_user(system.users, "wendy", *factories.ALWAYS, timezone=ZONE)
     page = open_page(f"{system.users}/week?email={email}", timezone_id=ZONE)  # the browser remembers the user
     page.goto(event.link)
     expect(page.locator("[data-state]")).to_be_empty()

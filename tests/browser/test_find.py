@@ -10,7 +10,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.accessibility import assert_accessible
 from tests.browser.conftest import PHONE, Open
-from tests.support import other_readers
+from tests.support import ical_parsers
 from tests.support.servers import System
 
 pytestmark = pytest.mark.long
@@ -55,7 +55,7 @@ def test_a_time_is_found_on_a_phone_and_added_to_a_calendar(address: str, open_p
     with page.expect_download() as download:
         page.get_by_role("link", name="Add to my calendar").first.tap()
     assert download.value.suggested_filename == "meeting-2030-01-07.ics"
-    (event,) = other_readers.read(Path(download.value.path()).read_bytes().decode()).vevent_list
+    (event,) = ical_parsers.parse_calendar(Path(download.value.path()).read_bytes().decode()).vevent_list
     assert event.dtstart.value.isoformat() == "2030-01-07T09:00:00+00:00"  # 10:00 in Berlin
 
 
@@ -66,7 +66,7 @@ def test_the_chosen_start_is_the_one_in_the_calendar_and_in_the_booking(address:
     with page.expect_download() as download:
         page.get_by_role("link", name="Add to my calendar").tap()
 
-    (event,) = other_readers.read(Path(download.value.path()).read_bytes().decode()).vevent_list
+    (event,) = ical_parsers.parse_calendar(Path(download.value.path()).read_bytes().decode()).vevent_list
     assert event.dtstart.value.isoformat() == "2030-01-07T09:45:00+00:00"
     page.get_by_role("link", name="Book").tap()
     expect(page.get_by_role("heading", name="Mon 7 Jan, 10:45 to 11:45")).to_be_visible()

@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 
 from tests.browser.accessibility import assert_accessible
 from tests.browser.conftest import PHONE, Open
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import System
 
 DESKTOP = {"viewport": {"width": 1280, "height": 900}}
@@ -31,9 +31,11 @@ def _newcomers(system: System) -> Iterator[None]:
 def team(system: System) -> Iterator[list[str]]:
     """Store four people who can meet on Mondays, and Fay, who is never free."""
     evenings = {name: ["monday 18-20"] for name in ("gus", "hal", "ida", "jan")} | {"fay": []}
-    yield [people.store(system.users, name, *hours, timezone="Europe/Berlin") for name, hours in evenings.items()]
+    yield [
+        factories.create_user(system.users, name, *hours, timezone="Europe/Berlin") for name, hours in evenings.items()
+    ]
     for name in evenings:
-        requests.delete(f"{system.users}/users/{people.email(name)}", timeout=30)
+        requests.delete(f"{system.users}/users/{factories.email(name)}", timeout=30)
 
 
 @pytest.mark.long
@@ -71,8 +73,8 @@ def test_an_invited_user_gets_back_to_the_suggestions(system: System, open_page:
 def test_shared_link_shows_the_local_time_of_each_visitor(
     system: System, open_page: Open, device: dict[str, Any]
 ) -> None:
-    people.store(system.users, "cyd", "monday 18-20", timezone="Asia/Kathmandu")
-    people.store(system.users, "dan", "monday 07-09", timezone="America/New_York")
+    factories.create_user(system.users, "cyd", "monday 18-20", timezone="Asia/Kathmandu")
+    factories.create_user(system.users, "dan", "monday 07-09", timezone="America/New_York")
     question = f"{system.suggestions}/find?attendees={CYD}&attendees={DAN}&duration=30&start=2030-01-07&end=2030-01-14"
 
     cyd = open_page(question, **device, timezone_id="Asia/Kathmandu")

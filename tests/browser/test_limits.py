@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 
 from tests.browser.conftest import PHONE, ZONE, Open, center
 from tests.browser.events import DAY, Event, answer, save
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import System
 
 PAPER: Any = {"width": 718, "height": 1047}  # A4 without its margins, in pixels of CSS
@@ -69,7 +69,7 @@ def test_last_guest_answers_and_prints_and_the_next_one_is_told(open_page: Open,
 @pytest.fixture
 def fifty(system: System) -> Iterator[list[str]]:
     """The emails of fifty people with long names, who are always free."""
-    emails = [people.store(system.users, f"{number:x<64}", *people.ALWAYS) for number in range(50)]
+    emails = [factories.create_user(system.users, f"{number:x<64}", *factories.ALWAYS) for number in range(50)]
     yield emails
     for email in emails:
         requests.delete(f"{system.users}/users/{email}", timeout=30)

@@ -16,7 +16,7 @@ from tests.browser.accessibility import assert_accessible
 from tests.browser.conftest import Open
 from tests.browser.test_week import interval
 from tests.support import commands
-from tests.support.people import email
+from tests.support.factories import email
 from tests.support.real_provider import MISSING, RealProvider, needs_node
 from tests.support.servers import Service, System, free_port
 

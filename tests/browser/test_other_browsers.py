@@ -43,7 +43,7 @@ def _firefox() -> Iterator[Arrive]:
 def _ios_15(open_page: Open) -> Arrive:
     def arrive(address: str) -> Visitor:
         page = open_page("about:blank", timezone_id=ZONE, locale="en-US")
-        chromium.age(page.context)
+        chromium.emulate_ios_15(page.context)
         page.goto(address)
         return ChromiumVisitor(page)
 

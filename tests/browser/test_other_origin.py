@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import HOST, ROOT, System
 
 pytestmark = pytest.mark.long
@@ -23,7 +23,7 @@ def test_page_of_another_origin_finds_a_time(browser: Browser, tmp_path: Path) -
         origin = f"http://{HOST}:{server.server_port}"
         with System(DATA_DIR=str(tmp_path / "data"), WEB_CONCURRENCY="1", ALLOWED_ORIGINS=origin) as system:
             (tmp_path / "page.html").write_text(source.replace("http://localhost:8003", system.suggestions))
-            ann, bob = (people.store(system.users, name, *people.ALWAYS) for name in ("ann", "bob"))
+            ann, bob = (factories.create_user(system.users, name, *factories.ALWAYS) for name in ("ann", "bob"))
             page = browser.new_page()
             page.goto(f"{origin}/page.html")
             page.get_by_role("textbox").fill(f"{ann}, {bob}")

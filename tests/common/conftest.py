@@ -7,8 +7,8 @@ from io import StringIO
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.neighbour import Neighbour
 from tests.support.service_settings import use_service_settings
+from tests.support.stub_server import StubServer
 
 
 @pytest.fixture(scope="package", autouse=True)
@@ -34,7 +34,7 @@ def log(monkeypatch: pytest.MonkeyPatch) -> Callable[[], str]:
 
 
 @pytest.fixture
-def neighbour() -> Iterator[Neighbour]:
+def stub_server() -> Iterator[StubServer]:
     """Stand in for the service that is called. Each test gets a new one."""
-    with Neighbour() as started:
+    with StubServer() as started:
         yield started

@@ -10,7 +10,7 @@ from rest_framework.test import APIClient
 from common.api.emails import MAX_EMAILS
 from common.api.exceptions import MAX_ERRORS, flatten_errors
 from tests.support.pages import BROWSER
-from tests.support.problems import MEMBERS
+from tests.support.problems import REQUIRED_MEMBERS
 
 
 def test_unknown_path_returns_404(client: APIClient) -> None:
@@ -48,7 +48,7 @@ def test_unsupported_method_returns_405(client: APIClient) -> None:
 
     assert answer.status_code == 405
     assert answer["Allow"] == "GET, POST, HEAD, OPTIONS"
-    assert answer.json().keys() == MEMBERS
+    assert answer.json().keys() == REQUIRED_MEMBERS
     assert answer.json()["type"] == "urn:w2meet:problem:method-not-allowed"
 
 
@@ -57,7 +57,7 @@ def test_content_type_other_than_json_returns_415(client: APIClient, content_typ
     answer = client.post("/echo", b'{"text": "a"}', content_type=content_type)
 
     assert answer.status_code == 415
-    assert answer.json().keys() == MEMBERS
+    assert answer.json().keys() == REQUIRED_MEMBERS
     assert answer.json()["type"] == "urn:w2meet:problem:unsupported-media-type"
     assert answer.json()["detail"] == "Send the body with the header Content-Type: application/json."
 
@@ -66,7 +66,7 @@ def test_invalid_input_returns_each_error_with_its_field(client: APIClient) -> N
     answer = client.post("/echo", {"number": 0, "emails": ["a@b.cd", "a"], "txet": "a"}, format="json")
 
     assert answer.status_code == 400
-    assert answer.json().keys() == MEMBERS | {"errors"}
+    assert answer.json().keys() == REQUIRED_MEMBERS | {"errors"}
     assert answer.json()["type"] == "urn:w2meet:problem:invalid"
     assert answer.json()["errors"] == [
         {"field": "text", "message": "This field is required.", "code": "required"},
@@ -179,7 +179,7 @@ def test_unknown_host_returns_400(client: APIClient, host: str) -> None:
 
     assert answer.status_code == 400
     assert answer["Content-Type"] == "application/problem+json"
-    assert answer.json().keys() == MEMBERS
+    assert answer.json().keys() == REQUIRED_MEMBERS
     assert "ALLOWED_HOSTS" in answer.json()["detail"]
     assert answer["X-Request-ID"] == answer.json()["request_id"]
 

@@ -8,7 +8,7 @@ from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS, normalize_email
 from common.api.serializers import MAX_BODY_BYTES
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 
 
 def test_body_and_query_are_read_alike(client: APIClient) -> None:
@@ -56,7 +56,7 @@ def test_invalid_value_returns_400(client: APIClient, field: str, value: object,
     answer = client.post("/echo", {"text": "a"} | {field: value}, format="json")
 
     assert answer.status_code == 400
-    assert (field, code) in faults(answer)
+    assert (field, code) in get_field_errors(answer)
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_invalid_value_returns_400(client: APIClient, field: str, value: object,
 def test_invalid_email_is_reported_with_its_position(client: APIClient, email: object) -> None:
     answer = client.post("/echo", {"text": "a", "emails": ["a@b.cd", email]}, format="json")
 
-    assert faults(answer) == [("emails[1]", "invalid")]
+    assert get_field_errors(answer) == [("emails[1]", "invalid")]
 
 
 COMBINING = "a" + "\u0300\u0316" * 100_000 + "@b.org"  # normalizing this takes 20 s: the time grows quadratically
@@ -88,7 +88,11 @@ def test_too_long_text_is_refused_before_it_is_normalized(client: APIClient) -> 
     began = time.process_time()
     answer = client.post("/echo", {"text": COMBINING, "emails": [COMBINING, "a" * 250 + "@b.cd"]}, format="json")
 
-    assert faults(answer) == [("emails[0]", "max_length"), ("emails[1]", "max_length"), ("text", "max_length")]
+    assert get_field_errors(answer) == [
+        ("emails[0]", "max_length"),
+        ("emails[1]", "max_length"),
+        ("text", "max_length"),
+    ]
     assert normalize_email(COMBINING) == COMBINING
     assert time.process_time() - began < 10
 
@@ -96,7 +100,7 @@ def test_too_long_text_is_refused_before_it_is_normalized(client: APIClient) -> 
 def test_too_long_list_is_refused_even_if_its_items_repeat(client: APIClient) -> None:
     answer = client.post("/echo", {"text": "a", "emails": ["a@b.cd"] * (MAX_EMAILS + 1)}, format="json")
 
-    assert faults(answer) == [("emails", "max_length")]
+    assert get_field_errors(answer) == [("emails", "max_length")]
 
 
 def test_integer_may_have_a_zero_fraction(client: APIClient) -> None:
@@ -152,7 +156,7 @@ def test_all_errors_of_a_query_are_returned_at_once(
     answer = client.get(f"/echo?{query}")
 
     assert answer.status_code == 400
-    assert faults(answer) == sorted(expected)
+    assert get_field_errors(answer) == sorted(expected)
 
 
 @pytest.mark.parametrize(("word", "truth"), [("true", True), ("1", True), ("False", False), ("0", False)])
@@ -221,7 +225,7 @@ def test_too_large_body_returns_413(client: APIClient) -> None:
 def test_post_accepts_no_query_parameters(client: APIClient) -> None:
     answer = client.post("/echo?text=a", {"text": "a"}, format="json")
 
-    assert faults(answer) == [("text", "unknown")]
+    assert get_field_errors(answer) == [("text", "unknown")]
 
 
 @pytest.mark.parametrize("text", ["\u202aAnn\u202c", "\u2068 Ann\u2069", "A\u202enn"])
@@ -230,7 +234,7 @@ def test_direction_characters_are_removed_from_text(client: APIClient, text: str
 
 
 def test_text_of_direction_characters_alone_is_refused(client: APIClient) -> None:
-    assert faults(client.post("/echo", {"text": "\u202a\u202c"}, format="json")) == [("text", "invisible")]
+    assert get_field_errors(client.post("/echo", {"text": "\u202a\u202c"}, format="json")) == [("text", "invisible")]
 
 
 def test_a_query_may_separate_emails_by_commas(client: APIClient) -> None:

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from common.domain import week
 from common.domain.week import DayInterval
-from tests.support.domain import ALWAYS, weeks
+from tests.support.reference_model import ALWAYS, weeks
 
 EMPTY_DAY = [0] * 24
 OFFICE_MONDAY = [0] * 9 + [1] * 3 + [0] * 12

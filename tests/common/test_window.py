@@ -23,7 +23,7 @@ from common.domain.timezones import (
     to_local,
 )
 from common.domain.window import Window, WindowError, WindowRequest, parse_date_or_datetime, resolve
-from tests.support.domain import DAY, ZONES, changing_clocks, minute, minutes_of_history, quarters, shown
+from tests.support.reference_model import DAY, ZONES, dst_transitions, local_time, minute, quarters, supported_minutes
 
 NOW = datetime(2026, 11, 23, 8, 20, tzinfo=UTC)
 MESSAGES = re.compile(
@@ -39,8 +39,8 @@ Place = tuple[ZoneInfo, int]
 
 later = st.one_of(st.integers(-70, 70), st.integers(-DAY, DAY))
 moments = st.one_of(
-    st.builds(lambda change, minutes: (change[0], change[1] + minutes), changing_clocks(), later),
-    st.tuples(st.sampled_from(ZONES).map(get_timezone), minutes_of_history()),
+    st.builds(lambda change, minutes: (change[0], change[1] + minutes), dst_transitions(), later),
+    st.tuples(st.sampled_from(ZONES).map(get_timezone), supported_minutes()),
 )
 
 
@@ -58,7 +58,7 @@ def read(text: str) -> tuple[date | None, str]:
 def first_showing(wanted: datetime, where: ZoneInfo, about: int) -> int:
     """Return the first minute that shows `wanted`, or a later time if clocks skip it. Tries 28 hours around `about`."""
     candidates = range(about - 28 * 60, about + 28 * 60)
-    clock = [shown(at, where) for at in candidates]
+    clock = [local_time(at, where) for at in candidates]
     showing = [time == wanted for time in clock]
     after = [time > wanted for time in clock]
     return candidates[(showing if any(showing) else after).index(True)]
@@ -268,7 +268,7 @@ def test_default_window_lasts_seven_calendar_days(moment: Place, second: int) ->
     window = resolve(None, None, where, at(now * 60 + second))
 
     assert window.start == next_full_hour(at(now * 60 + second), where)
-    in_seven_days = shown(window.start, where) + timedelta(days=7)
+    in_seven_days = local_time(window.start, where) + timedelta(days=7)
     assert window.end == first_showing(in_seven_days, where, window.start + 7 * DAY)
 
 
@@ -295,7 +295,7 @@ def test_next_hour_is_a_full_hour_of_local_time(name: str, now: str, hour: str) 
 def test_next_hour_matches_a_check_of_every_minute(moment: Place, seconds: float) -> None:
     where, now = moment
     expected = now + bool(seconds)
-    while shown(expected, where).minute:
+    while local_time(expected, where).minute:
         expected += 1
 
     assert next_full_hour(at(now * 60) + timedelta(seconds=seconds), where) == expected
@@ -328,7 +328,7 @@ def test_first_minute_of_skipped_and_repeated_local_times(name: str, wanted: str
 @example((get_timezone("Africa/Monrovia"), minute("1972-01-07T00:30Z")), 20)
 def test_first_minute_matches_a_check_of_every_minute(moment: Place, moved: int) -> None:
     where, about = moment
-    wanted = shown(about, where).replace(second=0) + timedelta(minutes=moved)
+    wanted = local_time(about, where).replace(second=0) + timedelta(minutes=moved)
 
     assert from_local(wanted, where) == first_showing(wanted, where, about)
 
@@ -470,7 +470,7 @@ def test_formatted_minute_is_parsed_as_the_same_minute(moment: Place) -> None:
 @given(moments)
 def test_minute_is_formatted_in_local_time(moment: Place) -> None:
     where, about = moment
-    time = shown(about, where)
+    time = local_time(about, where)
     # The offset of Monrovia until 1972 cannot be written in whole minutes.
     assume(time.second == 0)
 

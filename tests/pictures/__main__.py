@@ -1,4 +1,4 @@
-"""Draw the pictures of the README into this folder, from a system with the people of `seed_demo`."""
+"""Draw the pictures of the README into .github/images, from a system with the people of `seed_demo`."""
 
 import tempfile
 from pathlib import Path
@@ -11,7 +11,7 @@ from tests.support import chromium
 from tests.support.commands import run
 from tests.support.servers import ROOT, System
 
-HERE = Path(__file__).resolve().parent
+IMAGES = ROOT / ".github" / "images"
 GROUP = [f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eva")]
 QUESTION = {"start": "2030-01-07", "timezone": "Europe/Berlin", "min_attendees": 4}
 
@@ -20,9 +20,9 @@ def main() -> None:
     """Draw the heat map, an event on a phone, and the picture that chats show beside a link."""
     with tempfile.TemporaryDirectory() as folder, System(DATA_DIR=folder) as system:
         assert run("user_service", "seed_demo", REDIS_URL=system.redis_url).code == 0
-        (HERE / "heatmap.svg").write_text(heatmap(system))
+        (IMAGES / "heatmap.svg").write_text(heatmap(system))
         event = create_event(system)
-        photograph(event, HERE / "event.png", width=390, height=1080)
+        photograph(event, IMAGES / "event.png", width=390, height=1080)
         photograph(event, ROOT / "common/web/static/common/preview.png", width=1200, height=630)
 
 

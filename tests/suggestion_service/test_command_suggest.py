@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support.commands import call, run, run_on_terminal
-from tests.support.people import Store, email
+from tests.support.factories import StoreUser, email
 from tests.support.servers import Service
 
 ANN, BOB = map(email, ("ann", "bob"))
@@ -15,10 +15,10 @@ WINDOW = ["--start", "2026-11-23", "--end", "2026-11-24"]
 
 
 @pytest.fixture(autouse=True)
-def _people(person: Store, availability: Service) -> None:
+def _people(store_user: StoreUser, availability: Service) -> None:
     """Store Ann and Bob, who share a morning hour on Mondays."""
-    person("ann", "monday 09-11")
-    person("bob", "monday 10-12")
+    store_user("ann", "monday 09-11")
+    store_user("bob", "monday 10-12")
 
 
 def suggest(*arguments: str) -> Any:

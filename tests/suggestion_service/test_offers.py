@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from common.domain.timezones import EPOCH, MINUTE, format_rfc3339, from_local, get_timezone
 from common.domain.week import DAYS
 from tests.support.contract import CheckedClient
-from tests.support.people import ALWAYS, email, store
+from tests.support.factories import ALWAYS, create_user, email
 from tests.support.servers import Service
 
 pytestmark = pytest.mark.long
@@ -38,7 +38,7 @@ class Office:
         for each in [*PEOPLE, *ROOMS]:
             begin = random.randint(0, 10)
             hours = ALWAYS if random.random() < 0.3 else [f"{day} {begin:02}:15-{begin + 12:02}" for day in DAYS]
-            store(users.url, each.partition("@")[0], *hours, timezone=random.choice(ZONES))
+            create_user(users.url, each.partition("@")[0], *hours, timezone=random.choice(ZONES))
         for number in range(random.randint(0, 6)):
             self.book(f"other-{number}", self.draw_time(), random.sample([*PEOPLE, *ROOMS], 2), if_free=False)
         busy = {"kind": "busy", "intervals": [self.draw_time() for _ in range(3)]}

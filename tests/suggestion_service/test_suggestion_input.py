@@ -4,8 +4,8 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.suggestion_service.test_suggestions import Ask
-from tests.support.people import Store, email
-from tests.support.problems import faults
+from tests.support.factories import StoreUser, email
+from tests.support.problems import get_field_errors
 
 PATH = "/suggestions"
 
@@ -27,11 +27,11 @@ def test_all_errors_are_returned_at_once(client: APIClient) -> None:
 
     answer = client.post(PATH, question, format="json")
 
-    assert [field for field, _ in faults(answer)] == sorted(["attendees[0]", *[*question][1:]])
+    assert [field for field, _ in get_field_errors(answer)] == sorted(["attendees[0]", *[*question][1:]])
 
 
-def test_unknown_attendees_are_all_listed(person: Store, suggest: Ask) -> None:
-    ann = person("ann", "monday 09-12")
+def test_unknown_attendees_are_all_listed(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", "monday 09-12")
 
     answer = suggest("zoe@example.org", ann, optional_attendees="bob@example.org", status=404)
 

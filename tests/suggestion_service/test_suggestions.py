@@ -10,7 +10,7 @@ import pytest
 from rest_framework.test import APIClient
 from time_machine import TimeMachineFixture
 
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
 from tests.support.servers import Service
 
 Ask = Callable[..., Any]
@@ -20,15 +20,15 @@ WEEK = {"start": "2026-11-23", "end": "2026-11-30"}
 
 
 @pytest.fixture
-def two(person: Store) -> list[str]:
+def two(store_user: StoreUser) -> list[str]:
     """Ann and Bob can meet on Monday from 9 to 11 and on Wednesday from 14 to 16."""
-    return [person("ann", "monday 09-12", "wednesday 14-16"), person("bob", "monday 08-11", "wednesday 13-18")]
+    return [store_user("ann", "monday 09-12", "wednesday 14-16"), store_user("bob", "monday 08-11", "wednesday 13-18")]
 
 
 @pytest.fixture
-def three(person: Store) -> list[str]:
+def three(store_user: StoreUser) -> list[str]:
     """Ann is free from 9 to 12, Bob from 8 to 11, Cyd from 10 to 13."""
-    return [person("ann", "monday 09-12"), person("bob", "monday 08-11"), person("cyd", "monday 10-13")]
+    return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11"), store_user("cyd", "monday 10-13")]
 
 
 def starts(answer: Any) -> list[str]:
@@ -110,30 +110,30 @@ def test_duration_step_limit_and_prefer_take_effect(
     assert starts(suggest(*two, **WEEK, **parameters)) == expected
 
 
-def test_all_half_hours_of_a_week_fit_into_one_answer(person: Store, suggest: Ask) -> None:
-    always = person("ann", *ALWAYS)
+def test_all_half_hours_of_a_week_fit_into_one_answer(store_user: StoreUser, suggest: Ask) -> None:
+    always = store_user("ann", *ALWAYS)
 
     assert len(suggest(always, step=30, duration=30, limit=500, **WEEK)["suggestions"]) == 7 * 48
 
 
-def test_align_uses_the_requested_time_zone(person: Store, suggest: Ask) -> None:
-    ann = person("ann", *ALWAYS)
+def test_align_uses_the_requested_time_zone(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", *ALWAYS)
     ask = partial(suggest, ann, start="2026-11-23T10:50:00Z", end="2026-11-23T13:30:00Z", limit=50)
 
     assert starts(ask(align=60)) == ["23 11:00", "23 12:00"]
     assert starts(ask(align=60, timezone="Asia/Kathmandu")) == ["23 17:00", "23 18:00"]
 
 
-def test_the_response_includes_align_if_requested(person: Store, suggest: Ask) -> None:
-    ann = person("ann", *ALWAYS)
+def test_the_response_includes_align_if_requested(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", *ALWAYS)
 
     plain, aligned = suggest(ann, **DAY), suggest(ann, align=60, **DAY)
 
     assert aligned == plain | {"align": 60}
 
 
-def test_longest_minutes_begins_at_an_aligned_start(person: Store, suggest: Ask) -> None:
-    ann = person("ann", *ALWAYS)
+def test_longest_minutes_begins_at_an_aligned_start(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", *ALWAYS)
     window = {"start": "2026-11-23T10:50:00Z", "end": "2026-11-23T12:20:00Z"}
 
     answer = suggest(ann, align=60, duration=90, **window)
@@ -151,8 +151,8 @@ def thursday_at_two(time_machine: TimeMachineFixture) -> None:
 
 
 @pytest.mark.usefixtures("thursday_at_two")
-def test_a_period_in_progress_is_offered_in_full_a_week_later(person: Store, suggest: Ask) -> None:
-    ann = person("ann", "thursday 00-05")
+def test_a_period_in_progress_is_offered_in_full_a_week_later(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", "thursday 00-05")
 
     answer = suggest(ann, duration=240, timezone="UTC")
     longer = suggest(ann, duration=301, timezone="UTC")
@@ -165,15 +165,17 @@ def test_a_period_in_progress_is_offered_in_full_a_week_later(person: Store, sug
 
 
 @pytest.mark.usefixtures("thursday_at_two")
-def test_no_meeting_starts_after_the_default_window(person: Store, suggest: Ask) -> None:
-    answer = suggest(person("ann", *ALWAYS), duration=1440, limit=1, prefer="last", timezone="UTC")
+def test_no_meeting_starts_after_the_default_window(store_user: StoreUser, suggest: Ask) -> None:
+    answer = suggest(store_user("ann", *ALWAYS), duration=1440, limit=1, prefer="last", timezone="UTC")
 
     assert starts(answer) == ["03 01:00"]
 
 
-def test_time_after_the_window_does_not_count(person: Store, suggest: Ask, time_machine: TimeMachineFixture) -> None:
+def test_time_after_the_window_does_not_count(
+    store_user: StoreUser, suggest: Ask, time_machine: TimeMachineFixture
+) -> None:
     # On 29 March, clocks in Berlin skip the hour from 2 to 3, the only one in which Ann is free.
-    ann = person("ann", "sunday 02-03", timezone="Europe/Berlin")
+    ann = store_user("ann", "sunday 02-03", timezone="Europe/Berlin")
     time_machine.move_to(datetime.fromisoformat("2026-03-29T01:00:00+01:00"), tick=False)
 
     answer = suggest(ann, duration=120, timezone="Europe/Berlin")
@@ -182,14 +184,14 @@ def test_time_after_the_window_does_not_count(person: Store, suggest: Ask, time_
     assert (answer["suggestions"], answer["empty_reason"], answer["blockers"]) == ([], "no_availability", [ann])
 
 
-def test_a_meeting_ends_within_the_last_year(person: Store, suggest: Ask) -> None:
-    answer = suggest(person("ann", *ALWAYS), duration=120, prefer="last", start="2100-12-25")
+def test_a_meeting_ends_within_the_last_year(store_user: StoreUser, suggest: Ask) -> None:
+    answer = suggest(store_user("ann", *ALWAYS), duration=120, prefer="last", start="2100-12-25")
 
     assert starts(answer) == ["31 22:00"]
 
 
-def test_a_meeting_may_last_a_day_across_a_clock_change(person: Store, suggest: Ask) -> None:
-    ann = person("ann", *ALWAYS, timezone="Europe/Berlin")
+def test_a_meeting_may_last_a_day_across_a_clock_change(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", *ALWAYS, timezone="Europe/Berlin")
 
     answer = suggest(ann, duration=1440, start="2026-10-24T12:00:00+02:00", end="2026-10-26", timezone="Europe/Berlin")
 
@@ -199,8 +201,8 @@ def test_a_meeting_may_last_a_day_across_a_clock_change(person: Store, suggest: 
     assert suggestion["day"] == "saturday"
 
 
-def test_the_response_has_a_seed_that_repeats_it(person: Store, suggest: Ask) -> None:
-    ann = person("ann", *ALWAYS)
+def test_the_response_has_a_seed_that_repeats_it(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", *ALWAYS)
 
     drawn = suggest(ann, prefer="random", limit=3, **WEEK)
     again = suggest(ann, prefer="random", limit=3, seed=drawn["seed"], **WEEK)
@@ -209,8 +211,8 @@ def test_the_response_has_a_seed_that_repeats_it(person: Store, suggest: Ask) ->
     assert 0 <= drawn["seed"] < 2**53
 
 
-def test_different_seeds_give_different_suggestions(person: Store, suggest: Ask) -> None:
-    ann = person("ann", *ALWAYS)
+def test_different_seeds_give_different_suggestions(store_user: StoreUser, suggest: Ask) -> None:
+    ann = store_user("ann", *ALWAYS)
 
     given = [suggest(ann, prefer="random", limit=3, seed=seed, **WEEK) for seed in range(5)]
     drawn = [suggest(ann, prefer="random", limit=3, **WEEK) for _ in range(3)]
@@ -259,8 +261,8 @@ def test_too_short_includes_the_longest_minutes(two: list[str], suggest: Ask) ->
     assert answer["longest_minutes"] == 120
 
 
-def test_the_reason_of_availability_service_is_passed_on(person: Store, suggest: Ask) -> None:
-    ann, bob, cyd = person("ann", "monday 09-12"), person("bob", "tuesday 09-12"), person("cyd")
+def test_the_reason_of_availability_service_is_passed_on(store_user: StoreUser, suggest: Ask) -> None:
+    ann, bob, cyd = store_user("ann", "monday 09-12"), store_user("bob", "tuesday 09-12"), store_user("cyd")
 
     apart, never = suggest(ann, bob, **WEEK), suggest(ann, cyd, **WEEK)
 
@@ -271,8 +273,10 @@ def test_the_reason_of_availability_service_is_passed_on(person: Store, suggest:
     assert "longest_minutes" not in never
 
 
-def test_the_next_common_hour_is_the_default(person: Store, suggest: Ask, time_machine: TimeMachineFixture) -> None:
-    ann = person("ann", "wednesday 09-11", timezone="Asia/Kathmandu")
+def test_the_next_common_hour_is_the_default(
+    store_user: StoreUser, suggest: Ask, time_machine: TimeMachineFixture
+) -> None:
+    ann = store_user("ann", "wednesday 09-11", timezone="Asia/Kathmandu")
     time_machine.move_to(datetime.fromisoformat("2026-11-25T03:50:00Z"), tick=False)
 
     answer = suggest(ann, timezone="Asia/Kathmandu", limit=50)
@@ -281,8 +285,8 @@ def test_the_next_common_hour_is_the_default(person: Store, suggest: Ask, time_m
     assert starts(answer) == ["25 10:00", "02 09:00"]
 
 
-def test_time_zone_defaults_to_the_one_that_all_attendees_share(person: Store, suggest: Ask) -> None:
-    ann, bob = (person(name, "monday 09-12", timezone="Europe/Berlin") for name in ("ann", "bob"))
+def test_time_zone_defaults_to_the_one_that_all_attendees_share(store_user: StoreUser, suggest: Ask) -> None:
+    ann, bob = (store_user(name, "monday 09-12", timezone="Europe/Berlin") for name in ("ann", "bob"))
 
     answer = suggest(ann, bob, start="2026-11-23", end="2026-11-24")
 

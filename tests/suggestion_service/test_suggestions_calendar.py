@@ -8,9 +8,9 @@ from urllib.parse import unquote
 import pytest
 
 from suggestion_service import ical
-from tests.support import other_readers
+from tests.support import ical_parsers
 from tests.support.commands import run
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
 from tests.support.problems import CONTENT_TYPE, assert_problem
 from tests.support.servers import Service
 
@@ -21,14 +21,14 @@ AUTUMN = {"start": "2026-10-25", "end": "2026-10-27", "timezone": "Europe/Berlin
 
 
 @pytest.fixture
-def two(person: Store, availability: Service) -> list[str]:
+def two(store_user: StoreUser, availability: Service) -> list[str]:
     """Return two people who can meet on Monday from 9 to 11."""
-    return [person("ann", "monday 09-12"), person("bob", "monday 08-11")]
+    return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")]
 
 
 def events(text: str) -> list[Any]:
     """Return the events of a calendar file."""
-    found: list[Any] = other_readers.read(text).vevent_list
+    found: list[Any] = ical_parsers.parse_calendar(text).vevent_list
     return found
 
 
@@ -148,8 +148,8 @@ def test_uid_depends_on_the_people_and_the_time(two, client):
     assert uids(attendees=two[:1], start="2026-11-23T09:00:00Z") != [first]
 
 
-def test_event_names_optional_and_missing_people(two, person, client):
-    guest = person("o'neil+a/b%", "monday 11-12")
+def test_event_names_optional_and_missing_people(two, store_user, client):
+    guest = store_user("o'neil+a/b%", "monday 11-12")
     question: dict[str, Any] = {
         "attendees": two,
         "optional_attendees": guest,
@@ -177,19 +177,21 @@ def test_names_false_leaves_out_all_people(two, client):
     assert "@" not in answer.text
 
 
-def test_calendar_without_suggestions_gives_the_reason(two, person, client):
-    question: dict[str, Any] = {"attendees": [*two, person("cyd", "monday 20-21")], "format": "ics", **WEEK}
+def test_calendar_without_suggestions_gives_the_reason(two, store_user, client):
+    question: dict[str, Any] = {"attendees": [*two, store_user("cyd", "monday 20-21")], "format": "ics", **WEEK}
 
-    apart = other_readers.read(client.get("/suggestions", question).text)
-    short = other_readers.read(client.get("/suggestions", {**question, "attendees": two, "duration": 600}).text)
+    apart = ical_parsers.parse_calendar(client.get("/suggestions", question).text)
+    short = ical_parsers.parse_calendar(
+        client.get("/suggestions", {**question, "attendees": two, "duration": 600}).text
+    )
 
     assert not hasattr(apart, "vevent")
     assert apart.x_w2meet_empty_reason.value == "no_overlap"
     assert short.x_w2meet_empty_reason.value == "too_short"
 
 
-def test_times_are_right_in_an_hour_that_the_clock_repeats(person, availability, client):
-    question: dict[str, Any] = {"attendees": person("ann", *ALWAYS), **AUTUMN}
+def test_times_are_right_in_an_hour_that_the_clock_repeats(store_user, availability, client):
+    question: dict[str, Any] = {"attendees": store_user("ann", *ALWAYS), **AUTUMN}
     expected = client.get("/suggestions", question).json()["suggestions"]
 
     text = client.get("/suggestions", {**question, "format": "ics"}).text
@@ -200,7 +202,7 @@ def test_times_are_right_in_an_hour_that_the_clock_repeats(person, availability,
 
 
 @pytest.mark.long
-def test_calendar_with_too_many_names_returns_400(person, availability, client):
+def test_calendar_with_too_many_names_returns_400(store_user, availability, client):
     many = [f"user{number}@example.org" for number in range(201)]
     lines = [json.dumps({"email": email, "name": "Somebody", "week": "f" * 42}) for email in many]
     assert run("user_service", "import_users", "-", stdin="\n".join(lines)).code == 0

@@ -4,7 +4,7 @@ import socket
 from base64 import b64encode
 from urllib.parse import unquote
 
-from tests.support.neighbour import Behaviour, Neighbour, answers
+from tests.support.stub_server import Behavior, StubServer, respond_with
 
 USERNAME, PASSWORD = "ann@example.org", "abcd-efgh-ijkl-mnop"
 EVENT = """BEGIN:VCALENDAR
@@ -22,13 +22,13 @@ ADDRESSES = (
     "<C:calendar-user-address-set><href>mailto:Ann@icloud.example</href><href>/17170/principal/</href>"
     "<href>urn:uuid:17170</href></C:calendar-user-address-set>"
 )
-NOT_FOUND = answers(b"", "404 Not Found", "text/plain")
+NOT_FOUND = respond_with(b"", "404 Not Found", "text/plain")
 NAMESPACES = 'xmlns="DAV:" xmlns:C="urn:ietf:params:xml:ns:caldav" xmlns:S="http://calendarserver.org/ns/"'
 
 
-def multistatus(*responses: str) -> Behaviour:
+def multistatus(*responses: str) -> Behavior:
     content = f'<?xml version="1.0"?><multistatus {NAMESPACES}>{"".join(responses)}</multistatus>'.encode()
-    return answers(content, "207 Multi-Status", "application/xml; charset=utf-8")
+    return respond_with(content, "207 Multi-Status", "application/xml; charset=utf-8")
 
 
 def response(href: str, found: str, missing: str = "") -> str:
@@ -54,7 +54,7 @@ def calendar(more: str = "", version: str = "1", reports: str = "<C:calendar-que
     )
 
 
-class CalDAVProvider(Neighbour):
+class CalDAVProvider(StubServer):
     """Answers by method and path, such as `PROPFIND /`: 404 if `says` has no entry, and 401 without the password."""
 
     realm = "CalDAV"
@@ -62,7 +62,7 @@ class CalDAVProvider(Neighbour):
     def __init__(self) -> None:
         super().__init__()
         self.behave = self._behave
-        self.says: dict[str, Behaviour] = {}
+        self.routes: dict[str, Behavior] = {}
 
     @property
     def asked(self) -> list[str]:
@@ -73,8 +73,8 @@ class CalDAVProvider(Neighbour):
         password = b64encode(f"{USERNAME}:{PASSWORD}".encode()).decode()
         if self.received[-1].headers.get("Authorization") != f"Basic {password}":
             challenge = f'WWW-Authenticate: Basic realm="{self.realm}"'
-            return answers(b"", "401 Unauthorized", "text/html", challenge)(connection)
-        return self.says.get(unquote(self.asked[-1]), NOT_FOUND)(connection)
+            return respond_with(b"", "401 Unauthorized", "text/html", challenge)(connection)
+        return self.routes.get(unquote(self.asked[-1]), NOT_FOUND)(connection)
 
 
 class ICloud(CalDAVProvider):
@@ -88,7 +88,7 @@ class ICloud(CalDAVProvider):
     def __init__(self, calendars: CalDAVProvider) -> None:
         super().__init__()
         home, work = "/17170/calendars/", "/17170/calendars/work/"
-        self.says = {
+        self.routes = {
             "PROPFIND /": multistatus(
                 response("/", link("current-user-principal", "/17170/principal/"), "<C:calendar-home-set/>")
             ),
@@ -96,7 +96,7 @@ class ICloud(CalDAVProvider):
                 response("/17170/principal/", link("C:calendar-home-set", calendars.url + home) + ADDRESSES)
             ),
         }
-        calendars.says = {
+        calendars.routes = {
             f"PROPFIND {home}": multistatus(
                 response(home, "<resourcetype><collection/></resourcetype>", "<C:schedule-calendar-transp/>"),
                 response(f"{home}inbox/", "<resourcetype><collection/><C:schedule-inbox/></resourcetype>"),
@@ -118,8 +118,10 @@ class Nextcloud(CalDAVProvider):
         super().__init__()
         dav, home = "/remote.php/dav", "/remote.php/dav/calendars/ann@example.org/"
         work = f"{home.replace('@', '%40')}work/"
-        self.says = {
-            "PROPFIND /.well-known/caldav": answers(b"", "301 Moved Permanently", "text/html", f"Location: {dav}/"),
+        self.routes = {
+            "PROPFIND /.well-known/caldav": respond_with(
+                b"", "301 Moved Permanently", "text/html", f"Location: {dav}/"
+            ),
             f"PROPFIND {dav}/": multistatus(
                 response(f"{dav}/", link("current-user-principal", f"{dav}/principals/users/ann@example.org/"))
             ),
@@ -138,11 +140,11 @@ class Nextcloud(CalDAVProvider):
 
     def begin_maintenance(self) -> None:
         """Answer as during an update."""
-        page = answers(b"", "503 Service Unavailable", "application/xml", "X-Nextcloud-Maintenance-Mode: 1")
-        self.says = dict.fromkeys(self.says, page)
+        page = respond_with(b"", "503 Service Unavailable", "application/xml", "X-Nextcloud-Maintenance-Mode: 1")
+        self.routes = dict.fromkeys(self.routes, page)
 
 
-class Outlook(Neighbour):
+class Outlook(StubServer):
     """A published calendar of Microsoft 365, in a tenant that only accepts browsers."""
 
     def __init__(self) -> None:
@@ -153,16 +155,16 @@ class Outlook(Neighbour):
     def _behave(self, connection: socket.socket) -> None:
         received = self.received[-1]
         if "/owa/auth/errorfe.aspx" in received.line:
-            return answers(b"<html>Something went wrong", "500 Internal Server Error", "text/html")(connection)
+            return respond_with(b"<html>Something went wrong", "500 Internal Server Error", "text/html")(connection)
         if "Mozilla/5.0" not in received.headers["User-Agent"] or "Chrome/" not in received.headers["User-Agent"]:
             page = "Location: /owa/auth/errorfe.aspx?httpCode=500&owaError=OwaBasicUnsupportedException"
-            return answers(b"<html>Object moved", "302 Found", "text/html", page)(connection)
+            return respond_with(b"<html>Object moved", "302 Found", "text/html", page)(connection)
         if received.line.split()[1] != self.calendar.removeprefix(self.url):
             return NOT_FOUND(connection)
-        return answers(EVENT.encode(), "200 OK", "text/calendar; charset=utf-8")(connection)
+        return respond_with(EVENT.encode(), "200 OK", "text/calendar; charset=utf-8")(connection)
 
 
-class Google(Neighbour):
+class Google(StubServer):
     """The secret address of a Google calendar: 404 for another secret, and 429 while `is_busy`."""
 
     def __init__(self) -> None:
@@ -173,7 +175,7 @@ class Google(Neighbour):
 
     def _behave(self, connection: socket.socket) -> None:
         if self.is_busy:
-            return answers(b"<html>", "429 Too Many Requests", "text/html", "Retry-After: 3600")(connection)
+            return respond_with(b"<html>", "429 Too Many Requests", "text/html", "Retry-After: 3600")(connection)
         if self.received[-1].line.split()[1] != self.path:
-            return answers(b"<html>", "404 Not Found", "text/html; charset=UTF-8")(connection)
-        return answers(EVENT.encode(), "200 OK", "text/calendar; charset=UTF-8")(connection)
+            return respond_with(b"<html>", "404 Not Found", "text/html; charset=UTF-8")(connection)
+        return respond_with(EVENT.encode(), "200 OK", "text/calendar; charset=UTF-8")(connection)

@@ -28,7 +28,7 @@ _EXPECTED = tuple(
 )
 
 # Functions that iOS 15.0 lacks, by MDN's compatibility data. Left out are those of media, graphics and devices.
-_LATER_FUNCTIONS = {
+_MISSING_IN_IOS_15 = {
     "globalThis": "cookieStore navigation reportError requestIdleCallback scheduler structuredClone",
     "AbortSignal": "any timeout",
     "AbortSignal.prototype": "reason throwIfAborted",
@@ -58,7 +58,7 @@ _LATER_FUNCTIONS = {
     "URLSearchParams.prototype": "size",
 }
 # CSS that it does not understand, of what our pages use. A browser drops the declaration, or the whole rule.
-_LATER_CSS = re.compile(
+_CSS_MISSING_IN_IOS_15 = re.compile(
     r":has(?=\()|:focus-visible|(?<=overflow-wrap: )anywhere|(?<=[ ;])appearance|color-mix|text-wrap"
 )
 
@@ -77,19 +77,19 @@ def path() -> str:
     pytest.skip(missing)
 
 
-def age(context: BrowserContext) -> None:
+def emulate_ios_15(context: BrowserContext) -> None:
     """Take away what iOS 15.0 lacks, before any script of a page runs."""
-    for owner, names in _LATER_FUNCTIONS.items():
+    for owner, names in _MISSING_IN_IOS_15.items():
         context.add_init_script(f"for (const name of '{names}'.split(' ')) delete {owner}[name]")
 
     def drop(route: Route) -> None:
         sheet = requests.get(route.request.url, timeout=30).text
-        route.fulfill(body=_LATER_CSS.sub("-unknown", sheet), content_type="text/css")
+        route.fulfill(body=_CSS_MISSING_IN_IOS_15.sub("-unknown", sheet), content_type="text/css")
 
     context.route("**/*.css", drop)
 
 
-class Watch:
+class ErrorCollector:
     """Collects the faults of pages: requests to other hosts, and errors and warnings on the console."""
 
     def __init__(self, context: BrowserContext, hosts: tuple[str, ...]) -> None:

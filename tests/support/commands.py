@@ -13,7 +13,7 @@ from unittest import mock
 
 from django.core.management import CommandError, call_command
 
-from tests.support.servers import PATIENCE_SECONDS, ROOT
+from tests.support.servers import ROOT, TIMEOUT_SECONDS
 
 
 class Result(NamedTuple):
@@ -55,7 +55,7 @@ def run(service: str, *arguments: str, stdin: str = "", **env: str) -> Result:
         capture_output=True,
         text=True,
         check=False,
-        timeout=PATIENCE_SECONDS,
+        timeout=TIMEOUT_SECONDS,
     )
     return Result(done.returncode, done.stdout, done.stderr)
 
@@ -77,7 +77,7 @@ def run_on_terminal(service: str, *arguments: str, typed: str = "", **env: str) 
     os.write(ours, typed.encode())
     shown = b"".join(_read(ours)).decode().replace("\r\n", "\n")
     os.close(ours)
-    return Result(process.wait(PATIENCE_SECONDS), shown, "")
+    return Result(process.wait(TIMEOUT_SECONDS), shown, "")
 
 
 def _settings(service: str) -> dict[str, str]:

@@ -33,7 +33,7 @@ class Step:
     language: str = ""
 
 
-def read_session(page: Path) -> list[Step | dict[str, str]]:
+def parse_session(page: Path) -> list[Step | dict[str, str]]:
     """Return the steps of a page in order. A dictionary stands for a restart with these settings."""
     session: list[Step | dict[str, str]] = []
     skip = False
@@ -63,10 +63,10 @@ def read_session(page: Path) -> list[Step | dict[str, str]]:
 
 def has_restart(page: Path) -> bool:
     """Return whether the page restarts the system with other settings."""
-    return any(isinstance(step, dict) for step in read_session(page))
+    return any(isinstance(step, dict) for step in parse_session(page))
 
 
-def differs(step: Step, printed: str) -> str:
+def describe_difference(step: Step, printed: str) -> str:
     """Return how the output differs from the page, or an empty text."""
     if step.output is None:
         return ""

@@ -8,7 +8,7 @@ from selenium.webdriver import FirefoxOptions, Remote
 from selenium.webdriver.remote.client_config import ClientConfig
 from selenium.webdriver.remote.remote_connection import RemoteConnection
 
-from compose import conda_forge
+from compose.launcher import conda_forge
 from tests.support.servers import free_port
 from tests.support.webkit import Driver
 

@@ -4,7 +4,7 @@ import socket
 
 import requests
 
-from tests.support.servers import HOST, PATIENCE_SECONDS, ROOT, Server, free_port
+from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Server, free_port
 
 MAX_CONNECTIONS = 20
 
@@ -40,4 +40,4 @@ class Gateway(Server):
 
     def connect(self) -> socket.socket:
         """Connect, and send nothing yet."""
-        return socket.create_connection((HOST, self.port), PATIENCE_SECONDS)
+        return socket.create_connection((HOST, self.port), TIMEOUT_SECONDS)

@@ -22,8 +22,8 @@ class MailServer(socketserver.ThreadingTCPServer):
         super().__init__((HOST, 0), _Dialogue)
         self.mails: list[EmailMessage] = []
         self.answers: dict[str, str] = {}
-        self.is_awake = threading.Event()
-        self.is_awake.set()
+        self.is_responsive = threading.Event()
+        self.is_responsive.set()
         self.url = f"smtp://{HOST}:{self.server_address[1]}"
 
     def take(self) -> list[EmailMessage]:
@@ -63,6 +63,6 @@ class _Dialogue(socketserver.StreamRequestHandler):
             (reply for start, reply in self.server.answers.items() if line.lower().startswith(start.lower())), usual
         )
         if line == ".":
-            self.server.is_awake.wait(60)
+            self.server.is_responsive.wait(60)
         self.wfile.write(f"{reply}\r\n".encode() if reply else b"")
         return "" if reply.startswith("221") else reply

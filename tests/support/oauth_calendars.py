@@ -11,8 +11,8 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import jwt
 
-from tests.support.neighbour import Behaviour, Neighbour, answers
-from tests.support.provider import in_base64
+from tests.support.provider import base64url
+from tests.support.stub_server import Behavior, StubServer, respond_with
 
 CLIENT = {"client_id": "w2meet", "client_secret": "s3cret"}
 ACCOUNT = "ann@gmail.example"
@@ -30,11 +30,11 @@ class Grant:
     access_tokens: set[str] = field(default_factory=set)
 
 
-def problem(status: str, error: object, *headers: str) -> Behaviour:
-    return answers({"error": error}, status, "application/json", *headers)
+def respond_with_error(status: str, error: object, *headers: str) -> Behavior:
+    return respond_with({"error": error}, status, "application/json", *headers)
 
 
-class OAuthCalendars(Neighbour):
+class OAuthCalendars(StubServer):
     """The common parts of both. A test sets the decision of the user, and which requests fail.
 
     `behaviour` replaces the next answers of the calendar API. `next` has the next answers at a path; None is the usual.
@@ -48,10 +48,10 @@ class OAuthCalendars(Neighbour):
         self.refusal = ""  # the error with which the browser is sent back
         self.deselected = ""  # a scope that the user does not allow
         self.grants: dict[str, Grant] = {}  # by code, and by refresh token
-        self.behaviour: Behaviour | None = None
-        self.next: dict[str, list[Behaviour | None]] = {}
+        self.api_behavior: Behavior | None = None
+        self.next: dict[str, list[Behavior | None]] = {}
         self.claims: dict[str, str] = {"email": ACCOUNT}
-        self.token_behaviour: Behaviour | None = None
+        self.token_behavior: Behavior | None = None
 
     @property
     def paths(self) -> list[str]:
@@ -62,24 +62,24 @@ class OAuthCalendars(Neighbour):
         method, target, _ = self.received[-1].line.split()
         address = urlsplit(target)
         body = self.received[-1].body.decode()
-        handlers: dict[tuple[str, str], Callable[[], Behaviour]] = {
+        handlers: dict[tuple[str, str], Callable[[], Behavior]] = {
             ("GET", self.authorize_path): lambda: self.authorize(dict(parse_qsl(address.query))),
-            ("POST", self.token_path): lambda: self.token_behaviour or self.give_token(dict(parse_qsl(body))),
+            ("POST", self.token_path): lambda: self.token_behavior or self.issue_token_response(dict(parse_qsl(body))),
             ("POST", "/revoke"): lambda: self.revoke(dict(parse_qsl(body))),
         }
         following = self.next.get(address.path, [])
         if following and (behaviour := following.pop(0)):
             behaviour(connection)
         elif address.path.startswith(self.api_path.rpartition("/")[0]):
-            self._answer_api(address.path, dict(parse_qsl(address.query)))(connection)
+            self._dispatch_api_request(address.path, dict(parse_qsl(address.query)))(connection)
         else:
-            handlers.get((method, address.path), lambda: answers({}, "404 Not Found"))()(connection)
+            handlers.get((method, address.path), lambda: respond_with({}, "404 Not Found"))()(connection)
 
-    def authorize(self, asked: Query) -> Behaviour:
+    def authorize(self, asked: Query) -> Behavior:
         """Redirect the browser back at once, as if the user had clicked."""
         back = {"state": asked["state"]}
         if asked["client_id"] != CLIENT["client_id"] or asked["code_challenge_method"] != "S256":
-            return answers(b"Error 400: invalid_request", "400 Bad Request", "text/html")
+            return respond_with(b"Error 400: invalid_request", "400 Bad Request", "text/html")
         if self.refusal:
             back["error"] = self.refusal
         else:
@@ -87,21 +87,21 @@ class OAuthCalendars(Neighbour):
             scope = " ".join(each for each in asked["scope"].split() if each != self.deselected)
             is_offline = self.is_offline(asked)
             self.grants[back["code"]] = Grant(scope, asked["code_challenge"], asked["redirect_uri"], is_offline)
-        return answers(b"", "302 Found", "text/html", f"Location: {asked['redirect_uri']}?{urlencode(back)}")
+        return respond_with(b"", "302 Found", "text/html", f"Location: {asked['redirect_uri']}?{urlencode(back)}")
 
     def is_offline(self, asked: Query) -> bool:
         raise NotImplementedError
 
-    def give_token(self, form: Query) -> Behaviour:
+    def issue_token_response(self, form: Query) -> Behavior:
         """Answer as RFC 6749, sections 4.1.3 and 6, with the errors of section 5.2."""
         if {name: form.get(name) for name in CLIENT} != CLIENT:
-            return problem("401 Unauthorized", "invalid_client")
+            return respond_with_error("401 Unauthorized", "invalid_client")
         token: dict[str, Any] = {"token_type": "Bearer", "expires_in": 3599}
         if form["grant_type"] == "authorization_code":
             grant = self.grants.pop(form["code"], None)
-            challenge = in_base64(hashlib.sha256(form.get("code_verifier", "").encode()).digest())
+            challenge = base64url(hashlib.sha256(form.get("code_verifier", "").encode()).digest())
             if grant is None or (grant.challenge, grant.redirect_uri) != (challenge, form["redirect_uri"]):
-                return problem("400 Bad Request", "invalid_grant")
+                return respond_with_error("400 Bad Request", "invalid_grant")
             claims = {"iss": self.url, "aud": CLIENT["client_id"], "sub": "1"} | self.claims
             token["id_token"] = jwt.encode(claims, "x" * 32)
             if grant.is_offline:
@@ -109,11 +109,11 @@ class OAuthCalendars(Neighbour):
         else:
             grant = self.grants.get(form["refresh_token"])
             if grant is None:
-                return problem("400 Bad Request", "invalid_grant")
+                return respond_with_error("400 Bad Request", "invalid_grant")
             token |= self.rotate(grant)
         token["access_token"] = secrets.token_hex(16)
         grant.access_tokens.add(token["access_token"])
-        return answers(token | {"scope": grant.scope})
+        return respond_with(token | {"scope": grant.scope})
 
     def add_refresh_token(self, grant: Grant) -> str:
         token = secrets.token_hex(16)
@@ -124,32 +124,32 @@ class OAuthCalendars(Neighbour):
         """Return a new refresh token, if the provider sends one."""
         return {}
 
-    def revoke(self, form: Query) -> Behaviour:
+    def revoke(self, form: Query) -> Behavior:
         known = self.grants.pop(form["token"], None)
-        return answers({}) if known else problem("400 Bad Request", "invalid_token")
+        return respond_with({}) if known else respond_with_error("400 Bad Request", "invalid_token")
 
-    def end_all_grants(self) -> None:
+    def revoke_all_grants(self) -> None:
         """Do what happens when the user revokes the access, or changes their password."""
         self.grants.clear()
 
-    def end_access_tokens(self) -> None:
+    def expire_access_tokens(self) -> None:
         """Let all access tokens expire. New ones can still be had."""
         for grant in self.grants.values():
             grant.access_tokens.clear()
 
-    def _answer_api(self, path: str, query: Query) -> Behaviour:
+    def _dispatch_api_request(self, path: str, query: Query) -> Behavior:
         token = self.received[-1].headers.get("Authorization", "").removeprefix("Bearer ")
         grant = next((each for each in self.grants.values() if token in each.access_tokens), None)
         if grant is None:
-            return problem("401 Unauthorized", {"code": 401, "message": "Invalid Credentials"})
+            return respond_with_error("401 Unauthorized", {"code": 401, "message": "Invalid Credentials"})
         if path == self.list_path:
             return self.list_calendars(grant, query)
-        return self.behaviour or self.answer_api(grant, path, query)
+        return self.api_behavior or self.handle_api_request(grant, path, query)
 
-    def answer_api(self, grant: Grant, path: str, query: Query) -> Behaviour:
+    def handle_api_request(self, grant: Grant, path: str, query: Query) -> Behavior:
         raise NotImplementedError
 
-    def list_calendars(self, grant: Grant, query: Query) -> Behaviour:
+    def list_calendars(self, grant: Grant, query: Query) -> Behavior:
         raise NotImplementedError
 
 
@@ -175,28 +175,28 @@ class Google(OAuthCalendars):
             "message": reason,
             "errors": [{"domain": "global", "reason": reason}],
         }
-        self.behaviour = problem(status, error, *headers)
+        self.api_behavior = respond_with_error(status, error, *headers)
 
-    def list_calendars(self, grant: Grant, query: Query) -> Behaviour:
+    def list_calendars(self, grant: Grant, query: Query) -> Behavior:
         if "https://www.googleapis.com/auth/calendar.calendarlist.readonly" not in grant.scope.split():
-            return problem("403 Forbidden", {"code": 403, "errors": [{"reason": "insufficientPermissions"}]})
+            return respond_with_error("403 Forbidden", {"code": 403, "errors": [{"reason": "insufficientPermissions"}]})
         main = {"id": ACCOUNT, "summary": ACCOUNT, "primary": True}
         others = [{"id": name, "summary": name.partition("@")[0].title()} for name in self.busy if name != "primary"]
-        return answers({"kind": "calendar#calendarList", "items": [main, *others]})
+        return respond_with({"kind": "calendar#calendarList", "items": [main, *others]})
 
-    def answer_api(self, grant: Grant, path: str, query: Query) -> Behaviour:
+    def handle_api_request(self, grant: Grant, path: str, query: Query) -> Behavior:
         if "https://www.googleapis.com/auth/calendar.freebusy" not in grant.scope.split():
-            return problem("403 Forbidden", {"code": 403, "errors": [{"reason": "insufficientPermissions"}]})
+            return respond_with_error("403 Forbidden", {"code": 403, "errors": [{"reason": "insufficientPermissions"}]})
         asked = self.received[-1].json
         start, end = (datetime.fromisoformat(asked[name]) for name in ("timeMin", "timeMax"))
         if end - start > timedelta(days=90):
-            return problem("400 Bad Request", {"code": 400, "errors": [{"reason": "timeRangeTooLong"}]})
+            return respond_with_error("400 Bad Request", {"code": 400, "errors": [{"reason": "timeRangeTooLong"}]})
         ids = [each["id"] for each in asked["items"]]
         answer = {"kind": "calendar#freeBusy", "timeMin": asked["timeMin"], "timeMax": asked["timeMax"]}
         groups = {each: {"calendars": self.groups[each]} for each in ids if each in self.groups}
         members = [member for each in ids for member in self.groups.get(each, [each])]
         more = {"groups": groups} if groups else {}
-        return answers(answer | more | {"calendars": {each: self._describe(each, start, end) for each in members}})
+        return respond_with(answer | more | {"calendars": {each: self._describe(each, start, end) for each in members}})
 
     def _describe(self, name: str, start: datetime, end: datetime) -> dict[str, Any]:
         reason = self.errors.get(name, "" if name in self.busy else "notFound")
@@ -220,7 +220,7 @@ class Microsoft(OAuthCalendars):
     def __init__(self) -> None:
         super().__init__()
         self.events: list[dict[str, Any]] = []
-        self.most = 1000  # on a page
+        self.max_page_size = 1000  # on a page
         self.others: dict[str, list[dict[str, Any]]] = {}  # the events of other calendars, by id
 
     def is_offline(self, asked: Query) -> bool:
@@ -238,37 +238,41 @@ class Microsoft(OAuthCalendars):
         events = self.others.setdefault(calendar, []) if calendar else self.events
         events.append({"isAllDay": False, "isCancelled": False, "showAs": show_as} | times | more)
 
-    def view_of(self, calendar: str) -> str:
+    def calendar_view_path(self, calendar: str) -> str:
         """Return the path at which another calendar is read."""
         return f"{self.list_path}/{calendar}/calendarView"
 
     def fail(self, status: str, code: str, *headers: str) -> None:
         """Make the API answer with an error."""
-        self.behaviour = problem(status, {"code": code, "message": code}, *headers)
+        self.api_behavior = respond_with_error(status, {"code": code, "message": code}, *headers)
 
-    def list_calendars(self, grant: Grant, query: Query) -> Behaviour:
+    def list_calendars(self, grant: Grant, query: Query) -> Behavior:
         main = {"id": "AAMkMain", "name": "Calendar", "isDefaultCalendar": True}
         others = [{"id": each, "name": each.title(), "isDefaultCalendar": False} for each in self.others]
         return self.cut([main, *others], self.list_path, query)
 
-    def answer_api(self, grant: Grant, path: str, query: Query) -> Behaviour:
+    def handle_api_request(self, grant: Grant, path: str, query: Query) -> Behavior:
         if not any(scope.endswith("Calendars.ReadBasic") for scope in grant.scope.split()):
-            return problem("403 Forbidden", {"code": "ErrorAccessDenied", "message": "Access is denied."})
+            return respond_with_error("403 Forbidden", {"code": "ErrorAccessDenied", "message": "Access is denied."})
         assert self.received[-1].headers["Prefer"] == 'outlook.timezone="UTC"'
         path = path.replace("calendarview", "calendarView")
-        views = {self.api_path: self.events} | {self.view_of(each): events for each, events in self.others.items()}
+        views = {self.api_path: self.events} | {
+            self.calendar_view_path(each): events for each, events in self.others.items()
+        }
         if path not in views:
-            return problem("404 Not Found", {"code": "ErrorItemNotFound", "message": "The object was not found."})
+            return respond_with_error(
+                "404 Not Found", {"code": "ErrorItemNotFound", "message": "The object was not found."}
+            )
         start, end = query["startDateTime"][:19], query["endDateTime"][:19]
         shown = [each for each in views[path] if each["start"]["dateTime"] < end and each["end"]["dateTime"] > start]
         return self.cut(shown, path, query)
 
-    def cut(self, shown: list[dict[str, Any]], path: str, query: Query) -> Behaviour:
+    def cut(self, shown: list[dict[str, Any]], path: str, query: Query) -> Behavior:
         """Return one page of a list, and where the next one is."""
-        first, size = int(query.get("$skip", 0)), min(int(query.get("$top", 10)), self.most)
+        first, size = int(query.get("$skip", 0)), min(int(query.get("$top", 10)), self.max_page_size)
         page: dict[str, Any] = {"@odata.context": "...", "value": shown[first : first + size]}
         if first + size < len(shown):
             # Graph spells the path in its own way.
             following = urlencode(query | {"$skip": first + size})
             page["@odata.nextLink"] = f"{self.url}{path.replace('View', 'view')}?{following}"
-        return answers(page)
+        return respond_with(page)

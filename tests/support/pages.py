@@ -16,7 +16,7 @@ def read_markup(page: Any) -> str:
     return re.sub(r"<(script|style)>.*?</\1>", "", page.content.decode(), flags=re.DOTALL)
 
 
-def loaded(page: str) -> list[str]:
+def find_loaded_urls(page: str) -> list[str]:
     """Return the addresses that a page loads."""
     return _LOADED.findall(page)
 

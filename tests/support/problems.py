@@ -3,8 +3,8 @@
 from typing import Any
 
 CONTENT_TYPE = "application/problem+json"
-MEMBERS = {"type", "title", "status", "detail", "instance", "request_id"}
-MORE_MEMBERS = {"errors", "unknown_attendees", "hidden_attendees", "slot", "people", "absences"}
+REQUIRED_MEMBERS = {"type", "title", "status", "detail", "instance", "request_id"}
+OPTIONAL_MEMBERS = {"errors", "unknown_attendees", "hidden_attendees", "slot", "people", "absences"}
 
 
 def assert_problem(answer: Any, status: int, detail: str = "", *, code: str = "") -> dict[str, Any]:
@@ -12,8 +12,8 @@ def assert_problem(answer: Any, status: int, detail: str = "", *, code: str = ""
     assert answer.status_code == status, answer.content
     assert answer.headers["Content-Type"] == CONTENT_TYPE
     members: dict[str, Any] = answer.json()
-    assert MEMBERS <= members.keys() <= MEMBERS | MORE_MEMBERS
-    assert all(members[name] for name in MEMBERS)
+    assert REQUIRED_MEMBERS <= members.keys() <= REQUIRED_MEMBERS | OPTIONAL_MEMBERS
+    assert all(members[name] for name in REQUIRED_MEMBERS)
     assert members["status"] == status
     assert members["type"].startswith(f"urn:w2meet:problem:{code}")
     assert members["detail"].startswith(detail)
@@ -23,7 +23,7 @@ def assert_problem(answer: Any, status: int, detail: str = "", *, code: str = ""
     return members
 
 
-def faults(answer: Any) -> list[tuple[str, str]]:
+def get_field_errors(answer: Any) -> list[tuple[str, str]]:
     """Return the (field, code) of each error of a 400, ordered by field."""
     errors = assert_problem(answer, 400, code="invalid")["errors"]
     assert all(error["message"] for error in errors)

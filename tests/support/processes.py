@@ -6,7 +6,7 @@ from pathlib import Path
 from tests.support.servers import HOST, System
 
 
-def of(system: System) -> list[str]:
+def list_commands(system: System) -> list[str]:
     """Return the command lines of all running processes of the system.
 
     Their environment contains its DATA_DIR. Redis overwrites that, but its command line has its address.

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from jwt.algorithms import ECAlgorithm, OKPAlgorithm, RSAAlgorithm
 
-from tests.support.neighbour import Behaviour, Neighbour, answers
+from tests.support.stub_server import Behavior, StubServer, respond_with
 
 AUDIENCE = "https://w2meet.example.org"
 CLIENT_ID = "w2meet"
@@ -26,7 +26,7 @@ TOKEN = "/token"
 USERINFO = "/userinfo"
 
 # Keys of unknown kinds, and keys for other purposes.
-ODD_KEYS: list[object] = [
+UNUSABLE_KEYS: list[object] = [
     {"kty": "AKP", "alg": "ML-DSA-44", "kid": "odd", "pub": "AA"},
     {"kty": "EC", "crv": "X", "kid": "odd", "x": "AA", "y": "AA"},
     {"kty": "OKP", "crv": "X25519", "kid": "odd", "use": "enc", "x": "AA"},
@@ -78,19 +78,19 @@ def make_key(algorithm: str, number: int = 0) -> Key:
     return Key(algorithm, ed25519.Ed25519PrivateKey.generate())
 
 
-def in_base64(content: bytes) -> str:
+def base64url(content: bytes) -> str:
     """Encode as base64url without padding."""
     return base64.urlsafe_b64encode(content).rstrip(b"=").decode()
 
 
-def compact(header: object, payload: object, sign: Callable[[bytes], bytes]) -> str:
+def build_jwt(header: object, payload: object, sign: Callable[[bytes], bytes]) -> str:
     """Return a token with any header and payload: bytes as they are, or anything else as JSON."""
     parts = [part if isinstance(part, bytes) else json.dumps(part).encode() for part in (header, payload)]
-    content = ".".join(map(in_base64, parts))
-    return f"{content}.{in_base64(sign(content.encode()))}"
+    content = ".".join(map(base64url, parts))
+    return f"{content}.{base64url(sign(content.encode()))}"
 
 
-class Provider(Neighbour):
+class Provider(StubServer):
     """A provider that follows the specification, unless `instead` has another behaviour for a path.
 
     `grants` maps a code to the claims of the ID token and the PKCE challenge, as if a user had logged in.
@@ -108,7 +108,7 @@ class Provider(Neighbour):
             "token_endpoint": self.url + TOKEN,
         }
         self.other_keys: list[object] = []
-        self.instead: dict[str, Behaviour] = {}
+        self.path_behaviors: dict[str, Behavior] = {}
         self.grants: dict[str, tuple[dict[str, Any], str]] = {}
         self.userinfo: dict[str, Any] = {}
 
@@ -125,23 +125,23 @@ class Provider(Neighbour):
     def answer(self, connection: Any) -> None:
         """Answer the latest request by its path."""
         path = self.asked[-1]
-        behaviours: dict[str, Callable[[], Behaviour]] = {
-            DISCOVERY: lambda: answers(self.description),
-            KEYS: lambda: answers({"keys": [*self.other_keys, *(key.jwk for key in self.keys)]}),
+        behaviours: dict[str, Callable[[], Behavior]] = {
+            DISCOVERY: lambda: respond_with(self.description),
+            KEYS: lambda: respond_with({"keys": [*self.other_keys, *(key.jwk for key in self.keys)]}),
             TOKEN: self.redeem,
-            USERINFO: lambda: answers(self.userinfo),
+            USERINFO: lambda: respond_with(self.userinfo),
         }
-        behave = self.instead.get(path) or behaviours.get(path, lambda: answers({}, "404 Not Found"))()
+        behave = self.path_behaviors.get(path) or behaviours.get(path, lambda: respond_with({}, "404 Not Found"))()
         behave(connection)
 
-    def redeem(self) -> Behaviour:
+    def redeem(self) -> Behavior:
         """Exchange a code for tokens, once (RFC 6749, section 4.1.3; RFC 7636, section 4.6)."""
         form = {name: values[0] for name, values in parse_qs(self.received[-1].body.decode()).items()}
         claims, challenge = self.grants.pop(form.get("code", ""), ({}, ""))
-        if challenge != in_base64(hashlib.sha256(form.get("code_verifier", "").encode()).digest()):
-            return answers({"error": "invalid_grant"}, "400 Bad Request")
+        if challenge != base64url(hashlib.sha256(form.get("code_verifier", "").encode()).digest()):
+            return respond_with({"error": "invalid_grant"}, "400 Bad Request")
         tokens = {"access_token": "opaque", "token_type": "Bearer", "expires_in": 30}
-        return answers(tokens | {"id_token": self.sign(claims, typ="JWT")})
+        return respond_with(tokens | {"id_token": self.sign(claims, typ="JWT")})
 
     def claims(self, **changes: object) -> dict[str, Any]:
         """Return the claims of a valid access token with changes. None removes a claim."""
@@ -161,7 +161,7 @@ class Provider(Neighbour):
         """Return a token with these claims, or with a payload of bytes. None removes a member of the header."""
         key = key or self.key
         members: Mapping[str, object] = {"typ": "at+jwt", "alg": key.algorithm, "kid": key.id} | header
-        return compact({name: value for name, value in members.items() if value is not None}, claims, key.sign)
+        return build_jwt({name: value for name, value in members.items() if value is not None}, claims, key.sign)
 
     def token(self, **changes: object) -> str:
         """Return an access token that is valid except for these claims."""

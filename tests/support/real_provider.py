@@ -71,7 +71,7 @@ class RealProvider(Server):
         self.stop()
         self.start().wait_until_ready()
 
-    def token_of_program(self, algorithm: str = "RS256", scope: str = "freebusy:read") -> str:
+    def fetch_client_token(self, algorithm: str = "RS256", scope: str = "freebusy:read") -> str:
         """Return an access token for a program (RFC 6749, section 4.4; RFC 8707)."""
         form = {"grant_type": "client_credentials", "resource": self.audience, "scope": scope}
         answer = requests.post(f"{self.issuer}/token", data=form, auth=(f"program-{algorithm}", "secret"), timeout=30)
@@ -88,7 +88,7 @@ class RealProvider(Server):
                 answer = browser.get(answer.headers["Location"], timeout=30, allow_redirects=False)
             return answer.headers["Location"]
 
-    def token_of_person(self, email: str, scope: str = "openid email self") -> str:
+    def fetch_user_token(self, email: str, scope: str = "openid email self") -> str:
         """Log in, and return an access token (RFC 6749, section 4.1; RFC 7636, appendix B; RFC 8707)."""
         asked: dict[str, Any] = {
             "client_id": self.client_id,

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
-from compose.run import SERVICES, module
+from compose.launcher.run import SERVICES, module
 from tests.support.servers import ROOT
 
 EXAMPLES = {
@@ -32,7 +32,7 @@ class Route(NamedTuple):
     path: str
 
 
-def routes_of(service: str) -> list[Route]:
+def get_routes(service: str) -> list[Route]:
     """Return all paths of a service with every method, including unsupported ones."""
     return [Route(method, path) for path in _read_paths()[service] for method in METHODS]
 

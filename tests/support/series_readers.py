@@ -9,7 +9,7 @@ import recurring_ical_events
 from icalendar import Calendar
 
 from tests.support.caldav_servers import find_php
-from tests.support.other_fakes import install
+from tests.support.emulators import install
 
 HERE = Path(__file__).parent
 

@@ -1,12 +1,15 @@
 """Run functions in parallel threads."""
 
 import threading
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from threading import Barrier
+from typing import TypeVar
 
 
 @contextmanager
-def at_once(work: Iterable[Callable[[], object]], over: threading.Event) -> Iterator[None]:
+def run_in_threads(work: Iterable[Callable[[], object]], over: threading.Event) -> Iterator[None]:
     """Start each function in a thread. At the end of the context, set `over`, and wait for all threads."""
     threads = [threading.Thread(target=each) for each in work]
     for thread in threads:
@@ -17,3 +20,18 @@ def at_once(work: Iterable[Callable[[], object]], over: threading.Event) -> Iter
         over.set()
         for thread in threads:
             thread.join()
+
+
+R = TypeVar("R")
+
+
+def call_concurrently(calls: Sequence[Callable[[], R]]) -> list[R]:
+    """Call the functions at the same time, each in a thread, and return their results."""
+    start = Barrier(len(calls))
+
+    def run(call: Callable[[], R]) -> R:
+        start.wait()
+        return call()
+
+    with ThreadPoolExecutor(len(calls)) as threads:
+        return list(threads.map(run, calls))

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support import engine
+from tests.support import containers
 from tests.support.kubernetes import OVERLAYS, Cluster
 from tests.support.servers import HOST, Redis, System
 
@@ -20,7 +20,7 @@ exit 1
 @pytest.fixture(scope="package")
 def container_engine() -> None:
     """Skip a test that needs Docker where there is none."""
-    if reason := engine.why_none():
+    if reason := containers.get_unavailable_reason():
         pytest.skip(reason)
 
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.engine import FILE, Compose
-from tests.support.engine import SETTINGS as READ
+from tests.support.containers import FILE, Compose
+from tests.support.containers import SETTINGS as READ
 from tests.support.servers import ROOT
 
 MANUAL = (ROOT / "compose" / "README.md").read_text()

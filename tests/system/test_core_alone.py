@@ -14,7 +14,7 @@ import pytest
 import redis
 import requests
 
-from compose import run
+from compose.launcher import run
 from tests.support.commands import command
 from tests.support.problems import assert_problem
 from tests.support.servers import ROOT, Service

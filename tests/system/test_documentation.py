@@ -11,14 +11,22 @@ from pathlib import Path
 import pytest
 import redis
 
-from compose.run import REDIS, REDIS_PORT, SERVICES, variable
-from tests.support.documentation import PAGES, Step, differs, find_anchors, find_links, has_restart, read_session
+from compose.launcher.run import REDIS, REDIS_PORT, SERVICES, variable
+from tests.support.documentation import (
+    PAGES,
+    Step,
+    describe_difference,
+    find_anchors,
+    find_links,
+    has_restart,
+    parse_session,
+)
 from tests.support.servers import ROOT, System
 
-CODE = ["common/**/*.py", "*_service/**/*.py", "compose/*.py", "Makefile"]
+CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py", "Makefile"]
 READ = re.compile(r"""\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"|^([A-Z]+) \?=""", re.MULTILINE)
 SETTINGS_PAGE = ROOT / "compose" / "README.md"
-WITH_COMMANDS = [page for page in PAGES if any(isinstance(step, Step) for step in read_session(page))]
+WITH_COMMANDS = [page for page in PAGES if any(isinstance(step, Step) for step in parse_session(page))]
 # `make test` runs the examples of the main README only.
 README, *OTHERS = [page for page in WITH_COMMANDS if not has_restart(page)]
 
@@ -29,7 +37,7 @@ def test_examples_print_the_documented_output(page: Path, running: System) -> No
     with redis.Redis.from_url(running.redis_url) as connection:
         connection.flushdb()
 
-    follow([step for step in read_session(page) if isinstance(step, Step)], running, {})
+    follow([step for step in parse_session(page) if isinstance(step, Step)], running, {})
 
 
 @pytest.mark.long
@@ -38,7 +46,7 @@ def test_examples_print_the_documented_output(page: Path, running: System) -> No
 def test_examples_with_other_settings_print_the_documented_output(page: Path, tmp_path: Path) -> None:
     settings: dict[str, str] = {"DATA_DIR": str(tmp_path)}
     variables: dict[str, str] = {}
-    for is_restart, steps in groupby(read_session(page), key=lambda step: isinstance(step, dict)):
+    for is_restart, steps in groupby(parse_session(page), key=lambda step: isinstance(step, dict)):
         if is_restart:
             for changes in steps:
                 settings |= changes
@@ -51,7 +59,7 @@ def follow(steps: list[Step], system: System, variables: dict[str, str]) -> dict
     """Run the steps of a page, and return the variables that they have set."""
     for step in steps:
         printed, variables = run(step.commands, system, variables)
-        difference = differs(step, to_standard_ports(printed, system))
+        difference = describe_difference(step, to_standard_ports(printed, system))
         assert not difference, f"{step.commands}\n{difference}"
     return variables
 

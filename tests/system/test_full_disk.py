@@ -8,12 +8,12 @@ import pytest
 import redis
 import requests
 
-from tests.support import people
-from tests.support.clients import Clients, create_user
-from tests.support.engine import REDIS_IMAGE, docker
+from tests.support import factories
+from tests.support.containers import REDIS_IMAGE, docker
+from tests.support.load_clients import Clients, create_user
 from tests.support.problems import assert_problem
+from tests.support.redis_data import stored_emails
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
-from tests.support.stored import stored_emails
 
 pytestmark = pytest.mark.compose
 
@@ -88,4 +88,4 @@ def test_full_disk_refuses_writes_and_loses_none(disk: Disk) -> None:
         assert set(clients.answers) == {201, 503}
         with redis.Redis.from_url(disk.url) as client:
             stored = stored_emails(client)
-        assert set(map(people.email, clients.done)) <= stored
+        assert set(map(factories.email, clients.done)) <= stored

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.support.other_fakes import install, pip_install
+from tests.support.emulators import install, pip_install
 from tests.support.servers import ROOT, System
 
 pytestmark = pytest.mark.long

@@ -12,7 +12,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import requests
 
-from tests.support import people
+from tests.support import factories
 from tests.support.servers import System, eventually
 from user_service.contrib.calendars.sandbox.runner import CPU_SECONDS
 
@@ -81,8 +81,8 @@ def uploads(url: str, emails: list[str]) -> Iterator[list[str]]:
 
 
 def test_hostile_calendars_do_not_delay_other_requests(system: System) -> None:
-    asked = [people.store(system.users, f"asked{number}", *people.ALWAYS) for number in range(10)]
-    hostile = [people.store(system.users, name) for name in HOSTILE]
+    asked = [factories.create_user(system.users, f"asked{number}", *factories.ALWAYS) for number in range(10)]
+    hostile = [factories.create_user(system.users, name) for name in HOSTILE]
     query = "&".join(f"attendees={email}" for email in asked)
     week = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
 

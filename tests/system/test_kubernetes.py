@@ -9,7 +9,7 @@ import requests
 import yaml
 
 from common import __version__
-from compose.run import SERVICES, variable
+from compose.launcher.run import SERVICES, variable
 from tests.support.kubernetes import FIELDS, GATEWAY, PARTS, READER, REDIS, Cluster, Manifest, find_pod_names
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
 

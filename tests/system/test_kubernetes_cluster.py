@@ -13,9 +13,9 @@ from typing import Any, Self
 import pytest
 import requests
 
-from compose.run import SERVICES
+from compose.launcher.run import SERVICES
 from tests.support.certificates import create_server_context
-from tests.support.engine import REDIS_IMAGE
+from tests.support.containers import REDIS_IMAGE
 from tests.support.kubernetes import NAME, Cluster
 from tests.support.servers import ROOT, eventually
 

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 import requests
 
+from tests.support.factories import create_user
 from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.people import store
 from tests.support.provider import AUDIENCE, CLIENT_ID, Provider
 from tests.support.servers import ROOT, System, eventually
 from tests.system.test_calendars import FILE
@@ -25,7 +25,7 @@ def test_calendars_are_read_and_parts_restart(tmp_path: Path) -> None:
         env = {"GOOGLE_URL": google.url} | {f"GOOGLE_{name.upper()}": value for name, value in CLIENT.items()}
         with System(DATA_DIR=str(tmp_path), **MACOS, **env) as system:
             ann = Person()
-            ann.email = store(system.users, "ann", "monday 00-24")
+            ann.email = create_user(system.users, "ann", "monday 00-24")
             ann.put(system.users, "google")
             calendars = f"{system.users}/users/{ann.email}/calendars"
             kind = {"Content-Type": "text/calendar"}

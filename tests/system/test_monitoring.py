@@ -10,7 +10,7 @@ import requests
 import yaml
 
 from tests.support.debian import unpack
-from tests.support.servers import HOST, PATIENCE_SECONDS, ROOT, Redis, Server, Service, eventually, free_port
+from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Server, Service, eventually, free_port
 
 pytestmark = pytest.mark.long
 
@@ -41,7 +41,7 @@ class Prometheus(Server):
 
     def ask(self, path: str, **query: str) -> Any:
         """Return the data of an answer."""
-        return requests.get(f"{self.url}/api/v1/{path}", query, timeout=PATIENCE_SECONDS).json()["data"]
+        return requests.get(f"{self.url}/api/v1/{path}", query, timeout=TIMEOUT_SECONDS).json()["data"]
 
     def ready(self) -> bool:
         """Return whether it has scraped the service."""
@@ -67,7 +67,7 @@ def test_alerts_tell_what_is_wrong(redis: Redis, programs: Path, tmp_path: Path)
         with redis.client() as client:
             client.config_set("maxmemory", client.info("memory")["used_memory"] // 2)
         for _ in range(3):
-            assert requests.post(f"{users.url}/users", json=NEW_USER, timeout=PATIENCE_SECONDS).status_code == 503
+            assert requests.post(f"{users.url}/users", json=NEW_USER, timeout=TIMEOUT_SECONDS).status_code == 503
         eventually(lambda: {"RedisWarning", "RedisFillsUp"} <= prometheus.alerts(), "alerts about a full Redis")
 
         redis.stop()

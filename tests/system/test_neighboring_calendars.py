@@ -13,10 +13,10 @@ import requests
 from cryptography.fernet import Fernet
 
 from tests.support.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud, multistatus, response
-from tests.support.neighbour import answers
+from tests.support.factories import create_user
 from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.people import store
 from tests.support.servers import ROOT, Redis, Service
+from tests.support.stub_server import respond_with
 from tests.system.test_neighboring_releases import WITH_EVENTS, OldService, unpack
 
 pytestmark = pytest.mark.long
@@ -57,8 +57,8 @@ def test_readers_of_neighboring_releases_share_calendars(tmp_path: Path) -> None
         ]
         microsoft.add(NINE + 2 * HOUR, NINE + 3 * HOUR)
         event = EVENT.replace("20270302T09", f"{NINE:%Y%m%dT}13").replace("20270302T10", f"{NINE:%Y%m%dT}14")
-        report = next(asked for asked in nextcloud.says if asked.startswith("REPORT"))
-        nextcloud.says[report] = multistatus(
+        report = next(asked for asked in nextcloud.routes if asked.startswith("REPORT"))
+        nextcloud.routes[report] = multistatus(
             response("/1.ics", f"<C:calendar-data><![CDATA[{event}]]></C:calendar-data>")
         )
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
@@ -68,7 +68,7 @@ def test_readers_of_neighboring_releases_share_calendars(tmp_path: Path) -> None
         old = running.enter_context(OldService(release, "user-service", **env)).url
         new = running.enter_context(Service("user-service", **env)).url
         ann = Person()
-        ann.email = store(old, "ann", "monday 00-24")
+        ann.email = create_user(old, "ann", "monday 00-24")
         ann.put(old, "caldav", url=nextcloud.url, username=USERNAME, password=PASSWORD)
         ann.put(old, "google")
         ann.put(old, "microsoft")
@@ -89,7 +89,7 @@ def test_readers_of_neighboring_releases_share_calendars(tmp_path: Path) -> None
 
         # The first read after an upgrade may be a bad one.
         read(release, env)
-        nextcloud.says[report] = answers(b"", "403 Forbidden")
+        nextcloud.routes[report] = respond_with(b"", "403 Forbidden")
         requests.post(f"{new}/users/{ann.email}/calendars/caldav/refresh", timeout=30)
         read(ROOT, env)
         assert requests.get(f"{new}/users/{ann.email}/busy", timeout=30).json()["busy"] == expected

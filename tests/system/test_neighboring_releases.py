@@ -10,7 +10,7 @@ import pytest
 import requests
 
 from tests.support.commands import run
-from tests.support.people import store
+from tests.support.factories import create_user
 from tests.support.servers import ROOT, Redis, Service
 
 pytestmark = pytest.mark.long
@@ -86,7 +86,7 @@ def test_services_of_neighboring_releases_work_together(
 ) -> None:
     with ExitStack() as running:
         users, availability, suggestions = start(running, release, is_new, tmp_path)
-        group = [store(users, name, "monday 09-12", "tuesday 09:30-11") for name in ("ann", "bob")]
+        group = [create_user(users, name, "monday 09-12", "tuesday 09:30-11") for name in ("ann", "bob")]
         assert requests.put(f"{users}/users/{group[0]}/calendars/work", json=BUSY, timeout=30).status_code == 201
         question = {"attendees": group, "start": "2030-01-07", "end": "2030-01-09"}
 
@@ -116,7 +116,7 @@ def test_events_work_in_services_of_neighboring_releases(
     """Ann answers with her week, and is busy on Monday until 11:00. Ben would rather not come before 13:00."""
     with ExitStack() as running:
         users, availability, suggestions = start(running, with_events, is_new, tmp_path)
-        ann = store(users, "ann", "monday 09-12", timezone="Europe/Berlin")
+        ann = create_user(users, "ann", "monday 09-12", timezone="Europe/Berlin")
         assert requests.put(f"{users}/users/{ann}/calendars/work", json=BUSY, timeout=30).status_code == 201
         event = requests.post(f"{users}/events", json=LUNCH, timeout=30).json()["id"]
         hours = {"date": "2030-01-07", "end": "14:00"}
@@ -150,7 +150,7 @@ def test_series_work_in_services_of_neighboring_releases(
     window = {"start": "2030-01-07", "end": "2030-02-04", "repeat": "weekly", "limit": 9}
     with ExitStack() as running:
         users, _, suggestions = start(running, with_series, is_new, tmp_path)
-        group = [store(users, "ann", "tuesday 09-11"), store(users, "ben", "tuesday 10-12", "friday 10-12")]
+        group = [create_user(users, "ann", "tuesday 09-11"), create_user(users, "ben", "tuesday 10-12", "friday 10-12")]
         event = requests.post(f"{users}/events", json=lunch, timeout=30).json()
         address = f"{users}/events/{event['id']}"
         for name, begin, end in (("Ann", "10:00", "11:00"), ("Ben", "11:00", "14:00"), ("Cleo", "11:00", "14:00")):
@@ -175,7 +175,7 @@ def test_user_services_of_neighboring_releases_share_events(with_events: Path, t
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
         new = running.enter_context(Service("user-service", **env)).url
         old = running.enter_context(OldService(with_events, "user-service", **env)).url
-        people = {url: store(url, name, "monday 00-24") for url, name in ((new, "ann"), (old, "bob"))}
+        people = {url: create_user(url, name, "monday 00-24") for url, name in ((new, "ann"), (old, "bob"))}
         created = requests.post(f"{new}/events", json=LUNCH, timeout=30).json()
         path, key = f"/events/{created['id']}", {"Authorization": f"Bearer {created['key']}"}
         for url, email in people.items():
@@ -210,7 +210,7 @@ def test_people_are_busy_as_agreed_in_services_of_neighboring_releases(with_even
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
         new = running.enter_context(Service("user-service", **env)).url
         old = running.enter_context(OldService(with_events, "user-service", **env)).url
-        people = [store(new, name, "monday 00-24") for name in ("ann", "bob")]
+        people = [create_user(new, name, "monday 00-24") for name in ("ann", "bob")]
 
         def list_busy() -> list[int]:
             paths = [f"/users/{email}/busy?start=2030-01-07&end=2030-01-08" for email in people]
@@ -245,7 +245,7 @@ def test_later_meetings_that_the_earlier_release_forgets_keep_nobody_busy(
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
         new = running.enter_context(Service("user-service", **env)).url
         old = running.enter_context(OldService(with_events, "user-service", **env)).url
-        ann = store(new, "ann", "monday 00-24")
+        ann = create_user(new, "ann", "monday 00-24")
         created = requests.post(f"{new}/events", json=CHOIR, timeout=30).json()
         path, key = f"/events/{created['id']}", {"Authorization": f"Bearer {created['key']}"}
         requests.put(f"{new}{path}/people/ann", json={"email": ann}, timeout=30)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.servers import PATIENCE_SECONDS, Service
+from tests.support.servers import TIMEOUT_SECONDS, Service
 
 SAFE = {
     "PRODUCTION": "true",
@@ -26,7 +26,7 @@ def refusal(**settings: str) -> list[str]:
     """Return the lines that user-service prints instead of starting."""
     service = Service("user-service", None, **SAFE | settings).start()
     assert service.process
-    assert service.process.wait(PATIENCE_SECONDS) == 1
+    assert service.process.wait(TIMEOUT_SECONDS) == 1
     return service.log.splitlines()
 
 

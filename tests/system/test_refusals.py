@@ -11,8 +11,8 @@ from socket import create_server
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from compose import run
-from compose.run import check_ports, check_redis
+from compose.launcher import run
+from compose.launcher.run import check_ports, check_redis
 from tests.support import processes
 from tests.support.servers import HOST, ROOT, Redis, System, free_port
 
@@ -28,7 +28,7 @@ def refusal(**env: str) -> str:
     """Return the output of a system that does not start."""
     with closing(System(**env).start()) as system:
         assert system.wait() != 0
-        assert not processes.of(system)
+        assert not processes.list_commands(system)
         return system.log
 
 

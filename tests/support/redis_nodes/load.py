@@ -13,15 +13,15 @@ from typing import Any, NamedTuple, Self
 
 import requests
 
-from tests.support.threads import at_once
+from tests.support.threads import run_in_threads
 
 WRITERS = 4
-PATIENCE_SECONDS = 30
+TIMEOUT_SECONDS = 30
 PAUSE_SECONDS = 0.005
 PAGE = 1000
 
 
-class Question(NamedTuple):
+class Request(NamedTuple):
     """A request."""
 
     method: str
@@ -53,7 +53,7 @@ class Load:
     """
 
     def __init__(
-        self, url: str, *questions: Iterable[Question], is_chosen: Callable[[str], bool] = lambda email: True
+        self, url: str, *questions: Iterable[Request], is_chosen: Callable[[str], bool] = lambda email: True
     ) -> None:
         self.url = url
         self.is_chosen = is_chosen
@@ -69,7 +69,7 @@ class Load:
         """Run all clients until the context ends."""
         work = [partial(self._write, number) for number in range(WRITERS)]
         work += [partial(self._read, *pair) for pair in zip(self.questions, self.reads, strict=True)]
-        with at_once(work, self._over):
+        with run_in_threads(work, self._over):
             yield self
 
     @property
@@ -109,17 +109,17 @@ class Load:
                     return
                 if name % 2 and created:
                     email = chance.choice(created)
-                    answer = self._ask(session, Question("PATCH", f"/users/{email}", {"name": f"{name}"}))
+                    answer = self._ask(session, Request("PATCH", f"/users/{email}", {"name": f"{name}"}))
                 else:
                     email = next(emails)
-                    answer = self._ask(session, Question("POST", "/users", {"email": email, "name": f"{name}"}))
+                    answer = self._ask(session, Request("POST", "/users", {"email": email, "name": f"{name}"}))
                     created += [email] if answer.status_code == 201 else []
                 self.writes.append(Write(email, name, answer.status_code, time.monotonic()))
                 if answer.status_code == 503:
                     self.refusals[answer.json()["detail"]] += 1
                     self.unannounced += "Retry-After" not in answer.headers
 
-    def _read(self, questions: list[Question], reads: list[Read]) -> None:
+    def _read(self, questions: list[Request], reads: list[Read]) -> None:
         with requests.Session() as session:
             for question in cycle(questions):
                 if self._over.wait(PAUSE_SECONDS):
@@ -132,13 +132,13 @@ class Load:
         path: str | None = f"/users?limit={PAGE}"
         with requests.Session() as session:
             while path:
-                answer = self._ask(session, Question("GET", path))
+                answer = self._ask(session, Request("GET", path))
                 assert answer.status_code == 200, answer.text
                 page = answer.json()
                 yield from ((user["email"], int(user["name"])) for user in page["results"] if user["name"].isdecimal())
                 path = page["next"] and page["next"].removeprefix(self.url)
 
-    def _ask(self, session: requests.Session, question: Question) -> requests.Response:
+    def _ask(self, session: requests.Session, question: Request) -> requests.Response:
         method, path, body = question
         options: dict[str, Any] = {} if body is None else {"json": body}
-        return session.request(method, self.url + path, timeout=PATIENCE_SECONDS, **options)
+        return session.request(method, self.url + path, timeout=TIMEOUT_SECONDS, **options)

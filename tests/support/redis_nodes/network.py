@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Self
 
-from tests.support.servers import HOST, PATIENCE_SECONDS, free_port
+from tests.support.servers import HOST, TIMEOUT_SECONDS, free_port
 
 CHUNK_BYTES = 65536
 
@@ -63,7 +63,7 @@ class Network:
         self._loop.close()
 
     def _run(self, work: Coroutine[Any, Any, None]) -> None:
-        asyncio.run_coroutine_threadsafe(work, self._loop).result(PATIENCE_SECONDS)
+        asyncio.run_coroutine_threadsafe(work, self._loop).result(TIMEOUT_SECONDS)
 
     async def _listen(self, port: int, destination: Destination) -> None:
         self._servers.append(await asyncio.start_server(partial(self._accept, destination), HOST, port))

@@ -6,7 +6,7 @@ from zlib import crc32
 
 import pytest
 
-from tests.support import people
+from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.node import DataNode
 from tests.support.redis_nodes.nodes import Nodes
@@ -92,7 +92,7 @@ def users(nodes: Nodes) -> Iterator[Service]:
 @pytest.fixture(scope="package")
 def stored(users: Service) -> list[str]:
     """Store people in all buckets, and return their emails."""
-    return [people.store(users.url, email.partition("@")[0]) for email in people.emails(150)]
+    return [factories.create_user(users.url, email.partition("@")[0]) for email in factories.emails(150)]
 
 
 @pytest.fixture(scope="package")

@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 import requests
 
-from tests.support import people
+from tests.support import factories
 from tests.support.problems import assert_problem
 from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.nodes import Nodes
@@ -36,7 +36,7 @@ def test_every_accepted_calendar_is_read_after_the_loss_of_a_master(nodes: Nodes
     nodes.wait_until_healthy()
     master = nodes.master_of(KEY)
     names = [f"{engine}{number:02}" for number in range(COUNT)]
-    paths = [f"{users.url}/users/{people.store(users.url, name)}/calendars/work" for name in names]
+    paths = [f"{users.url}/users/{factories.create_user(users.url, name)}/calendars/work" for name in names]
     env = nodes.env | {"REDIS_REPLICAS": "1"}
     with Reader(env.pop("REDIS_URL"), **env), requests.Session() as session:
         assert all(upload(session, path) for path in paths[: COUNT // 2])
@@ -55,7 +55,7 @@ def test_a_service_that_starts_with_unreachable_buckets_serves_others(cluster: C
     master = cluster.master_of(KEY)
     (replica,) = cluster.replicas_of(master)
     names = [f"late{number:02}" for number in range(COUNT)]
-    elsewhere = [name for name in names if cluster.master_of(key_of(people.email(name))) is not master]
+    elsewhere = [name for name in names if cluster.master_of(key_of(factories.email(name))) is not master]
     there = next(name for name in names if name not in elsewhere)
     with (
         cluster.frozen(master),
@@ -65,11 +65,13 @@ def test_a_service_that_starts_with_unreachable_buckets_serves_others(cluster: C
         requests.Session() as session,
     ):
         # Each process first has to find the nodes that answer.
-        nobody = f"{users.url}/users/{people.email(elsewhere[0])}"
+        nobody = f"{users.url}/users/{factories.email(elsewhere[0])}"
         eventually(lambda: session.get(nobody, timeout=TIMEOUT_SECONDS).status_code == 404, "an answer")
-        paths = [f"{users.url}/users/{people.store(users.url, name)}/calendars/work" for name in elsewhere[:FEW]]
+        paths = [
+            f"{users.url}/users/{factories.create_user(users.url, name)}/calendars/work" for name in elsewhere[:FEW]
+        ]
         assert all(upload(session, path) for path in paths)
         for path in paths:
             eventually(partial(is_read, session, path), "a calendar that is read")
-        assert_problem(session.get(f"{users.url}/users/{people.email(there)}", timeout=TIMEOUT_SECONDS), 503)
+        assert_problem(session.get(f"{users.url}/users/{factories.email(there)}", timeout=TIMEOUT_SECONDS), 503)
     cluster.wait_until_healthy()

@@ -3,7 +3,7 @@
 import pytest
 import requests
 
-from tests.support import people
+from tests.support import factories
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.servers import Service
 
@@ -16,7 +16,7 @@ SLOT = {"start": "2030-01-07T12:00:00Z", "end": "2030-01-07T13:00:00Z"}
 def test_events_work_on_all_nodes(nodes: Nodes) -> None:
     nodes.wait_until_healthy()
     with Service("user-service", None, **nodes.env, REDIS_REPLICAS="1") as users:
-        ann = people.store(users.url, "ann-of-events", "monday 09-17")
+        ann = factories.create_user(users.url, "ann-of-events", "monday 09-17")
         for _ in range(12):
             created = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()
             path, key = f"{users.url}/events/{created['id']}", {"Authorization": f"Bearer {created['key']}"}

@@ -6,7 +6,7 @@ from urllib.parse import quote
 import pytest
 import requests
 
-from tests.support import people
+from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.node import PASSWORD, USER
 from tests.support.redis_nodes.nodes import Nodes
@@ -46,7 +46,7 @@ def test_a_single_redis_can_need_a_user_a_password_and_tls() -> None:
         who = f"{USER}:{quote(PASSWORD, safe='')}"
         url = f"rediss://{who}@{HOST}:{nodes.master_of('').port}/0"
         with Service("user-service", None, **nodes.env | {"REDIS_URL": url}) as users:
-            people.store(users.url, "ann")
+            factories.create_user(users.url, "ann")
 
             assert users.is_healthy()
-            assert requests.get(f"{users.url}/users/{people.email('ann')}", timeout=30).status_code == 200
+            assert requests.get(f"{users.url}/users/{factories.email('ann')}", timeout=30).status_code == 200

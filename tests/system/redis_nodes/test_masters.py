@@ -6,9 +6,9 @@ from contextlib import AbstractContextManager, ExitStack
 
 import pytest
 
-from tests.support import people
+from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.load import Load, Question
+from tests.support.redis_nodes.load import Load, Request
 from tests.support.redis_nodes.node import DataNode
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import RedisWithSentinels
@@ -31,8 +31,8 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
     nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[Row], fault: str
 ) -> None:
     master, is_concerned = choose_master(nodes, stored)
-    there = [Question("GET", f"/users/{email}") for email in stored if is_concerned(email)]
-    elsewhere = [Question("GET", f"/users/{email}") for email in stored if not is_concerned(email)]
+    there = [Request("GET", f"/users/{email}") for email in stored if is_concerned(email)]
+    elsewhere = [Request("GET", f"/users/{email}") for email in stored if not is_concerned(email)]
     with Load(users.url, there, *[elsewhere] if elsewhere else []).running() as load:
         eventually(lambda: load.count_since(0, is_concerned) > WRITES, "writes")
         with FAULTS[fault](nodes, master):
@@ -60,9 +60,11 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
 def test_people_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> None:
     cluster.wait_until_healthy()
     master = cluster.master_of(KEY)
-    emails = [email for email in people.emails(150) if cluster.master_of(key_of(email)) is not master]
+    emails = [email for email in factories.emails(150) if cluster.master_of(key_of(email)) is not master]
     with Service("user-service", None, **cluster.env) as users, ExitStack() as frozen:
-        elsewhere = [Question("GET", f"/users/{people.store(users.url, email.partition('@')[0])}") for email in emails]
+        elsewhere = [
+            Request("GET", f"/users/{factories.create_user(users.url, email.partition('@')[0])}") for email in emails
+        ]
         for node in (master, *cluster.replicas_of(master)):
             frozen.enter_context(cluster.frozen(node))
         with Load(users.url, elsewhere).running() as load:

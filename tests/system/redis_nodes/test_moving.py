@@ -6,7 +6,7 @@ from collections.abc import Callable
 import pytest
 import requests
 
-from tests.support import people
+from tests.support import factories
 from tests.support.commands import run
 from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.nodes import Nodes
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.nodes
 def test_all_users_are_copied_between_nodes_of_the_same_kind(engine: Callable[[], Nodes]) -> None:
     with engine() as here, engine() as there:
         with Service("user-service", None, **here.env) as users:
-            emails = [people.store(users.url, email.partition("@")[0]) for email in people.emails(20)]
+            emails = [factories.create_user(users.url, email.partition("@")[0]) for email in factories.emails(20)]
 
             moved = run("user_service", "migrate_store", "--to", there.url, "--json", **here.env)
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support import people
+from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.load import Load, Question
+from tests.support.redis_nodes.load import Load, Request
 from tests.support.servers import Service, eventually
 from tests.system.redis_nodes.conftest import KEY, key_of
 
@@ -28,10 +28,10 @@ def test_no_request_fails_while_a_slot_moves(cluster: Cluster, how: str) -> None
     cluster.wait_until_healthy()
     names = (f"{how}-{number}" for number in range(4000))
     with Service("user-service", None, **cluster.env, REDIS_REPLICAS="1") as users:
-        emails = [people.store(users.url, name) for name in names if is_in_the_slot(people.email(name))]
-        one_by_one = [Question("GET", f"/users/{email}") for email in emails]
-        at_once = [Question("POST", "/users/availability/query", {"emails": emails})]
-        pages = [Question("GET", "/users?limit=100")]
+        emails = [factories.create_user(users.url, name) for name in names if is_in_the_slot(factories.email(name))]
+        one_by_one = [Request("GET", f"/users/{email}") for email in emails]
+        at_once = [Request("POST", "/users/availability/query", {"emails": emails})]
+        pages = [Request("GET", "/users?limit=100")]
         with Load(users.url, one_by_one, at_once, pages, is_chosen=is_in_the_slot).running() as load:
             for _ in range(COUNT):
                 wait_for_writes(load)

@@ -3,8 +3,8 @@
 import pytest
 import requests
 
+from tests.support.metrics import sample
 from tests.support.redis_nodes.cluster import Cluster
-from tests.support.scrape import sample
 from tests.support.servers import Service
 
 pytestmark = pytest.mark.nodes

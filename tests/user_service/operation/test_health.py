@@ -7,9 +7,9 @@ import pytest
 import requests
 
 from common import __version__
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Redis, Service, eventually
-from tests.support.user_checks import NEVER, interval
+from tests.support.user_data import NEVER, interval
 
 ANN = "/users/ann@example.org"
 USER, PASSWORD = "w2meet", "s3cret"
@@ -128,7 +128,7 @@ def test_a_frozen_redis_is_reported_after_the_time_for_it(redis: Redis) -> None:
 def test_invalid_input_returns_400_even_without_redis(service: Service, redis: Redis) -> None:
     redis.stop(signal.SIGKILL)
 
-    assert faults(send(service, "PATCH", ANN, {"name": ""})) == [("name", "blank")]
+    assert get_field_errors(send(service, "PATCH", ANN, {"name": ""})) == [("name", "blank")]
     assert_problem(send(service, "GET", "/nothing"), 404, code="not-found")
 
 

@@ -12,8 +12,8 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, faults
-from tests.support.scrape import labels, sample, samples
+from tests.support.metrics import labels, sample, samples
+from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import HOST, Service, eventually, free_port
 
 ROUTE = "/users/<path:email>"
@@ -134,4 +134,4 @@ def test_prometheus_gets_its_text_format(client: APIClient, accept: str) -> None
 
 def test_invalid_requests_return_problem_documents(client: APIClient) -> None:
     assert_problem(client.post("/metrics"), 405, code="method-not-allowed")
-    assert faults(client.get("/metrics?name=w2meet")) == [("name", "unknown")]
+    assert get_field_errors(client.get("/metrics?name=w2meet")) == [("name", "unknown")]

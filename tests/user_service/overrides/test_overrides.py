@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 
 OVERRIDES = "/users/ann@example.org/overrides"
 EVE = f"{OVERRIDES}/2026-12-24"
@@ -98,12 +98,12 @@ BAD_DATES = [
 
 @pytest.mark.parametrize("day", BAD_DATES)
 def test_invalid_dates_return_400(client: APIClient, ann: dict[str, Any], day: str) -> None:
-    assert faults(put(client, f"{OVERRIDES}/{day}", MORNING)) == [("date", "invalid_date")]
-    assert faults(client.delete(f"{OVERRIDES}/{day}")) == [("date", "invalid_date")]
-    assert faults(client.get(f"{OVERRIDES}?from={day}")) == [("from", "invalid_date")]
-    assert faults(client.delete(f"{OVERRIDES}?from=2026-01-01&to={day}")) == [("to", "invalid_date")]
+    assert get_field_errors(put(client, f"{OVERRIDES}/{day}", MORNING)) == [("date", "invalid_date")]
+    assert get_field_errors(client.delete(f"{OVERRIDES}/{day}")) == [("date", "invalid_date")]
+    assert get_field_errors(client.get(f"{OVERRIDES}?from={day}")) == [("from", "invalid_date")]
+    assert get_field_errors(client.delete(f"{OVERRIDES}?from=2026-01-01&to={day}")) == [("to", "invalid_date")]
     body = {"from": day, "to": "2026-12-24"} | AWAY
-    assert faults(client.post(OVERRIDES, body, format="json")) == [("from", "invalid_date")]
+    assert get_field_errors(client.post(OVERRIDES, body, format="json")) == [("from", "invalid_date")]
     assert dates(client) == []
 
 
@@ -125,7 +125,7 @@ BAD_BODIES: list[tuple[Any, tuple[str, str]]] = [
 def test_invalid_input_changes_nothing(
     client: APIClient, ann: dict[str, Any], body: dict[str, Any], fault: tuple[str, str]
 ) -> None:
-    assert faults(put(client, EVE, body)) == [fault]
+    assert get_field_errors(put(client, EVE, body)) == [fault]
     assert dates(client) == []
 
 
@@ -141,7 +141,7 @@ def test_invalid_input_changes_nothing(
 def test_a_range_needs_both_ends_in_order(
     client: APIClient, ann: dict[str, Any], bounds: dict[str, str], fault: tuple[str, str]
 ) -> None:
-    assert faults(client.post(OVERRIDES, bounds | AWAY, format="json")) == [fault]
+    assert get_field_errors(client.post(OVERRIDES, bounds | AWAY, format="json")) == [fault]
     assert dates(client) == []
 
 

@@ -8,7 +8,8 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.problems import assert_problem
-from tests.support.user_checks import NEVER, at_once, grid, interval
+from tests.support.threads import call_concurrently
+from tests.support.user_data import NEVER, grid, interval
 
 ANN = "/users/ann@example.org"
 WEEK = f"{ANN}/availability"
@@ -211,7 +212,7 @@ def test_parallel_changes_of_one_version_succeed_once(client: APIClient, ann: di
         answer = APIClient().put(WEEK, {"grid": grid((6, hour))}, format="json", HTTP_IF_MATCH=tag)
         return answer.status_code, hour
 
-    answers = at_once([partial(put, hour) for hour in range(8)])
+    answers = call_concurrently([partial(put, hour) for hour in range(8)])
 
     assert sorted(status for status, _ in answers) == [200] + [412] * 7
     winner = next(hour for status, hour in answers if status == 200)

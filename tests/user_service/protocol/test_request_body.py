@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from tests.support.problems import MEMBERS
+from tests.support.problems import REQUIRED_MEMBERS
 from tests.support.servers import HOST, Service
 
 BODY_SECONDS = 0.5
@@ -77,7 +77,7 @@ def assert_problem_sent(answer: bytes, status: int, detail: str) -> None:
     assert statuses(answer) == [status]
     assert b"\r\nContent-Type: application/problem+json\r\n" in answer
     problem = content(answer)
-    assert problem.keys() == MEMBERS
+    assert problem.keys() == REQUIRED_MEMBERS
     assert detail in problem["detail"]
 
 

@@ -8,8 +8,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, faults
-from tests.support.user_checks import NEVER, at_once, grid, interval
+from tests.support.problems import assert_problem, get_field_errors
+from tests.support.threads import call_concurrently
+from tests.support.user_data import NEVER, grid, interval
 
 ANN = {"email": "ann@example.org", "name": "Ann"}
 
@@ -70,7 +71,7 @@ def test_parallel_requests_create_a_user_once() -> None:
         answer = APIClient().post("/users", ANN | {"name": name}, format="json")
         return answer.status_code, name
 
-    answers = at_once([partial(create, name) for name in "abcdefgh"])
+    answers = call_concurrently([partial(create, name) for name in "abcdefgh"])
 
     assert sorted(status for status, _ in answers) == [201] + [409] * 7
     winner = next(name for status, name in answers if status == 201)
@@ -92,12 +93,12 @@ def test_a_deleted_email_can_be_used_again(client: APIClient, ann: dict[str, Any
 def test_values_are_not_converted_to_another_type(client: APIClient, field: str, wrong: object) -> None:
     answer = client.post("/users", ANN | {field: wrong}, format="json")
 
-    assert {path.split(".")[0] for path, _ in faults(answer)} == {field}
+    assert {path.split(".")[0] for path, _ in get_field_errors(answer)} == {field}
     assert nobody_is_stored(client)
 
 
 def test_a_missing_body_lists_the_required_fields(client: APIClient) -> None:
-    assert faults(client.post("/users")) == [("email", "required"), ("name", "required")]
+    assert get_field_errors(client.post("/users")) == [("email", "required"), ("name", "required")]
 
 
 def test_all_errors_are_reported_with_their_fields(client: APIClient) -> None:
@@ -116,7 +117,7 @@ def test_all_errors_are_reported_with_their_fields(client: APIClient) -> None:
 
     answer = client.post("/users", body, format="json")
 
-    assert faults(answer) == [
+    assert get_field_errors(answer) == [
         ("availability", "one_of"),
         ("availability.colour", "unknown"),
         ("availability.grid[0][0]", "invalid_grid"),

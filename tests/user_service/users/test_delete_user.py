@@ -6,7 +6,7 @@ import django_redis
 from rest_framework.test import APIClient
 
 from tests.support.problems import assert_problem
-from tests.support.user_checks import at_once
+from tests.support.threads import call_concurrently
 from user_service.store import keys
 
 ANN = "/users/ann@example.org"
@@ -42,6 +42,6 @@ def test_other_users_stay(client: APIClient, ann: dict[str, Any]) -> None:
 
 
 def test_parallel_deletes_succeed_once(ann: dict[str, Any]) -> None:
-    answers = at_once([lambda: APIClient().delete(ANN).status_code for _ in range(8)])
+    answers = call_concurrently([lambda: APIClient().delete(ANN).status_code for _ in range(8)])
 
     assert sorted(answers) == [204] + [404] * 7

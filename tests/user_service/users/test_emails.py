@@ -9,32 +9,32 @@ from rest_framework.test import APIClient
 
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
-from tests.support.user_checks import NEVER, ODD_EMAILS, path_of
+from tests.support.user_data import NEVER, UNUSUAL_EMAILS, user_path
 
 
 def test_the_odd_emails_are_valid_and_one_has_the_maximum_length() -> None:
-    assert max(map(len, ODD_EMAILS)) == 254
+    assert max(map(len, UNUSUAL_EMAILS)) == 254
 
 
-@pytest.mark.parametrize("email", ODD_EMAILS)
+@pytest.mark.parametrize("email", UNUSUAL_EMAILS)
 def test_every_call_works_with_odd_emails(client: APIClient, email: str) -> None:
     created = client.post("/users", {"email": email, "name": "Somebody"}, format="json")
 
     assert created.status_code == 201
     assert created.json()["email"] == email
     assert created["Location"].isascii()
-    for path in (created["Location"], path_of(email)):
+    for path in (created["Location"], user_path(email)):
         assert client.get(path).json() == created.json()
-    assert client.patch(path_of(email), {"name": "Ann"}, format="json").json()["name"] == "Ann"
-    assert client.put(f"{path_of(email)}/availability", {"grid": [[1] * 24] * 7}, format="json").status_code == 200
-    assert client.get(f"{path_of(email)}/availability").json()["email"] == email
+    assert client.patch(user_path(email), {"name": "Ann"}, format="json").json()["name"] == "Ann"
+    assert client.put(f"{user_path(email)}/availability", {"grid": [[1] * 24] * 7}, format="json").status_code == 200
+    assert client.get(f"{user_path(email)}/availability").json()["email"] == email
     assert client.get(f"/users/availability?email={quote(email, safe='')}").json()["results"]
     assert client.delete(created["Location"]).status_code == 204
-    assert client.get(path_of(email)).status_code == 404
+    assert client.get(user_path(email)).status_code == 404
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("email", ODD_EMAILS)
+@pytest.mark.parametrize("email", UNUSUAL_EMAILS)
 def test_odd_emails_work_over_http(server: Service, email: str) -> None:
     def send(method: str, path: str, body: Any = None) -> requests.Response:
         return requests.request(method, server.url + path, json=body, timeout=30)
@@ -43,15 +43,15 @@ def test_odd_emails_work_over_http(server: Service, email: str) -> None:
 
     assert created.status_code == 201
     location = created.headers["Location"]
-    assert send("GET", location).json() == send("GET", path_of(email)).json() == created.json()
-    assert send("PATCH", path_of(email), {"name": "Ann"}).json()["name"] == "Ann"
+    assert send("GET", location).json() == send("GET", user_path(email)).json() == created.json()
+    assert send("PATCH", user_path(email), {"name": "Ann"}).json()["name"] == "Ann"
     assert send("PUT", f"{location}/availability", {"grid": NEVER}).json()["grid"] == NEVER
-    assert send("GET", f"{path_of(email)}/availability").json()["email"] == email
+    assert send("GET", f"{user_path(email)}/availability").json()["email"] == email
     assert send("GET", f"/users/availability?email={quote(email, safe='')}").json()["results"]
     assert send("POST", "/users/availability/query", {"emails": [email]}).json()["unknown"] == []
     assert send("GET", "/users?limit=1").json()["results"][0]["email"] == email
     assert send("DELETE", location).status_code == 204
-    assert send("GET", path_of(email)).status_code == 404
+    assert send("GET", user_path(email)).status_code == 404
 
 
 SPELLINGS = ["A@Exämple.org", "a@xn--exmple-cua.org", "a@exa\u0308mple.org", "a@\uff45\uff58ämple\uff0eorg"]
@@ -66,10 +66,10 @@ def test_all_spellings_of_an_email_are_one_user(client: APIClient, created: str)
         assert_problem(
             client.post("/users", {"email": spelling, "name": "Eve"}, format="json"), 409, code="email-taken"
         )
-        assert client.get(path_of(spelling)).json() == user
+        assert client.get(user_path(spelling)).json() == user
     weeks = client.get("/users/availability", {"email": SPELLINGS}).json()
     assert [week["email"] for week in weeks["results"]] == [user["email"]]
-    assert client.delete(path_of(SPELLINGS[1])).status_code == 204
+    assert client.delete(user_path(SPELLINGS[1])).status_code == 204
     assert client.get("/users").json()["results"] == []
 
 

@@ -9,8 +9,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import faults
-from tests.support.user_checks import ODD_EMAILS, at_once
+from tests.support.problems import get_field_errors
+from tests.support.threads import call_concurrently
+from tests.support.user_data import UNUSUAL_EMAILS
 from user_service.store import keys, users
 
 Add = Callable[..., dict[str, Any]]
@@ -78,10 +79,10 @@ def test_a_page_has_100_users_by_default(client: APIClient, add: Add) -> None:
 
 
 def test_odd_emails_are_ordered_by_code_point(client: APIClient, add: Add) -> None:
-    for email in ODD_EMAILS:
+    for email in UNUSUAL_EMAILS:
         add(email)
 
-    assert walk(client, "/users?limit=1") == sorted(ODD_EMAILS)
+    assert walk(client, "/users?limit=1") == sorted(UNUSUAL_EMAILS)
 
 
 def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, add: Add) -> None:
@@ -95,7 +96,7 @@ def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, 
             assert churner.delete(f"/users/{email}").status_code == 204
         return []
 
-    walks = at_once([create_and_delete, *[lambda: walk(APIClient(), "/users?limit=2") for _ in range(3)]])
+    walks = call_concurrently([create_and_delete, *[lambda: walk(APIClient(), "/users?limit=2") for _ in range(3)]])
 
     for found in walks[1:]:
         assert [email for email in found if "guest" not in email] == staying
@@ -131,14 +132,14 @@ def test_a_page_takes_two_round_trips_to_redis(
 
 @pytest.mark.parametrize("limit", ["0", "-1", "1001", "ten", "1.0", "1e2", "0x10", "", "٣", "9" * 20, "9" * 5000])
 def test_limit_is_1_to_1000(client: APIClient, limit: str) -> None:
-    assert [field for field, _ in faults(client.get("/users", {"limit": limit}))] == ["limit"]
+    assert [field for field, _ in get_field_errors(client.get("/users", {"limit": limit}))] == ["limit"]
 
 
 @pytest.mark.parametrize(
     "cursor", ["", "!", "ann@example.org", "YQ", "YQ=", "=", "a b", "ü", base64.b64encode(b"\xff").decode(), "AA=="]
 )
 def test_an_invalid_cursor_returns_400(client: APIClient, cursor: str) -> None:
-    assert [field for field, _ in faults(client.get("/users", {"cursor": cursor}))] == ["cursor"]
+    assert [field for field, _ in get_field_errors(client.get("/users", {"cursor": cursor}))] == ["cursor"]
 
 
 @pytest.mark.parametrize("beyond", ["\x7f", "[", "(", "+", "-", "~" * 10_000, "\N{SNOWMAN}"])
@@ -153,7 +154,7 @@ def test_any_valid_cursor_starts_a_page(client: APIClient, add: Add, beyond: str
 def test_all_errors_of_a_query_are_reported(client: APIClient) -> None:
     answer = client.get("/users?limit=0&cursor=!&offset=10")
 
-    assert faults(answer) == [("cursor", "invalid"), ("limit", "min_value"), ("offset", "unknown")]
+    assert get_field_errors(answer) == [("cursor", "invalid"), ("limit", "min_value"), ("offset", "unknown")]
 
 
 def emails_in_one_bucket(prefix: str, number: int) -> list[str]:

@@ -8,7 +8,7 @@ import django_redis
 import pytest
 
 from common.api.exceptions import ServiceUnavailable
-from tests.support.stored import unwritable
+from tests.support.redis_data import unwritable
 from user_service.store import tokens, users
 from user_service.store.tokens import Token
 

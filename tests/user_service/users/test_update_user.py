@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 
 ANN = "/users/ann@example.org"
 
@@ -59,5 +59,5 @@ def test_unknown_users_return_404_and_are_not_created(client: APIClient) -> None
 def test_all_errors_are_reported(client: APIClient, ann: dict[str, Any]) -> None:
     answer = client.patch(ANN, {"name": "", "timezone": "Mars", "email": "b@example.org"}, format="json")
 
-    assert [field for field, _ in faults(answer)] == ["email", "name", "timezone"]
+    assert [field for field, _ in get_field_errors(answer)] == ["email", "name", "timezone"]
     assert client.get(ANN).json() == ann

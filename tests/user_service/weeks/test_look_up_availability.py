@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import faults
+from tests.support.problems import get_field_errors
 
 PATH = "/users/availability"
 Add = Callable[..., dict[str, Any]]
@@ -42,7 +42,7 @@ def test_50_emails_work_and_51_return_400(client: APIClient) -> None:
     emails = [f"{number}@example.org" for number in range(51)]
 
     assert client.get(PATH, {"email": emails[:50]}).json()["unknown"] == sorted(emails[:50])
-    assert faults(client.get(PATH, {"email": emails})) == [("email", "max_length")]
+    assert get_field_errors(client.get(PATH, {"email": emails})) == [("email", "max_length")]
 
 
 def test_50_users_take_one_round_trip_to_redis(
@@ -57,4 +57,4 @@ def test_50_users_take_one_round_trip_to_redis(
 
 @pytest.mark.parametrize("query", ["", "?", "?email"])
 def test_at_least_one_email_is_required(client: APIClient, query: str) -> None:
-    assert [field.split("[")[0] for field, _ in faults(client.get(PATH + query))] == ["email"]
+    assert [field.split("[")[0] for field, _ in get_field_errors(client.get(PATH + query))] == ["email"]

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import faults
-from tests.support.user_checks import grid
+from tests.support.problems import get_field_errors
+from tests.support.user_data import grid
 
 PATH = "/users/availability/query"
 Add = Callable[..., dict[str, Any]]
@@ -72,7 +72,7 @@ def test_10000_users_take_two_round_trips_to_redis(
 def test_10001_emails_return_400_but_duplicates_do_not_count(client: APIClient) -> None:
     emails = [f"{number}@example.org" for number in range(10_001)]
 
-    assert faults(query(client, *emails)) == [("emails", "max_length")]
+    assert get_field_errors(query(client, *emails)) == [("emails", "max_length")]
     assert query(client, *emails[:10_000], emails[0]).status_code == 200
 
 
@@ -80,7 +80,7 @@ def test_10001_emails_return_400_but_duplicates_do_not_count(client: APIClient) 
 def test_at_least_one_email_is_required(client: APIClient, emails: object) -> None:
     answer = client.post(PATH, {"emails": emails}, format="json")
 
-    assert [field for field, _ in faults(answer)] == ["emails"]
+    assert [field for field, _ in get_field_errors(answer)] == ["emails"]
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from typing import Any
 from rest_framework.test import APIClient
 
 from tests.support.problems import assert_problem
-from tests.support.user_checks import grid, interval
+from tests.support.user_data import grid, interval
 
 WEEK = "/users/ann@example.org/availability"
 

@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from rest_framework.test import APIClient
 
 from common.domain.week import DAYS
-from tests.support.problems import assert_problem, faults
-from tests.support.user_checks import NEVER, grid, interval
+from tests.support.problems import assert_problem, get_field_errors
+from tests.support.user_data import NEVER, grid, interval
 
 ANN = "/users/ann@example.org"
 WEEK = f"{ANN}/availability"
@@ -133,7 +133,7 @@ def test_up_to_1000_intervals_are_merged(client: APIClient, ann: dict[str, Any])
     one = interval("monday", "09:00", "10:00")
 
     assert put(client, {"intervals": [one] * 1000}).json()["intervals"] == [one]
-    assert faults(put(client, {"intervals": [one] * 1001})) == [("intervals", "max_length")]
+    assert get_field_errors(put(client, {"intervals": [one] * 1001})) == [("intervals", "max_length")]
 
 
 def test_at_most_200_errors_are_looked_for(client: APIClient, ann: dict[str, Any]) -> None:
@@ -142,7 +142,7 @@ def test_at_most_200_errors_are_looked_for(client: APIClient, ann: dict[str, Any
     began = time.process_time()
     answer = put(client, {"intervals": [strange] * 1000})
 
-    assert len(faults(answer)) == 200
+    assert len(get_field_errors(answer)) == 200
     assert time.process_time() - began < 10  # looking for all takes longer
 
 
@@ -150,7 +150,7 @@ def test_at_most_200_errors_are_looked_for(client: APIClient, ann: dict[str, Any
 def test_grid_and_intervals_exclude_each_other(client: APIClient, ann: dict[str, Any], body: dict[str, Any]) -> None:
     before = client.get(WEEK).json()
 
-    assert ("", "one_of") in faults(put(client, body))
+    assert ("", "one_of") in get_field_errors(put(client, body))
 
     assert client.get(WEEK).json() == before
 
@@ -159,7 +159,7 @@ def test_grid_and_intervals_exclude_each_other(client: APIClient, ann: dict[str,
 def test_an_interval_over_midnight_gets_a_hint(client: APIClient, ann: dict[str, Any], start: str, end: str) -> None:
     answer = put(client, {"intervals": [interval("friday", start, end)]})
 
-    assert faults(answer) == [("intervals[0].end", "invalid_interval")]
+    assert get_field_errors(answer) == [("intervals[0].end", "invalid_interval")]
     (error,) = answer.json()["errors"]
     assert "For a night, send two intervals" in error["message"]
     assert "24:00" in error["message"]
@@ -169,7 +169,7 @@ def test_an_interval_over_midnight_gets_a_hint(client: APIClient, ann: dict[str,
 def test_empty_intervals_are_refused(client: APIClient, ann: dict[str, Any], hour: str) -> None:
     answer = put(client, {"intervals": [interval("friday", hour, hour)]})
 
-    assert faults(answer) == [("intervals[0].end", "invalid_interval")]
+    assert get_field_errors(answer) == [("intervals[0].end", "invalid_interval")]
 
 
 @pytest.mark.parametrize(
@@ -178,7 +178,7 @@ def test_empty_intervals_are_refused(client: APIClient, ann: dict[str, Any], hou
 def test_times_are_quarters_of_an_hour(client: APIClient, ann: dict[str, Any], time: object) -> None:
     answer = put(client, {"intervals": [interval("monday", "00:00", "24:00") | {at: time} for at in ("start", "end")]})
 
-    assert [told for told, _ in faults(answer)] == ["intervals[0].start", "intervals[1].end"]
+    assert [told for told, _ in get_field_errors(answer)] == ["intervals[0].start", "intervals[1].end"]
 
 
 def test_unknown_users_return_404_and_are_not_created(client: APIClient) -> None:

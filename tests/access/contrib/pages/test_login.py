@@ -16,10 +16,10 @@ from django.test import Client, RequestFactory
 from common.api import bearer
 from common.urls import LoginRedirectView
 from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue
-from tests.support.neighbour import closed_port
 from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
 from tests.support.servers import HOST, Service, free_port
+from tests.support.stub_server import closed_port
 from user_service.access.authentication import begin_session, issue_token
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import Claims, make_caller

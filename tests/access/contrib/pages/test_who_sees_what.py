@@ -11,7 +11,7 @@ import requests
 
 from common.api import bearer
 from tests.access.conftest import ANN, BOB, Ask, Issue, bear
-from tests.support.routes import EXAMPLES, routes_of
+from tests.support.routes import EXAMPLES, get_routes
 from tests.support.servers import ROOT as SOURCE
 from tests.support.servers import Service
 from user_service.access.authentication import begin_session, identify
@@ -149,7 +149,7 @@ def find_services(call: str) -> list[str]:
     """Return the services that have the path of a call."""
     pattern = make_pattern(call)
     names = ("user-service", "availability-service", "suggestion-service")
-    return [name for name in names if any(pattern.fullmatch(route.path) for route in routes_of(name))]
+    return [name for name in names if any(pattern.fullmatch(route.path) for route in get_routes(name))]
 
 
 def make_pattern(call: str) -> re.Pattern[str]:
@@ -164,7 +164,7 @@ PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["
 @pytest.mark.parametrize("service", ["user-service", "availability-service", "suggestion-service"])
 def test_table_has_everything_that_can_be_read(service: str, root: str, system: dict[str, Service]) -> None:
     missing = []
-    for path in sorted({route.path for route in routes_of(service)}):
+    for path in sorted({route.path for route in get_routes(service)}):
         if path.startswith(ELSEWHERE) or any(make_pattern(row.call).fullmatch(path) for row in TABLE):
             continue
         answer = requests.get(system[service].url + path, headers=bear(root), timeout=30, allow_redirects=False)

@@ -7,14 +7,14 @@ from rest_framework.test import APIClient
 
 from tests.availability_service.test_because import MONDAY, Ask, meet, put
 from tests.availability_service.test_common import WEEK
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
 from tests.support.servers import Service
 
 
-def test_each_person_without_free_time_has_a_reason(users: Service, person: Store, common: Ask) -> None:
+def test_each_person_without_free_time_has_a_reason(users: Service, store_user: StoreUser, common: Ask) -> None:
     requests.post(f"{users.url}/users", json={"email": "new@example.org", "name": "New"}, timeout=30)
-    never = person("never")
-    away, busy = person("away", "monday 09-12"), person("busy", "monday 09-12")
+    never = store_user("never")
+    away, busy = store_user("away", "monday 09-12"), store_user("busy", "monday 09-12")
     put(users, away, f"overrides/{MONDAY}", {"intervals": []})
     put(users, busy, "calendars/work", meet("2026-11-23T00:00:00Z", "2026-11-24T00:00:00Z"))
 
@@ -24,17 +24,19 @@ def test_each_person_without_free_time_has_a_reason(users: Service, person: Stor
     assert answer["because"] == {away: "date", busy: "calendar", never: "week", "new@example.org": "unset"}
 
 
-def test_busy_time_is_subtracted_to_the_minute(users: Service, person: Store, common: Ask) -> None:
-    ann = person("ann", "monday 09-12")
+def test_busy_time_is_subtracted_to_the_minute(users: Service, store_user: StoreUser, common: Ask) -> None:
+    ann = store_user("ann", "monday 09-12")
     put(users, ann, "calendars/work", meet("2026-11-23T09:20:00Z", "2026-11-23T10:50:00Z"))
 
-    found = common(ann, person("bob", *ALWAYS), **WEEK)["common"]
+    found = common(ann, store_user("bob", *ALWAYS), **WEEK)["common"]
 
     assert [(each["start"][11:16], each["end"][11:16]) for each in found] == [("09:00", "09:20"), ("10:50", "12:00")]
 
 
-def test_response_has_the_state_of_all_calendars(users: Service, person: Store, common: Ask, client: APIClient) -> None:
-    ann, bob = person("ann", *ALWAYS), person("bob", *ALWAYS)
+def test_response_has_the_state_of_all_calendars(
+    users: Service, store_user: StoreUser, common: Ask, client: APIClient
+) -> None:
+    ann, bob = store_user("ann", *ALWAYS), store_user("bob", *ALWAYS)
     assert common(ann, bob, **WEEK)["calendars"] is None
     put(users, ann, "calendars/work", meet("2026-11-23T09:00:00Z", "2026-11-23T10:00:00Z"))
     before = datetime.now(UTC) - timedelta(minutes=1)
@@ -53,8 +55,8 @@ def test_response_has_the_state_of_all_calendars(users: Service, person: Store, 
     assert heatmap["calendars"]["unread"] == [bob]
 
 
-def test_busy_blocker_has_the_calendar_as_its_reason(users: Service, person: Store, common: Ask) -> None:
-    ann, bob = person("ann", "monday 09-12"), person("bob", "monday 09-12", "tuesday 09-12")
+def test_busy_blocker_has_the_calendar_as_its_reason(users: Service, store_user: StoreUser, common: Ask) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 09-12", "tuesday 09-12")
     put(users, bob, "calendars/work", meet("2026-11-23T08:30:00Z", "2026-11-23T12:00:00Z"))
 
     answer = common(ann, bob, **WEEK)

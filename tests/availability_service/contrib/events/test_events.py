@@ -7,8 +7,8 @@ import requests
 from rest_framework.test import APIClient
 
 from tests.support.calendar_files import calendar
-from tests.support.people import email
-from tests.support.problems import assert_problem, faults
+from tests.support.factories import email
+from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Service
 
 LUNCH = {
@@ -21,9 +21,9 @@ LUNCH = {
 
 
 @pytest.fixture
-def event(users: Service, person: Any) -> str:
+def event(users: Service, store_user: Any) -> str:
     """Create an event. On Monday, Ben is free from 12:00, Cleo until 13:00, and Ann, by her week, all day."""
-    ann = person("ann", "monday 00-24", timezone="Europe/Berlin")
+    ann = store_user("ann", "monday 00-24", timezone="Europe/Berlin")
     created = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()
     people = f"{users.url}/events/{created['id']}/people"
     for name, hours in {"Ben": ("12:00", "18:00"), "Cleo": ("11:00", "13:00")}.items():
@@ -116,7 +116,7 @@ def test_incomplete_calendar_has_no_owner(client: APIClient, users: Service, eve
     ],
 )
 def test_request_needs_either_attendees_or_an_event(client: APIClient, query: Any, expected: Any) -> None:
-    assert faults(client.get("/availability/common", query)) == [expected]
+    assert get_field_errors(client.get("/availability/common", query)) == [expected]
 
 
 def test_errors_about_the_event_are_returned(client: APIClient, users: Service, event: str) -> None:
@@ -124,4 +124,4 @@ def test_errors_about_the_event_are_returned(client: APIClient, users: Service, 
     empty = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()["id"]
     assert_problem(client.get("/availability/common", {"event": empty}), 404, code="no-answers")
     backwards = {"event": event, "start": "2030-01-08", "end": "2030-01-07"}
-    assert faults(client.get("/availability/common", backwards)) == [("end", "invalid_window")]
+    assert get_field_errors(client.get("/availability/common", backwards)) == [("end", "invalid_window")]

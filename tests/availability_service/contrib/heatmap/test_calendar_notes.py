@@ -11,10 +11,10 @@ from rest_framework.test import APIClient
 
 from availability_service import services
 from tests.availability_service.test_common import WEEK
-from tests.support.domain import minute
-from tests.support.neighbour import Neighbour, answers
-from tests.support.people import ALWAYS, Store, email
+from tests.support.factories import ALWAYS, StoreUser, email
+from tests.support.reference_model import minute
 from tests.support.servers import Service
+from tests.support.stub_server import StubServer, respond_with
 
 MONDAY, LATER = minute("2026-11-23T14:00Z"), minute("2028-01-05T00:00Z")
 PATH = "/availability/heatmap"
@@ -25,17 +25,17 @@ Known = dict[str, list[Any]]
 
 
 @pytest.fixture
-def ask(neighbour: Neighbour, client: APIClient, monkeypatch: pytest.MonkeyPatch) -> Ask:
+def ask(stub_server: StubServer, client: APIClient, monkeypatch: pytest.MonkeyPatch) -> Ask:
     """Return a function that requests a heat map for calendars in the given state, and returns its text.
 
     The state comes from a stand-in for user-service: making a real calendar fail after it was read takes long.
     """
-    monkeypatch.setattr(services.users, "base_url", neighbour.url)
+    monkeypatch.setattr(services.users, "base_url", stub_server.url)
 
     def read(known: Known, kind: str = "html", partial: Sequence[str] = (), **parameters: Any) -> str:
         timezones = {"UTC": dict.fromkeys(known, FREE)}
         answer = {"timezones": timezones, "unknown": [], "calendars": known, "partial": partial}
-        neighbour.behave = answers(answer)
+        stub_server.behave = respond_with(answer)
         answer = client.get(PATH, {"attendees": list(known), "format": kind, **WEEK, **parameters})
         assert answer.status_code == 200, answer.content
         return " ".join(unescape(re.sub(r"<style>.*?</style>|<[^>]+>", " ", answer.text, flags=re.DOTALL)).split())
@@ -105,8 +105,10 @@ def test_json_has_as_of_and_until_of_a_stale_calendar(ask: Ask, client: APIClien
     }
 
 
-def test_real_calendar_that_was_not_read_yet_is_mentioned(users: Service, person: Store, client: APIClient) -> None:
-    ann = person("ann", *ALWAYS)
+def test_real_calendar_that_was_not_read_yet_is_mentioned(
+    users: Service, store_user: StoreUser, client: APIClient
+) -> None:
+    ann = store_user("ann", *ALWAYS)
     url = f"{users.url}/users/{ann}/calendars/file"
     assert (
         requests.put(url, b"BEGIN:VCALENDAR", headers={"Content-Type": "text/calendar"}, timeout=30).status_code == 202
@@ -134,12 +136,12 @@ def test_real_calendar_that_was_not_read_yet_is_mentioned(users: Service, person
     ],
 )
 def test_page_says_why_a_blocker_is_not_free(
-    body: Any, words: str, users: Service, person: Store, client: APIClient
+    body: Any, words: str, users: Service, store_user: StoreUser, client: APIClient
 ) -> None:
-    ann = person("ann", *(["monday 09-12"] if body else []))
+    ann = store_user("ann", *(["monday 09-12"] if body else []))
     for path, content in (body or {}).items():
         assert requests.put(f"{users.url}/users/{ann}/{path}", json=content, timeout=30).status_code == 201
-    group = [ann, person("bob", "monday 10-12")]
+    group = [ann, store_user("bob", "monday 10-12")]
 
     page = client.get("/heatmap", {"attendees": group, **WEEK})
 

@@ -12,7 +12,7 @@ from availability_service.domain import Person, build_timeline
 from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
-from tests.support.domain import DAY, ZONES, Someone, changing_clocks, minute, presence, questions, shown
+from tests.support.reference_model import DAY, ZONES, Attendee, dst_transitions, local_time, minute, presence, queries
 
 ANN, BOB = 0b10, 0b01
 PEOPLE = AttendeeIndex(("ann", "bob"))
@@ -64,9 +64,9 @@ def test_clock_change_of_30_minutes_adds_a_half_hour() -> None:
     assert sorted(cell.end - cell.start for cell in autumn) == [30] + [60] * 24
 
 
-@given(questions(max_days=5), st.sampled_from(ZONES), st.data())
+@given(queries(max_days=5), st.sampled_from(ZONES), st.data())
 def test_hours_match_a_count_of_every_minute(
-    question: tuple[list[Someone], int, int], name: str, data: st.DataObject
+    question: tuple[list[Attendee], int, int], name: str, data: st.DataObject
 ) -> None:
     people, start, end = question
     emails = [person.email for person in people]
@@ -88,16 +88,16 @@ def test_hours_match_a_count_of_every_minute(
         assert cell.quorum_minutes == sum(len(group & required) >= quorum for group in minutes)
 
 
-@given(changing_clocks(), st.integers(1, 3 * DAY), st.integers(0, 3 * DAY))
+@given(dst_transitions(), st.integers(1, 3 * DAY), st.integers(0, 3 * DAY))
 def test_hours_end_when_the_local_hour_changes(change: tuple[ZoneInfo, int], before: int, after: int) -> None:
     where, at = change
     start, end = at - before, at + after + 1
 
     found = hours_of(Window(start, end, where))
 
-    walk = [shown(each, where).replace(minute=0) for each in range(start, end)]
+    walk = [local_time(each, where).replace(minute=0) for each in range(start, end)]
     jumps = {start + i for i, (one, two) in enumerate(pairwise(walk), 1) if one != two}
     borders = {cell.start for cell in found} - {start}
     assert jumps <= borders
-    assert all(border in jumps or shown(border, where) < shown(border - 1, where) for border in borders)
+    assert all(border in jumps or local_time(border, where) < local_time(border - 1, where) for border in borders)
     assert len(list(groupby(found, key=lambda cell: cell.start))) == len(found)

@@ -9,7 +9,7 @@ from django.test import Client
 from rest_framework.test import APIClient
 
 from tests.availability_service.test_common import WEEK
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
 from tests.support.servers import Service
 
 Heat = Callable[..., Any]
@@ -33,8 +33,8 @@ def hours(answer: Any) -> dict[str, Any]:
     return {hour["start"]: hour for day in answer["days"] for hour in day["hours"]}
 
 
-def test_each_hour_has_counts_and_names_of_free_people(person: Store, heat: Heat) -> None:
-    ann, raj = person("ann", "monday 09-12"), person("raj", "monday 15-18", timezone="Asia/Kathmandu")
+def test_each_hour_has_counts_and_names_of_free_people(store_user: StoreUser, heat: Heat) -> None:
+    ann, raj = store_user("ann", "monday 09-12"), store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 
     answer = heat(ann, raj, **MONDAY)
 
@@ -56,8 +56,8 @@ def test_each_hour_has_counts_and_names_of_free_people(person: Store, heat: Heat
     assert day["hours"][13]["missing"] == [ann, raj]
 
 
-def test_get_and_post_return_the_same(person: Store, heat: Heat, client: APIClient) -> None:
-    ann = person("ann", "monday 09-12")
+def test_get_and_post_return_the_same(store_user: StoreUser, heat: Heat, client: APIClient) -> None:
+    ann = store_user("ann", "monday 09-12")
 
     posted = client.post("/availability/heatmap", {"attendees": [ann], **MONDAY}, format="json")
 
@@ -65,8 +65,8 @@ def test_get_and_post_return_the_same(person: Store, heat: Heat, client: APIClie
     assert posted.json() == heat(ann, **MONDAY)
 
 
-def test_names_are_compressed_for_clients_that_want_it(person: Store, users: Service) -> None:
-    question = {"attendees": person("ann", "monday 09-12"), **MONDAY}
+def test_names_are_compressed_for_clients_that_want_it(store_user: StoreUser, users: Service) -> None:
+    question = {"attendees": store_user("ann", "monday 09-12"), **MONDAY}
 
     plain = Client().get("/availability/heatmap", question)
     packed = Client().get("/availability/heatmap", question, headers={"Accept-Encoding": "gzip"})
@@ -75,8 +75,8 @@ def test_names_are_compressed_for_clients_that_want_it(person: Store, users: Ser
     assert gzip.decompress(packed.content) == plain.content
 
 
-def test_days_follow_the_time_zone_and_hours_are_cut_by_the_window(person: Store, heat: Heat) -> None:
-    ann = person("ann", *ALWAYS)
+def test_days_follow_the_time_zone_and_hours_are_cut_by_the_window(store_user: StoreUser, heat: Heat) -> None:
+    ann = store_user("ann", *ALWAYS)
 
     answer = heat(ann, start="2026-11-23T17:00:00Z", end="2026-11-23T19:00:00Z", timezone="Asia/Kathmandu")
 
@@ -86,8 +86,12 @@ def test_days_follow_the_time_zone_and_hours_are_cut_by_the_window(person: Store
     ]
 
 
-def test_quorum_minutes_count_only_required_attendees(person: Store, heat: Heat) -> None:
-    ann, bob, cyd = person("ann", "monday 09-10"), person("bob", "monday 09-11"), person("cyd", "monday 09-12")
+def test_quorum_minutes_count_only_required_attendees(store_user: StoreUser, heat: Heat) -> None:
+    ann, bob, cyd = (
+        store_user("ann", "monday 09-10"),
+        store_user("bob", "monday 09-11"),
+        store_user("cyd", "monday 09-12"),
+    )
 
     found = hours(heat(ann, bob, optional_attendees=cyd, min_attendees=1, **MONDAY))
 
@@ -96,8 +100,12 @@ def test_quorum_minutes_count_only_required_attendees(person: Store, heat: Heat)
     assert (minutes, counts) == ([60, 60, 0], [3, 2, 1])
 
 
-def test_quorum_minutes_need_somebody_of_each_pool(person: Store, client: APIClient, users: Service) -> None:
-    ann, rob, ray = person("ann", "monday 09-12"), person("rob", "monday 10-11"), person("ray", "monday 10-12")
+def test_quorum_minutes_need_somebody_of_each_pool(store_user: StoreUser, client: APIClient, users: Service) -> None:
+    ann, rob, ray = (
+        store_user("ann", "monday 09-12"),
+        store_user("rob", "monday 10-11"),
+        store_user("ray", "monday 10-12"),
+    )
     question = {"attendees": [ann], "pools": [{"attendees": [rob, ray]}], **MONDAY}
 
     answer = client.post("/availability/heatmap", question, format="json")
@@ -106,8 +114,8 @@ def test_quorum_minutes_need_somebody_of_each_pool(person: Store, client: APICli
     assert [hour["quorum_minutes"] for hour in answer.json()["days"][0]["hours"][9:13]] == [0, 60, 60, 0]
 
 
-def test_names_false_returns_only_counts(person: Store, heat: Heat) -> None:
-    ann, bob = person("ann", "monday 09-10"), person("bob", "tuesday 09-10")
+def test_names_false_returns_only_counts(store_user: StoreUser, heat: Heat) -> None:
+    ann, bob = store_user("ann", "monday 09-10"), store_user("bob", "tuesday 09-10")
 
     answer = heat(ann, bob, names="false", **MONDAY)
 
@@ -123,8 +131,8 @@ def test_names_false_returns_only_counts(person: Store, heat: Heat) -> None:
     assert "blockers" not in answer
 
 
-def test_reason_for_no_common_time_is_returned(person: Store, heat: Heat) -> None:
-    ann, bob = person("ann", "monday 09-10"), person("bob", "tuesday 09-10")
+def test_reason_for_no_common_time_is_returned(store_user: StoreUser, heat: Heat) -> None:
+    ann, bob = store_user("ann", "monday 09-10"), store_user("bob", "tuesday 09-10")
 
     answer = heat(ann, bob, **WEEK)
 
@@ -132,8 +140,8 @@ def test_reason_for_no_common_time_is_returned(person: Store, heat: Heat) -> Non
 
 
 @pytest.mark.long
-def test_too_many_names_are_refused(person: Store, client: APIClient) -> None:
-    group = [person(f"p{number}") for number in range(460)]
+def test_too_many_names_are_refused(store_user: StoreUser, client: APIClient) -> None:
+    group = [store_user(f"p{number}") for number in range(460)]
     question = {"attendees": group, "start": "2026-11-23", "end": "2027-02-23"}
 
     named = client.post("/availability/heatmap", question | {"names": True}, format="json")

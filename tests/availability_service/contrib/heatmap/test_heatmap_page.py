@@ -25,8 +25,8 @@ from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from common.scheduling.models import CommonTime, SettledQuestion
 from tests.availability_service.test_common import WEEK
-from tests.support.pages import BROWSER, loaded, read_markup
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
+from tests.support.pages import BROWSER, find_loaded_urls, read_markup
 from tests.support.servers import HOST, Service, free_port
 
 PATH, API = "/heatmap", "/availability/heatmap"
@@ -51,11 +51,13 @@ def test_a_first_visit_shows_the_form(client: APIClient) -> None:
     assert 'name="attendees"' in page.text
     assert "<table" not in page.text
     assert 'role="alert"' not in page.text
-    assert all(address.startswith("/static/") for address in loaded(page.text))
+    assert all(address.startswith("/static/") for address in find_loaded_urls(page.text))
 
 
-def test_a_question_in_the_url_shows_the_map(person: Store, client: APIClient) -> None:
-    page = client.get(PATH, {"attendees": [person("ann", "monday 09-12"), person("bob", "monday 11-13")], **WEEK})
+def test_a_question_in_the_url_shows_the_map(store_user: StoreUser, client: APIClient) -> None:
+    page = client.get(
+        PATH, {"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-13")], **WEEK}
+    )
 
     assert page.status_code == 200
     assert len(CELL.findall(page.text)) == 7 * 4  # the hours in which anyone is free
@@ -64,8 +66,13 @@ def test_a_question_in_the_url_shows_the_map(person: Store, client: APIClient) -
     assert "<li>Mon 23 Nov 11:00 to 12:00: 2 of 2 free</li>" in page.text
 
 
-def test_a_question_that_the_form_cannot_ask_leaves_it_empty(person: Store, client: APIClient, users: Service) -> None:
-    question = {"pools": [{"attendees": [person("ann", "monday 09-12"), person("bob", "monday 11-13")]}], **WEEK}
+def test_a_question_that_the_form_cannot_ask_leaves_it_empty(
+    store_user: StoreUser, client: APIClient, users: Service
+) -> None:
+    question = {
+        "pools": [{"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-13")]}],
+        **WEEK,
+    }
 
     page = client.post(f"{API}?format=html", question, format="json")
 
@@ -74,8 +81,8 @@ def test_a_question_that_the_form_cannot_ask_leaves_it_empty(person: Store, clie
     assert "errorlist" not in read_markup(page)
 
 
-def test_buffer_of_a_link_counts(person: Store, client: APIClient, users: Service) -> None:
-    ann = person("ann", "monday 09-12")
+def test_buffer_of_a_link_counts(store_user: StoreUser, client: APIClient, users: Service) -> None:
+    ann = store_user("ann", "monday 09-12")
     call = {"kind": "busy", "intervals": [{"start": "2026-11-23T09:00:00Z", "end": "2026-11-23T10:00:00Z"}]}
     assert requests.put(f"{users.url}/users/{ann}/calendars/calls", json=call, timeout=30).status_code == 201
 
@@ -87,8 +94,8 @@ def test_buffer_of_a_link_counts(person: Store, client: APIClient, users: Servic
     assert "buffer: " in client.get(PATH, {"attendees": ann, "buffer": -1}).text
 
 
-def test_the_form_redirects_to_a_url_that_can_be_shared(person: Store, client: APIClient) -> None:
-    ann, bob = person("ann", "monday 09-12"), person("bob", "monday 11-13")
+def test_the_form_redirects_to_a_url_that_can_be_shared(store_user: StoreUser, client: APIClient) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 11-13")
     form = {
         "attendees": f"Ann <{ann}>; {bob}",
         "optional_attendees": "",
@@ -111,8 +118,8 @@ def test_the_form_redirects_to_a_url_that_can_be_shared(person: Store, client: A
 
 
 @override_settings(PUBLIC_URLS=OTHERS)
-def test_links_to_other_pages_carry_the_question(person: Store, client: APIClient) -> None:
-    question = f"attendees={person('ann')}&start=2026-11-23&end=2026-11-24"
+def test_links_to_other_pages_carry_the_question(store_user: StoreUser, client: APIClient) -> None:
+    question = f"attendees={store_user('ann')}&start=2026-11-23&end=2026-11-24"
 
     page = unescape(client.get(f"{PATH}?{question}").text)
 
@@ -124,8 +131,8 @@ def test_links_to_other_pages_carry_the_question(person: Store, client: APIClien
     assert client.get(f"{API}?{picture[0]}")["Content-Type"] == "image/svg+xml; charset=utf-8"
 
 
-def test_hours_with_the_same_people_share_their_text(person: Store, client: APIClient) -> None:
-    group = [person("ann", "monday 09-12"), person("bob", "monday 11-13")]
+def test_hours_with_the_same_people_share_their_text(store_user: StoreUser, client: APIClient) -> None:
+    group = [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-13")]
 
     page = client.get(PATH, {"attendees": group, **WEEK}).text
 
@@ -139,8 +146,10 @@ def test_hours_with_the_same_people_share_their_text(person: Store, client: APIC
     ]
 
 
-def test_people_who_are_free_for_part_of_an_hour_are_listed_with_minutes(person: Store, client: APIClient) -> None:
-    raj = person("raj", "monday 15-18", timezone="Asia/Kathmandu")
+def test_people_who_are_free_for_part_of_an_hour_are_listed_with_minutes(
+    store_user: StoreUser, client: APIClient
+) -> None:
+    raj = store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 
     page = client.get(PATH, {"attendees": raj, **MONDAY}).text
 
@@ -148,20 +157,20 @@ def test_people_who_are_free_for_part_of_an_hour_are_listed_with_minutes(person:
     assert expected in words(page)
 
 
-def test_the_legend_says_how_many_people_a_color_stands_for(person: Store, client: APIClient) -> None:
+def test_the_legend_says_how_many_people_a_color_stands_for(store_user: StoreUser, client: APIClient) -> None:
     def legend(people: int) -> list[tuple[str, str]]:
         page = client.get(PATH, {"attendees": group[:people], **MONDAY})
         return re.findall(r'<li class="h(\d)">([^<]+)</li>', page.text)
 
-    group = [person(f"p{number}") for number in range(20)]
+    group = [store_user(f"p{number}") for number in range(20)]
 
     assert legend(3) == [("0", "0"), ("3", "1"), ("6", "2"), ("9", "3")]
     assert legend(20)[:4] == [("0", "0"), ("1", "1–2"), ("2", "3–4"), ("3", "5–6")]
     assert legend(20)[-1] == ("9", "18–20")
 
 
-def test_a_long_window_has_a_table_for_each_week(person: Store, client: APIClient) -> None:
-    page = client.get(PATH, {"attendees": person("ann"), "start": "2026-11-23", "end": "2026-12-09"}).text
+def test_a_long_window_has_a_table_for_each_week(store_user: StoreUser, client: APIClient) -> None:
+    page = client.get(PATH, {"attendees": store_user("ann"), "start": "2026-11-23", "end": "2026-12-09"}).text
 
     assert re.findall(r"<caption>(.*?)</caption>", page) == [
         "23 Nov 2026 – 29 Nov 2026",
@@ -174,10 +183,10 @@ def test_a_long_window_has_a_table_for_each_week(person: Store, client: APIClien
     ("date", "cells"), [("2026-03-29", [1, 1, 0, 1]), ("2026-10-25", [1, 1, 2, 1])], ids=["skipped", "repeated"]
 )
 def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
-    person: Store, client: APIClient, date: str, cells: list[int]
+    store_user: StoreUser, client: APIClient, date: str, cells: list[int]
 ) -> None:
     question = {
-        "attendees": person("ann", *ALWAYS),
+        "attendees": store_user("ann", *ALWAYS),
         "start": f"{date[:-2]}22",
         "end": f"{date[:-2]}{int(date[-2:]) + 1}",
     }
@@ -188,8 +197,8 @@ def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
     assert [len(CELL.findall(row)) for row in rows][:4] == cells
 
 
-def test_emails_are_escaped(person: Store, client: APIClient) -> None:
-    page = client.get(PATH, {"attendees": [person("o'neil&b", "monday 09-12")], **MONDAY}).text
+def test_emails_are_escaped(store_user: StoreUser, client: APIClient) -> None:
+    page = client.get(PATH, {"attendees": [store_user("o'neil&b", "monday 09-12")], **MONDAY}).text
 
     assert "o&#x27;neil&amp;b@example.org" in page
     assert "neil&b" not in page
@@ -206,8 +215,8 @@ def test_errors_are_shown_in_the_form(client: APIClient, query: str) -> None:
 
 
 @override_settings(PUBLIC_URLS=OTHERS)
-def test_unknown_people_are_listed_above_the_form(person: Store, client: APIClient) -> None:
-    page = client.get(PATH, {"attendees": [person("ann"), "a+b@x.org"], "optional_attendees": "nor@example.org"})
+def test_unknown_people_are_listed_above_the_form(store_user: StoreUser, client: APIClient) -> None:
+    page = client.get(PATH, {"attendees": [store_user("ann"), "a+b@x.org"], "optional_attendees": "nor@example.org"})
 
     assert page.status_code == 404
     assert "These people haven’t joined yet:" in page.text
@@ -246,8 +255,8 @@ def test_the_number_of_names_on_a_page_is_limited() -> None:
     assert most_names(500) == NAMES // 1000
 
 
-def test_a_page_of_92_days_has_less_than_500_kb(person: Store, client: APIClient) -> None:
-    group = [person(f"p{number}", f"monday {number % 12:02}-{number % 12 + 9:02}") for number in range(100)]
+def test_a_page_of_92_days_has_less_than_500_kb(store_user: StoreUser, client: APIClient) -> None:
+    group = [store_user(f"p{number}", f"monday {number % 12:02}-{number % 12 + 9:02}") for number in range(100)]
 
     page = client.get(PATH, {"attendees": group, "start": "2026-11-23", "end": "2027-02-23"})
 
@@ -255,8 +264,8 @@ def test_a_page_of_92_days_has_less_than_500_kb(person: Store, client: APIClient
     assert len(page.content) < 500_000
 
 
-def test_the_api_returns_the_page_for_format_html(person: Store, client: APIClient) -> None:
-    question = {"attendees": [person("ann", "monday 09-12")], **MONDAY}
+def test_the_api_returns_the_page_for_format_html(store_user: StoreUser, client: APIClient) -> None:
+    question = {"attendees": [store_user("ann", "monday 09-12")], **MONDAY}
 
     browsable = client.get(API, question, headers={"Accept": BROWSER})
     page = client.get(API, {**question, "format": "html"})
@@ -274,8 +283,8 @@ def test_the_api_returns_the_page_for_format_html(person: Store, client: APIClie
 
 
 @pytest.mark.parametrize("names", ["true", "false"])
-def test_names_false_hides_names_on_the_page(person: Store, client: APIClient, names: str) -> None:
-    question = {"attendees": [person("ann", "monday 09-12")], "names": names, **MONDAY}
+def test_names_false_hides_names_on_the_page(store_user: StoreUser, client: APIClient, names: str) -> None:
+    question = {"attendees": [store_user("ann", "monday 09-12")], "names": names, **MONDAY}
 
     page = client.get(API, {**question, "format": "html"}).text
 
@@ -283,8 +292,8 @@ def test_names_false_hides_names_on_the_page(person: Store, client: APIClient, n
     assert ("1 of 1 free" in words(page)) == (names == "false")
 
 
-def test_errors_of_the_api_are_shown_on_the_page(person: Store, client: APIClient) -> None:
-    ann = person("ann")
+def test_errors_of_the_api_are_shown_on_the_page(store_user: StoreUser, client: APIClient) -> None:
+    ann = store_user("ann")
 
     unknown = client.get(API, {"attendees": "no@example.org", "format": "html"})
     posted = client.post(f"{API}?format=html", {"attendees": ["no@example.org"]}, format="json")
@@ -304,9 +313,9 @@ def test_options_has_no_picture(client: APIClient, representation: str) -> None:
     assert client.options(API, headers={"Accept": BROWSER}).status_code == 200
 
 
-def test_names_are_in_alphabetical_order(person: Store, client: APIClient, users: Service) -> None:
+def test_names_are_in_alphabetical_order(store_user: StoreUser, client: APIClient, users: Service) -> None:
     """Whatever the order of the emails is, and with accents and small letters."""
-    group = [person(name, "monday 09-12") for name in ("a", "b", "c", "d")]
+    group = [store_user(name, "monday 09-12") for name in ("a", "b", "c", "d")]
     for each, name in zip(group, ("Zoe", "Élodie", "anna", "Ben"), strict=True):
         assert requests.patch(f"{users.url}/users/{each}", json={"name": name}, timeout=30).status_code == 200
 

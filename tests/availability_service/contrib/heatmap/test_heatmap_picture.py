@@ -15,7 +15,7 @@ from rest_framework.test import APIClient
 import common.contrib.people
 from availability_service.contrib.heatmap.svg import HEAD, LEFT, ROW
 from tests.availability_service.test_common import WEEK
-from tests.support.people import ALWAYS, Store
+from tests.support.factories import ALWAYS, StoreUser
 from tests.support.servers import Service
 
 Draw = Callable[..., ET.Element]
@@ -52,8 +52,8 @@ def areas(drawn: ET.Element) -> list[tuple[float, float, float, float]]:
     return found
 
 
-def test_cells_match_the_json(person: Store, draw: Draw, client: APIClient) -> None:
-    group = person("ann", "monday 09-12"), person("raj", "monday 15-18", timezone="Asia/Kathmandu")
+def test_cells_match_the_json(store_user: StoreUser, draw: Draw, client: APIClient) -> None:
+    group = store_user("ann", "monday 09-12"), store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 
     drawn = draw(*group, **WEEK)
 
@@ -69,8 +69,8 @@ def test_cells_match_the_json(person: Store, draw: Draw, client: APIClient) -> N
         assert f"h{(free * 9 + 1) // 2}" in cell.attrib["class"].split()
 
 
-def test_picture_has_a_title_and_description_for_screen_readers(person: Store, draw: Draw) -> None:
-    drawn = draw(person("ann", "monday 09-11"), **MONDAY)
+def test_picture_has_a_title_and_description_for_screen_readers(store_user: StoreUser, draw: Draw) -> None:
+    drawn = draw(store_user("ann", "monday 09-11"), **MONDAY)
 
     assert drawn.attrib["role"] == "img"
     texts = {element.get("id"): element.text for element in drawn.iter()}
@@ -79,9 +79,13 @@ def test_picture_has_a_title_and_description_for_screen_readers(person: Store, d
     assert description == "Best is Mon 23 Nov 09:00 to 10:00: 1 of 1 free. There are 2 such hours."
 
 
-def test_best_hours_are_those_in_which_the_meeting_is_possible(person: Store, draw: Draw) -> None:
+def test_best_hours_are_those_in_which_the_meeting_is_possible(store_user: StoreUser, draw: Draw) -> None:
     """More people are free at 9:00, but the teacher is missing."""
-    teacher, *others = person("tea", "monday 11-12"), person("ann", "monday 09-12"), person("ben", "monday 09-10")
+    teacher, *others = (
+        store_user("tea", "monday 11-12"),
+        store_user("ann", "monday 09-12"),
+        store_user("ben", "monday 09-10"),
+    )
 
     drawn = draw(teacher, optional_attendees=others, **MONDAY)
 
@@ -89,8 +93,8 @@ def test_best_hours_are_those_in_which_the_meeting_is_possible(person: Store, dr
     assert marks == [("2", ["unfit"]), ("1", []), ("2", ["best"])]
 
 
-def test_no_hour_is_best_if_nobody_is_free(person: Store, draw: Draw) -> None:
-    drawn = draw(person("ann"), **MONDAY)
+def test_no_hour_is_best_if_nobody_is_free(store_user: StoreUser, draw: Draw) -> None:
+    drawn = draw(store_user("ann"), **MONDAY)
 
     assert not [cell for cell in hours(drawn) if "best" in cell.attrib["class"]]
     assert "No one is free for a whole hour." in [element.text for element in drawn.iter("desc")]
@@ -102,9 +106,9 @@ def test_no_hour_is_best_if_nobody_is_free(person: Store, draw: Draw) -> None:
     ids=["skipped", "repeated"],
 )
 def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
-    person: Store, draw: Draw, date: str, end: str, cells: int, row: int
+    store_user: StoreUser, draw: Draw, date: str, end: str, cells: int, row: int
 ) -> None:
-    drawn = draw(person("ann", *ALWAYS), start=date, end=end, timezone="Europe/Berlin")
+    drawn = draw(store_user("ann", *ALWAYS), start=date, end=end, timezone="Europe/Berlin")
 
     rows = Counter(round(top / ROW) for _, top, _, _ in areas(drawn))
     assert rows.total() == cells
@@ -127,9 +131,9 @@ def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
     ],
 )
 def test_times_near_a_clock_change_include_their_offset(
-    person: Store, draw: Draw, zone: str, date: str, expected: list[str]
+    store_user: StoreUser, draw: Draw, zone: str, date: str, expected: list[str]
 ) -> None:
-    drawn = draw(person("ann", *ALWAYS), start=date, end=f"{date[:-2]}{int(date[-2:]) + 1:02}", timezone=zone)
+    drawn = draw(store_user("ann", *ALWAYS), start=date, end=f"{date[:-2]}{int(date[-2:]) + 1:02}", timezone=zone)
 
     labels = [group.findtext("title") or "" for group in hours(drawn)]
     day = f"{datetime.fromisoformat(date):%a %-d %b}"
@@ -137,18 +141,20 @@ def test_times_near_a_clock_change_include_their_offset(
     assert len(set(labels)) == len(labels)
 
 
-def test_partial_hour_fills_a_part_of_its_row(person: Store, draw: Draw) -> None:
-    drawn = draw(person("ann"), start="2026-11-23T08:00Z", end="2026-11-23T10:00Z", timezone="Asia/Kathmandu")
+def test_partial_hour_fills_a_part_of_its_row(store_user: StoreUser, draw: Draw) -> None:
+    drawn = draw(store_user("ann"), start="2026-11-23T08:00Z", end="2026-11-23T10:00Z", timezone="Asia/Kathmandu")
 
     found = [(top / ROW, height / ROW) for _, top, _, height in areas(drawn)]
     assert found == [(0.75, 0.25), (1, 1), (2, 0.75)]
 
 
 @pytest.mark.parametrize("start", ["2026-04-04T13:00Z", "2026-10-03T13:30Z"])
-def test_cells_do_not_overlap_at_a_clock_change_of_30_minutes(person: Store, draw: Draw, start: str) -> None:
+def test_cells_do_not_overlap_at_a_clock_change_of_30_minutes(store_user: StoreUser, draw: Draw, start: str) -> None:
     end = start.replace("04-04", "04-06").replace("10-03", "10-05")
 
-    assert not overlapping(areas(draw(person("ann", *ALWAYS), start=start, end=end, timezone="Australia/Lord_Howe")))
+    assert not overlapping(
+        areas(draw(store_user("ann", *ALWAYS), start=start, end=end, timezone="Australia/Lord_Howe"))
+    )
 
 
 def overlapping(found: list[tuple[float, float, float, float]]) -> list[Any]:
@@ -162,9 +168,9 @@ def overlapping(found: list[tuple[float, float, float, float]]) -> list[Any]:
 
 
 @pytest.mark.parametrize("days", [1, 7, 8, 9, 92])
-def test_picture_fits_a_phone_and_shows_all_days(person: Store, draw: Draw, days: int) -> None:
+def test_picture_fits_a_phone_and_shows_all_days(store_user: StoreUser, draw: Draw, days: int) -> None:
     end = {1: "2026-11-24", 7: "2026-11-30", 8: "2026-12-01", 9: "2026-12-02", 92: "2027-02-23"}[days]
-    drawn = draw(person("ann", *ALWAYS), start="2026-11-23", end=end)
+    drawn = draw(store_user("ann", *ALWAYS), start="2026-11-23", end=end)
 
     width, height = float(drawn.attrib["width"]), float(drawn.attrib["height"])
     assert width <= 400
@@ -173,8 +179,8 @@ def test_picture_fits_a_phone_and_shows_all_days(person: Store, draw: Draw, days
     assert len(ET.tostring(drawn)) < 1_000_000
 
 
-def test_accept_header_or_format_selects_the_picture(person: Store, client: APIClient) -> None:
-    question = {"attendees": [person("ann")], **MONDAY}
+def test_accept_header_or_format_selects_the_picture(store_user: StoreUser, client: APIClient) -> None:
+    question = {"attendees": [store_user("ann")], **MONDAY}
 
     for answer in (
         client.get(PATH, question, headers={"Accept": "image/svg+xml"}),

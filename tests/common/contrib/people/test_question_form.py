@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 
 from common.contrib.people.fields import split_addresses
 from common.contrib.people.forms import AvailabilityQueryForm
-from tests.support.domain import minute
-from tests.support.people import emails
+from tests.support.factories import emails
+from tests.support.reference_model import minute
 
 NOW = datetime(2026, 11, 26, 9, 30, tzinfo=UTC)
 ANN, BOB, CARL = "ann@example.org", "bob@example.org", "carl@example.org"

@@ -5,14 +5,14 @@ from typing import Any
 
 import requests
 
-from tests.support.people import Store
+from tests.support.factories import StoreUser
 from tests.support.servers import Service
 
 
 def test_a_buffer_counts_meetings_outside_the_window(
-    suggest: Callable[..., Any], person: Store, users: Service
+    suggest: Callable[..., Any], store_user: StoreUser, users: Service
 ) -> None:
-    eve = person("eve", "monday 09-12")
+    eve = store_user("eve", "monday 09-12")
     busy = {"kind": "busy", "intervals": [{"start": "2026-11-23T09:00:00Z", "end": "2026-11-23T10:00:00Z"}]}
     requests.put(f"{users.url}/users/{eve}/calendars/work", json=busy, timeout=30)
 

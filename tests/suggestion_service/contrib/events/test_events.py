@@ -7,7 +7,7 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Service
 
 LUNCH = {
@@ -74,7 +74,7 @@ def test_calendar_file_has_the_title_of_the_event(client: APIClient, event: str)
 def test_event_accepts_no_organizer(client: APIClient, event: str) -> None:
     query = {"event": event, "organizer": "ann@example.org"}
 
-    assert faults(client.get("/suggestions", query)) == [("organizer", "one_of")]
+    assert get_field_errors(client.get("/suggestions", query)) == [("organizer", "one_of")]
     assert_problem(client.get("/suggestions", {"event": "0" * 16}), 404, code="unknown-event")
 
 

@@ -7,9 +7,9 @@ from django.test import Client
 
 from suggestion_service import services
 from tests.suggestion_service.contrib.find.test_find import WEEK, words
-from tests.support.domain import minute
-from tests.support.neighbour import Neighbour, answers
-from tests.support.people import email
+from tests.support.factories import email
+from tests.support.reference_model import minute
+from tests.support.stub_server import StubServer, respond_with
 
 ANN, BOB = email("ann"), email("bob")
 NINE, ELEVEN = minute("2030-01-07T09:00Z"), minute("2030-01-07T11:00Z")
@@ -32,11 +32,11 @@ def test_the_page_lists_calendars_that_may_be_out_of_date(
     answer: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     readings = {ANN: [MONDAY, TUESDAY], BOB: [None, None]}
-    with Neighbour() as neighbour:
+    with StubServer() as neighbour:
         monkeypatch.setattr(services.availability, "base_url", neighbour.url)
-        neighbour.behave = answers(answer | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
+        neighbour.behave = respond_with(answer | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
         outdated = words(find(attendees=[ANN, BOB]))
-        neighbour.behave = answers(answer | {"calendars": [MONDAY, [], [], [], {}]})
+        neighbour.behave = respond_with(answer | {"calendars": [MONDAY, [], [], [], {}]})
         up_to_date = words(find(attendees=[ANN, BOB]))
 
     assert (

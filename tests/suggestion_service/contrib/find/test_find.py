@@ -15,9 +15,9 @@ from django.test import Client
 from pytest_django import Settings
 
 from suggestion_service import services
-from tests.support import other_readers
-from tests.support.pages import loaded, read_markup
-from tests.support.people import ALWAYS, Store, email, emails
+from tests.support import ical_parsers
+from tests.support.factories import ALWAYS, StoreUser, email, emails
+from tests.support.pages import find_loaded_urls, read_markup
 from tests.support.servers import HOST, Service, free_port
 
 ANN, BOB, CYD = email("ann"), email("bob"), email("cyd")
@@ -45,9 +45,9 @@ def find() -> Find:
 
 
 @pytest.fixture
-def two(person: Store, availability: Service) -> list[str]:
+def two(store_user: StoreUser, availability: Service) -> list[str]:
     """Store Ann and Bob, who can meet on Monday from 9 to 11 UTC."""
-    return [person("ann", "monday 09-12"), person("bob", "monday 08-11")]
+    return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")]
 
 
 def words(answer: Any) -> str:
@@ -99,8 +99,10 @@ def test_the_best_times_are_shown_in_the_chosen_time_zone(two: list[str], find: 
     assert "60 minutes · Mon 7 Jan 2030 – Sun 13 Jan 2030 · Europe/Berlin" in words(page)
 
 
-def test_times_near_a_clock_change_include_their_offset(person: Store, availability: Service, find: Find) -> None:
-    person("ann", "sunday 00-06", timezone="Europe/Berlin")
+def test_times_near_a_clock_change_include_their_offset(
+    store_user: StoreUser, availability: Service, find: Find
+) -> None:
+    store_user("ann", "sunday 00-06", timezone="Europe/Berlin")
     night = {"start": "2030-10-27", "last_day": "2030-10-27", "timezone": "Europe/Berlin"}
     page = find(attendees=ANN, duration=60, align=60, prefer="first", limit=8, **night)
 
@@ -172,8 +174,8 @@ def test_the_longest_meeting_begins_at_an_aligned_start(two: list[str], find: Fi
     assert [row[0] for row in rows(Client().get(f"/find{link}"))] == ["Mon 7 Jan, 15:00 to 16:45"]
 
 
-def test_meetings_with_the_fewest_missing_people_come_first(two: list[str], person: Store, find: Find) -> None:
-    cyd = person("cyd", "monday 10-13")
+def test_meetings_with_the_fewest_missing_people_come_first(two: list[str], store_user: StoreUser, find: Find) -> None:
+    cyd = store_user("cyd", "monday 10-13")
 
     page = find(attendees=" ".join(two), optional_attendees=cyd, min_attendees=1, **WEEK | {"timezone": "UTC"})
 
@@ -194,17 +196,17 @@ def test_each_suggestion_has_a_calendar_file_of_its_own(two: list[str], find: Fi
     for row, link in zip(rows(page), calendars, strict=True):
         answer = Client().get(link)
         assert answer["Content-Type"] == "text/calendar; charset=utf-8"
-        (event,) = other_readers.read(answer.text).vevent_list
+        (event,) = ical_parsers.parse_calendar(answer.text).vevent_list
         start = event.dtstart.value.astimezone(ZoneInfo(WEEK["timezone"]))
         assert row[0].startswith(f"{start:%a} 7 Jan, {start:%H:%M} to ")
         assert event.dtend.value - event.dtstart.value == timedelta(hours=1)
 
 
 def test_a_meeting_past_the_default_window_has_a_calendar_file(
-    person: Store, availability: Service, find: Find
+    store_user: StoreUser, availability: Service, find: Find
 ) -> None:
     with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
-        page = find(attendees=person("ann", "monday 09-11"), prefer="last", step=30, timezone="UTC", last_day="")
+        page = find(attendees=store_user("ann", "monday 09-11"), prefer="last", step=30, timezone="UTC", last_day="")
 
         assert rows(page)[0][0] == "Mon 14 Jan, 09:00 to 10:30"
         link = links(page, "Add to my calendar")[0]
@@ -237,9 +239,11 @@ def test_unknown_people_get_a_link_that_leads_back_to_the_question(
     assert f"{ANN}\n" in page.text
 
 
-def test_one_of_six_has_not_joined_and_one_is_never_free(person: Store, availability: Service, find: Find) -> None:
-    four = [person(name, "monday 09-12", "tuesday 09-12") for name in ("ann", "bob", "cyd", "dee")]
-    fay, syd = person("fay"), email("syd")
+def test_one_of_six_has_not_joined_and_one_is_never_free(
+    store_user: StoreUser, availability: Service, find: Find
+) -> None:
+    four = [store_user(name, "monday 09-12", "tuesday 09-12") for name in ("ann", "bob", "cyd", "dee")]
+    fay, syd = store_user("fay"), email("syd")
 
     page = find(attendees=[*four, fay, syd], **WEEK)
 
@@ -304,9 +308,11 @@ def test_pages_without_a_public_url_are_not_linked(two: list[str], find: Find) -
     assert not links(page, "Heat map") + links(page, "My week")
 
 
-def test_the_page_says_who_is_not_free_and_why(two: list[str], person: Store, find: Find, settings: Settings) -> None:
+def test_the_page_says_who_is_not_free_and_why(
+    two: list[str], store_user: StoreUser, find: Find, settings: Settings
+) -> None:
     settings.PUBLIC_URLS = PUBLIC
-    cyd = person("cyd")
+    cyd = store_user("cyd")
 
     page = find(attendees=[*two, cyd], **WEEK)
 
@@ -323,8 +329,10 @@ def test_a_shorter_meeting_is_offered(two: list[str], find: Find) -> None:
     assert [row[0] for row in rows(Client().get(f"/find{link}"))] == ["Mon 7 Jan, 10:00 to 12:00"]
 
 
-def test_random_suggestions_stay_the_same_at_their_url(person: Store, availability: Service, find: Find) -> None:
-    page = find(attendees=person("ann", *ALWAYS), prefer="random", **WEEK)
+def test_random_suggestions_stay_the_same_at_their_url(
+    store_user: StoreUser, availability: Service, find: Find
+) -> None:
+    page = find(attendees=store_user("ann", *ALWAYS), prefer="random", **WEEK)
 
     again = Client().get(f"/find?{question_of(page)}")
     assert rows(again) == rows(page)
@@ -384,8 +392,8 @@ def test_the_question_is_kept_while_availability_service_is_down(find: Find, mon
     assert links(page, "Try again") == [f"?{question_of(page)}"]
 
 
-def test_long_lists_are_bounded(person: Store, availability: Service, find: Find) -> None:
-    crowd = [person(f"p{number:02}", *(ALWAYS if number < 2 else [])) for number in range(60)]
+def test_long_lists_are_bounded(store_user: StoreUser, availability: Service, find: Find) -> None:
+    crowd = [store_user(f"p{number:02}", *(ALWAYS if number < 2 else [])) for number in range(60)]
 
     page = find(attendees=crowd, min_attendees=1, **WEEK)
 
@@ -403,7 +411,7 @@ def test_input_is_escaped(find: Find) -> None:
 
 
 def test_the_page_loads_only_own_files() -> None:
-    assert all(address.startswith("/static/") for address in loaded(Client().get("/find").text))
+    assert all(address.startswith("/static/") for address in find_loaded_urls(Client().get("/find").text))
 
 
 def test_one_attendee_only_fills_in_the_form(two: list[str]) -> None:
@@ -450,8 +458,8 @@ def test_title_in_a_link_names_the_booking_and_the_calendar_file(
         assert parse_qs(urlsplit(links(page, name)[0]).query)["title"] == ["Lunch & more"]
 
 
-def test_answer_speaks_the_language_of_the_browser(person: Store, availability: Service) -> None:
-    query = {"attendees": [person("ann", "monday 09-12"), person("bob", "monday 11-12")], **WEEK}
+def test_answer_speaks_the_language_of_the_browser(store_user: StoreUser, availability: Service) -> None:
+    query = {"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-12")], **WEEK}
 
     single, weekly = (
         words(Client().get("/find", query | more, headers={"Accept-Language": "de"}, follow=True))
@@ -463,12 +471,14 @@ def test_answer_speaks_the_language_of_the_browser(person: Store, availability: 
     assert "Jeden Montag, 12:00 bis 13:00" in weekly
 
 
-def test_names_are_in_alphabetical_order(person: Store, users: Service, availability: Service, find: Find) -> None:
+def test_names_are_in_alphabetical_order(
+    store_user: StoreUser, users: Service, availability: Service, find: Find
+) -> None:
     """Whatever the order of the emails is, and with accents and small letters."""
-    group = [person(name, "monday 09-12") for name in ("a", "b", "c", "d")]
+    group = [store_user(name, "monday 09-12") for name in ("a", "b", "c", "d")]
     for each, name in zip(group, ("Zoe", "Élodie", "anna", "Ben"), strict=True):
         assert requests.patch(f"{users.url}/users/{each}", json={"name": name}, timeout=30).status_code == 200
-    optional = [person(name, "tuesday 09-12") for name in ("e", "f")]
+    optional = [store_user(name, "tuesday 09-12") for name in ("e", "f")]
     assert requests.patch(f"{users.url}/users/{optional[0]}", json={"name": "Yves"}, timeout=30).status_code == 200
 
     page = words(find(attendees=group, optional_attendees=optional, duration=60, **WEEK))

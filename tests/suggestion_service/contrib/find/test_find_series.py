@@ -10,15 +10,15 @@ import requests
 from django.test import Client
 
 from tests.support.commands import call
-from tests.support.people import ALWAYS
+from tests.support.factories import ALWAYS
 
 WINTER = {"start": "2030-01-07", "last_day": "2030-03-03", "timezone": "Europe/Berlin", "duration": "60"}
 
 
 @pytest.fixture
-def team(person, availability, users):
+def team(store_user, availability, users):
     """Ann and Bob can meet on Tuesdays. Ann has a day off, and Eva is free on Sundays only."""
-    people = [person("ann", "tuesday 15-16"), person("bob", "tuesday 15-17"), person("eva", "sunday 10-12")]
+    people = [store_user("ann", "tuesday 15-16"), store_user("bob", "tuesday 15-17"), store_user("eva", "sunday 10-12")]
     day_off = f"{users.url}/users/{people[0]}/overrides/2030-02-05"
     assert requests.put(day_off, json={"intervals": []}, timeout=30).status_code == 201
     return people
@@ -78,9 +78,9 @@ def test_calendar_of_a_series_skips_the_dates_on_which_too_few_can_come(team):
     assert "EXDATE;TZID=Europe/Berlin:20300205T160000" in Client().get(address).text
 
 
-def test_series_is_booked_for_those_who_can_come_at_all(team, person, settings):
+def test_series_is_booked_for_those_who_can_come_at_all(team, store_user, settings):
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"user-service": "https://users.example.org"}
-    never = person("never", "sunday 01-02")
+    never = store_user("never", "sunday 01-02")
 
     address, *_ = links(find(attendees=[*team[:2], never], min_attendees="2", repeat="weekly", **WINTER), "Book")
 
@@ -90,8 +90,8 @@ def test_series_is_booked_for_those_who_can_come_at_all(team, person, settings):
     assert (booked["start"], booked["until"][0] > "2030-02") == (["2030-01-08T16:00:00+01:00"], True)
 
 
-def test_calendar_of_a_series_starts_when_the_page_says(person, availability, users):
-    ann = person("ann", "tuesday 10-12")
+def test_calendar_of_a_series_starts_when_the_page_says(store_user, availability, users):
+    ann = store_user("ann", "tuesday 10-12")
     days = [date(2030, 1, 8) + timedelta(weeks=week) for week in range(8)]
     calls = [{"start": f"{day}T10:00:00Z", "end": f"{day}T10:05:00Z"} for day in days]
     calendar = f"{users.url}/users/{ann}/calendars/calls"
@@ -105,9 +105,9 @@ def test_calendar_of_a_series_starts_when_the_page_says(person, availability, us
 
 
 @pytest.mark.parametrize("repeat", ["weekly", "fortnightly", "monthly"])
-def test_series_may_begin_on_the_last_days_of_a_month(person, availability, repeat):
+def test_series_may_begin_on_the_last_days_of_a_month(store_user, availability, repeat):
     question = {"start": "2032-02-28", "timezone": "Europe/Berlin", "limit": 20}
-    ann = person("ann", *ALWAYS)
+    ann = store_user("ann", *ALWAYS)
 
     page = find(attendees=ann, repeat=repeat, duration=60, **question)
     printed = call("suggest", ann, "--repeat", repeat, *(f"--{name}={value}" for name, value in question.items())).out

@@ -17,7 +17,7 @@ from rest_framework.test import APIClient
 from common.server.monitoring import render_metrics
 from tests.support import commands
 from tests.support.problems import assert_problem
-from tests.support.user_checks import at_once
+from tests.support.threads import call_concurrently
 from tests.user_service.contrib.events.test_agreeing import ALWAYS, MONDAY, busy_hours, hour, join
 from user_service.contrib.bookings.views import booking_event_id
 from user_service.contrib.events.models import format_utc
@@ -138,7 +138,7 @@ def test_buffer_separates_meetings(book: Any) -> None:
 
 
 def test_ten_programs_want_the_same_hour(call: Any, book: Any, busy_hours: Any) -> None:
-    done = at_once([partial(book, f"interview-{number}", hour(10), ANN, BEN, RED) for number in range(10)])
+    done = call_concurrently([partial(book, f"interview-{number}", hour(10), ANN, BEN, RED) for number in range(10)])
 
     assert sorted(each.status_code for each in done) == [201, *[409] * 9]
     redis = django_redis.get_redis_connection()
@@ -149,7 +149,9 @@ def test_ten_programs_want_the_same_hour(call: Any, book: Any, busy_hours: Any) 
 def test_one_of_several_groups_that_share_people_gets_the_hour(book: Any) -> None:
     groups = [(ANN, BEN), (BEN, RED), (RED, ANN)]
     for start in range(9, 17):
-        done = at_once([partial(book, f"{start}-{number}", hour(start), *each) for number, each in enumerate(groups)])
+        done = call_concurrently(
+            [partial(book, f"{start}-{number}", hour(start), *each) for number, each in enumerate(groups)]
+        )
         assert sorted(each.status_code for each in done) == [201, 409, 409]
 
 
@@ -161,7 +163,7 @@ def test_bookings_and_events_exclude_each_other(call: Any, book: Any, make: Any,
         return call("PUT", f"{event.path}/slot", hour(start) | {"if_free": True}, event.key)
 
     for start in range(9, 14):
-        done = at_once([partial(agree, start), partial(book, f"at-{start}", hour(start), "cleo@example.org")])
+        done = call_concurrently([partial(agree, start), partial(book, f"at-{start}", hour(start), "cleo@example.org")])
         assert sorted(each.status_code for each in done) in ([200, 409], [201, 409])
         call("DELETE", f"{event.path}/slot", key=event.key)
 

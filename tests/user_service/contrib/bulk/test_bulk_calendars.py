@@ -9,7 +9,7 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.commands import Result, call
-from tests.support.domain import minute
+from tests.support.reference_model import minute
 
 ANN = "ann@example.org"
 NINE, TEN = minute("2030-01-07T09:00Z"), minute("2030-01-07T10:00Z")

@@ -11,8 +11,8 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.commands import call, command, run_on_terminal
-from tests.support.servers import PATIENCE_SECONDS, ROOT
-from tests.support.stored import stored_emails
+from tests.support.redis_data import stored_emails
+from tests.support.servers import ROOT, TIMEOUT_SECONDS
 
 
 @pytest.fixture
@@ -91,4 +91,4 @@ def test_a_closed_pipe_ends_the_export_silently() -> None:
         assert os.read(process.stdout.fileno(), 10)
         process.stdout.close()
         assert process.stderr.read() == b""
-        assert process.wait(PATIENCE_SECONDS) == 1
+        assert process.wait(TIMEOUT_SECONDS) == 1

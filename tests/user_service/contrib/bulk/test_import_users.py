@@ -14,8 +14,8 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.commands import Result, call, command, run, run_on_terminal
-from tests.support.servers import HOST, PATIENCE_SECONDS, ROOT, eventually, free_port
-from tests.support.stored import stored_emails
+from tests.support.redis_data import stored_emails
+from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, eventually, free_port
 
 BOB = {"email": "bob@example.org", "name": "Bob"}
 MORNING = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
@@ -296,7 +296,7 @@ def importing(users: int) -> Iterator["subprocess.Popen[str]"]:
     with subprocess.Popen(
         command("user_service", "import_users", "-"),
         cwd=ROOT,
-        env=os.environ | {"REDIS_SECONDS": str(PATIENCE_SECONDS)},
+        env=os.environ | {"REDIS_SECONDS": str(TIMEOUT_SECONDS)},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -311,12 +311,12 @@ def importing(users: int) -> Iterator["subprocess.Popen[str]"]:
 @pytest.mark.long
 def test_interrupt_waits_for_the_current_batch_and_prints_the_numbers() -> None:
     redis = django_redis.get_redis_connection()
-    redis.client_pause(PATIENCE_SECONDS * 1000, all=False)
+    redis.client_pause(TIMEOUT_SECONDS * 1000, all=False)
     with importing(1001) as process:
         eventually(lambda: redis.info("clients")["blocked_clients"] == 1, "a batch that is being stored")
         process.send_signal(signal.SIGINT)
         redis.client_unpause()
-        out, err = process.communicate(timeout=PATIENCE_SECONDS)
+        out, err = process.communicate(timeout=TIMEOUT_SECONDS)
 
     assert (process.returncode, err) == (130, "Interrupted.\n")
     assert out == "created 1000, updated 0, unchanged 0, bad 0\n"

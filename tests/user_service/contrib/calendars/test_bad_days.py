@@ -19,8 +19,8 @@ from rest_framework.test import APIClient
 
 from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider, link, multistatus, response
 from tests.support.calendar_providers import calendar as properties
-from tests.support.neighbour import Behaviour, Neighbour, answers, hangs_up, in_turn
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft, problem
+from tests.support.oauth_calendars import CLIENT, Google, Microsoft, respond_with_error
+from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
 from tests.user_service.contrib.calendars.test_calendars import (
     NINE,
     WORK,
@@ -151,7 +151,7 @@ def test_bad_day_of_google(client: APIClient, google: Google) -> None:
     for status, reasons in GOOGLE_ERRORS.items():
         for reason in reasons:
             error = {"code": int(status[:3]) if status != "200 OK" else 500, "errors": [{"reason": reason}]}
-            google.next[google.api_path] = [problem(status, error, RETRY)]
+            google.next[google.api_path] = [respond_with_error(status, error, RETRY)]
 
             # A new access token is enough after a 401.
             during = live_through(client, {"stale"} if status[:3] != "401" else set())
@@ -167,7 +167,7 @@ def test_error_of_one_of_several_google_calendars(client: APIClient, google: Goo
     hours = [{"start": f"{NINE:%Y-%m-%dT%H:%M:%SZ}", "end": f"{NINE + HOUR:%Y-%m-%dT%H:%M:%SZ}"}]
     for reason in ("notFound", "internalError", "groupTooBig", "tooManyCalendarsRequested", "new"):
         fault = {"errors": [{"domain": "global", "reason": reason}], "busy": []}
-        google.next[google.api_path] = [answers({"calendars": {"primary": {"busy": hours}, TEAM: fault}})]
+        google.next[google.api_path] = [respond_with({"calendars": {"primary": {"busy": hours}, TEAM: fault}})]
 
         during = live_through(client, {"partial"})
 
@@ -175,7 +175,7 @@ def test_error_of_one_of_several_google_calendars(client: APIClient, google: Goo
 
 
 def test_error_in_the_far_time_of_google_leaves_the_next_weeks(client: APIClient, google: Google) -> None:
-    google.next[google.api_path] = [None, problem("503 Service Unavailable", {"code": 503})]
+    google.next[google.api_path] = [None, respond_with_error("503 Service Unavailable", {"code": 503})]
     far = NINE + timedelta(days=100)
     google.busy["primary"].append((far, far + HOUR))
 
@@ -191,7 +191,9 @@ def test_error_in_the_far_time_of_google_leaves_the_next_weeks(client: APIClient
 def test_bad_day_of_microsoft(client: APIClient, microsoft: Microsoft) -> None:
     connect(client, microsoft, calendars=["primary", "team"])
     for status, code in MICROSOFT_ERRORS.items():
-        microsoft.next[microsoft.view_of("team")] = [problem(status, {"code": code, "message": "So it is."}, RETRY)]
+        microsoft.next[microsoft.calendar_view_path("team")] = [
+            respond_with_error(status, {"code": code, "message": "So it is."}, RETRY)
+        ]
 
         during = live_through(client, {"partial"} if status[:3] != "401" else set())
 
@@ -205,7 +207,7 @@ def test_error_in_the_middle_of_a_microsoft_calendar(client: APIClient, microsof
         microsoft.add(NINE + (10 + number) * HOUR, NINE + (10.5 + number) * HOUR)
     connect(client, microsoft)
     assert len(busy(client)) == 1201
-    microsoft.next[microsoft.api_path.replace("View", "view")] = [hangs_up]
+    microsoft.next[microsoft.api_path.replace("View", "view")] = [close_connection]
 
     live_through(client, {"stale"})
 
@@ -218,8 +220,8 @@ def test_bad_day_of_the_token_endpoint(client: APIClient, request: pytest.Fixtur
     asks_the_user = ("invalid_grant", "interaction_required", "consent_required")
     for status, errors in {"400 Bad Request": TOKEN_ERRORS, "503 Service Unavailable": ["server_error"]}.items():
         for error in errors:
-            provider.end_access_tokens()
-            provider.next[provider.token_path] = [problem(status, error, RETRY)]
+            provider.expire_access_tokens()
+            provider.next[provider.token_path] = [respond_with_error(status, error, RETRY)]
 
             during = live_through(client, {"stale"})
 
@@ -230,7 +232,9 @@ def test_bad_day_of_the_token_endpoint(client: APIClient, request: pytest.Fixtur
 def test_401_with_a_new_token_asks_the_user(client: APIClient, request: pytest.FixtureRequest, kind: str) -> None:
     provider = request.getfixturevalue(kind)
     connect(client, provider)
-    provider.next[provider.api_path] = 2 * [problem("401 Unauthorized", {"code": "InvalidAuthenticationToken"})]
+    provider.next[provider.api_path] = 2 * [
+        respond_with_error("401 Unauthorized", {"code": "InvalidAuthenticationToken"})
+    ]
 
     during = live_through(client, {"stale"})
 
@@ -240,12 +244,12 @@ def test_401_with_a_new_token_asks_the_user(client: APIClient, request: pytest.F
 def test_new_refresh_token_survives_a_failed_read(client: APIClient, microsoft: Microsoft) -> None:
     """The old one may be revoked by then (RFC 6749, section 6)."""
     connect(client, microsoft)
-    microsoft.end_access_tokens()
-    microsoft.next[microsoft.api_path] = [None, hangs_up]
+    microsoft.expire_access_tokens()
+    microsoft.next[microsoft.api_path] = [None, close_connection]
     read_again(client)
     newest = list(microsoft.grants)[-1]
     microsoft.grants = {newest: microsoft.grants[newest]}
-    microsoft.end_access_tokens()
+    microsoft.expire_access_tokens()
 
     assert read_again(client)["state"] == "ok"
 
@@ -277,7 +281,7 @@ class DAV(CalDAVProvider):
     def __init__(self) -> None:
         super().__init__()
         self.listed = {name: response(f"/ann/{name}/", properties(displayname(name))) for name in ("work", "team")}
-        self.says = {
+        self.routes = {
             "PROPFIND /": multistatus(response("/", link("C:calendar-home-set", "/ann/"))),
             "PROPFIND /ann/": self._list,
             "REPORT /ann/work/": events(event(0, 1)),
@@ -292,7 +296,7 @@ def displayname(name: str) -> str:
     return f"<displayname>{name.title()}</displayname>"
 
 
-def events(*stored: list[str], broken: str = "") -> Behaviour:
+def events(*stored: list[str], broken: str = "") -> Behavior:
     """Return events in a resource each, and another one with this status."""
     texts = [calendar(each).decode() for each in stored]
     data = [response(f"/ann/{n}.ics", f"<C:calendar-data>{text}</C:calendar-data>") for n, text in enumerate(texts)]
@@ -316,12 +320,12 @@ DAV_ERRORS = [400, 401, 403, 404, 405, 406, 409, 410, 412, 415, 423, 424, 429, 5
 
 
 @contextmanager
-def says(dav: DAV, asked: str, behaviour: Behaviour) -> Iterator[None]:
+def says(dav: DAV, asked: str, behaviour: Behavior) -> Iterator[None]:
     """Give another answer to a request for some time."""
-    usual = dav.says[asked]
-    dav.says[asked] = behaviour
+    usual = dav.routes[asked]
+    dav.routes[asked] = behaviour
     yield
-    dav.says[asked] = usual
+    dav.routes[asked] = usual
 
 
 @pytest.mark.long
@@ -330,12 +334,12 @@ def test_bad_day_of_a_caldav_server(client: APIClient, dav: DAV) -> None:
     for number, status in enumerate(DAV_ERRORS):
         for name in ("work", "team"):
             dav.listed[name] = response(f"/ann/{name}/", properties(displayname(name), version=f"v{number}"))
-        with says(dav, "REPORT /ann/team/", answers(b"", f"{status} Oops")):
+        with says(dav, "REPORT /ann/team/", respond_with(b"", f"{status} Oops")):
             during = read_again(client)
             assert (during["state"], [each["name"] for each in during["missing"]]) == ("ok", ["Team"])
             assert find_doubts(client) == {"partial"}
             assert len(busy(client)) == 3
-        with says(dav, "PROPFIND /ann/", answers(b"", f"{status} Oops")):
+        with says(dav, "PROPFIND /ann/", respond_with(b"", f"{status} Oops")):
             during = read_again(client)
             assert during["state"] == ("refused" if status == 401 else "failing"), during
             assert find_doubts(client) >= {"stale"}
@@ -349,7 +353,7 @@ def test_bad_day_of_a_caldav_server(client: APIClient, dav: DAV) -> None:
 def test_calendar_that_a_caldav_server_cannot_describe_is_not_gone(client: APIClient, dav: DAV) -> None:
     usual = dav.listed["team"]
     dav.listed["team"] = "<response><href>/ann/team/</href><status>HTTP/1.1 500 Oops</status></response>"
-    with says(dav, "REPORT /ann/team/", answers(b"", "500 Oops")):
+    with says(dav, "REPORT /ann/team/", respond_with(b"", "500 Oops")):
         assert [each["name"] for each in read_again(client)["missing"]] == ["team"]
         assert len(busy(client)) == 3
 
@@ -365,7 +369,7 @@ def test_people_choose_which_of_their_caldav_calendars_count(client: APIClient, 
     page, browser = "/week/ann@example.org/calendars", Client()
     free = "<C:schedule-calendar-transp><C:transparent/></C:schedule-calendar-transp>"
     dav.listed["choir"] = response("/ann/choir/", properties(displayname("choir") + free))
-    dav.says["REPORT /ann/choir/"] = events(event(6, 7))
+    dav.routes["REPORT /ann/choir/"] = events(event(6, 7))
     assert len(read_again(client)["missing"] + busy(client)) == 3
     assert 'href="?choose=work"' in browser.get(page).content.decode()
     form = browser.get(f"{page}?choose=work").content.decode()
@@ -423,7 +427,7 @@ def test_calendar_that_does_not_answer_hides_no_other(client: APIClient, dav: DA
 def test_calendars_that_never_answer_do_not_keep_others_from_being_read(client: APIClient) -> None:
     with DAV() as dav:
         dav.listed = {name: response(f"/ann/{name}/", properties(displayname(name))) for name in "abc"}
-        dav.says |= {"REPORT /ann/a/": dav.hang, "REPORT /ann/b/": dav.hang, "REPORT /ann/c/": events(event(0, 1))}
+        dav.routes |= {"REPORT /ann/a/": dav.hang, "REPORT /ann/b/": dav.hang, "REPORT /ann/c/": events(event(0, 1))}
         put(client, WORK, {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD})
         read_due()
         assert (state(client)["state"], busy(client)) == ("failing", [])
@@ -438,14 +442,18 @@ def test_calendars_that_never_answer_do_not_keep_others_from_being_read(client: 
 @pytest.mark.long
 def test_bad_day_of_a_feed(client: APIClient) -> None:
     whole = calendar(event(0, 1), event(2, 3))
-    usual = answers(whole, "200 OK", "text/calendar")
-    faults = [answers(b"", f"{status} Oops") for status in DAV_ERRORS]
-    faults += [hangs_up, answers(b"<html>Log in", "200 OK", "text/html"), answers(whole[:-30], "200 OK")]
-    with Neighbour() as feed:
+    usual = respond_with(whole, "200 OK", "text/calendar")
+    faults = [respond_with(b"", f"{status} Oops") for status in DAV_ERRORS]
+    faults += [
+        close_connection,
+        respond_with(b"<html>Log in", "200 OK", "text/html"),
+        respond_with(whole[:-30], "200 OK"),
+    ]
+    with StubServer() as feed:
         feed.behave = usual
         put(client, WORK, {"kind": "feed", "url": feed.url})
         read_due()
         for fault in faults:
-            feed.behave = in_turn(fault, usual)
+            feed.behave = in_sequence(fault, usual)
 
             live_through(client, {"stale"})

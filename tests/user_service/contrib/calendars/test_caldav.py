@@ -11,7 +11,7 @@ import pytest
 from tests.support.caldav_servers import PASSWORD, USERNAME, CalDAVServer, Cyrus, Radicale, SabreDAV, Xandikos
 from tests.support.calendar_providers import calendar, multistatus, response
 from tests.support.calendar_reader import Account, fetch_caldav
-from tests.support.neighbour import Behaviour, Neighbour, answers, closed_port, hangs_up, in_turn
+from tests.support.stub_server import Behavior, StubServer, close_connection, closed_port, in_sequence, respond_with
 from user_service.contrib.calendars import sync
 from user_service.contrib.calendars.sandbox.clients import caldav, http
 from user_service.contrib.calendars.sandbox.clients.http import INVALID_URL, NOT_PUBLIC
@@ -154,11 +154,11 @@ def test_wrong_password_is_refused() -> None:
             assert str(fault.value) == "127.0.0.1 does not accept this username and password."
 
 
-def principal(href: str = "/ann/") -> Behaviour:
+def principal(href: str = "/ann/") -> Behavior:
     return multistatus(response("/", f"<current-user-principal><href>{href}</href></current-user-principal>"))
 
 
-def home(href: str = "/dav/") -> Behaviour:
+def home(href: str = "/dav/") -> Behavior:
     return multistatus(response("/ann/", f"<C:calendar-home-set><href>{href}</href></C:calendar-home-set>"))
 
 
@@ -166,19 +166,19 @@ def collection(href: str, more: str = "", **options: str) -> str:
     return response(href, calendar(more, **options))
 
 
-def stored(*events: str) -> Behaviour:
+def stored(*events: str) -> Behavior:
     data = [f"<C:calendar-data>{event}</C:calendar-data>" for event in events]
     return multistatus(*(response(f"/dav/{number}.ics", each) for number, each in enumerate(data)))
 
 
-class Hostile(Neighbour):
+class Hostile(StubServer):
     """Answers by method and path as in `says`, and all else with 404. At first it has one calendar."""
 
     def __init__(self) -> None:
         super().__init__()
         self.behave = self._behave
-        self.says: dict[str, Behaviour] = {
-            "PROPFIND /.well-known/caldav": answers(b"", "404 Not Found"),
+        self.routes: dict[str, Behavior] = {
+            "PROPFIND /.well-known/caldav": respond_with(b"", "404 Not Found"),
             "PROPFIND /": principal(),
             "PROPFIND /ann/": home(),
             "PROPFIND /dav/": multistatus(response("/dav/", ""), collection("/dav/team/")),
@@ -186,7 +186,7 @@ class Hostile(Neighbour):
         }
 
     def _behave(self, connection: Any) -> None:
-        respond = self.says.get(self.asked[-1], answers(b"", "404 Not Found"))
+        respond = self.routes.get(self.asked[-1], respond_with(b"", "404 Not Found"))
         respond(connection)
 
     @property
@@ -225,7 +225,7 @@ def test_state_of_another_account_is_ignored(hostile: Hostile, other: Hostile) -
 
 
 def test_calendar_without_a_version_is_always_read(hostile: Hostile) -> None:
-    hostile.says["PROPFIND /dav/"] = multistatus(collection("/dav/team/", version=""))
+    hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", version=""))
 
     assert texts(fetch(hostile.url, fetch(hostile.url).state))
 
@@ -236,11 +236,11 @@ def test_second_change_within_a_second_is_read(hostile: Hostile, version: str) -
 
     def change(seconds_ago: int) -> None:
         changed_at = version.format(int(time.time()) - seconds_ago)
-        hostile.says["PROPFIND /dav/"] = multistatus(collection("/dav/team/", version=changed_at))
+        hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", version=changed_at))
 
     change(0)
     first = fetch(hostile.url)
-    hostile.says["REPORT /dav/team/"] = stored(SERIES)
+    hostile.routes["REPORT /dav/team/"] = stored(SERIES)
     second = fetch(hostile.url, first.state)
     assert texts(second) == [SERIES.encode()]
     change(3600)
@@ -255,7 +255,7 @@ def test_tasks_contacts_and_transparent_calendars_are_not_read(hostile: Hostile,
         only.format("".join(f'<C:comp name="{name}"/>' for name in names))
         for names in (("VTODO",), ("VTODO", "VEVENT"))
     )
-    hostile.says["PROPFIND /dav/"] = multistatus(
+    hostile.routes["PROPFIND /dav/"] = multistatus(
         response("/dav/contacts/", "<resourcetype><collection/></resourcetype>"),
         collection("/dav/tasks/", tasks),
         collection("/dav/holidays/", "<C:schedule-calendar-transp><C:transparent/></C:schedule-calendar-transp>"),
@@ -269,7 +269,7 @@ def test_tasks_contacts_and_transparent_calendars_are_not_read(hostile: Hostile,
 
 
 def test_account_without_calendars_fails(hostile: Hostile) -> None:
-    hostile.says["PROPFIND /dav/"] = multistatus(response("/dav/", ""))
+    hostile.routes["PROPFIND /dav/"] = multistatus(response("/dav/", ""))
 
     with pytest.raises(RetryableSyncError, match=r"^127\.0\.0\.1 shows no calendars of this user\.$"):
         fetch(hostile.url)
@@ -277,7 +277,7 @@ def test_account_without_calendars_fails(hostile: Hostile) -> None:
 
 def test_server_without_caldav_fails(hostile: Hostile) -> None:
     for path in ("/", "/calendars"):
-        hostile.says[f"PROPFIND {path}"] = answers(b"<html>", "405 Method Not Allowed", "text/html")
+        hostile.routes[f"PROPFIND {path}"] = respond_with(b"<html>", "405 Method Not Allowed", "text/html")
 
     with pytest.raises(RetryableSyncError, match="shows no calendars of this user"):
         fetch(f"{hostile.url}/calendars")
@@ -285,7 +285,7 @@ def test_server_without_caldav_fails(hostile: Hostile) -> None:
 
 
 def test_account_with_too_many_calendars_is_refused(hostile: Hostile) -> None:
-    hostile.says["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(51)))
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(51)))
 
     with pytest.raises(UserActionRequired, match="It has more than 50 calendars"):
         fetch(hostile.url)
@@ -295,8 +295,12 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
     hostile: Hostile, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(caldav, "REQUEST_SECONDS", 2)
-    hostile.says["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
-    hostile.says |= {"REPORT /dav/a/": stored(SERIES), "REPORT /dav/b/": hostile.hang, "REPORT /dav/c/": stored(SERIES)}
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
+    hostile.routes |= {
+        "REPORT /dav/a/": stored(SERIES),
+        "REPORT /dav/b/": hostile.hang,
+        "REPORT /dav/c/": stored(SERIES),
+    }
 
     def read(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
         credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
@@ -314,7 +318,7 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
     assert third["seen"].keys() == {f"{hostile.url}/dav/{name}/" for name in "ac"}
 
 
-def says_by_body(hostile: Hostile, **answers_to: Behaviour) -> Behaviour:
+def says_by_body(hostile: Hostile, **answers_to: Behavior) -> Behavior:
     """Answer with the first behaviour whose name is in the request, with dashes."""
 
     def behave(connection: Any) -> None:
@@ -329,15 +333,15 @@ ETAG = response("/dav/team/0.ics", "<getetag>1</getetag>")
 
 def test_events_are_listed_if_queries_find_nothing(hostile: Hostile) -> None:
     """As some releases of Stalwart do."""
-    hostile.says["PROPFIND /dav/team/"] = multistatus(response("/dav/team/", "<getetag>1</getetag>"), ETAG)
-    hostile.says["REPORT /dav/team/"] = says_by_body(hostile, calendar_multiget=stored(SERIES))
+    hostile.routes["PROPFIND /dav/team/"] = multistatus(response("/dav/team/", "<getetag>1</getetag>"), ETAG)
+    hostile.routes["REPORT /dav/team/"] = says_by_body(hostile, calendar_multiget=stored(SERIES))
 
     assert texts(fetch(hostile.url)) == [SERIES.encode()]
 
 
 def test_events_are_fetched_if_queries_find_addresses(hostile: Hostile) -> None:
     answer = multistatus(response("/dav/team/0.ics", f"<C:calendar-data>{SERIES}</C:calendar-data>"))
-    hostile.says["REPORT /dav/team/"] = says_by_body(
+    hostile.routes["REPORT /dav/team/"] = says_by_body(
         hostile, calendar_multiget=answer, calendar_query=multistatus(ETAG)
     )
 
@@ -345,8 +349,8 @@ def test_events_are_fetched_if_queries_find_addresses(hostile: Hostile) -> None:
 
 
 def test_archive_is_not_fetched(hostile: Hostile) -> None:
-    hostile.says["PROPFIND /dav/team/"] = multistatus(ETAG)
-    hostile.says["REPORT /dav/team/"] = says_by_body(
+    hostile.routes["PROPFIND /dav/team/"] = multistatus(ETAG)
+    hostile.routes["REPORT /dav/team/"] = says_by_body(
         hostile, time_range=multistatus(), prop_filter=multistatus(), calendar_query=multistatus(ETAG)
     )
 
@@ -357,8 +361,8 @@ def test_archive_is_not_fetched(hostile: Hostile) -> None:
 def test_failing_search_for_hidden_events_changes_nothing_but_the_doubt(hostile: Hostile) -> None:
     for event, unread in (("BEGIN:VCALENDAR", 1), (SERIES, 0)):
         for refusal, doubts in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
-            hostile.says["REPORT /dav/team/"] = says_by_body(
-                hostile, prop_filter=answers(b"", refusal), calendar_query=stored(event)
+            hostile.routes["REPORT /dav/team/"] = says_by_body(
+                hostile, prop_filter=respond_with(b"", refusal), calendar_query=stored(event)
             )
 
             assert len(texts(fetch(hostile.url))) == 1 + doubts
@@ -366,22 +370,22 @@ def test_failing_search_for_hidden_events_changes_nothing_but_the_doubt(hostile:
 
 def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
     """SOGo drops some. A failed search for hidden events would leave a doubt until the calendar changes."""
-    hostile.says["PROPFIND /dav/"] = in_turn(hangs_up, hostile.says["PROPFIND /dav/"])
-    hostile.says["REPORT /dav/team/"] = says_by_body(
+    hostile.routes["PROPFIND /dav/"] = in_sequence(close_connection, hostile.routes["PROPFIND /dav/"])
+    hostile.routes["REPORT /dav/team/"] = says_by_body(
         hostile,
-        prop_filter=in_turn(hangs_up, multistatus(), hangs_up, multistatus()),
-        calendar_query=in_turn(hangs_up, stored("BEGIN:VCALENDAR")),
+        prop_filter=in_sequence(close_connection, multistatus(), close_connection, multistatus()),
+        calendar_query=in_sequence(close_connection, stored("BEGIN:VCALENDAR")),
     )
 
     assert texts(fetch(hostile.url)) == [b"BEGIN:VCALENDAR"]
-    hostile.says["PROPFIND /dav/"] = hangs_up
+    hostile.routes["PROPFIND /dav/"] = close_connection
     hostile.received.clear()
     with pytest.raises(RetryableSyncError, match="cannot be reached"):
         fetch(f"{hostile.url}/dav/")
     assert hostile.asked == ["PROPFIND /dav/"] * 2
 
 
-def owned(home: str, owner: str) -> Behaviour:
+def owned(home: str, owner: str) -> Behavior:
     listed = response(home, f"<resourcetype><collection/></resourcetype><owner><href>{owner}</href></owner>")
     return multistatus(listed, collection(f"{home}work/"))
 
@@ -389,18 +393,18 @@ def owned(home: str, owner: str) -> Behaviour:
 def test_calendars_of_colleagues_count_on_request(hostile: Hostile) -> None:
     """Stalwart and RustiCal name the collections of others, too, and perhaps first."""
     homes = "".join(f"<href>/dav/{name}/</href>" for name in ("bob", "ann", "more"))
-    hostile.says["PROPFIND /ann/"] = multistatus(
+    hostile.routes["PROPFIND /ann/"] = multistatus(
         response("/ann/", f"<C:calendar-home-set>{homes}</C:calendar-home-set>")
     )
     for name, owner in (("bob", "/bob/"), ("ann", "/ann"), ("more", "/ann/")):
-        hostile.says[f"PROPFIND /dav/{name}/"] = owned(f"/dav/{name}/", owner)
-        hostile.says[f"REPORT /dav/{name}/work/"] = stored(SERIES)
+        hostile.routes[f"PROPFIND /dav/{name}/"] = owned(f"/dav/{name}/", owner)
+        hostile.routes[f"REPORT /dav/{name}/work/"] = stored(SERIES)
     first = fetch(hostile.url)
 
     assert [url.removeprefix(hostile.url) for url in first.names] == ["/dav/ann/work/", "/dav/more/work/"]
     chosen = fetch(hostile.url, first.state, chosen=[f"{hostile.url}/dav/bob/work/"])
     assert [url.removeprefix(hostile.url) for url in chosen.names] == ["/dav/bob/work/"]
-    hostile.says["PROPFIND /dav/bob/"] = answers(b"", "500 Oops")
+    hostile.routes["PROPFIND /dav/bob/"] = respond_with(b"", "500 Oops")
     assert is_same(fetch(hostile.url, first.state))
     with pytest.raises(RetryableSyncError, match="answered with status 500"):
         fetch(hostile.url, chosen.state, chosen=[f"{hostile.url}/dav/bob/work/"])
@@ -408,7 +412,7 @@ def test_calendars_of_colleagues_count_on_request(hostile: Hostile) -> None:
 
 def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> None:
     """GMX and Kerio name no user."""
-    hostile.says = {"PROPFIND /dav/": hostile.says["PROPFIND /dav/"], "REPORT /dav/team/": stored(SERIES)}
+    hostile.routes = {"PROPFIND /dav/": hostile.routes["PROPFIND /dav/"], "REPORT /dav/team/": stored(SERIES)}
 
     first = fetch(f"{hostile.url}/dav/")
     assert texts(first) == [SERIES.encode()]
@@ -421,8 +425,8 @@ FREE_BUSY = b"BEGIN:VCALENDAR\r\nBEGIN:VFREEBUSY\r\nEND:VFREEBUSY\r\nEND:VCALEND
 
 
 def test_busy_time_is_read_if_events_are_hidden(hostile: Hostile) -> None:
-    hostile.says["PROPFIND /dav/"] = multistatus(collection("/dav/team/", reports="<C:free-busy-query/>"))
-    hostile.says["REPORT /dav/team/"] = answers(FREE_BUSY, "200 OK", "text/calendar")
+    hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", reports="<C:free-busy-query/>"))
+    hostile.routes["REPORT /dav/team/"] = respond_with(FREE_BUSY, "200 OK", "text/calendar")
 
     assert texts(fetch(hostile.url)) == [FREE_BUSY]
 
@@ -436,8 +440,8 @@ def test_busy_time_is_read_if_events_are_hidden(hostile: Hostile) -> None:
     ],
     ids=["no data", "empty", "too many"],
 )
-def test_incomplete_answer_fails(hostile: Hostile, part: Behaviour) -> None:
-    hostile.says["REPORT /dav/team/"] = part
+def test_incomplete_answer_fails(hostile: Hostile, part: Behavior) -> None:
+    hostile.routes["REPORT /dav/team/"] = part
 
     with pytest.raises(RetryableSyncError, match="returned only a part of a calendar"):
         fetch(hostile.url)
@@ -479,7 +483,7 @@ FILE = "<!DOCTYPE a [<!ENTITY f SYSTEM 'file:///etc/hostname'>]>"
     ],
 )
 def test_invalid_answer_fails(hostile: Hostile, content: bytes) -> None:
-    hostile.says["PROPFIND /dav/"] = answers(content, "207 Multi-Status", "application/xml")
+    hostile.routes["PROPFIND /dav/"] = respond_with(content, "207 Multi-Status", "application/xml")
 
     with pytest.raises(RetryableSyncError) as fault:
         fetch(hostile.url)
@@ -488,7 +492,7 @@ def test_invalid_answer_fails(hostile: Hostile, content: bytes) -> None:
 
 @pytest.mark.parametrize("href", ["file:///etc/passwd", "http://[::1/", "gopher://calendar.example.org/"])
 def test_invalid_reference_is_refused(hostile: Hostile, href: str) -> None:
-    hostile.says["PROPFIND /ann/"] = home(href)
+    hostile.routes["PROPFIND /ann/"] = home(href)
 
     with pytest.raises(UserActionRequired) as fault:
         fetch(hostile.url)
@@ -496,8 +500,8 @@ def test_invalid_reference_is_refused(hostile: Hostile, href: str) -> None:
 
 
 def test_private_address_in_a_response_gets_no_request(hostile: Hostile) -> None:
-    with Neighbour("127.0.0.2") as private:
-        hostile.says["PROPFIND /ann/"] = home(private.url)
+    with StubServer("127.0.0.2") as private:
+        hostile.routes["PROPFIND /ann/"] = home(private.url)
 
         with pytest.raises(UserActionRequired) as fault:
             fetch(hostile.url)
@@ -506,16 +510,16 @@ def test_private_address_in_a_response_gets_no_request(hostile: Hostile) -> None
 
 
 def test_server_error_fails(hostile: Hostile) -> None:
-    for asked in reversed(list(hostile.says)):
-        hostile.says[asked] = answers(b"", "503 Service Unavailable")
+    for asked in reversed(list(hostile.routes)):
+        hostile.routes[asked] = respond_with(b"", "503 Service Unavailable")
         with pytest.raises(RetryableSyncError, match=r"^127\.0\.0\.1 answered with status 503\.$"):
             fetch(hostile.url)
 
 
 def test_size_limit_covers_all_answers(hostile: Hostile) -> None:
-    hostile.says["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(3)))
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(3)))
     for number in range(3):
-        hostile.says[f"REPORT /dav/{number}/"] = stored("x" * (4 << 20))
+        hostile.routes[f"REPORT /dav/{number}/"] = stored("x" * (4 << 20))
 
     account = fetch(hostile.url)
     assert len(account.texts) == 2
@@ -524,19 +528,19 @@ def test_size_limit_covers_all_answers(hostile: Hostile) -> None:
 
 def test_dripping_server_ends_in_time(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(caldav, "CALDAV_SECONDS", 0.5)
-    hostile.says["PROPFIND /dav/"] = hostile.drip(b"HTTP/1.1 207 Multi-Status\r\nX: ")
+    hostile.routes["PROPFIND /dav/"] = hostile.drip(b"HTTP/1.1 207 Multi-Status\r\nX: ")
 
     with pytest.raises(RetryableSyncError, match=r"It took longer than 0\.5 s\."):
         fetch(hostile.url)
 
 
-def passwords(neighbour: Neighbour) -> list[bool]:
+def passwords(stub_server: StubServer) -> list[bool]:
     """Return for each request whether it had a password."""
-    return ["Authorization" in received.headers for received in neighbour.received]
+    return ["Authorization" in received.headers for received in stub_server.received]
 
 
 def test_password_goes_to_the_host_that_the_server_names(hostile: Hostile, other: Hostile) -> None:
-    hostile.says["PROPFIND /ann/"] = home(f"{other.url}/dav/")
+    hostile.routes["PROPFIND /ann/"] = home(f"{other.url}/dav/")
 
     state = fetch(hostile.url).state
     assert is_same(fetch(hostile.url, state))
@@ -546,8 +550,10 @@ def test_password_goes_to_the_host_that_the_server_names(hostile: Hostile, other
 
 
 def test_password_does_not_follow_a_redirect(hostile: Hostile, other: Hostile) -> None:
-    hostile.says["PROPFIND /.well-known/caldav"] = answers(b"", "301 Moved", "text/plain", f"Location: {other.url}/")
-    other.says["PROPFIND /ann/"] = home(f"{other.url}/dav/")
+    hostile.routes["PROPFIND /.well-known/caldav"] = respond_with(
+        b"", "301 Moved", "text/plain", f"Location: {other.url}/"
+    )
+    other.routes["PROPFIND /ann/"] = home(f"{other.url}/dav/")
 
     fetch(hostile.url)
     assert passwords(other)
@@ -555,9 +561,11 @@ def test_password_does_not_follow_a_redirect(hostile: Hostile, other: Hostile) -
 
 
 def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, other: Hostile) -> None:
-    hostile.says["PROPFIND /.well-known/caldav"] = answers(b"", "301 Moved", "text/plain", f"Location: {other.url}/")
+    hostile.routes["PROPFIND /.well-known/caldav"] = respond_with(
+        b"", "301 Moved", "text/plain", f"Location: {other.url}/"
+    )
     with Hostile() as third:
-        other.says["PROPFIND /ann/"] = home(f"{third.url}/dav/")
+        other.routes["PROPFIND /ann/"] = home(f"{third.url}/dav/")
 
         fetch(hostile.url)
         assert passwords(third)

@@ -20,9 +20,9 @@ from django.test import override_settings
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
-from tests.support.neighbour import Neighbour, answers, hangs_up
-from tests.support.problems import assert_problem, faults
-from tests.support.stored import unwritable
+from tests.support.problems import assert_problem, get_field_errors
+from tests.support.redis_data import unwritable
+from tests.support.stub_server import StubServer, close_connection, respond_with
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED
 from user_service.store import keys
@@ -194,7 +194,7 @@ BAD: list[tuple[dict[str, Any], tuple[str, str]]] = [
 def test_invalid_input_creates_no_calendar(
     client: APIClient, ann: dict[str, Any], body: dict[str, Any], fault: tuple[str, str]
 ) -> None:
-    assert faults(put(client, WORK, body)) == [fault]
+    assert get_field_errors(put(client, WORK, body)) == [fault]
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
@@ -278,8 +278,8 @@ def test_broken_calendar_file_is_refused_with_a_reason(client: APIClient, ann: d
 
 @pytest.mark.usefixtures("calendar_keys")
 def test_feed_is_read_and_keeps_its_busy_time_while_it_fails(client: APIClient, ann: dict[str, Any]) -> None:
-    with Neighbour() as neighbour:
-        neighbour.behave = answers(calendar(event(0, 1)), "200 OK", "text/calendar", 'ETag: "1"')
+    with StubServer() as neighbour:
+        neighbour.behave = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar", 'ETag: "1"')
         made = put(client, WORK, {"kind": "feed", "url": f"{neighbour.url}/secret/ann.ics"})
         assert made.status_code == 202, made.content
         assert made.json()["host"] == "127.0.0.1"
@@ -289,20 +289,20 @@ def test_feed_is_read_and_keeps_its_busy_time_while_it_fails(client: APIClient, 
         assert work["state"] == "ok"
         assert work["next_read"] > work["as_of"]
 
-        neighbour.behave = answers(b"", "304 Not Modified")
+        neighbour.behave = respond_with(b"", "304 Not Modified")
         client.post(f"{WORK}/refresh")
         read_due()
         assert neighbour.received[-1].headers["If-None-Match"] == '"1"'
         assert busy(client) == [interval(0, 1)]
 
-        neighbour.behave = hangs_up
+        neighbour.behave = close_connection
         assert client.post(f"{WORK}/refresh").status_code == 202
         read_due()
         work = client.get(WORK).json()
         assert (work["state"], bool(work["reason"]), work["busy_count"]) == ("failing", True, 1)
         assert busy(client) == [interval(0, 1)]
 
-        neighbour.behave = answers(b"", "410 Gone")
+        neighbour.behave = respond_with(b"", "410 Gone")
         client.post(f"{WORK}/refresh")
         read_due()
         assert client.get(WORK).json()["state"] == "refused"
@@ -311,7 +311,7 @@ def test_feed_is_read_and_keeps_its_busy_time_while_it_fails(client: APIClient, 
 
 @pytest.mark.usefixtures("calendar_keys")
 def test_secret_is_encrypted_and_bound_to_its_user(client: APIClient, ann: dict[str, Any]) -> None:
-    with Neighbour() as neighbour:
+    with StubServer() as neighbour:
         put(client, WORK, {"kind": "feed", "url": f"{neighbour.url}/private-token"})
         redis = django_redis.get_redis_connection()
         stored = redis.hget(keys.calendars("ann@example.org"), "work")
@@ -337,8 +337,8 @@ def test_feed_needs_a_key(client: APIClient, ann: dict[str, Any]) -> None:
 @pytest.mark.usefixtures("calendar_keys", "ann")
 def test_many_calendars_of_one_user_do_not_delay_those_of_others(client: APIClient) -> None:
     others = ["bob@example.org", "cyd@example.org"]
-    with Neighbour() as neighbour, override_settings(CALENDAR_READERS=1):
-        neighbour.behave = hangs_up
+    with StubServer() as neighbour, override_settings(CALENDAR_READERS=1):
+        neighbour.behave = close_connection
         for number in range(5):
             put(client, f"{CALENDARS}/{number}", {"kind": "feed", "url": f"{neighbour.url}/ann"})
         for email in others:
@@ -355,13 +355,13 @@ def test_many_calendars_of_one_user_do_not_delay_those_of_others(client: APIClie
 @pytest.mark.usefixtures("calendar_keys", "ann")
 def test_calendars_are_read_in_parallel(client: APIClient) -> None:
     all_requests = threading.Barrier(4)
-    answer = answers(calendar(event(0, 1)), "200 OK", "text/calendar")
+    answer = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
 
     def answer_all_at_once(connection: socket.socket) -> None:
         all_requests.wait(30)
         answer(connection)
 
-    with Neighbour() as neighbour:
+    with StubServer() as neighbour:
         neighbour.behave = answer_all_at_once
         for number in range(4):
             put(client, f"{CALENDARS}/{number}", {"kind": "feed", "url": neighbour.url})
@@ -373,8 +373,8 @@ def test_calendars_are_read_in_parallel(client: APIClient) -> None:
 
 @pytest.mark.usefixtures("calendar_keys")
 def test_failing_feed_is_not_fetched_before_its_retry_after(client: APIClient, ann: dict[str, Any]) -> None:
-    with Neighbour() as neighbour:
-        neighbour.behave = answers(b"", "503 Service Unavailable", "text/plain", "Retry-After: 7200")
+    with StubServer() as neighbour:
+        neighbour.behave = respond_with(b"", "503 Service Unavailable", "text/plain", "Retry-After: 7200")
         put(client, WORK, {"kind": "feed", "url": neighbour.url})
         read_due()
 
@@ -386,8 +386,8 @@ def test_failing_feed_is_not_fetched_before_its_retry_after(client: APIClient, a
 @pytest.mark.usefixtures("calendar_keys")
 def test_invitation_declined_under_another_address_is_free(client: APIClient, ann: dict[str, Any]) -> None:
     invitation = event(0, 1, "ORGANIZER:mailto:bob@example.org", "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@icloud.example")
-    with Neighbour() as neighbour:
-        neighbour.behave = answers(calendar(invitation), "200 OK", "text/calendar")
+    with StubServer() as neighbour:
+        neighbour.behave = respond_with(calendar(invitation), "200 OK", "text/calendar")
         put(client, WORK, {"kind": "feed", "url": neighbour.url})
         read_due()
         assert busy(client) == [interval(0, 1)]
@@ -409,12 +409,14 @@ def test_dates_begin_at_midnight_in_the_time_zone_of_the_user(client: APIClient,
 
     days = {"start": "2030-01-07", "end": "2030-01-08"}
     assert client.get(BUSY, days).json()["busy"] == [{"start": "2030-01-06T23:00:00Z", "end": "2030-01-07T23:00:00Z"}]
-    assert faults(client.get(BUSY, {"start": "2030-01-08", "end": "2030-01-08"})) == [("end", "invalid_window")]
+    assert get_field_errors(client.get(BUSY, {"start": "2030-01-08", "end": "2030-01-08"})) == [
+        ("end", "invalid_window")
+    ]
 
 
 @pytest.mark.usefixtures("calendar_keys")
 def test_private_address_is_refused(client: APIClient, ann: dict[str, Any]) -> None:
-    with override_settings(CALENDAR_PRIVATE_NETWORKS=[]), Neighbour() as neighbour:
+    with override_settings(CALENDAR_PRIVATE_NETWORKS=[]), StubServer() as neighbour:
         put(client, WORK, {"kind": "feed", "url": neighbour.url})
         read_due()
 
@@ -508,13 +510,13 @@ def test_new_time_zone_is_applied_when_a_failed_change_is_retried(
 
 @pytest.mark.usefixtures("calendar_keys", "ann")
 def test_reader_survives_the_deletion_of_a_user(client: APIClient) -> None:
-    answer = answers(calendar(event(0, 1)), "200 OK", "text/calendar")
+    answer = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
 
     def delete_and_answer(connection: socket.socket) -> None:
         assert APIClient().delete("/users/ann@example.org").status_code == 204
         answer(connection)
 
-    with Neighbour() as neighbour:
+    with StubServer() as neighbour:
         neighbour.behave = delete_and_answer
         put(client, WORK, {"kind": "feed", "url": neighbour.url})
 

@@ -13,9 +13,9 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.neighbour import answers, hangs_up
-from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OAuthCalendars, problem
-from tests.support.problems import assert_problem, faults
+from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OAuthCalendars, respond_with_error
+from tests.support.problems import assert_problem, get_field_errors
+from tests.support.stub_server import close_connection, respond_with
 from tests.user_service.contrib.calendars.test_calendars import BUSY, CALENDARS, NINE, WORK, busy, interval, read_due
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
@@ -207,7 +207,7 @@ def test_deselected_scope_is_refused(client: APIClient, google: Google) -> None:
 
 def test_revoked_access_is_refused_and_keeps_the_busy_time(client: APIClient, provider: OAuthCalendars) -> None:
     connect(client, provider)
-    provider.end_all_grants()
+    provider.revoke_all_grants()
 
     work = read_again(client)
 
@@ -288,10 +288,11 @@ def test_errors_of_the_api(client: APIClient, provider: Any, status: str, code: 
 
 
 @pytest.mark.parametrize(
-    "behaviour", [hangs_up, answers(b"<html>", "200 OK", "text/html"), answers([]), answers({"value": 1})]
+    "behaviour",
+    [close_connection, respond_with(b"<html>", "200 OK", "text/html"), respond_with([]), respond_with({"value": 1})],
 )
 def test_invalid_responses_are_retried(client: APIClient, provider: OAuthCalendars, behaviour: Any) -> None:
-    provider.behaviour = behaviour
+    provider.api_behavior = behaviour
 
     assert connect(client, provider)["state"] == "failing"
 
@@ -367,7 +368,7 @@ def test_times_of_microsoft_are_in_the_zone_beside_them(client: APIClient, micro
 
 
 def test_calendars_of_microsoft_are_listed_in_pages(client: APIClient, microsoft: Microsoft) -> None:
-    microsoft.most = 2
+    microsoft.max_page_size = 2
     microsoft.others = {name: [] for name in ("choir", "football", "school")}
     connect(client, microsoft)
 
@@ -378,8 +379,8 @@ def test_calendars_of_microsoft_are_listed_in_pages(client: APIClient, microsoft
 
 def test_token_endpoint_may_say_how_long_to_wait(client: APIClient, provider: Any) -> None:
     connect(client, provider)
-    provider.end_access_tokens()
-    provider.token_behaviour = problem("400 Bad Request", "temporarily_unavailable", "Retry-After: 7200")
+    provider.expire_access_tokens()
+    provider.token_behavior = respond_with_error("400 Bad Request", "temporarily_unavailable", "Retry-After: 7200")
 
     work = read_again(client)
 
@@ -388,7 +389,7 @@ def test_token_endpoint_may_say_how_long_to_wait(client: APIClient, provider: An
 
 def test_next_page_on_another_host_gets_no_token(client: APIClient, microsoft: Microsoft) -> None:
     with Microsoft() as other:
-        microsoft.behaviour = answers({"value": [], "@odata.nextLink": f"{other.url}{other.api_path}"})
+        microsoft.api_behavior = respond_with({"value": [], "@odata.nextLink": f"{other.url}{other.api_path}"})
 
         assert connect(client, microsoft)["state"] == "failing"
         assert not other.received
@@ -425,14 +426,14 @@ def test_deleting_a_user_revokes_the_access_at_google(client: APIClient, google:
 
 def test_user_can_be_deleted_while_google_is_down(client: APIClient, google: Google) -> None:
     connect(client, google)
-    google.behave = hangs_up
+    google.behave = close_connection
 
     assert client.delete("/users/ann@example.org").status_code == 204
 
 
 def test_calendar_can_be_deleted_while_google_is_down(client: APIClient, google: Google) -> None:
     connect(client, google)
-    google.behave = hangs_up
+    google.behave = close_connection
 
     assert client.delete(WORK).status_code == 204
 
@@ -489,7 +490,7 @@ def test_missing_settings_of_a_provider_are_named(client: APIClient, settings: A
     ],
 )
 def test_invalid_input_creates_no_calendar(client: APIClient, body: dict[str, Any], fault: tuple[str, str]) -> None:
-    assert faults(client.put(WORK, body, format="json")) == [fault]
+    assert get_field_errors(client.put(WORK, body, format="json")) == [fault]
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 

@@ -13,8 +13,8 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
+from tests.support.emulators import Emulate, MyWorld, Relay, install, pip_install
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
-from tests.support.other_fakes import Emulate, MyWorld, Relay, install, pip_install
 from tests.user_service.contrib.calendars.test_calendars import WORK, read_due
 from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp, SyncWindow, fetch_account
 

@@ -20,7 +20,15 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from requests.utils import parse_dict_header
 
 from tests.support.calendar_reader import Fetched, fetch_feed
-from tests.support.neighbour import Behaviour, Neighbour, answers, closed_port, hangs_up, in_turn, says
+from tests.support.stub_server import (
+    Behavior,
+    StubServer,
+    close_connection,
+    closed_port,
+    in_sequence,
+    respond_with,
+    send_raw,
+)
 from user_service.contrib.calendars.sandbox import runner
 from user_service.contrib.calendars.sandbox.clients import http
 from user_service.contrib.calendars.sandbox.clients.http import NOT_PUBLIC, NetworkPolicy
@@ -41,15 +49,15 @@ HEAD = b"HTTP/1.1 200 OK\r\n"
 
 
 @pytest.fixture
-def neighbour() -> Iterator[Neighbour]:
-    with Neighbour() as started:
+def stub_server() -> Iterator[StubServer]:
+    with StubServer() as started:
         started.behave = calendar()
         yield started
 
 
 @pytest.fixture
-def other() -> Iterator[Neighbour]:
-    with Neighbour() as started:
+def other() -> Iterator[StubServer]:
+    with StubServer() as started:
         started.behave = calendar()
         yield started
 
@@ -65,16 +73,16 @@ def short_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(http, "FETCH_SECONDS", 0.5)
 
 
-def calendar(*headers: str, content: bytes = CALENDAR) -> Behaviour:
-    return answers(content, "200 OK", "text/calendar", *headers)
+def calendar(*headers: str, content: bytes = CALENDAR) -> Behavior:
+    return respond_with(content, "200 OK", "text/calendar", *headers)
 
 
-def redirect(url: str, status: str = "302 Found") -> Behaviour:
-    return answers(b"", status, "text/plain", f"Location: {url}")
+def redirect(url: str, status: str = "302 Found") -> Behavior:
+    return respond_with(b"", status, "text/plain", f"Location: {url}")
 
 
-def port(neighbour: Neighbour) -> int:
-    return int(neighbour.url.rpartition(":")[2])
+def port(stub_server: StubServer) -> int:
+    return int(stub_server.url.rpartition(":")[2])
 
 
 def fault(url: str) -> SyncError:
@@ -95,63 +103,63 @@ def failure(url: str) -> str:
     return found.reason
 
 
-def test_feed_is_fetched_with_its_validators(neighbour: Neighbour) -> None:
-    neighbour.behave = calendar('ETag: "7"', "Last-Modified: Mon, 02 Nov 2026 10:00:00 GMT")
+def test_feed_is_fetched_with_its_validators(stub_server: StubServer) -> None:
+    stub_server.behave = calendar('ETag: "7"', "Last-Modified: Mon, 02 Nov 2026 10:00:00 GMT")
 
-    fetched = fetch_feed(f"{neighbour.url}/{SECRET}/a%20b.ics?key=%2F#top")
+    fetched = fetch_feed(f"{stub_server.url}/{SECRET}/a%20b.ics?key=%2F#top")
 
     assert fetched == Fetched(CALENDAR, '"7"', "Mon, 02 Nov 2026 10:00:00 GMT")
-    [received] = neighbour.received
+    [received] = stub_server.received
     assert received.line == f"GET /{SECRET}/a%20b.ics?key=%2F HTTP/1.1"
-    assert received.headers["Host"] == neighbour.url.removeprefix("http://")
+    assert received.headers["Host"] == stub_server.url.removeprefix("http://")
     assert not {"Authorization", "Cookie", "If-None-Match", "If-Modified-Since"} & set(received.headers)
 
 
-def test_unchanged_feed_has_no_content(neighbour: Neighbour) -> None:
-    neighbour.behave = answers(b"", "304 Not Modified")
+def test_unchanged_feed_has_no_content(stub_server: StubServer) -> None:
+    stub_server.behave = respond_with(b"", "304 Not Modified")
 
-    fetched = fetch_feed(neighbour.url, etag='W/"7"', last_modified="Mon, 02 Nov 2026 10:00:00 GMT")
+    fetched = fetch_feed(stub_server.url, etag='W/"7"', last_modified="Mon, 02 Nov 2026 10:00:00 GMT")
 
     assert fetched == Fetched(None, 'W/"7"', "Mon, 02 Nov 2026 10:00:00 GMT")
-    assert neighbour.received[0].headers["If-None-Match"] == 'W/"7"'
-    assert neighbour.received[0].headers["If-Modified-Since"] == "Mon, 02 Nov 2026 10:00:00 GMT"
-    assert failure(neighbour.url) == "127.0.0.1 answered with status 304."
+    assert stub_server.received[0].headers["If-None-Match"] == 'W/"7"'
+    assert stub_server.received[0].headers["If-Modified-Since"] == "Mon, 02 Nov 2026 10:00:00 GMT"
+    assert failure(stub_server.url) == "127.0.0.1 answered with status 304."
 
 
-def test_old_validators_are_dropped_with_new_content(neighbour: Neighbour) -> None:
-    assert fetch_feed(neighbour.url, etag='"7"') == Fetched(CALENDAR, "", "")
+def test_old_validators_are_dropped_with_new_content(stub_server: StubServer) -> None:
+    assert fetch_feed(stub_server.url, etag='"7"') == Fetched(CALENDAR, "", "")
 
 
-def test_feed_that_may_change_again_in_the_same_second_is_fetched_again(neighbour: Neighbour) -> None:
-    neighbour.behave = calendar(*(f"{name}: Mon, 02 Nov 2026 10:00:00 GMT" for name in ("Date", "Last-Modified")))
+def test_feed_that_may_change_again_in_the_same_second_is_fetched_again(stub_server: StubServer) -> None:
+    stub_server.behave = calendar(*(f"{name}: Mon, 02 Nov 2026 10:00:00 GMT" for name in ("Date", "Last-Modified")))
 
-    assert fetch_feed(neighbour.url) == Fetched(CALENDAR, "", "")
+    assert fetch_feed(stub_server.url) == Fetched(CALENDAR, "", "")
 
 
 @pytest.mark.parametrize(("encoding", "compress"), [("gzip", gzip.compress), ("deflate", zlib.compress)])
-def test_compressed_feed_is_read(neighbour: Neighbour, encoding: str, compress: Callable[[bytes], bytes]) -> None:
-    neighbour.behave = calendar(f"Content-Encoding: {encoding}", content=compress(CALENDAR))
+def test_compressed_feed_is_read(stub_server: StubServer, encoding: str, compress: Callable[[bytes], bytes]) -> None:
+    stub_server.behave = calendar(f"Content-Encoding: {encoding}", content=compress(CALENDAR))
 
-    assert fetch_feed(neighbour.url).content == CALENDAR
+    assert fetch_feed(stub_server.url).content == CALENDAR
 
 
-def test_private_address_is_refused_without_a_request(neighbour: Neighbour, settings: Any) -> None:
+def test_private_address_is_refused_without_a_request(stub_server: StubServer, settings: Any) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = []
 
-    assert refusal(neighbour.url) == NOT_PUBLIC
-    assert not neighbour.received
+    assert refusal(stub_server.url) == NOT_PUBLIC
+    assert not stub_server.received
 
 
-def test_redirect_to_a_private_address_is_not_followed(neighbour: Neighbour) -> None:
-    with Neighbour("127.0.0.2") as private:
-        neighbour.behave = redirect(private.url)
+def test_redirect_to_a_private_address_is_not_followed(stub_server: StubServer) -> None:
+    with StubServer("127.0.0.2") as private:
+        stub_server.behave = redirect(private.url)
 
-        assert refusal(neighbour.url) == NOT_PUBLIC
+        assert refusal(stub_server.url) == NOT_PUBLIC
         assert not private.received
 
 
 def test_proxies_and_netrc_are_ignored(
-    neighbour: Neighbour, other: Neighbour, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+    stub_server: StubServer, other: StubServer, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     netrc = tmp_path / ".netrc"
     netrc.write_text("machine 127.0.0.1 login ann password secret\n")
@@ -160,14 +168,14 @@ def test_proxies_and_netrc_are_ignored(
     for name in ("http_proxy", "HTTP_PROXY", "all_proxy", "ALL_PROXY"):
         monkeypatch.setenv(name, other.url)
 
-    content = http.fetch_feed(OPEN, neighbour.url, "", "")[1][0]
+    content = http.fetch_feed(OPEN, stub_server.url, "", "")[1][0]
 
     assert content == CALENDAR
-    assert "Authorization" not in neighbour.received[0].headers
+    assert "Authorization" not in stub_server.received[0].headers
     assert not other.received
 
 
-def test_redirects_are_followed(neighbour: Neighbour, other: Neighbour) -> None:
+def test_redirects_are_followed(stub_server: StubServer, other: StubServer) -> None:
     statuses = (
         "301 Moved Permanently",
         "302 Found",
@@ -175,39 +183,41 @@ def test_redirects_are_followed(neighbour: Neighbour, other: Neighbour) -> None:
         "307 Temporary Redirect",
         "308 Permanent Redirect",
     )
-    neighbour.behave = in_turn(
+    stub_server.behave = in_sequence(
         *(redirect(target, status) for target, status in zip("abcd", statuses, strict=False)),
         redirect(f"{other.url}/e", statuses[4]),
     )
 
-    assert fetch_feed(f"{neighbour.url}/x/").content == CALENDAR
-    assert [received.line.split()[1] for received in neighbour.received] == ["/x/", "/x/a", "/x/b", "/x/c", "/x/d"]
+    assert fetch_feed(f"{stub_server.url}/x/").content == CALENDAR
+    assert [received.line.split()[1] for received in stub_server.received] == ["/x/", "/x/a", "/x/b", "/x/c", "/x/d"]
     assert other.received[0].line == "GET /e HTTP/1.1"
 
 
-def test_body_of_a_redirect_is_not_read(neighbour: Neighbour, other: Neighbour) -> None:
+def test_body_of_a_redirect_is_not_read(stub_server: StubServer, other: StubServer) -> None:
     def behave(connection: socket.socket) -> None:
         connection.sendall(f"HTTP/1.1 302 Found\r\nLocation: {other.url}\r\nX: ".encode())
-        neighbour.flood(connection)
+        stub_server.flood(connection)
 
-    neighbour.behave = behave
+    stub_server.behave = behave
 
-    assert fetch_feed(neighbour.url).content == CALENDAR
-
-
-def test_redirect_loop_ends(neighbour: Neighbour) -> None:
-    neighbour.behave = redirect("/again")
-
-    assert failure(neighbour.url) == "Its address redirects more than 5 times."
-    assert len(neighbour.received) == 6
+    assert fetch_feed(stub_server.url).content == CALENDAR
 
 
-def test_password_in_an_address_is_sent_to_its_origin_only(neighbour: Neighbour, other: Neighbour) -> None:
-    neighbour.behave = in_turn(redirect("/here"), redirect(f"http://eve:x@{other.url.removeprefix('http://')}/there"))
+def test_redirect_loop_ends(stub_server: StubServer) -> None:
+    stub_server.behave = redirect("/again")
 
-    fetch_feed(neighbour.url.replace("//", "//ann:s%C3%A9cret@"))
+    assert failure(stub_server.url) == "Its address redirects more than 5 times."
+    assert len(stub_server.received) == 6
 
-    assert [received.headers["Authorization"] for received in neighbour.received] == ["Basic YW5uOnPDqWNyZXQ="] * 2
+
+def test_password_in_an_address_is_sent_to_its_origin_only(stub_server: StubServer, other: StubServer) -> None:
+    stub_server.behave = in_sequence(
+        redirect("/here"), redirect(f"http://eve:x@{other.url.removeprefix('http://')}/there")
+    )
+
+    fetch_feed(stub_server.url.replace("//", "//ann:s%C3%A9cret@"))
+
+    assert [received.headers["Authorization"] for received in stub_server.received] == ["Basic YW5uOnPDqWNyZXQ="] * 2
     assert "Authorization" not in other.received[0].headers
 
 
@@ -231,24 +241,24 @@ def resolver(monkeypatch: pytest.MonkeyPatch) -> Resolver:
     return Resolver(monkeypatch)
 
 
-def test_connection_uses_the_address_that_was_checked(neighbour: Neighbour, resolver: Resolver) -> None:
+def test_connection_uses_the_address_that_was_checked(stub_server: StubServer, resolver: Resolver) -> None:
     resolver.answers = ["127.0.0.1", "127.0.0.2"]
 
-    with Neighbour("127.0.0.2", port(neighbour)) as private:
-        assert http.fetch_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")[1] == [CALENDAR]
+    with StubServer("127.0.0.2", port(stub_server)) as private:
+        assert http.fetch_feed(OPEN, f"http://{resolver.name}:{port(stub_server)}/", "", "")[1] == [CALENDAR]
         assert not private.received
     assert resolver.answers == ["127.0.0.2"]
-    assert neighbour.received[0].headers["Host"] == f"{resolver.name}:{port(neighbour)}"
+    assert stub_server.received[0].headers["Host"] == f"{resolver.name}:{port(stub_server)}"
 
 
-def test_address_is_checked_again_after_a_redirect(neighbour: Neighbour, resolver: Resolver) -> None:
+def test_address_is_checked_again_after_a_redirect(stub_server: StubServer, resolver: Resolver) -> None:
     resolver.answers = ["127.0.0.1", "127.0.0.2"]
-    neighbour.behave = redirect("/again")
+    stub_server.behave = redirect("/again")
 
-    with Neighbour("127.0.0.2", port(neighbour)) as private, pytest.raises(UserActionRequired, match=NOT_PUBLIC):
-        http.fetch_feed(OPEN, f"http://{resolver.name}:{port(neighbour)}/", "", "")
+    with StubServer("127.0.0.2", port(stub_server)) as private, pytest.raises(UserActionRequired, match=NOT_PUBLIC):
+        http.fetch_feed(OPEN, f"http://{resolver.name}:{port(stub_server)}/", "", "")
     assert not private.received
-    assert len(neighbour.received) == 1
+    assert len(stub_server.received) == 1
 
 
 @pytest.mark.parametrize(
@@ -279,10 +289,12 @@ def test_unknown_host_is_named_unless_it_may_be_private(
         ("302 Found", RetryableSyncError, "127.0.0.1 answered with status 302."),
     ],
 )
-def test_status_decides_whether_to_retry(neighbour: Neighbour, status: str, kind: type[Exception], reason: str) -> None:
-    neighbour.behave = answers(SECRET.encode() * 10, status)
+def test_status_decides_whether_to_retry(
+    stub_server: StubServer, status: str, kind: type[Exception], reason: str
+) -> None:
+    stub_server.behave = respond_with(SECRET.encode() * 10, status)
 
-    found = fault(f"{neighbour.url}/{SECRET}")
+    found = fault(f"{stub_server.url}/{SECRET}")
 
     assert (type(found), found.reason) == (kind, reason)
 
@@ -308,26 +320,26 @@ def with_password(url: str) -> str:
     return url.replace("//", "//ann:s%C3%A9cret@")
 
 
-def test_wrong_password_is_refused(neighbour: Neighbour) -> None:
-    neighbour.behave = answers(b"", "401 Unauthorized", "text/plain", 'WWW-Authenticate: Basic realm="x"')
+def test_wrong_password_is_refused(stub_server: StubServer) -> None:
+    stub_server.behave = respond_with(b"", "401 Unauthorized", "text/plain", 'WWW-Authenticate: Basic realm="x"')
 
-    assert refusal(with_password(neighbour.url)) == "127.0.0.1 does not accept this username and password."
+    assert refusal(with_password(stub_server.url)) == "127.0.0.1 does not accept this username and password."
 
 
-def test_redirect_to_a_host_that_wants_the_password_names_that_host(neighbour: Neighbour, settings: Any) -> None:
+def test_redirect_to_a_host_that_wants_the_password_names_that_host(stub_server: StubServer, settings: Any) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = [ip_network("127.0.0.0/8")]
-    with Neighbour("127.0.0.2") as other:
-        neighbour.behave = redirect(other.url)
-        other.behave = answers(b"", "401 Unauthorized")
+    with StubServer("127.0.0.2") as other:
+        stub_server.behave = redirect(other.url)
+        other.behave = respond_with(b"", "401 Unauthorized")
 
-        assert refusal(with_password(neighbour.url)) == (
+        assert refusal(with_password(stub_server.url)) == (
             "127.0.0.1 redirects to 127.0.0.2, which asks for a password. Yours is sent to 127.0.0.1 only: "
             "enter the address at 127.0.0.2 instead."
         )
         assert "Authorization" not in other.received[0].headers
 
 
-class DigestServer(Neighbour):
+class DigestServer(StubServer):
     """Asks for Digest authentication (RFC 7616) as sabre/dav does, and checks the response."""
 
     def __init__(self, password: str) -> None:
@@ -344,7 +356,7 @@ class DigestServer(Neighbour):
         parts = [first, "n0nce", given.get("nc"), given.get("cnonce"), "auth", second]
         is_right = "nc" in given and given["response"] == md5(":".join(map(str, parts)))
         challenge = 'WWW-Authenticate: Digest realm="SabreDAV",qop="auth",nonce="n0nce",opaque="df58"'
-        behave = calendar() if is_right else answers(b"x" * 100_000, "401 Unauthorized", "text/plain", challenge)
+        behave = calendar() if is_right else respond_with(b"x" * 100_000, "401 Unauthorized", "text/plain", challenge)
         behave(connection)
 
 
@@ -375,53 +387,53 @@ def test_digest_authentication() -> None:
     ],
     ids=["status line", "reason", "header", "body", "body with a length", "chunk"],
 )
-def test_dripping_response_ends_in_time(neighbour: Neighbour, before: bytes) -> None:
-    neighbour.behave = neighbour.drip(before)
+def test_dripping_response_ends_in_time(stub_server: StubServer, before: bytes) -> None:
+    stub_server.behave = stub_server.drip(before)
 
-    assert failure(neighbour.url) == "It took longer than 0.5 s."
-
-
-@pytest.mark.usefixtures("short_timeout")
-def test_hanging_server_ends_in_time(neighbour: Neighbour) -> None:
-    neighbour.behave = neighbour.hang
-
-    assert "0.5 s" in failure(neighbour.url)
+    assert failure(stub_server.url) == "It took longer than 0.5 s."
 
 
 @pytest.mark.usefixtures("short_timeout")
-def test_time_limit_covers_all_redirects(neighbour: Neighbour) -> None:
+def test_hanging_server_ends_in_time(stub_server: StubServer) -> None:
+    stub_server.behave = stub_server.hang
+
+    assert "0.5 s" in failure(stub_server.url)
+
+
+@pytest.mark.usefixtures("short_timeout")
+def test_time_limit_covers_all_redirects(stub_server: StubServer) -> None:
     def late(connection: socket.socket) -> None:
-        neighbour.over.wait(0.2)
+        stub_server.over.wait(0.2)
         redirect("/again")(connection)
 
-    neighbour.behave = late
+    stub_server.behave = late
 
-    assert failure(neighbour.url) == "It took longer than 0.5 s."
+    assert failure(stub_server.url) == "It took longer than 0.5 s."
 
 
-def test_endless_body_is_cut_off(neighbour: Neighbour) -> None:
-    neighbour.behave = neighbour.flood
+def test_endless_body_is_cut_off(stub_server: StubServer) -> None:
+    stub_server.behave = stub_server.flood
 
-    assert failure(neighbour.url) == "It is larger than 10 MiB."
+    assert failure(stub_server.url) == "It is larger than 10 MiB."
 
 
 @pytest.mark.parametrize(("excess", "fits"), [(0, True), (1, False)])
-def test_feed_may_have_ten_mebibytes(neighbour: Neighbour, excess: int, fits: bool) -> None:
-    neighbour.behave = calendar(content=b" " * (MAX_BYTES + excess))
+def test_feed_may_have_ten_mebibytes(stub_server: StubServer, excess: int, fits: bool) -> None:
+    stub_server.behave = calendar(content=b" " * (MAX_BYTES + excess))
 
     if fits:
-        assert len(fetch_feed(neighbour.url).content or b"") == MAX_BYTES
+        assert len(fetch_feed(stub_server.url).content or b"") == MAX_BYTES
     else:
-        assert failure(neighbour.url) == "It is larger than 10 MiB."
+        assert failure(stub_server.url) == "It is larger than 10 MiB."
 
 
 @pytest.mark.long
-def test_decompression_bomb_takes_little_memory(neighbour: Neighbour) -> None:
+def test_decompression_bomb_takes_little_memory(stub_server: StubServer) -> None:
     packer = zlib.compressobj(wbits=31)
     packed = b"".join(packer.compress(bytes(1 << 20)) for _ in range(128)) + packer.flush()
-    neighbour.behave = calendar("Content-Encoding: gzip", content=packed)
+    stub_server.behave = calendar("Content-Encoding: gzip", content=packed)
 
-    grown, _ = runner.run_in_sandbox(10, RetryableSyncError, measure_growth, OPEN, neighbour.url)
+    grown, _ = runner.run_in_sandbox(10, RetryableSyncError, measure_growth, OPEN, stub_server.url)
 
     assert grown < 64 << 10
 
@@ -434,44 +446,44 @@ def measure_growth(rules: NetworkPolicy, url: str) -> tuple[int, list[bytes]]:
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before, []
 
 
-INVALID: dict[str, Behaviour] = {
-    "mail server": says(b"220 mail.example.org ESMTP\r\n"),
-    "binary": says(b"\x16\x03\x01\x00\xff" * 50),
-    "status": says(b"HTTP/1.1 999999 What\r\n\r\n"),
-    "short body": says(HEAD + b"Content-Length: 100\r\n\r\nshort"),
-    "two lengths": says(HEAD + b"Content-Length: 5\r\nContent-Length: 7\r\n\r\nshort"),
-    "bad chunk": says(HEAD + b"Transfer-Encoding: chunked\r\n\r\nzz\r\nshort"),
-    "no last chunk": says(HEAD + b"Transfer-Encoding: chunked\r\n\r\n5\r\nshort\r\n"),
-    "not gzip": says(HEAD + b"Content-Encoding: gzip\r\nContent-Length: 5\r\n\r\nshort"),
-    "many codings": says(HEAD + b"Content-Encoding: " + b"gzip, " * 50 + b"gzip\r\nContent-Length: 5\r\n\r\nshort"),
-    "long header": says(HEAD + b"X: " + b"a" * 100_000 + b"\r\n\r\n"),
-    "many headers": says(HEAD + b"X: a\r\n" * 1000 + b"\r\n"),
+INVALID: dict[str, Behavior] = {
+    "mail server": send_raw(b"220 mail.example.org ESMTP\r\n"),
+    "binary": send_raw(b"\x16\x03\x01\x00\xff" * 50),
+    "status": send_raw(b"HTTP/1.1 999999 What\r\n\r\n"),
+    "short body": send_raw(HEAD + b"Content-Length: 100\r\n\r\nshort"),
+    "two lengths": send_raw(HEAD + b"Content-Length: 5\r\nContent-Length: 7\r\n\r\nshort"),
+    "bad chunk": send_raw(HEAD + b"Transfer-Encoding: chunked\r\n\r\nzz\r\nshort"),
+    "no last chunk": send_raw(HEAD + b"Transfer-Encoding: chunked\r\n\r\n5\r\nshort\r\n"),
+    "not gzip": send_raw(HEAD + b"Content-Encoding: gzip\r\nContent-Length: 5\r\n\r\nshort"),
+    "many codings": send_raw(HEAD + b"Content-Encoding: " + b"gzip, " * 50 + b"gzip\r\nContent-Length: 5\r\n\r\nshort"),
+    "long header": send_raw(HEAD + b"X: " + b"a" * 100_000 + b"\r\n\r\n"),
+    "many headers": send_raw(HEAD + b"X: a\r\n" * 1000 + b"\r\n"),
 }
 
 
 @pytest.mark.parametrize("invalid", INVALID.values(), ids=INVALID)
-def test_invalid_response_is_retried_later(neighbour: Neighbour, invalid: Behaviour) -> None:
+def test_invalid_response_is_retried_later(stub_server: StubServer, invalid: Behavior) -> None:
     def once(connection: socket.socket) -> None:
         invalid(connection)
         connection.shutdown(socket.SHUT_RDWR)
 
-    neighbour.behave = once
+    stub_server.behave = once
 
-    assert failure(f"{neighbour.url}/{SECRET}") == "127.0.0.1 cannot be reached, or its answer is invalid."
+    assert failure(f"{stub_server.url}/{SECRET}") == "127.0.0.1 cannot be reached, or its answer is invalid."
 
 
-def test_closed_connection_and_closed_port_are_retried_later(neighbour: Neighbour) -> None:
-    neighbour.behave = hangs_up
+def test_closed_connection_and_closed_port_are_retried_later(stub_server: StubServer) -> None:
+    stub_server.behave = close_connection
 
-    assert failure(neighbour.url) == "127.0.0.1 cannot be reached, or its answer is invalid."
+    assert failure(stub_server.url) == "127.0.0.1 cannot be reached, or its answer is invalid."
     with closed_port() as url:
         assert failure(url) == "127.0.0.1 cannot be reached, or its answer is invalid."
 
 
-def test_content_ends_at_its_length(neighbour: Neighbour) -> None:
-    neighbour.behave = says(HEAD + f"Content-Length: {len(CALENDAR)}\r\n\r\n".encode() + CALENDAR + b"more")
+def test_content_ends_at_its_length(stub_server: StubServer) -> None:
+    stub_server.behave = send_raw(HEAD + f"Content-Length: {len(CALENDAR)}\r\n\r\n".encode() + CALENDAR + b"more")
 
-    assert fetch_feed(neighbour.url).content == CALENDAR
+    assert fetch_feed(stub_server.url).content == CALENDAR
 
 
 @pytest.fixture(scope="module")
@@ -498,9 +510,9 @@ def certificate(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def secure(certificate: Path) -> Iterator[Neighbour]:
+def secure(certificate: Path) -> Iterator[StubServer]:
     """A neighbour that speaks TLS."""
-    with Neighbour() as started:
+    with StubServer() as started:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate)
         started.wrap(context)
@@ -508,20 +520,20 @@ def secure(certificate: Path) -> Iterator[Neighbour]:
         yield started
 
 
-def test_webcal_means_https(secure: Neighbour, certificate: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_webcal_means_https(secure: StubServer, certificate: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(certificate))
 
     for scheme in ("https", "WEBCAL", "webcals"):
         assert fetch_feed(f"{scheme}://127.0.0.1:{port(secure)}/").content == CALENDAR
 
 
-def test_webcal_falls_back_to_http_where_there_is_no_tls(neighbour: Neighbour) -> None:
-    assert fetch_feed(f"WebCal://127.0.0.1:{port(neighbour)}/a").content == CALENDAR
+def test_webcal_falls_back_to_http_where_there_is_no_tls(stub_server: StubServer) -> None:
+    assert fetch_feed(f"WebCal://127.0.0.1:{port(stub_server)}/a").content == CALENDAR
     for scheme in ("https", "webcals"):
-        assert failure(f"{scheme}://127.0.0.1:{port(neighbour)}/a") == "127.0.0.1 has no valid certificate."
+        assert failure(f"{scheme}://127.0.0.1:{port(stub_server)}/a") == "127.0.0.1 has no valid certificate."
 
 
-def test_certificate_must_name_the_host(secure: Neighbour, certificate: Path, resolver: Resolver) -> None:
+def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, resolver: Resolver) -> None:
     resolver.answers = ["127.0.0.1"]
     rules = NetworkPolicy((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
 
@@ -530,16 +542,16 @@ def test_certificate_must_name_the_host(secure: Neighbour, certificate: Path, re
         http.fetch_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
 
 
-def test_certificate_must_be_trusted(secure: Neighbour) -> None:
+def test_certificate_must_be_trusted(secure: StubServer) -> None:
     assert failure(f"https://127.0.0.1:{port(secure)}/") == "127.0.0.1 has no valid certificate."
     assert not secure.received
 
 
 def test_redirect_from_https_to_http_is_not_followed(
-    secure: Neighbour, neighbour: Neighbour, certificate: Path, monkeypatch: pytest.MonkeyPatch
+    secure: StubServer, stub_server: StubServer, certificate: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(certificate))
-    secure.behave = redirect(neighbour.url)
+    secure.behave = redirect(stub_server.url)
 
     assert refusal(f"https://127.0.0.1:{port(secure)}/") == "Its address redirects from https to http."
-    assert not neighbour.received
+    assert not stub_server.received

@@ -11,7 +11,7 @@ from django.test import override_settings
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
-from tests.support.neighbour import Neighbour, answers
+from tests.support.stub_server import StubServer, respond_with
 
 pytestmark = pytest.mark.long
 
@@ -67,8 +67,8 @@ def expected(start: datetime, end: datetime) -> list[str]:
 
 @pytest.mark.usefixtures("_settings", "ann")
 def test_window_advances_on_forty_days_without_a_change(client: APIClient) -> None:
-    with Neighbour() as neighbour, time_machine.travel(FIRST, tick=False) as clock:
-        neighbour.behave = answers(EVENTS.replace("\n", "\r\n").encode(), "200 OK", "text/calendar", 'ETag: "1"')
+    with StubServer() as neighbour, time_machine.travel(FIRST, tick=False) as clock:
+        neighbour.behave = respond_with(EVENTS.replace("\n", "\r\n").encode(), "200 OK", "text/calendar", 'ETag: "1"')
         body = {"kind": "feed", "url": neighbour.url}
         assert client.put(WORK, body, format="json").status_code == 202
         known = []

@@ -11,7 +11,7 @@ from rest_framework.test import APIClient
 
 from tests.support.commands import command
 from tests.support.servers import ROOT, Redis, eventually
-from tests.support.user_checks import path_of
+from tests.support.user_data import user_path
 from tests.user_service.operation.test_migrate_store_to import content
 from user_service.store import copying, keys
 
@@ -28,7 +28,7 @@ def test_large_calendars_take_little_memory(tmp_path: Path, client: APIClient) -
     for email in neighbours:
         client.post("/users", {"email": email, "name": "Ann"}, format="json")
         for name in ("home", "work"):
-            client.put(f"{path_of(email)}/calendars/{name}", file, content_type="text/calendar")
+            client.put(f"{user_path(email)}/calendars/{name}", file, content_type="text/calendar")
     assert store.info("memory")["used_memory"] > 64 << 20
 
     peaks = [0]

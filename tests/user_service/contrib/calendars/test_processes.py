@@ -14,9 +14,9 @@ from rest_framework.test import APIClient
 
 from tests.support import commands
 from tests.support.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud
-from tests.support.neighbour import Neighbour, answers
 from tests.support.oauth_calendars import CLIENT, Google
 from tests.support.servers import ROOT, eventually
+from tests.support.stub_server import StubServer, respond_with
 from tests.user_service.contrib.calendars.test_calendars import CALENDARS, put
 from tests.user_service.contrib.calendars.test_connect import give_consent
 from user_service.contrib.calendars.sandbox import runner
@@ -111,9 +111,9 @@ def test_processes_load_neither_settings_nor_store(
     settings.GOOGLE_CLIENT_ID, settings.GOOGLE_CLIENT_SECRET = CLIENT["client_id"], CLIENT["client_secret"]
     log = tmp_path / "modules"
     (tmp_path / "sitecustomize.py").write_text(WATCHER)
-    with Neighbour() as web, Nextcloud() as nextcloud, Google() as google:
+    with StubServer() as web, Nextcloud() as nextcloud, Google() as google:
         settings.GOOGLE_URL = google.url
-        web.behave = answers(EVENT.encode(), "200 OK", "text/calendar")
+        web.behave = respond_with(EVENT.encode(), "200 OK", "text/calendar")
         put(client, f"{CALENDARS}/upload", EVENT.encode())
         put(client, f"{CALENDARS}/feed", {"kind": "feed", "url": web.url})
         put(

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE
 from tests.support.calendar_files import ANN, calendar, event
-from tests.support.domain import ZONES, changes, shown
+from tests.support.reference_model import ZONES, local_time, offset_transitions
 from user_service.contrib.calendars.sandbox.files import extract_calendars
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
 
@@ -85,7 +85,7 @@ class Rule:
 @st.composite
 def rules(draw: st.DrawFn, zone: str) -> Rule:
     """Draw rules with occurrences around a clock change, if the zone has any."""
-    around = shown(draw(st.sampled_from(changes(zone) or (29_900_000,))), timezones.get_timezone(zone))
+    around = local_time(draw(st.sampled_from(offset_transitions(zone) or (29_900_000,))), timezones.get_timezone(zone))
     start = around + timedelta(draw(st.integers(-80, 3)), minutes=draw(st.integers(-180, 180)))
     rule = Rule(start.replace(second=0), draw(st.sampled_from(["DAILY", "WEEKLY", "MONTHLY", "YEARLY"])))
     rule.interval = draw(st.integers(1, 3))
@@ -186,7 +186,7 @@ def test_all_day_series_match_the_search(data: st.DataObject, home: str, length:
     days = {day + timedelta(ahead) for day in stay for ahead in range(length)}
     days |= {moved.date() for moved in rule.moved.values()}
     zone = timezones.get_timezone(home)
-    hours = [hour for hour in range(start // 60, end // 60 + 1) if shown(60 * hour, zone).date() in days]
+    hours = [hour for hour in range(start // 60, end // 60 + 1) if local_time(60 * hour, zone).date() in days]
     expected = {60 * hour + minute for hour in hours for minute in range(60)}
 
     assert_busy(content, zone, (start, end), expected)

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from common.domain import timezones
 from tests.support.calendar_files import calendar, event
-from tests.support.domain import ZONES, changes, shown
+from tests.support.reference_model import ZONES, local_time, offset_transitions
 from tests.user_service.contrib.calendars.test_recurrence import DAYS, UTC_ZONE, assert_busy, stamp, touched
 
 pytestmark = pytest.mark.long
@@ -98,9 +98,9 @@ RULES = st.builds(
 def series(draw: st.DrawFn, zone: str) -> tuple[Rule, datetime]:
     """Draw a rule and its first occurrence, near a clock change if the zone has any."""
     rule = draw(RULES)
-    around = shown(draw(st.sampled_from(changes(zone) or (29_900_000,))), timezones.get_timezone(zone)).replace(
-        second=0
-    )
+    around = local_time(
+        draw(st.sampled_from(offset_transitions(zone) or (29_900_000,))), timezones.get_timezone(zone)
+    ).replace(second=0)
     since = around + timedelta(draw(st.integers(-60, 0)), minutes=draw(st.integers(-120, 120)))
     assume(since.year < 2098)
     days = list(rule.walk(since.date()))

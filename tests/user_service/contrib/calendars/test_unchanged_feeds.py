@@ -13,7 +13,7 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.neighbour import Neighbour, answers
+from tests.support.stub_server import StubServer, respond_with
 from tests.user_service.contrib.calendars.test_calendars import (  # noqa: F401  fixtures
     NINE,
     WORK,
@@ -33,7 +33,7 @@ WHOLE_DAY = ["BEGIN:VEVENT", "UID:day", f"DTSTART;VALUE=DATE:{NINE.date() + time
 TENTATIVE = "STATUS:TENTATIVE"
 
 
-class Feed(Neighbour):
+class Feed(StubServer):
     """A calendar file of Ann. `etag` is its version, if the server has any."""
 
     def __init__(self, client: APIClient) -> None:
@@ -45,10 +45,10 @@ class Feed(Neighbour):
 
     def _behave(self, connection: socket.socket) -> None:
         if self.etag and self.received[-1].headers.get("If-None-Match") == self.etag:
-            answers(b"", "304 Not Modified")(connection)
+            respond_with(b"", "304 Not Modified")(connection)
         else:
             headers = [f"ETag: {self.etag}"] if self.etag else []
-            answers(calendar(*self.events), "200 OK", "text/calendar", *headers)(connection)
+            respond_with(calendar(*self.events), "200 OK", "text/calendar", *headers)(connection)
 
     def add(self, **more: str) -> list[dict[str, str]]:
         """Add it to Ann's calendars, or replace it there, and read it."""

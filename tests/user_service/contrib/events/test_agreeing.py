@@ -14,8 +14,8 @@ import time_machine
 from common.domain.week import DAYS
 from tests.support.commands import call as run_here
 from tests.support.problems import assert_problem
-from tests.support.stored import unwritable
-from tests.support.user_checks import at_once
+from tests.support.redis_data import unwritable
+from tests.support.threads import call_concurrently
 from user_service.contrib.events.services.reservations import sync_stalled_reservations
 from user_service.contrib.events.store import (
     LEASE_SECONDS,
@@ -144,7 +144,7 @@ def test_two_events_cannot_take_the_same_hour(call: Any, make: Any, join: Any, b
         join(events[1], name, is_new=False)
 
     for start in range(9, 12):
-        done = at_once(
+        done = call_concurrently(
             [partial(call, "PUT", f"{event.path}/slot", hour(start) | {"if_free": True}, event.key) for event in events]
         )
 

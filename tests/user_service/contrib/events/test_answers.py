@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.user_service.contrib.conftest import TUESDAY_NOON
 
 
@@ -78,7 +78,7 @@ def test_any_name_can_answer(call: Any, lunch: Any, answer: Any, name: str) -> N
     [("x" * 101, "max_length"), ("AC/DC", "slash"), ("%C2%A0", "blank"), ("a%00b", "unprintable")],
 )
 def test_bad_name_is_refused(call: Any, lunch: Any, name: str, code: str) -> None:
-    assert faults(call("PUT", f"{lunch.path}/people/{name}", {"intervals": []}))[0] == ("name", code)
+    assert get_field_errors(call("PUT", f"{lunch.path}/people/{name}", {"intervals": []}))[0] == ("name", code)
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_bad_name_is_refused(call: Any, lunch: Any, name: str, code: str) -> Non
     ],
 )
 def test_bad_answer_is_refused_with_the_field_to_correct(call: Any, lunch: Any, body: Any, expected: Any) -> None:
-    assert faults(call("PUT", f"{lunch.path}/people/Ben", body)) == [expected]
+    assert get_field_errors(call("PUT", f"{lunch.path}/people/Ben", body)) == [expected]
     assert call("GET", lunch.path).json()["people"] == []
 
 

@@ -11,7 +11,7 @@ from common.contrib.people.links import build_subscription_links
 from common.domain.timezones import EPOCH, MINUTE
 from common.domain.week import DAYS
 from tests.support.commands import call as run_here
-from tests.support.problems import faults
+from tests.support.problems import get_field_errors
 from tests.user_service.contrib.conftest import LUNCH
 
 FIRST, SECOND = LUNCH["dates"]
@@ -24,7 +24,9 @@ def test_today_is_that_of_the_events_time_zone(call: Any, make: Any) -> None:
             make(timezone=f"Pacific/{name}", dates=["2030-01-09"]) for name in ("Auckland", "Honolulu")
         )
 
-        assert faults(call("PATCH", auckland.path, {"dates": ["2030-01-08"]}, auckland.key)) == [("dates", "past")]
+        assert get_field_errors(call("PATCH", auckland.path, {"dates": ["2030-01-08"]}, auckland.key)) == [
+            ("dates", "past")
+        ]
         assert call("PATCH", honolulu.path, {"dates": ["2030-01-08"]}, honolulu.key).status_code == 200
     with time_machine.travel(datetime(2030, 1, 9, 9, tzinfo=UTC)):  # in Honolulu it is the 8th
         assert call("PATCH", honolulu.path, {"dates": ["2030-01-08"]}, honolulu.key).status_code == 200
@@ -58,8 +60,8 @@ def test_midnight_to_midnight_is_a_whole_day(call: Any, make: Any, answer: Any, 
     ],
 )
 def test_impossible_hours_are_refused(call: Any, lunch: Any, change: dict[str, Any], expected: Any) -> None:
-    assert faults(call("POST", "/events", LUNCH | change)) == [expected]
-    assert faults(call("PATCH", lunch.path, change, lunch.key)) == [expected]
+    assert get_field_errors(call("POST", "/events", LUNCH | change)) == [expected]
+    assert get_field_errors(call("PATCH", lunch.path, change, lunch.key)) == [expected]
 
 
 def test_removed_date_takes_its_hours_along(call: Any, make: Any) -> None:

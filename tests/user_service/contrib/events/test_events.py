@@ -8,7 +8,7 @@ import django_redis
 import pytest
 import time_machine
 
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.user_service.contrib.conftest import LUNCH, TUESDAY_NOON
 
 
@@ -82,7 +82,7 @@ def test_weekday_event_expires_90_days_after_its_last_answer(make: Any, answer: 
 def test_bad_event_is_refused_with_the_field_to_correct(call: Any, change: dict[str, Any], expected: Any) -> None:
     body = {name: value for name, value in (LUNCH | change).items() if value is not None}
 
-    assert faults(call("POST", "/events", body)) == [expected]
+    assert get_field_errors(call("POST", "/events", body)) == [expected]
     assert not django_redis.get_redis_connection().keys("event:*")
 
 
@@ -194,7 +194,7 @@ def test_event_is_closed_while_it_has_an_agreed_time(call: Any, lunch: Any) -> N
     ],
 )
 def test_bad_slot_is_refused(call: Any, lunch: Any, slot: Any, expected: Any) -> None:
-    assert faults(call("PUT", f"{lunch.path}/slot", slot, lunch.key)) == [expected]
+    assert get_field_errors(call("PUT", f"{lunch.path}/slot", slot, lunch.key)) == [expected]
 
 
 def test_required_people_must_have_answered(call: Any, lunch: Any, answer: Any) -> None:
@@ -205,7 +205,7 @@ def test_required_people_must_have_answered(call: Any, lunch: Any, answer: Any) 
 
     assert [(person["name"], person["required"]) for person in people] == [("Ben", True), ("Cleo", False)]
     refused = call("PATCH", lunch.path, {"required_people": ["Dan"]}, lunch.key)
-    assert faults(refused) == [("required_people", "unknown")]
+    assert get_field_errors(refused) == [("required_people", "unknown")]
     assert refused.json()["detail"] == "required_people: There is no answer by Dan. Names: Ben, Cleo."
 
 

@@ -7,7 +7,7 @@ import pytest
 import time_machine
 
 from common.domain.timezones import EPOCH, MINUTE
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.user_service.contrib.conftest import TUESDAY_NOON
 from user_service.contrib.events.services import availability
 
@@ -127,7 +127,9 @@ def test_window_and_time_zone_can_be_overridden(call: Any, answered: Any) -> Non
     assert _read_window(group) == ("08 18:15", "09 18:15")
     assert _utc(*group["hours"]) == [("09 10:00", "09 14:00")]
     day = {"start": "2030-01-09", "end": "2030-01-09"}
-    assert faults(call("POST", "/events/query", day | {"event": event.path[8:]})) == [("end", "invalid_window")]
+    assert get_field_errors(call("POST", "/events/query", day | {"event": event.path[8:]})) == [
+        ("end", "invalid_window")
+    ]
 
 
 def test_guests_and_users_are_both_listed_by_name(call: Any, lunch: Any, answer: Any, ann: Any) -> None:
@@ -215,6 +217,6 @@ def test_window_with_too_many_separate_times_is_refused_with_one_that_is_answere
 
     refused = call("POST", "/events/query", year)
 
-    assert faults(refused) == [("end", "invalid_window")]
+    assert get_field_errors(refused) == [("end", "invalid_window")]
     assert "a window of 2 weeks at most" in refused.json()["errors"][0]["message"]
     assert call("POST", "/events/query", year | {"end": "2030-01-15"}).status_code == 200

@@ -8,11 +8,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from common.domain import week
-from tests.support.domain import DAY, Someone, changing_clocks, free_minutes, overrides, weeks
+from tests.support.reference_model import DAY, Attendee, dst_transitions, free_minutes, overrides, weeks
 from user_service.contrib.events.models import hours_to_intervals
 
 
-@given(changing_clocks(), weeks(), st.data())
+@given(dst_transitions(), weeks(), st.data())
 def test_minutes_match_the_model(clock: tuple[ZoneInfo, int], free: int, data: st.DataObject) -> None:
     zone, change = clock
     start = change - data.draw(st.integers(0, 2 * DAY))
@@ -22,7 +22,7 @@ def test_minutes_match_the_model(clock: tuple[ZoneInfo, int], free: int, data: s
 
     found = hours_to_intervals(hours, zone.key, start, end)
 
-    person = Someone("a", zone, free, 672, dates, [])
+    person = Attendee("a", zone, free, 672, dates, [])
     expected = {start + place for place, is_free in enumerate(free_minutes(person, start, end)) if is_free}
     assert {minute for since, until in found for minute in range(since, until)} == expected
     assert all(before[1] < after[0] for before, after in pairwise(found))

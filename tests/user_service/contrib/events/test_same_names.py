@@ -9,7 +9,7 @@ import pytest
 from django.test import Client
 
 from tests.support.pages import read_form
-from tests.support.problems import assert_problem, faults
+from tests.support.problems import assert_problem, get_field_errors
 from tests.user_service.contrib.conftest import Lunch
 
 # A soft hyphen, a joiner, a mark for the direction, a variation selector, a filler, a tag, and blanks at the end.
@@ -73,7 +73,7 @@ def test_old_answer_with_invisible_characters_is_the_same_person(call: Any, lunc
 
 @pytest.mark.parametrize("name", [".", "..", "\u2024\u2024", ".\u200b.", " .. "])
 def test_dots_are_no_new_name(call: Any, lunch: Lunch, name: str) -> None:
-    assert faults(call("PUT", f"{lunch.path}/people/{quote(name)}", {"intervals": []})) == [("name", "dots")]
+    assert get_field_errors(call("PUT", f"{lunch.path}/people/{quote(name)}", {"intervals": []})) == [("name", "dots")]
     assert names(call, lunch) == []
 
 

@@ -14,7 +14,7 @@ from time_machine import TimeMachineFixture
 from common.contrib.people.cookies import TIMEZONE_COOKIE
 from common.domain.week import DAYS
 from tests.support.pages import read_form
-from tests.support.problems import faults
+from tests.support.problems import get_field_errors
 from tests.user_service.contrib.visits import create, press, save
 from user_service.contrib.events import store as events
 from user_service.contrib.events.services.reservations import hold_reservations, release_orphaned_reservations
@@ -201,7 +201,7 @@ def test_monthly_series_can_start_up_to_the_28th(choir, call, first, second):
 def test_monthly_series_cannot_start_on_the_29th(choir, call):
     body = {"start": "2030-01-29T18:00:00Z", "end": "2030-01-29T19:00:00Z", "repeat": "monthly", "until": "2030-04-30"}
 
-    assert faults(call("PUT", f"{choir.path}/slot", body, choir.key)) == [("start", "fifth_week")]
+    assert get_field_errors(call("PUT", f"{choir.path}/slot", body, choir.key)) == [("start", "fifth_week")]
 
 
 @pytest.mark.parametrize(

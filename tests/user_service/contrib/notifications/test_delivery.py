@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from tests.support.servers import eventually
-from tests.support.threads import at_once
+from tests.support.threads import run_in_threads
 from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, SEMINAR, book
 from tests.user_service.contrib.events.test_agreeing import hour
 from user_service.contrib.notifications import store as mail
@@ -57,18 +57,18 @@ def test_slow_server_gets_a_mail_once(book: Any, mail_server: Any, monkeypatch: 
     book("one", hour(10), invite=[ANN])
     [event_id] = mail.get_due_event_ids()
     time_machine.move_to(datetime.now(UTC))
-    mail_server.is_awake.clear()
+    mail_server.is_responsive.clear()
 
     def find_end() -> float:
         return float(run(connection.command("HGET", keys.told(event_id), "until")) or 0)
 
-    with at_once([lambda: tasks.send_due(threading.Event())], threading.Event()):
+    with run_in_threads([lambda: tasks.send_due(threading.Event())], threading.Event()):
         eventually(lambda: mail_server.mails, "the mail")
         for _ in range(3):
             time_machine.shift(50)
             eventually(lambda: find_end() > time.time() + 90, "a longer lease")
             tasks.send_due(threading.Event())
-        mail_server.is_awake.set()
+        mail_server.is_responsive.set()
     tasks.send_due(threading.Event())
 
     assert [each["To"] for each in mail_server.take()] == [ANN]

@@ -10,7 +10,7 @@ from icalendar import Calendar
 
 from tests.support.pages import read_form
 from tests.support.servers import eventually
-from tests.support.threads import at_once
+from tests.support.threads import run_in_threads
 from tests.user_service.contrib.events.test_series import CHOIR, SERIES
 from tests.user_service.contrib.notifications.test_subscriptions import find_path
 
@@ -314,11 +314,11 @@ def test_who_ends_the_mail_while_one_is_on_its_way_keeps_the_meeting(
     agree(lunch, NOON)
     [(_, text)] = take()
     agree(lunch, ONE)
-    mail_server.is_awake.clear()
-    with at_once([take], threading.Event()):
+    mail_server.is_responsive.clear()
+    with run_in_threads([take], threading.Event()):
         eventually(lambda: mail_server.mails, "the second mail")
         assert Client().post(find_path(text), {"List-Unsubscribe": "One-Click"}).status_code == 200
-        mail_server.is_awake.set()
+        mail_server.is_responsive.set()
 
     assert take() == [], "no cancellation"
     agree(lunch, NOON)

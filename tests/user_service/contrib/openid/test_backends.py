@@ -17,19 +17,19 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from common.api import bearer
 from common.api.exceptions import ServiceUnavailable
-from tests.support.neighbour import Behaviour, answers, closed_port, hangs_up, says
 from tests.support.provider import (
     AUDIENCE,
     DISCOVERY,
     KEYS,
-    ODD_KEYS,
+    UNUSABLE_KEYS,
     Key,
     Provider,
-    compact,
-    in_base64,
+    base64url,
+    build_jwt,
     make_key,
 )
-from tests.support.servers import PATIENCE_SECONDS, ROOT
+from tests.support.servers import ROOT, TIMEOUT_SECONDS
+from tests.support.stub_server import Behavior, close_connection, closed_port, respond_with, send_raw
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
 from user_service.contrib.openid import backends
 from user_service.contrib.openid.apps import check_settings
@@ -45,7 +45,7 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
         settings.OIDC_AUDIENCE = AUDIENCE
         # An earlier provider may have had the same port.
         backends.provider_of.cache_clear()
-        monkeypatch.setattr(backends, "FETCH_SECONDS", PATIENCE_SECONDS)
+        monkeypatch.setattr(backends, "FETCH_SECONDS", TIMEOUT_SECONDS)
         yield started
 
 
@@ -152,7 +152,7 @@ def by_secret(secret: bytes) -> Callable[[bytes], bytes]:
 
 
 def spelled_none(alg: str) -> Callable[[Provider], str]:
-    return lambda p: compact({"typ": "at+jwt", "alg": alg, "kid": p.key.id}, p.claims(), unsigned)
+    return lambda p: build_jwt({"typ": "at+jwt", "alg": alg, "kid": p.key.id}, p.claims(), unsigned)
 
 
 def without(claim: str) -> Callable[[Provider], str]:
@@ -181,7 +181,7 @@ def parts(p: Provider) -> list[str]:
 def other_algorithm(algorithm: str) -> Callable[[Provider], str]:
     def forge(p: Provider) -> str:
         header = {"typ": "at+jwt", "alg": algorithm, "kid": p.key.id}
-        return compact(header, p.claims(), lambda content: p.key.sign(content, algorithm))
+        return build_jwt(header, p.claims(), lambda content: p.key.sign(content, algorithm))
 
     return forge
 
@@ -193,10 +193,10 @@ FORGED: dict[str, Callable[[Provider], str]] = {
     "nOnE": spelled_none("nOnE"),
     "no algorithm": lambda p: p.sign(p.claims(), alg=None),
     "an algorithm in a list": lambda p: p.sign(p.claims(), alg=["RS256"]),
-    "HS256 with the PEM as secret": lambda p: compact(
+    "HS256 with the PEM as secret": lambda p: build_jwt(
         {"typ": "at+jwt", "alg": "HS256", "kid": p.key.id}, p.claims(), by_secret(p.key.pem)
     ),
-    "HS256 with the JWK as secret": lambda p: compact(
+    "HS256 with the JWK as secret": lambda p: build_jwt(
         {"typ": "at+jwt", "alg": "HS256", "kid": p.key.id}, p.claims(), by_secret(json.dumps(p.key.jwk).encode())
     ),
     "RS384": other_algorithm("RS384"),
@@ -245,7 +245,7 @@ FORGED: dict[str, Callable[[Provider], str]] = {
     "exp with a thousand digits": with_text('"exp": ', f'"exp": {"9" * 1000}, "was": '),
     "iat is NaN": with_text('"iat": ', '"iat": NaN, "was": '),
     "a changed payload": lambda p: ".".join(
-        [parts(p)[0], in_base64(json.dumps(p.claims(sub="bob")).encode()), parts(p)[2]]
+        [parts(p)[0], base64url(json.dumps(p.claims(sub="bob")).encode()), parts(p)[2]]
     ),
     "no signature": lambda p: ".".join([*parts(p)[:2], ""]),
     "no third part": lambda p: ".".join(parts(p)[:2]),
@@ -255,7 +255,7 @@ FORGED: dict[str, Callable[[Provider], str]] = {
     "a payload that is not JSON": lambda p: p.sign(b"{"),
     "a payload that is not UTF-8": lambda p: p.sign(b'{"sub": "\xff"}'),
     "a deeply nested payload": lambda p: p.sign(b"[" * 2500),
-    "a header that is a list": lambda p: compact(["RS256"], p.claims(), p.key.sign),
+    "a header that is a list": lambda p: build_jwt(["RS256"], p.claims(), p.key.sign),
     "garbage": lambda p: "gar.ba.ge",
     "three dots": lambda p: "...",
     "nothing": lambda p: "",
@@ -315,13 +315,13 @@ def test_token_without_a_provider_or_an_audience_is_refused(provider: Provider, 
 @pytest.mark.parametrize("ending", ["/", "/realm", "/realm/"])
 def test_issuer_may_have_a_path(provider: Provider, settings: Any, ending: str) -> None:
     provider.issuer = settings.OIDC_ISSUER = provider.description["issuer"] = provider.url + ending
-    provider.instead[f"{ending.rstrip('/')}{DISCOVERY}"] = answers(provider.description)
+    provider.path_behaviors[f"{ending.rstrip('/')}{DISCOVERY}"] = respond_with(provider.description)
 
     assert verify(provider.token()).subject == "ann"
 
 
 def test_unknown_kinds_of_keys_are_ignored(provider: Provider) -> None:
-    provider.other_keys = ODD_KEYS
+    provider.other_keys = UNUSABLE_KEYS
 
     assert verify(provider.token()).subject == "ann"
 
@@ -371,25 +371,25 @@ def test_200_unknown_key_ids_cause_one_fetch(provider: Provider) -> None:
 
 def breaks_off(connection: Any) -> None:
     connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 999\r\n\r\n{")
-    hangs_up(connection)
+    close_connection(connection)
 
 
-OUTAGES: dict[str, Behaviour] = {
-    "closed connection": hangs_up,
-    "not HTTP": says(b"what?\r\n\r\n"),
-    "server error": answers({}, "500 Internal Server Error"),
-    "HTML": answers(b"<html>", "200 OK", "text/html"),
-    "a list": answers([]),
-    "an empty object": answers({}),
-    "a number as key set": answers({"keys": 1}),
-    "no keys": answers({"keys": []}),
-    "malformed keys": answers(
+OUTAGES: dict[str, Behavior] = {
+    "closed connection": close_connection,
+    "not HTTP": send_raw(b"what?\r\n\r\n"),
+    "server error": respond_with({}, "500 Internal Server Error"),
+    "HTML": respond_with(b"<html>", "200 OK", "text/html"),
+    "a list": respond_with([]),
+    "an empty object": respond_with({}),
+    "a number as key set": respond_with({"keys": 1}),
+    "no keys": respond_with({"keys": []}),
+    "malformed keys": respond_with(
         {"keys": [{"kty": []}, {"kty": "RSA", "n": 1, "e": None}, {"kty": "EC", "alg": ["ES256"]}, 7]}
     ),
-    "a key for no algorithm": answers({"keys": [{"kty": "RSA", "alg": "none"}]}),
-    "deep nesting": answers(b"[" * 100_000),
+    "a key for no algorithm": respond_with({"keys": [{"kty": "RSA", "alg": "none"}]}),
+    "deep nesting": respond_with(b"[" * 100_000),
     "half of the body": breaks_off,
-    "gzip": answers(b"\x1f\x8b\x08", "200 OK", "application/json", "Content-Encoding: gzip"),
+    "gzip": respond_with(b"\x1f\x8b\x08", "200 OK", "application/json", "Content-Encoding: gzip"),
 }
 
 
@@ -397,13 +397,13 @@ OUTAGES: dict[str, Behaviour] = {
 def test_keys_are_cached_for_a_day_during_an_outage(provider: Provider, outage: str, path: str) -> None:
     now = time.time()
     verify(provider.token())
-    provider.instead[path] = OUTAGES[outage]
+    provider.path_behaviors[path] = OUTAGES[outage]
 
     with time_machine.travel(now + DAY - 60):
         assert verify(provider.token()).subject == "ann"
     with time_machine.travel(now + DAY + 60), pytest.raises(ServiceUnavailable):
         verify(provider.token())
-    provider.instead.clear()
+    provider.path_behaviors.clear()
     with time_machine.travel(now + DAY + 60 + 2 * backends.PAUSE_SECONDS):
         assert verify(provider.token()).subject == "ann"
 
@@ -413,12 +413,12 @@ def test_missing_keys_mean_that_the_provider_is_unavailable(provider: Provider, 
     token = provider.token()
     for outage in OUTAGES.values():
         backends.provider_of.cache_clear()
-        provider.instead[path] = outage
+        provider.path_behaviors[path] = outage
 
         with pytest.raises(ServiceUnavailable, match=r"Your login provider does not answer|to check OIDC_ISSUER"):
             verify(token)
 
-    provider.instead.clear()
+    provider.path_behaviors.clear()
     with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
         assert verify(token).subject == "ann"
 
@@ -435,7 +435,7 @@ def test_parallel_requests_share_one_wait_for_a_hanging_provider(
     provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(backends, "FETCH_SECONDS", 0.2)
-    provider.instead[DISCOVERY] = provider.hang
+    provider.path_behaviors[DISCOVERY] = provider.hang
     token = provider.token()
 
     def ask(_: int) -> None:
@@ -455,12 +455,12 @@ def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provide
     def hang(connection: Any) -> None:
         asked.set()
         over.wait()
-        hangs_up(connection)
+        close_connection(connection)
 
-    provider.instead[DISCOVERY] = hang
+    provider.path_behaviors[DISCOVERY] = hang
     with time_machine.travel(now + backends.PAUSE_SECONDS + 1), ThreadPoolExecutor(1) as pool:
         waiting = pool.submit(assert_refused, provider.sign(provider.claims(), kid="made up"))
-        assert asked.wait(PATIENCE_SECONDS)
+        assert asked.wait(TIMEOUT_SECONDS)
 
         assert verify(provider.token()).subject == "ann"
         assert not waiting.done()
@@ -469,7 +469,7 @@ def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provide
 
 @pytest.mark.parametrize("path", [DISCOVERY, KEYS])
 def test_endless_answer_is_cut_off(provider: Provider, path: str) -> None:
-    provider.instead[path] = provider.flood
+    provider.path_behaviors[path] = provider.flood
 
     with pytest.raises(ServiceUnavailable):
         verify(provider.token())
@@ -508,11 +508,11 @@ def test_dripping_answer_ends_in_time(provider: Provider, before: bytes) -> None
 
 def test_answer_has_a_size_limit(provider: Provider) -> None:
     body = json.dumps(provider.description).encode()
-    provider.instead[DISCOVERY] = answers(body.ljust(MAX_RESPONSE_BYTES + 1))
+    provider.path_behaviors[DISCOVERY] = respond_with(body.ljust(MAX_RESPONSE_BYTES + 1))
     with pytest.raises(ServiceUnavailable):
         verify(provider.token())
 
-    provider.instead[DISCOVERY] = answers(body.ljust(MAX_RESPONSE_BYTES))
+    provider.path_behaviors[DISCOVERY] = respond_with(body.ljust(MAX_RESPONSE_BYTES))
     with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
         assert verify(provider.token()).subject == "ann"
 
@@ -535,7 +535,9 @@ def test_keys_of_an_https_issuer_need_https(address: object) -> None:
 
 
 def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:
-    provider.instead[KEYS] = answers({}, "302 Found", "application/json", f"Location: {provider.url}/attackers")
+    provider.path_behaviors[KEYS] = respond_with(
+        {}, "302 Found", "application/json", f"Location: {provider.url}/attackers"
+    )
 
     with pytest.raises(ServiceUnavailable):
         verify(provider.token())

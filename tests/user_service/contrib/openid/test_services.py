@@ -13,21 +13,21 @@ import time_machine
 from django.test import Client
 
 from common.api.exceptions import APIProblem, BadGateway, ServiceUnavailable
-from tests.support.neighbour import Behaviour, answers, hangs_up, says
 from tests.support.provider import (
     AUDIENCE,
     CLIENT_ID,
     DISCOVERY,
     KEYS,
-    ODD_KEYS,
     TOKEN,
+    UNUSABLE_KEYS,
     USERINFO,
     Key,
     Provider,
-    compact,
+    build_jwt,
     make_key,
 )
-from tests.support.servers import PATIENCE_SECONDS
+from tests.support.servers import TIMEOUT_SECONDS
+from tests.support.stub_server import Behavior, close_connection, respond_with, send_raw
 from tests.user_service.contrib.openid.urls import NEXT
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
 from user_service.contrib.openid import backends, services
@@ -47,7 +47,7 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
         # An earlier provider may have had the same port.
         backends.provider_of.cache_clear()
         for module, limit in ((services, "REQUEST_SECONDS"), (backends, "FETCH_SECONDS")):
-            monkeypatch.setattr(module, limit, PATIENCE_SECONDS)
+            monkeypatch.setattr(module, limit, TIMEOUT_SECONDS)
         yield started
 
 
@@ -188,9 +188,9 @@ def test_parallel_callbacks_succeed_once(provider: Provider, browser: Client) ->
 
 def test_failed_callback_cannot_be_repeated(provider: Provider, browser: Client) -> None:
     asked = ask(browser)
-    provider.instead[TOKEN] = hangs_up
+    provider.path_behaviors[TOKEN] = close_connection
     assert problem_at(browser, grant(provider, asked)) is ServiceUnavailable
-    provider.instead.clear()
+    provider.path_behaviors.clear()
 
     assert problem_at(browser, grant(provider, asked)) is LoginFailed
 
@@ -280,8 +280,8 @@ def unsigned(content: bytes) -> bytes:
 FORGED: dict[str, Callable[[Provider, dict[str, Any]], str]] = {
     "another key": lambda p, claims: p.sign(claims, Key("RS256", make_key("RS256", 1).private, p.key.id)),
     "an unknown key": lambda p, claims: p.sign(claims, make_key("RS256", 1)),
-    "none": lambda p, claims: compact({"alg": "none", "kid": p.key.id}, claims, unsigned),
-    "PS256": lambda p, claims: compact(
+    "none": lambda p, claims: build_jwt({"alg": "none", "kid": p.key.id}, claims, unsigned),
+    "PS256": lambda p, claims: build_jwt(
         {"alg": "PS256", "kid": p.key.id}, claims, lambda content: p.key.sign(content, "PS256")
     ),
     "garbage": lambda p, claims: "gar.ba.ge",
@@ -295,7 +295,7 @@ def test_forged_id_token_is_refused(
     callback = grant(provider, ask(browser))
     claims, _ = provider.grants["the-code"]
     tokens = {"access_token": "opaque", "token_type": "Bearer", "id_token": forge(provider, claims)}
-    provider.instead[TOKEN] = answers(tokens)
+    provider.path_behaviors[TOKEN] = respond_with(tokens)
 
     assert problem_at(browser, callback) is BadGateway
 
@@ -311,7 +311,7 @@ def test_provider_with_a_single_key_needs_no_key_ids(provider: Provider, browser
     provider.keys = [make_key("RS256")]
     callback = grant(provider, ask(browser))
     claims, _ = provider.grants["the-code"]
-    provider.instead[TOKEN] = answers(
+    provider.path_behaviors[TOKEN] = respond_with(
         {"access_token": "opaque", "id_token": provider.sign(claims, typ="JWT", kid=None)}
     )
 
@@ -319,7 +319,7 @@ def test_provider_with_a_single_key_needs_no_key_ids(provider: Provider, browser
 
 
 def test_unknown_kinds_of_keys_are_ignored(provider: Provider, browser: Client) -> None:
-    provider.other_keys = ODD_KEYS
+    provider.other_keys = UNUSABLE_KEYS
 
     assert browser.get(grant(provider, ask(browser))).json()["sub"] == "ann"
 
@@ -414,31 +414,31 @@ def test_login_without_an_email(provider: Provider, browser: Client) -> None:
     assert browser.get(grant(provider, ask(browser), email=None)).json()["email"] is None
 
 
-ANSWERS: dict[str, tuple[Behaviour, type[APIProblem]]] = {
-    "closed connection": (hangs_up, ServiceUnavailable),
-    "server error": (answers({}, "500 Internal Server Error"), ServiceUnavailable),
-    "unavailable": (answers(b"<html>", "503 Service Unavailable", "text/html"), ServiceUnavailable),
-    "not HTTP": (says(b"what?\r\n\r\n"), ServiceUnavailable),
-    "HTML": (answers(b"<html>", "200 OK", "text/html"), BadGateway),
-    "a list": (answers([]), BadGateway),
-    "empty object": (answers({}), BadGateway),
-    "no ID token": (answers({"access_token": "opaque", "token_type": "Bearer"}), BadGateway),
-    "a number as ID token": (answers({"access_token": "opaque", "id_token": 1}), BadGateway),
-    "deep nesting": (answers(b"[" * 100_000), BadGateway),
-    "too large": (answers(b" " * (MAX_RESPONSE_BYTES + 1)), BadGateway),
-    "302 redirect": (answers({}, "302 Found", "application/json", "Location: /elsewhere"), BadGateway),
-    "307 redirect": (answers({}, "307 Temporary", "application/json", "Location: /elsewhere"), BadGateway),
-    "invalid grant": (answers({"error": "invalid_grant"}, "400 Bad Request"), LoginFailed),
-    "invalid client": (answers({"error": "invalid_client"}, "401 Unauthorized"), NotSetUp),
+ANSWERS: dict[str, tuple[Behavior, type[APIProblem]]] = {
+    "closed connection": (close_connection, ServiceUnavailable),
+    "server error": (respond_with({}, "500 Internal Server Error"), ServiceUnavailable),
+    "unavailable": (respond_with(b"<html>", "503 Service Unavailable", "text/html"), ServiceUnavailable),
+    "not HTTP": (send_raw(b"what?\r\n\r\n"), ServiceUnavailable),
+    "HTML": (respond_with(b"<html>", "200 OK", "text/html"), BadGateway),
+    "a list": (respond_with([]), BadGateway),
+    "empty object": (respond_with({}), BadGateway),
+    "no ID token": (respond_with({"access_token": "opaque", "token_type": "Bearer"}), BadGateway),
+    "a number as ID token": (respond_with({"access_token": "opaque", "id_token": 1}), BadGateway),
+    "deep nesting": (respond_with(b"[" * 100_000), BadGateway),
+    "too large": (respond_with(b" " * (MAX_RESPONSE_BYTES + 1)), BadGateway),
+    "302 redirect": (respond_with({}, "302 Found", "application/json", "Location: /elsewhere"), BadGateway),
+    "307 redirect": (respond_with({}, "307 Temporary", "application/json", "Location: /elsewhere"), BadGateway),
+    "invalid grant": (respond_with({"error": "invalid_grant"}, "400 Bad Request"), LoginFailed),
+    "invalid client": (respond_with({"error": "invalid_client"}, "401 Unauthorized"), NotSetUp),
 }
 
 
 @pytest.mark.parametrize(("behaviour", "problem"), ANSWERS.values(), ids=ANSWERS.keys())
 def test_errors_of_the_token_endpoint(
-    provider: Provider, browser: Client, behaviour: Behaviour, problem: type[APIProblem]
+    provider: Provider, browser: Client, behaviour: Behavior, problem: type[APIProblem]
 ) -> None:
     callback = grant(provider, ask(browser))
-    provider.instead[TOKEN] = behaviour
+    provider.path_behaviors[TOKEN] = behaviour
 
     assert problem_at(browser, callback) is problem
     assert "/elsewhere" not in provider.asked
@@ -447,20 +447,20 @@ def test_errors_of_the_token_endpoint(
 def test_hanging_provider_is_unavailable(provider: Provider, browser: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(services, "REQUEST_SECONDS", 0.2)
     callback = grant(provider, ask(browser))
-    provider.instead[TOKEN] = provider.hang
+    provider.path_behaviors[TOKEN] = provider.hang
 
     assert problem_at(browser, callback) is ServiceUnavailable
 
 
 def test_login_needs_the_provider(provider: Provider, browser: Client) -> None:
-    provider.instead[DISCOVERY] = hangs_up
+    provider.path_behaviors[DISCOVERY] = close_connection
 
     assert problem_at(browser, "/login/provider") is ServiceUnavailable
 
 
 def test_login_begins_with_cached_metadata(provider: Provider, browser: Client) -> None:
     ask(browser)
-    provider.instead[DISCOVERY] = provider.instead[KEYS] = hangs_up
+    provider.path_behaviors[DISCOVERY] = provider.path_behaviors[KEYS] = close_connection
 
     with time_machine.travel(time.time() + backends.FRESH_SECONDS + 1):
         ask(browser)

@@ -17,9 +17,9 @@ from django.test import Client, override_settings
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
-from tests.support.neighbour import Neighbour, answers
 from tests.support.pages import BROWSER, FormReader, read_form, read_markup
 from tests.support.servers import HOST, Service
+from tests.support.stub_server import StubServer, respond_with
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 CALENDARS = "/users/ann@example.org/calendars"
@@ -58,7 +58,7 @@ def send(visitor: Client, **fields: Any) -> Any:
     return visitor.post(PAGE, {"csrfmiddlewaretoken": token} | fields)
 
 
-def add_feed(visitor: Client, feed: Neighbour, **fields: Any) -> Any:
+def add_feed(visitor: Client, feed: StubServer, **fields: Any) -> Any:
     """Send the form that adds a feed."""
     return send(visitor, add="feed", name="Work", url=f"{feed.url}/{SECRET}.ics", **fields)
 
@@ -93,8 +93,8 @@ def clock(moment: str) -> str:
 
 def test_a_feed_is_added_and_read_without_showing_its_secret(visitor: Client, client: APIClient) -> None:
     assert lines(visitor.get(PAGE)) == []
-    with Neighbour() as feed:
-        feed.behave = answers(file(BUSY, TENTATIVE, UNREADABLE).read(), "200 OK", "text/calendar")
+    with StubServer() as feed:
+        feed.behave = respond_with(file(BUSY, TENTATIVE, UNREADABLE).read(), "200 OK", "text/calendar")
         added = add_feed(visitor, feed, is_free="on")
 
         assert (added.status_code, added["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
@@ -114,8 +114,8 @@ def test_a_feed_is_added_and_read_without_showing_its_secret(visitor: Client, cl
 
 
 def test_the_page_says_why_a_calendar_cannot_be_read_and_can_retry(visitor: Client, client: APIClient) -> None:
-    with Neighbour() as feed:
-        feed.behave = answers(file(BUSY).read(), "200 OK", "text/calendar")
+    with StubServer() as feed:
+        feed.behave = respond_with(file(BUSY).read(), "200 OK", "text/calendar")
         add_feed(visitor, feed)
         read_due()
         for status, state in (
@@ -123,7 +123,7 @@ def test_the_page_says_why_a_calendar_cannot_be_read_and_can_retry(visitor: Clie
             ("410 Gone", f"Refused. To try again, choose “Read now”. {HOST} no longer has this calendar."),
             ("200 OK", "Up to date."),
         ):
-            feed.behave = answers(file(BUSY).read(), status, "text/calendar")
+            feed.behave = respond_with(file(BUSY).read(), status, "text/calendar")
             assert send(visitor, read="Work").status_code == HTTPStatus.FOUND
             read_due()
 

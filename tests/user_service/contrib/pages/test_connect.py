@@ -9,8 +9,8 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.neighbour import answers
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft
+from tests.support.stub_server import respond_with
 from tests.user_service.contrib.calendars.test_calendars import NINE, busy, interval, read_due
 from tests.user_service.contrib.calendars.test_connect import HOUR
 
@@ -112,7 +112,7 @@ def test_people_choose_which_of_their_microsoft_calendars_count(
 
         # What was known stays, even if the next read fails.
         browser.post(PAGE, {"choose": "Mine", "counts": ["primary", "choir"]})
-        microsoft.next[microsoft.api_path] = [answers({}, "403 Forbidden")]
+        microsoft.next[microsoft.api_path] = [respond_with({}, "403 Forbidden")]
         read_due()
         assert busy(client) == [interval(0, 1), interval(2, 3)]
 
@@ -120,7 +120,7 @@ def test_people_choose_which_of_their_microsoft_calendars_count(
         read_due()
         assert busy(client) == [interval(2, 3)]
 
-        microsoft.next[microsoft.list_path] = [answers({}, "503 Service Unavailable")]
+        microsoft.next[microsoft.list_path] = [respond_with({}, "503 Service Unavailable")]
         failed = browser.get(f"{PAGE}?choose=Mine")
         assert (failed.status_code, "Microsoft 365 answered with status 503." in failed.content.decode()) == (502, True)
     assert browser.get(f"{PAGE}?choose=Other").status_code == 404

@@ -11,7 +11,7 @@ from django.test import Client
 from time_machine import TimeMachineFixture
 
 from common.contrib.people.cookies import TIMEZONE_COOKIE
-from tests.support.pages import loaded, read_form
+from tests.support.pages import find_loaded_urls, read_form
 from tests.user_service.contrib.visits import DAY, confirm, create, save
 from user_service.contrib.pages.cookies import KEY_COOKIE
 
@@ -354,7 +354,7 @@ def test_names_and_titles_are_escaped(organizer: Client, guest: Client) -> None:
 
     assert "<script>alert" not in page
     assert "<img src=x>" not in page
-    assert all(address.startswith(("/", "http")) for address in loaded(page))
+    assert all(address.startswith(("/", "http")) for address in find_loaded_urls(page))
 
 
 def test_unknown_event_returns_a_page_with_404(guest: Client) -> None:

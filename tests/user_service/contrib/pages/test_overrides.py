@@ -12,7 +12,7 @@ import requests
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.pages import FormReader, loaded, read_form, read_markup
+from tests.support.pages import FormReader, find_loaded_urls, read_form, read_markup
 from tests.support.servers import Service
 
 OVERRIDES = "/users/ann@example.org/overrides"
@@ -219,7 +219,7 @@ def test_the_pages_of_my_week_link_to_each_other(visitor: Client) -> None:
     page = visitor.get(PAGE)
 
     assert "default-src 'none'" in page["Content-Security-Policy"]
-    assert all(address.startswith("/static/") for address in loaded(page.content.decode()))
+    assert all(address.startswith("/static/") for address in find_loaded_urls(page.content.decode()))
     text = page.content.decode()
     assert f'<a href="{PAGE}" aria-current="page">Exceptions</a>' in text
     for other in ("/week/ann@example.org", "/week/ann@example.org/calendars"):

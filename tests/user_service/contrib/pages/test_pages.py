@@ -12,7 +12,7 @@ import requests
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.pages import BROWSER, loaded, read_form
+from tests.support.pages import BROWSER, find_loaded_urls, read_form
 from tests.support.servers import Service
 
 ANN = "/users/ann@example.org"
@@ -159,7 +159,7 @@ def test_all_files_of_the_pages_exist(server: Service) -> None:
             return answer
 
         pages = [load(path).text for path in ("/", "/users", "/docs")]
-        assets = {address for page in pages for address in loaded(page)}
+        assets = {address for page in pages for address in find_loaded_urls(page)}
         for address in assets:
             answer = load(address)
             if answer.headers["Content-Type"].startswith("text/css"):
@@ -170,7 +170,7 @@ def test_all_files_of_the_pages_exist(server: Service) -> None:
 def test_browsers_keep_files_until_they_change(server: Service) -> None:
     with requests.Session() as session:
         page = session.get(f"{server.url}/event/new", timeout=30).text
-        address = next(each for each in loaded(page) if each.endswith("event-days.js"))
+        address = next(each for each in find_loaded_urls(page) if each.endswith("event-days.js"))
         version = address.split("/")[2]
 
         kept = session.get(server.url + address, timeout=30)
@@ -219,7 +219,7 @@ def test_the_docs_show_the_schema_of_this_service(client: APIClient) -> None:
     script = client.get("/docs?script=")
 
     assert page["Content-Type"].startswith("text/html")
-    assert "/docs?script=" in loaded(page.content.decode())
+    assert "/docs?script=" in find_loaded_urls(page.content.decode())
     assert 'url: "/schema"' in script.content.decode()
 
 

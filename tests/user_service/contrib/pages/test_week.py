@@ -11,7 +11,7 @@ from django.test import Client
 from rest_framework.test import APIClient
 
 from common.server.monitoring import REQUEST_ID_HEADER
-from tests.support.pages import FormReader, loaded, read_form, read_markup
+from tests.support.pages import FormReader, find_loaded_urls, read_form, read_markup
 from tests.support.servers import Service
 
 ANN = "/week/ann@example.org"
@@ -300,7 +300,7 @@ def test_pages_have_security_headers_and_load_only_own_files(visitor: Client, an
     assert page["X-Frame-Options"] == "DENY"
     assert page["X-Content-Type-Options"] == "nosniff"
     assert REQUEST_ID_HEADER in page
-    assert all(address.startswith("/static/") for address in loaded(page.content.decode()))
+    assert all(address.startswith("/static/") for address in find_loaded_urls(page.content.decode()))
     assert "style=" not in page.content.decode()
 
 

@@ -1,0 +1,87 @@
+"""Data that a release stored is complete in this version, before `migrate_store` and after it."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+import requests
+
+from tests.compat import stores
+from tests.compat.calls import compare
+from tests.support.commands import run
+from tests.support.servers import Redis, Service
+
+# Intended differences: this version normalizes emails, and replaces the invalid time zone.
+CORRECTED = {
+    "bob@xn--bcher-kva.example": "bob@bücher.example",
+    "ann@\uff46\uff55\uff4c\uff4c.example": "ann@full.example",
+    "Factory": "UTC",
+}
+# This address now belongs to the user both@bücher.example, so only the list shows both users.
+AMBIGUOUS = "both@xn--bcher-kva.example"
+NEWEST = "fd754581"
+
+
+def correct(value: Any) -> Any:
+    """Apply the intended differences to a response of a release."""
+    if isinstance(value, dict):
+        return {name: correct(inner) for name, inner in value.items()}
+    if isinstance(value, list):
+        return [correct(inner) for inner in value]
+    return CORRECTED.get(value, value) if isinstance(value, str) else value
+
+
+def find_differences(answers: dict[str, Any], url: str) -> dict[str, list[str]]:
+    """Return the differences from the responses of the release, by path."""
+    found = {path: requests.get(url + path, timeout=30).json() for path in answers}
+    for path in found:
+        if path.startswith("/users?"):
+            answers[path]["results"].sort(key=lambda user: str(user["email"]))
+    compared = {path: list(compare(answers[path], found[path])) for path in found if AMBIGUOUS not in path}
+    return {path: differences for path, differences in compared.items() if differences}
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[] if name == NEWEST else pytest.mark.long) for name in stores.NAMES]
+)
+def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis:
+        with redis.client() as client:
+            answers = correct(stores.load(name, client))
+        with Service("user-service", REDIS_URL=redis.url) as service:
+            assert find_differences(answers, service.url) == {}
+            migrated = run("user_service", "migrate_store", REDIS_URL=redis.url)
+            assert migrated.code == 0, migrated.err
+            assert find_differences(answers, service.url) == {}
+        with redis.client() as client:
+            assert [key for key in client.scan_iter() if b"{" not in key and not key.startswith(b"token:")] == [
+                b"normal-emails"
+            ]
+
+
+@pytest.mark.long
+def test_tokens_of_a_release_are_still_listed(tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis:
+        with redis.client() as client:
+            stores.load("e898f72", client)
+
+        listed = run("user_service", "list_tokens", "dee@example.org", "--json", REDIS_URL=redis.url)
+
+    assert [token["name"] for token in json.loads(listed.out)["results"]] == ["mine"]
+
+
+@pytest.mark.long
+def test_people_of_a_release_are_free_again_without_their_event(tmp_path: Path) -> None:
+    event, key = "w6157b98t80bqwxj", "1qk33b4nv51ngj93y724mf0s"
+    with Redis(tmp_path) as redis:
+        with redis.client() as client:
+            stores.load("0019db7", client)
+        with Service("user-service", REDIS_URL=redis.url) as service:
+            busy = f"{service.url}/users/ann@example.org/busy?start=2030-01-07&end=2030-01-08"
+            assert len(requests.get(busy, timeout=30).json()["busy"]) == 1
+
+            headers = {"Authorization": f"Bearer {key}"}
+            assert requests.delete(f"{service.url}/events/{event}", headers=headers, timeout=30).status_code == 204
+
+            assert requests.get(busy, timeout=30).json()["busy"] == []

@@ -1,0 +1,194 @@
+"""Invitations go through a real mail server, and are opened by real calendars."""
+
+import random
+import signal
+import time
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from functools import partial
+from pathlib import Path
+from threading import Event as Flag
+from typing import Any
+from urllib.parse import quote
+
+import pytest
+import requests
+from icalendar import Calendar
+
+from tests.support.commands import command
+from tests.support.factories import ALWAYS, create_user, email
+from tests.support.mail_programs import (
+    PASSWORD,
+    USERNAME,
+    Exim,
+    open_with_evolution,
+    open_with_khal,
+    read_invitation,
+)
+from tests.support.series_readers import READERS
+from tests.support.servers import HOST, Redis, Server, Service, eventually
+from tests.support.threads import run_in_threads
+
+pytestmark = pytest.mark.outside
+
+CLIENTS, BOOKINGS, ROUNDS = 10, 12, 4
+PEOPLE = [email(name) for name in ("ann", "ben", "cyd", "dee", "eva")]  # only Ann is a user
+SENT_SECONDS = 600  # the lease of a killed process, and the pause after several failed attempts
+
+
+class Reader(Server):
+    """The calendar reader, which sends mail."""
+
+    def ready(self) -> bool:
+        return True
+
+
+class Office(Service):
+    """A user-service with bookings, and a mail server."""
+
+    def __init__(self, redis: Redis, exim: Exim) -> None:
+        self.exim = exim
+        self.settings = {
+            "REDIS_URL": redis.url,
+            "MAIL_URL": f"smtp://{USERNAME}:{quote(PASSWORD, safe='')}@{HOST}:{exim.port}",
+            # Not the domain of PEOPLE: a Message-ID has this one after hexadecimal digits, which may be "dee".
+            "MAIL_FROM": "W2Meet <meetings@example.com>",
+            "REQUESTS_CA_BUNDLE": str(exim.authority),
+        }
+        super().__init__("user-service", **self.settings)
+
+    def book(self, name: str, hour: int, *invite: str, **more: Any) -> None:
+        times = {"start": f"2030-01-07T{hour:02}:00:00Z", "end": f"2030-01-07T{hour + 1:02}:00:00Z"}
+        body = {"title": name, "attendees": [PEOPLE[0]], "invite": invite, "if_free": False, **times, **more}
+        requests.put(f"{self.url}/bookings/{name}", json=body, timeout=60).raise_for_status()
+
+    def wait_for_mail(self) -> None:
+        """Wait until everyone knows everything, as operators see it."""
+        eventually(
+            lambda: "\nw2meet_mail_waiting 0.0\n" in requests.get(f"{self.url}/metrics", timeout=60).text,
+            "the last mail",
+            SENT_SECONDS,
+            0.5,
+        )
+
+
+@pytest.fixture
+def office(tmp_path: Path, program: Callable[[str], str]) -> Iterator[Office]:
+    with (
+        Redis(tmp_path) as redis,
+        Exim(program("exim")) as exim,
+        Office(redis, exim) as office,
+    ):
+        create_user(office.url, "ann", *ALWAYS, timezone="Europe/Berlin")
+        yield office
+
+
+def test_calendars_add_move_and_cancel_a_meeting(office: Office, tmp_path: Path, program: Callable[[str], str]) -> None:
+    with Reader(command("user_service", "read_calendars"), office.settings):
+        for hour in (9, 11):
+            office.book("Interview", hour, PEOPLE[0])
+            office.wait_for_mail()
+        requests.delete(f"{office.url}/bookings/Interview", timeout=60).raise_for_status()
+        eventually(lambda: len(office.exim.mails) == 3, "three mails")
+    files = [read_invitation(mail) for mail in office.exim.mails]
+
+    if program("khal"):
+        shown = open_with_khal(tmp_path / "khal", files)
+        assert [text.splitlines()[1:] for text in shown] == [
+            ["2030-01-07 10:00 Interview"],
+            ["2030-01-07 12:00 Interview"],
+            ["2030-01-07 12:00 CANCELLED Interview"],
+        ]
+    program("/usr/libexec/evolution-calendar-factory")
+    one, two, three = open_with_evolution(tmp_path / "evolution", [files[:1], files[:2], files])
+    assert ("DTSTART:20300107T090000Z" in one[0], "DTSTART:20300107T110000Z" in two[0]) == (True, True)
+    assert (len(one), len(two), len(three)) == (1, 1, 0)
+
+
+def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) -> None:
+    """The clocks change in March. Everyone meets at ten by their own clock. The mail leaves by the other port."""
+    office.settings["MAIL_URL"] = f"smtps{office.settings['MAIL_URL'][4:]}".replace(
+        str(office.exim.port), str(office.exim.tls_port)
+    )
+    weekly = {"timezone": "Europe/Berlin", "repeat": "weekly", "until": "2030-04-08", "skipped": ["2030-01-14"]}
+    with Reader(command("user_service", "read_calendars"), office.settings):
+        office.book("Seminar", 9, PEOPLE[1], **weekly)
+        eventually(lambda: office.exim.mails, "a mail")
+    [mail] = office.exim.mails
+    text = mail.get_body(("plain",)).get_content()
+
+    for read in READERS:
+        clocks = [time.strftime("%m-%d %H", time.gmtime(start)) for start in read(read_invitation(mail))]
+        assert (len(clocks), clocks[:2], clocks[-1]) == (13, ["01-07 09", "01-21 09"], "04-08 08")
+    assert "Mon 7 Jan, 10:00 to 11:00, then every week until Mon 8 Apr (Europe/Berlin)" in text
+    assert "No meeting on Mon 14 Jan" in text
+
+
+def test_password_is_not_sent_to_a_server_with_a_foreign_certificate(office: Office) -> None:
+    del office.settings["REQUESTS_CA_BUNDLE"]
+    with Reader(command("user_service", "read_calendars"), office.settings) as reader:
+        office.book("Interview", 9, PEOPLE[0])
+        eventually(lambda: "mail failed: [SSL: CERTIFICATE_VERIFY_FAILED]" in reader.log, "the reason")
+    assert office.exim.mails == []
+
+
+def find_sequence(invitation: str) -> int:
+    [event] = Calendar.from_ical(invitation).walk("VEVENT")
+    return int(event["SEQUENCE"])
+
+
+def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server_is_away(
+    office: Office, tmp_path: Path, program: Callable[[str], str]
+) -> None:
+    program("/usr/libexec/evolution-calendar-factory")
+    over, titles = Flag(), [f"Meeting{number}" for number in range(BOOKINGS)]
+
+    def use(number: int) -> None:
+        chance = random.Random(number)
+        while not over.is_set():
+            title = chance.choice(titles)
+            if chance.random() < 0.2:
+                requests.delete(f"{office.url}/bookings/{title}", timeout=60)
+            else:
+                office.book(title, chance.randrange(3), *chance.sample(PEOPLE, 3), place=chance.choice(["A", "B"]))
+            time.sleep(chance.random())
+
+    readers = [Reader(command("user_service", "read_calendars"), office.settings) for _ in range(2)]
+    chance, kills = random.Random(1), 0
+    with readers[0], readers[1]:
+        with run_in_threads([partial(use, number) for number in range(CLIENTS)], over):
+            for _ in range(ROUNDS):
+                for reader in readers:
+                    time.sleep(2 + 3 * chance.random())
+                    reader.stop(signal.SIGKILL)
+                    reader.start()
+                    kills += 1
+                office.exim.stop(signal.SIGKILL)
+                time.sleep(3)
+                office.exim.start().wait_until_ready()
+                kills += len(readers)  # each may have been sending a mail
+        office.wait_for_mail()
+        eventually(lambda: not [*Path(office.exim.folder, "spool/input").glob("*-H")], "delivery", SENT_SECONDS)
+        log = "".join(reader.log for reader in readers) + office.log
+    mails = office.exim.mails
+    # Exim itself may deliver a mail twice after it died. Then both have the same Received header.
+    copies = len({mail["Received"] for mail in mails}) - len({mail["Message-ID"] for mail in mails})
+    received = defaultdict(list)
+    for mail in mails:
+        assert {each for each in PEOPLE if each in mail.as_string() + read_invitation(mail)} == {mail["To"]}
+        received[str(mail["To"])].append(read_invitation(mail))
+    # Exim may deliver what waited in any order. Mail programs skip an outdated invitation (RFC 5546, section 2.1.5).
+    files = [sorted(received[each], key=find_sequence) for each in PEOPLE]
+    calendars = open_with_evolution(tmp_path / "evolution", files)
+
+    wanted = defaultdict(set)
+    for title in titles:
+        found = requests.get(f"{office.url}/bookings/{title}", timeout=60).json()
+        for each in found.get("invite", []):
+            wanted[each].add((title, found["start"], found["place"]))
+    for each, entries in zip(PEOPLE, calendars, strict=True):
+        events = [Calendar.from_ical(entry) for entry in entries]
+        shown = [(str(e["SUMMARY"]), f"{e['DTSTART'].dt:%Y-%m-%dT%H:%M:%SZ}", str(e["LOCATION"])) for e in events]
+        assert sorted(shown) == sorted(wanted[each])
+    assert copies <= kills, "a mail may only come twice if its sender or the server died"
+    assert not [each for each in PEOPLE if each in log]

@@ -1,0 +1,218 @@
+"""Overload: requests above the limits are refused early, and /health/live still answers."""
+
+import json
+import socket
+import struct
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import pytest
+import requests
+
+from tests.support import factories
+from tests.support.pages import BROWSER
+from tests.support.problems import assert_problem
+from tests.support.servers import HOST, Redis, Service, eventually
+
+LIMIT = 4
+TOO_MUCH = "The server is overloaded."
+BODY_BYTES = 2 * 1024 * 1024
+MAPS = 100  # half a minute of drawing
+READERS = 40  # their responses have more than 64 MiB
+DOMAIN = ".".join(60 * letter for letter in "abc")
+MUCH = json.dumps({"emails": [f"{number}@{DOMAIN}" for number in range(10_000)]}).encode()
+FORM = {"Content-Type": "application/x-www-form-urlencoded", "Accept": BROWSER, "Cookie": f"csrftoken={32 * 'x'}"}
+BODIES = 21  # of 2 MiB, which a worker reads at once
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
+    with Redis(tmp_path_factory.mktemp("redis")) as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def small(redis: Redis) -> Iterator[Service]:
+    """A user-service that handles few requests at once."""
+    env = {"REDIS_URL": redis.url, "HEALTH_SECONDS": "1", "WEB_CONCURRENCY": "1", "MAX_IN_FLIGHT": str(LIMIT)}
+    with Service("user-service", None, **env) as service:
+        yield service
+
+
+@pytest.fixture(scope="module")
+def usual(redis: Redis) -> Iterator[Service]:
+    """A user-service with one worker and the default limit."""
+    with Service("user-service", REDIS_URL=redis.url, WEB_CONCURRENCY="1") as service:
+        yield service
+
+
+def get(service: Service, path: str = "/users") -> requests.Response:
+    return requests.get(service.url + path, timeout=30)
+
+
+def begin_upload(service: Service) -> socket.socket:
+    """Send a large body without its last byte."""
+    address = urlsplit(service.url)
+    connection = socket.create_connection((address.hostname or "", address.port or 0), timeout=30)
+    head = f"POST /users HTTP/1.1\r\nHost: {address.netloc}\r\nContent-Type: application/json\r\n"
+    connection.sendall(f"{head}Content-Length: {BODY_BYTES}\r\nConnection: close\r\n\r\n".encode())
+    connection.sendall(b" " * (BODY_BYTES - 1))
+    return connection
+
+
+def status(connection: socket.socket) -> int:
+    return int(connection.recv(64).split()[1])
+
+
+def resident_bytes(process: int) -> int:
+    pages = Path(f"/proc/{process}/statm").read_text().split()[1]
+    return int(pages) * 4096
+
+
+def test_incomplete_head_is_disconnected(redis: Redis) -> None:
+    with Service("user-service", None, REDIS_URL=redis.url, GUNICORN_CMD_ARGS="--keep-alive 1") as impatient:
+        with socket.create_connection((HOST, urlsplit(impatient.url).port or 0), timeout=30) as half:
+            half.sendall(b"GET /users HTTP/1.1\r\nHo")
+            assert half.recv(1) == b""
+        assert "Traceback" not in impatient.log
+
+
+def test_aborted_upload_leaves_no_traceback(usual: Service) -> None:
+    upload = begin_upload(usual)
+    upload.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # close it with a reset
+    upload.close()
+
+    eventually(lambda: "POST /users 400" in usual.log, "the upload in the log")
+    assert "Traceback" not in usual.log
+
+
+def test_requests_above_the_limit_are_refused_at_once(small: Service, redis: Redis) -> None:
+    with ThreadPoolExecutor(10 * LIMIT) as pool:
+        redis.freeze()
+        try:
+            asked = [pool.submit(get, small) for _ in range(10 * LIMIT)]
+            eventually(lambda: sum(one.done() for one in asked) >= 9 * LIMIT, "early refusals")
+            operation = [get(small, path).status_code for path in ("/health/live", "/health", "/metrics")]
+        finally:
+            redis.thaw()
+        answers = sorted((one.result() for one in asked), key=lambda answer: answer.status_code)
+
+    assert operation == [200, 503, 200]
+    assert [answer.status_code for answer in answers] == [200] * LIMIT + [503] * 9 * LIMIT
+    for answer in answers[LIMIT:]:
+        assert_problem(answer, 503, TOO_MUCH)
+        assert answer.json()["type"] == "urn:w2meet:problem:overloaded"
+        assert int(answer.headers["Retry-After"]) > 0
+    eventually(lambda: get(small).status_code == 200, "an answer")
+
+
+def test_browser_above_the_limit_gets_a_page(small: Service, redis: Redis) -> None:
+    def read() -> str:
+        browser = {"Accept": BROWSER, "Accept-Language": "de"}
+        return requests.get(f"{small.url}/start", headers=browser, timeout=30).text
+
+    with ThreadPoolExecutor(LIMIT) as pool:
+        redis.freeze()
+        try:
+            asked = [pool.submit(get, small) for _ in range(LIMIT)]
+            eventually(lambda: "Gerade ist zu viel los." in read(), "a page")
+        finally:
+            redis.thaw()
+    assert {one.result().status_code for one in asked} <= {200, 503}
+
+
+def test_short_burst_is_answered(usual: Service) -> None:
+    with ThreadPoolExecutor(60) as pool:
+        answers = list(pool.map(lambda _: get(usual), range(240)))
+
+    assert {answer.status_code for answer in answers} == {200}
+
+
+def test_overload_of_user_service_is_reported_by_the_service_above(small: Service, redis: Redis) -> None:
+    path = f"/availability/common?attendees={factories.email('ann')}"
+    with Service("availability-service", USER_SERVICE_URL=small.url) as above, ThreadPoolExecutor(3 * LIMIT) as pool:
+        redis.freeze()
+        try:
+            asked = [pool.submit(get, above, path) for _ in range(3 * LIMIT)]
+            eventually(lambda: any(one.done() for one in asked), "a refusal")
+            refused = [one.result() for one in asked if one.done()]
+        finally:
+            redis.thaw()
+
+    for answer in refused:
+        assert_problem(answer, 503, TOO_MUCH)
+
+
+def test_many_heat_maps_do_not_block_other_requests(redis: Redis) -> None:
+    ann = f"attendees={factories.email('ann')}"
+    env = {"WEB_CONCURRENCY": "1", "GUNICORN_CMD_ARGS": "--timeout 10"}
+    with (
+        Service("user-service", REDIS_URL=redis.url) as users,
+        Service("availability-service", None, USER_SERVICE_URL=users.url, **env) as service,
+        ThreadPoolExecutor(MAPS) as pool,
+    ):
+        factories.create_user(users.url, "ann", *factories.ALWAYS)
+        before = service.workers
+        asked = [pool.submit(get, service, f"/heatmap?{ann}&start=2030-01-01&end=2030-04-02") for _ in range(MAPS)]
+        other = get(service, f"/availability/common?{ann}")
+        statuses = {one.result().status_code for one in asked}
+
+        assert other.status_code == 200
+        assert statuses == {200, 503}
+        assert service.workers == before
+
+
+def test_memory_for_large_bodies_is_bounded(usual: Service) -> None:
+    (worker,) = usual.workers
+    before = resident_bytes(worker)
+    with ExitStack() as stack:
+        first = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
+        more = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
+        assert {status(connection) for connection in more} == {503}
+        assert resident_bytes(worker) - before < 3 * BODIES * BODY_BYTES
+        page = requests.post(f"{usual.url}/week", "x" * BODY_BYTES, headers=FORM, timeout=30)
+        assert (page.status_code, page.headers["Retry-After"], "Too much is going on" in page.text) == (503, "1", True)
+        assert get(usual).status_code == 200
+
+        for connection in first:
+            connection.sendall(b" ")
+            assert status(connection) == 400
+
+    assert get(usual).status_code == 200
+
+
+def ask(service: Service) -> int:
+    """Return the status of a request whose response has 1.9 MB."""
+    headers = {"Content-Type": "application/json"}
+    return requests.post(f"{service.url}/users/availability/query", MUCH, headers=headers, timeout=30).status_code
+
+
+def begin_to_ask(service: Service) -> socket.socket:
+    """Send the same request and do not read the response, which is larger than all buffers."""
+    address = urlsplit(service.url)
+    connection = socket.socket()
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+    connection.settimeout(30)
+    connection.connect((address.hostname, address.port))
+    head = f"POST /users/availability/query HTTP/1.1\r\nHost: {address.netloc}\r\nContent-Type: application/json\r\n"
+    connection.sendall(f"{head}Content-Length: {len(MUCH)}\r\n\r\n".encode() + MUCH)
+    return connection
+
+
+def test_clients_that_do_not_read_are_disconnected(redis: Redis) -> None:
+    env = {"REDIS_URL": redis.url, "WEB_CONCURRENCY": "1", "READER_SECONDS": "10"}
+    with Service("user-service", None, **env) as service, ExitStack() as stack:
+        answered = [status(stack.enter_context(begin_to_ask(service))) for _ in range(READERS)]
+
+        assert answered == sorted(answered)
+        assert set(answered) == {200, 503}
+        assert ask(service) == 503
+        assert get(service).status_code == 200
+        eventually(lambda: ask(service) == 200, "the end of all clients that do not read", pause_seconds=0.5)
+        assert "connections: Disconnected a client that read nothing for 10 s" in service.log
+        assert "Traceback" not in service.log
