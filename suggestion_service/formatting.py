@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 from django.utils.translation import gettext, gettext_noop, ngettext
 
 from common.domain.group import AttendeeIndex, Segment
-from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY, weekday_ordinal
+from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY, weekday_ordinal
 from common.domain.timezones import MINUTE, format_rfc3339
 from common.scheduling.formatting import join_names, name_people
 from common.scheduling.models import SettledQuestion

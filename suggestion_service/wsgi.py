@@ -1,5 +1,5 @@
 """The WSGI application of suggestion-service."""
 
-from common.apps import load_application
+from common.wsgi import load_application
 
 application = load_application("suggestion_service.settings")

@@ -2,24 +2,15 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus
-from itertools import islice
 from typing import Any
 
 from django.core.exceptions import BadRequest
-from django.http import HttpRequest, JsonResponse
-from django.utils.encoding import escape_uri_path
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy
-from rest_framework.exceptions import APIException, ValidationError
-
-from common.server import monitoring
+from rest_framework.exceptions import APIException
 
 PROBLEM_MEDIA_TYPE = "application/problem+json"
 PROBLEM_TYPE_PREFIX = "urn:w2meet:problem:"
-# A body of 2 MiB can have a million errors: listing them all would take gigabytes.
-MAX_ERRORS = 200
-# An error quotes this many characters of an unknown name, which may be as long as the body.
-MAX_NAME_LENGTH = 64
 MAX_NAMES_SHOWN = 5  # people in a detail
 
 
@@ -179,29 +170,3 @@ def flatten_errors(detail: Any, field: str = "") -> Iterator[dict[str, str]]:
 def format_error(fault: Mapping[str, str]) -> str:
     """Return an item of `flatten_errors` as text, after its field."""
     return f"{fault['field']}: {fault['message']}" if fault["field"] else fault["message"]
-
-
-def build_problem_document(request: HttpRequest, error: APIException) -> dict[str, Any]:
-    """Return the problem document of an error, for the current request."""
-    if isinstance(error, ValidationError):
-        errors = list(islice(flatten_errors(error.detail), MAX_ERRORS))
-        code, detail, extra = "invalid", "; ".join(map(format_error, errors[:5])), {"errors": errors}
-    else:
-        code, detail = str(error.default_code).replace("_", "-"), str(error.detail)
-        extra = getattr(error, "extra", {})
-    monitoring.problem_code.set(code)
-    return {
-        "type": PROBLEM_TYPE_PREFIX + code,
-        "title": HTTPStatus(error.status_code).phrase,
-        "status": int(error.status_code),
-        "detail": detail,
-        "instance": escape_uri_path(request.path),
-        "request_id": monitoring.request_id.get(),
-        **extra,
-    }
-
-
-def problem_response(request: HttpRequest, fault: APIException) -> JsonResponse:
-    """Answer an error outside of REST framework's views, as JSON."""
-    document, headers = build_problem_document(request, fault), getattr(fault, "headers", {})
-    return JsonResponse(document, status=fault.status_code, content_type=PROBLEM_MEDIA_TYPE, headers=headers)

@@ -6,11 +6,11 @@ from typing import Any, ClassVar
 
 from django.core.management.base import CommandError
 
-from common.api import bearer
+from common import env
+from common.api import authentication
 from common.api.exceptions import DownstreamClientError
 from common.management.base import ServiceCommand
 from common.scheduling.formatting import explain, explain_blockers
-from common.server import env
 
 # The members with a column. `available` has none: these are all others.
 _COLUMNS = ("day", "start", "end", "minutes", "available_count", "missing")
@@ -25,9 +25,9 @@ class GroupCommand(ServiceCommand):
 
     def work(self, options: dict[str, Any]) -> None:
         token = env.string("W2MEET_TOKEN", "")
-        if token and not bearer.is_well_formed_token(token):
+        if token and not authentication.is_well_formed_token(token):
             raise CommandError("W2MEET_TOKEN is not a valid token.")
-        bearer.current_token.set(token or None)
+        authentication.current_token.set(token or None)
         try:
             super().work(options)
         except DownstreamClientError as fault:

@@ -10,7 +10,7 @@ from typing import Any
 from django.utils.translation import gettext, gettext_noop
 from rest_framework import serializers
 
-from common.api.serializers import described
+from common.api.fields import described
 from common.domain import group
 from common.domain.week import DAYS
 from common.scheduling.views import PoolSerializer

@@ -6,8 +6,8 @@ from typing import Any, NamedTuple, Self
 from zoneinfo import ZoneInfo
 
 from common.domain import timezones
-from common.domain.completeness import GroupSyncStatus
 from common.domain.group import AttendeeIndex, EmptyReason, Quorum, Segment
+from common.domain.sync_status import GroupSyncStatus
 from common.domain.timezones import format_rfc3339, weekday_name
 from common.domain.window import Window, WindowRequest
 

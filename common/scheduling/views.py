@@ -15,19 +15,22 @@ from rest_framework.permissions import IsAuthenticated
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api import bearer
-from common.api.emails import EmailListField
+from common.api import authentication
 from common.api.exceptions import WrappedAPIError, format_names
-from common.api.meeting_fields import BookingIdField, BufferField, DateOrDateTimeField, EventIdField, QueryTimeZoneField
-from common.api.openapi import with_examples
-from common.api.serializers import (
+from common.api.fields import (
+    BookingIdField,
     BooleanField,
-    Errors,
+    BufferField,
+    DateOrDateTimeField,
+    EmailListField,
+    EventIdField,
     IntegerField,
     ListField,
-    StrictSerializer,
-    validate_new_timezone,
+    QueryTimeZoneField,
 )
+from common.api.schema import with_examples
+from common.api.serializers import Errors, StrictSerializer
+from common.api.validators import validate_new_timezone
 from common.api.views import ServiceView
 from common.domain import timezones, window
 from common.domain.window import WindowError, WindowRequest
@@ -196,7 +199,7 @@ class EventLinkPermission(IsAuthenticated):
                 raise
             return False
         if is_about_event:
-            bearer.current_token.set(None)
+            authentication.current_token.set(None)
         return has_token or is_about_event
 
 

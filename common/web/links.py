@@ -7,7 +7,7 @@ from django.conf import settings
 from django.http import HttpRequest
 from django.utils.http import url_has_allowed_host_and_scheme
 
-from common.server.additions import get_optional_apps
+from common.optional_apps import get_optional_apps
 
 # The service and path of each page, by its name in templates. Optional apps provide these pages.
 PAGES = {

@@ -17,7 +17,7 @@ from django.views.decorators.gzip import gzip_page
 from django.views.generic import TemplateView
 from rest_framework.exceptions import APIException
 
-from common.api import bearer
+from common.api import authentication
 from common.api.exceptions import ServiceUnavailable, flatten_errors, get_retry_after
 from common.web.i18n import activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM
@@ -26,7 +26,7 @@ CSRF_FAILURE_MESSAGE = gettext_lazy(
     "This form is too old, or did not come from this site. Reload the page, then send it again."
 )
 # Raises an APIException if the visitor is not logged in or lacks a scope. user-service replaces it with its own.
-check_access: Callable[[HttpRequest], None] = bearer.authenticate_page
+check_access: Callable[[HttpRequest], None] = authentication.authenticate_page
 
 
 class PageView(TemplateView):

@@ -23,9 +23,9 @@ import requests
 from django.core.exceptions import ImproperlyConfigured
 from redis.connection import parse_url
 
-from common.server import env
-from common.server.additions import get_optional_apps
-from common.server.redis_address import STANDALONE, InvalidRedisURLError, parse_redis_url
+from common import env
+from common.optional_apps import get_optional_apps
+from common.redis_url import STANDALONE, InvalidRedisURLError, parse_redis_url
 from compose.launcher import conda_forge
 from compose.launcher.supervisor import Part, Supervisor
 

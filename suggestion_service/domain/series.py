@@ -10,11 +10,11 @@ from zoneinfo import ZoneInfo
 
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
-from common.domain.repeats import FORTNIGHTLY, WEEKLY
+from common.domain.recurrence import FORTNIGHTLY, WEEKLY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, to_local
 from common.domain.window import Window
+from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
-from common.server.pauses import yield_often
 from suggestion_service.domain.selection import Criteria, attend
 
 _CYCLES = {WEEKLY: 7, FORTNIGHTLY: 14}  # days

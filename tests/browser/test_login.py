@@ -11,7 +11,7 @@ import pytest
 import requests
 from playwright.sync_api import Browser, Page, expect
 
-from common.api import bearer
+from common.api import authentication
 from tests.browser.accessibility import assert_accessible
 from tests.browser.conftest import Open
 from tests.browser.test_week import interval
@@ -99,7 +99,7 @@ def log_in(page: Page, token: str) -> None:
 
 def get_json(system: System, path: str, token: str) -> Any:
     """Return a resource of user-service, read with a token."""
-    answer = requests.get(f"{system.users}{path}", headers={bearer.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
+    answer = requests.get(f"{system.users}{path}", headers={authentication.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
     assert answer.ok, answer.text
     return answer.json()
 
@@ -115,7 +115,7 @@ def paint(page: Page, *hours: str) -> None:
 def find_session(page: Page) -> Any:
     """Return the session cookie, or None."""
     return next(
-        (dict(cookie) for cookie in page.context.cookies() if cookie.get("name") == bearer.SESSION_COOKIE), None
+        (dict(cookie) for cookie in page.context.cookies() if cookie.get("name") == authentication.SESSION_COOKIE), None
     )
 
 
@@ -178,7 +178,7 @@ def test_unsaved_hours_survive_a_new_login_after_the_session_ended(system: Syste
     page = open_page(f"{system.users}/week")
     log_in(page, token)
     page.get_by_role("gridcell", name="Saturday 12:00").click()
-    page.context.clear_cookies(name=bearer.SESSION_COOKIE)
+    page.context.clear_cookies(name=authentication.SESSION_COOKIE)
     page.get_by_role("button", name="Save", exact=True).click()
     log_in(page, token)
 
@@ -248,7 +248,9 @@ def test_the_browsable_api_works_under_a_session(system: System, issue: Issue, o
     page.get_by_role("button", name="DELETE", exact=True).click()
     page.get_by_role("button", name="Delete", exact=True).click()
     expect(page.get_by_text("HTTP 204 No Content")).to_be_visible()
-    ended = requests.get(f"{system.users}/me", headers={bearer.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30)
+    ended = requests.get(
+        f"{system.users}/me", headers={authentication.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30
+    )
     assert ended.status_code == 401
 
     page.goto(f"{system.users}/users/{CYD}")
@@ -398,7 +400,9 @@ def test_a_new_user_with_the_same_email_inherits_nothing(system: System, issuer:
     page.goto(f"{system.users}/tokens?format=json")
     (session,) = json.loads(page.inner_text("body"))["results"]
     assert session["is_session"]
-    refused = requests.get(f"{system.users}/me", headers={bearer.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30)
+    refused = requests.get(
+        f"{system.users}/me", headers={authentication.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30
+    )
     assert refused.status_code == 401
 
 

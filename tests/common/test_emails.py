@@ -9,8 +9,9 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from rest_framework.exceptions import ValidationError
 
-from common.api.emails import EMAIL_MAX_LENGTH, EmailListField, normalize_email, parse_email, parse_stored_email
+from common.api.emails import EMAIL_MAX_LENGTH, normalize_email, parse_email, parse_stored_email
 from common.api.exceptions import flatten_errors
+from common.api.fields import EmailListField
 
 
 def refuse(text: str) -> tuple[str, str]:

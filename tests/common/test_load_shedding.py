@@ -7,11 +7,11 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from rest_framework.test import APIClient
 
+from common import concurrency
 from common.api.exceptions import Overloaded
-from common.server import turns
-from common.server.middleware import SMALL_BODY_BYTES, SMALL_RESPONSE_BYTES
-from common.server.pauses import yield_often
-from common.server.turns import MAX_HEAVY_REQUESTS, acquire_heavy_request_permit, release_permit
+from common.concurrency import MAX_HEAVY_REQUESTS, acquire_heavy_request_permit, release_permit
+from common.domain.yielding import yield_often
+from common.middleware import SMALL_BODY_BYTES, SMALL_RESPONSE_BYTES
 
 LARGE = {"text": "a", "emails": ["ann@example.org"] * (SMALL_BODY_BYTES // 16)}
 
@@ -19,7 +19,7 @@ LARGE = {"text": "a", "emails": ["ann@example.org"] * (SMALL_BODY_BYTES // 16)}
 @pytest.fixture
 def busy(monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Event]:
     """Occupy all turns until the event is set."""
-    monkeypatch.setattr(turns, "PERMIT_TIMEOUT_SECONDS", 0.1)
+    monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 0.1)
     over, taken = threading.Event(), threading.Barrier(MAX_HEAVY_REQUESTS + 1)
 
     def hold() -> None:
@@ -61,14 +61,14 @@ def test_large_response_arrives_as_the_view_made_it(client: APIClient) -> None:
 
 
 def test_number_of_waiting_requests_is_limited(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(turns, "PERMIT_TIMEOUT_SECONDS", 3600)
-    monkeypatch.setattr(turns, "MAX_WAITING", 0)
+    monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 3600)
+    monkeypatch.setattr(concurrency, "MAX_WAITING", 0)
 
     with pytest.raises(Overloaded):
         acquire_heavy_request_permit()
 
 
 def test_yield_often_returns_all_items_in_order(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("common.server.pauses.YIELD_INTERVAL_SECONDS", 0)
+    monkeypatch.setattr("common.domain.yielding.YIELD_INTERVAL_SECONDS", 0)
 
     assert list(yield_often(range(5))) == [0, 1, 2, 3, 4]

@@ -7,7 +7,7 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS, normalize_email
-from common.api.serializers import MAX_BODY_BYTES
+from common.api.limits import MAX_BODY_BYTES
 from tests.support.problems import assert_problem, get_field_errors
 
 

@@ -5,7 +5,14 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY, iter_series_dates, iter_series_starts, weekday_ordinal
+from common.domain.recurrence import (
+    FORTNIGHTLY,
+    MONTHLY,
+    WEEKLY,
+    iter_series_dates,
+    iter_series_starts,
+    weekday_ordinal,
+)
 from common.domain.timezones import format_rfc3339
 from common.domain.window import parse_date_or_datetime, to_minute
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 from rest_framework.test import APIClient
 
-from common.server import monitoring
+from common import request_context
 
 
 def test_valid_id_is_kept(client: APIClient, log: Callable[[], str]) -> None:
@@ -39,7 +39,7 @@ def test_every_log_line_of_a_request_has_its_id(client: APIClient, log: Callable
 
 
 def test_log_line_outside_of_a_request_has_a_dash(log: Callable[[], str]) -> None:
-    monitoring.request_id.set(monitoring.NO_REQUEST)
+    request_context.request_id.set(request_context.NO_REQUEST)
 
     logging.getLogger("somewhere").warning("Something.")
 

@@ -13,15 +13,8 @@ from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.exceptions import flatten_errors
-from common.api.serializers import (
-    Errors,
-    IntegerField,
-    ListField,
-    OffsetDateTimeField,
-    ServiceSerializer,
-    StrictSerializer,
-    TextField,
-)
+from common.api.fields import IntegerField, ListField, OffsetDateTimeField, TextField
+from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 
 
 class PrefixedField(TextField):

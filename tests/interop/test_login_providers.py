@@ -11,7 +11,7 @@ import pytest
 import requests
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from common.api import bearer
+from common.api import authentication
 from tests.support import chromium, commands
 from tests.support.real_provider import RealProvider, needs_node
 from tests.support.servers import HOST, Server, Service, free_port
@@ -66,7 +66,7 @@ def who_is(page: Page) -> str:
 
 def ask_who(service: Service, token: str) -> requests.Response:
     """Send an access token of the provider."""
-    return requests.get(f"{service.url}/me", headers={bearer.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
+    return requests.get(f"{service.url}/me", headers={authentication.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
 
 
 def store(*emails: str) -> None:

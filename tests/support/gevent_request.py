@@ -7,7 +7,7 @@ monkey.patch_all()
 import sys
 
 from common.api.exceptions import APIProblem
-from common.server.client import ServiceClient
+from common.clients import ServiceClient
 
 
 def main(url: str, seconds: str) -> None:

@@ -6,11 +6,11 @@ from operator import itemgetter
 from typing import NamedTuple
 
 from common.api.exceptions import APIProblem
-from common.domain.completeness import CalendarSyncStatus
+from common.concurrency import acquire_heavy_request_permit
 from common.domain.intervals import CompactIntervals, Intervals, unpack_between
+from common.domain.sync_status import CalendarSyncStatus
 from common.domain.timezones import DAY, EPOCH, MINUTE
-from common.server.pauses import yield_often
-from common.server.turns import acquire_heavy_request_permit
+from common.domain.yielding import yield_often
 from user_service.models.user import Sharing, read_record
 from user_service.store import keys
 from user_service.store.connection import fetch_many as fetch_values

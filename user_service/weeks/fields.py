@@ -12,7 +12,9 @@ from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.api.serializers import ChoiceField, Errors, ListField, StrictSerializer, described, get_order_errors
+from common.api.fields import ChoiceField, ListField, described
+from common.api.serializers import Errors, StrictSerializer
+from common.api.validators import get_order_errors
 from common.domain import week
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.week import DAYS

@@ -15,8 +15,10 @@ from rest_framework.response import Response
 
 from common.api.emails import normalize_email
 from common.api.exceptions import Conflict
-from common.api.openapi import EMAIL_PARAMETER, no_content, with_etag, with_examples
-from common.api.serializers import ChoiceField, Errors, ListField, StrictSerializer, make_optional, validate_path_param
+from common.api.fields import ChoiceField, ListField
+from common.api.schema import EMAIL_PARAMETER, no_content, with_etag, with_examples
+from common.api.serializers import Errors, StrictSerializer, make_optional
+from common.api.validators import validate_path_param
 from common.api.views import ServiceView, check_preconditions
 from common.domain import week
 from user_service.access.callers import SELF, WRITE_USERS

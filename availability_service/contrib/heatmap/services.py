@@ -14,9 +14,9 @@ from common.domain.group import AttendeeIndex, Quorum, Segment, meets_quorums
 from common.domain.intervals import get_utc_offsets
 from common.domain.timezones import format_rfc3339, to_local
 from common.domain.window import Window
+from common.domain.yielding import yield_often
 from common.scheduling.formatting import name_people
 from common.scheduling.models import CommonTime
-from common.server.pauses import yield_often
 from common.web.formatting import format_day, format_time_of_day
 from common.web.i18n import BRITISH
 

@@ -5,7 +5,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from availability_service.contrib.heatmap import services
-from common.server.pauses import yield_often
+from common.domain.yielding import yield_often
 
 ROW, LEFT, HEAD, FOOT = 20, 40, 36, 14
 WIDTH, LEGEND, NOTE = 392, 56, 16

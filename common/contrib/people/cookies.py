@@ -6,10 +6,10 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponseBase
 from rest_framework.exceptions import ValidationError
 
-from common.api import bearer
+from common.api import authentication
 from common.api.emails import parse_email
 from common.domain import timezones
-from common.server.middleware import YEAR_SECONDS
+from common.middleware import YEAR_SECONDS
 
 # Lets "My week" open the visitor's own week when there is no login. It is a convenience, not a credential, and all
 # services on a host share it.
@@ -24,7 +24,9 @@ def set_visitor_email(request: HttpRequest, response: HttpResponseBase, email: s
     """Store the email in a cookie. Do nothing if access requires a login, because the session identifies the user."""
     if settings.IS_OPEN:
         value = quote(email)  # the domain may not be ASCII
-        bearer.set_cookie(request, response, _EMAIL_COOKIE, value, max_age=YEAR_SECONDS, domain=settings.SESSION_DOMAIN)
+        authentication.set_cookie(
+            request, response, _EMAIL_COOKIE, value, max_age=YEAR_SECONDS, domain=settings.SESSION_DOMAIN
+        )
 
 
 def delete_visitor_email(response: HttpResponseBase) -> None:

@@ -7,8 +7,9 @@ from typing import Any, cast
 from django import forms
 from rest_framework.exceptions import ValidationError
 
-from common.api.emails import INVISIBLE_CHARACTERS, EmailListField
-from common.api.serializers import MAX_BODY_BYTES
+from common.api.emails import INVISIBLE_CHARACTERS
+from common.api.fields import EmailListField
+from common.api.limits import MAX_BODY_BYTES
 from common.contrib.people.widgets import MultiEmailInput
 
 MAX_LISTED_ERRORS = 5

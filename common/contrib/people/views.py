@@ -16,8 +16,8 @@ from common.contrib.people.forms import (
     build_query_string,
     encode_params,
 )
+from common.middleware import CSP_SELF, set_security_headers
 from common.scheduling.models import Question
-from common.server.middleware import CSP_SELF, set_security_headers
 from common.web.links import NEXT_PARAM, get_page_url, get_public_origins
 from common.web.views import PageView, format_exception
 

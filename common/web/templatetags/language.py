@@ -6,7 +6,7 @@ from django import template
 from django.utils.html import escape, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
-from common.api.serializers import describe
+from common.api.fields import describe
 from common.web.formatting import format_day, format_hour, format_time_of_day
 from common.web.i18n import translate_message
 

@@ -15,8 +15,8 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.settings import api_settings
 
-from common.api import calendars
-from common.api.meeting_fields import MAX_DURATION_MINUTES
+from common import ical
+from common.api.fields import MAX_DURATION_MINUTES
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.fields import split_addresses
 from common.contrib.people.forms import (
@@ -276,7 +276,7 @@ def _link_calendar(form: AvailabilityQueryForm, question: SettledQuestion, start
     if not query["align"]:  # the API does not accept an empty one
         del query["align"]
     query["names"] = "false"  # the file would list in English who is not free
-    query[str(api_settings.URL_FORMAT_OVERRIDE)] = calendars.FORMAT
+    query[str(api_settings.URL_FORMAT_OVERRIDE)] = ical.FORMAT
     return f"{reverse('suggestions')}?{encode_params(query)}"
 
 

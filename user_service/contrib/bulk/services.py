@@ -9,7 +9,8 @@ from typing import Any, NamedTuple
 
 from rest_framework.exceptions import ErrorDetail
 
-from common.api.serializers import BooleanField, Errors, ParsedField, TextField, TimeZoneField
+from common.api.fields import BooleanField, ParsedField, TextField, TimeZoneField
+from common.api.serializers import Errors
 from common.domain import week, window
 from user_service.contrib.calendars import services
 from user_service.contrib.calendars import store as calendars

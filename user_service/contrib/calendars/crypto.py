@@ -8,7 +8,7 @@ from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 from django.conf import settings
 
 from common.api.exceptions import APIProblem
-from common.server.env import KEYGEN_COMMAND
+from common.env import KEYGEN_COMMAND
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.models.user import User

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple, Self, TypedDict
 
 import orjson
 
-from common.domain.completeness import CalendarSyncStatus
 from common.domain.intervals import Interval, Intervals, pack, unpack
+from common.domain.sync_status import CalendarSyncStatus
 
 # The reserved name of the calendar that holds a user's reservations for events and bookings.
 RESERVATIONS_CALENDAR = "w2meet-events"

@@ -5,8 +5,8 @@ from typing import IO, Any
 from rest_framework.exceptions import ParseError
 from rest_framework.parsers import BaseParser
 
-from common.api import calendars as ical
-from common.api.serializers import read_limited
+from common import ical
+from common.api.parsers import read_limited
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES, looks_like_calendar
 
 

@@ -1,6 +1,6 @@
 """Settings of calendars."""
 
-from common.server import env
+from common import env
 
 # The interval between two reads of a calendar. Jitter is added.
 CALENDAR_SECONDS = env.seconds("CALENDAR_SECONDS", 15 * 60.0)

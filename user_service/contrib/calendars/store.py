@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from common.api.exceptions import Conflict
 from common.domain.intervals import merge, pack
-from common.server.pauses import yield_often
+from common.domain.yielding import yield_often
 from user_service.contrib.calendars.exceptions import TooManyCalendars, UnknownCalendar
 from user_service.contrib.calendars.models import (
     BUSY,

@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 from django.utils.translation import gettext, gettext_noop, ngettext
 
 from common.domain import week
-from common.domain.repeats import FORTNIGHTLY, MONTHLY, WEEKLY
+from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, to_local
 from common.web.formatting import format_day, format_slot, format_weekday, join_words
 from common.web.i18n import BRITISH

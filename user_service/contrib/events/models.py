@@ -12,7 +12,7 @@ import orjson
 
 from common.domain import timezones, week
 from common.domain.intervals import Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
-from common.domain.repeats import iter_series_dates, iter_series_starts
+from common.domain.recurrence import iter_series_dates, iter_series_starts
 from common.domain.timezones import (
     DAY,
     DAY_MINUTES,

@@ -14,9 +14,9 @@ from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated, Pe
 from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 
-from common.api import bearer
-from common.api.meeting_fields import EVENT_ID_PATTERN
-from common.api.openapi import path_parameter
+from common.api import authentication
+from common.api.fields import EVENT_ID_PATTERN
+from common.api.schema import path_parameter
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.authentication import check_rate, identify
 from user_service.access.callers import ADMINISTRATOR, SELF, WRITE_USERS, Caller
@@ -103,19 +103,19 @@ def owns_email(answer: Participant) -> bool:
         return False
 
 
-class EventAuthentication(bearer.BearerAuthentication):
+class EventAuthentication(authentication.BearerAuthentication):
     """Accept an event's key, and, with ACCESS=token, what other calls accept. No credentials are fine, too."""
 
     def authenticate(self, request: Request) -> tuple[Caller | None, str] | None:
         try:
-            token = bearer.get_request_token(request)
+            token = authentication.get_request_token(request)
             if token is None:
                 return None
             if settings.IS_OPEN:
                 return ADMINISTRATOR, token
             return (None if is_key(token) else identify(token)), token
         except (AuthenticationFailed, PermissionDenied):
-            if bearer.AUTH_HEADER in request.headers:
+            if authentication.AUTH_HEADER in request.headers:
                 raise
             return None  # browsers also send the cookie of a session that has ended
 

@@ -1,6 +1,6 @@
 """Settings of events."""
 
-from common.server import env
+from common import env
 
 # The callers who may create events, with ACCESS=token.
 EVENTS = env.choice("EVENTS", "users", choices=("users", "everyone", "nobody"))

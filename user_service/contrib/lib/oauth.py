@@ -13,7 +13,7 @@ from authlib.integrations.requests_client import OAuth2Session
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 
-from common.api import bearer
+from common.api import authentication
 from user_service.store import keys
 from user_service.store.connection import command, write
 
@@ -58,7 +58,7 @@ def start_oauth_flow(
 
     response = HttpResponseRedirect(url)
     cookie_path = callback_path.rpartition("/")[0]
-    bearer.set_cookie(request, response, BROWSER_COOKIE, browser_id, max_age=LOGIN_SECONDS, path=cookie_path)
+    authentication.set_cookie(request, response, BROWSER_COOKIE, browser_id, max_age=LOGIN_SECONDS, path=cookie_path)
     return response
 
 

@@ -13,8 +13,8 @@ from django.core.checks import CheckMessage, Error, register
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
+from common import metrics
 from common.api.exceptions import ServiceUnavailable
-from common.server import monitoring
 
 MAIL_SECONDS = 5.0
 
@@ -40,7 +40,7 @@ class NotificationsConfig(AppConfig):
 
         register(check_settings)
         if settings.MAIL_URL:
-            monitoring.collectors.append(MailMetrics())
+            metrics.collectors.append(MailMetrics())
             worker.worker_started.connect(start_mail)
 
 

@@ -25,8 +25,8 @@ from urllib.parse import unquote
 from django.conf import settings
 from requests.utils import DEFAULT_CA_BUNDLE_PATH
 
+from common import downstream
 from common.api.exceptions import ServiceUnavailable
-from common.server import monitoring
 from user_service.contrib.events import store as events
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.store import LeaseLost
@@ -49,7 +49,7 @@ logger = logging.getLogger(__name__)
 
 def send_until(stop: threading.Event) -> None:
     """Send mail until `stop` is set. While the mail server or Redis is down, try less and less often."""
-    outage, pause = monitoring.get_outage("mail"), IDLE_SECONDS
+    outage, pause = downstream.get_outage("mail"), IDLE_SECONDS
     while not stop.wait(pause):
         try:
             send_due(stop)

@@ -20,10 +20,10 @@ from django.utils.translation import gettext, gettext_lazy
 from jwt import PyJWKSet
 from rest_framework.exceptions import AuthenticationFailed, ValidationError
 
-from common.api import bearer
+from common import downstream
+from common.api import authentication as api_authentication
 from common.api.emails import parse_email
 from common.api.exceptions import ServiceUnavailable
-from common.server import monitoring
 from user_service.access import authentication
 from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller
 from user_service.contrib.lib.http import fetch_json_object, is_outage
@@ -116,7 +116,7 @@ class Provider:
 
     def fetch_data(self) -> None:
         """Fetch the metadata and the keys. Raise Unavailable."""
-        with monitoring.measure_downstream(NAME):
+        with downstream.measure_downstream(NAME):
             try:
                 description = fetch_json_object(f"{self.issuer.rstrip('/')}{DISCOVERY_PATH}", FETCH_SECONDS)
                 check_description(description, self.issuer)
@@ -161,7 +161,7 @@ def make_caller(claims: Claims) -> Caller:
 
     If the token of a person names none of our scopes, it gets the default ones. A program gets only what it names.
     """
-    bearer.audit_token_id.set(claims.token_id)
+    api_authentication.audit_token_id.set(claims.token_id)
     try:
         user = store.recognize(claims.account, claims.email) if claims.email else None
     except store.OtherAccount:
@@ -274,7 +274,7 @@ def find_verified_email(claims: Mapping[str, Any]) -> str | None:
 
 
 def _decode(token: str) -> dict[str, Any]:
-    if len(token) > bearer.MAX_TOKEN_LENGTH or not (settings.OIDC_ISSUER and settings.OIDC_AUDIENCE):
+    if len(token) > api_authentication.MAX_TOKEN_LENGTH or not (settings.OIDC_ISSUER and settings.OIDC_AUDIENCE):
         raise jwt.InvalidTokenError
     header, claims = jwt.get_unverified_header(token), jwt.decode(token, options={"verify_signature": False})
     # Reject what can never be valid before the provider is asked for its key.

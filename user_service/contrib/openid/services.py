@@ -20,10 +20,10 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import NotFound
 
-from common.api import bearer
+from common import downstream
+from common.api import authentication
 from common.api.exceptions import APIProblem, BadGateway, ServiceUnavailable
-from common.server import monitoring
-from common.server.middleware import YEAR_SECONDS
+from common.middleware import YEAR_SECONDS
 from user_service.contrib.lib.http import is_outage, limit_session
 from user_service.contrib.openid import backends
 from user_service.contrib.openid.backends import Claims
@@ -67,7 +67,7 @@ def send(
     tokens.keep_login(f"{state}:{browser}:{callback}", text, settings.LOGIN_SECONDS)
     response = HttpResponseRedirect(url)
     path = callback.rpartition("/")[0]
-    bearer.set_cookie(request, response, COOKIE, browser, max_age=settings.LOGIN_SECONDS, path=path)
+    authentication.set_cookie(request, response, COOKIE, browser, max_age=settings.LOGIN_SECONDS, path=path)
     return response
 
 
@@ -118,7 +118,7 @@ def complete(request: HttpRequest) -> tuple[Claims, str]:
     if back is None or request.GET.get("iss", settings.OIDC_ISSUER) != settings.OIDC_ISSUER:
         raise LoginFailed
     (next_path, nonce), code = back
-    with monitoring.measure_downstream(backends.NAME):
+    with downstream.measure_downstream(backends.NAME):
         try:
             return _redeem(description, code, nonce, request.GET.get("error")), next_path
         except OAuthError as fault:
@@ -147,7 +147,7 @@ def _describe_provider() -> dict[str, Any]:
 
 def ask_next_time(request: HttpRequest, response: HttpResponse) -> None:
     """Make the next login of this browser ask for an account: the provider may still know the one before."""
-    bearer.set_cookie(request, response, ASKS, "1", max_age=YEAR_SECONDS, path="/login")
+    authentication.set_cookie(request, response, ASKS, "1", max_age=YEAR_SECONDS, path="/login")
 
 
 def find_logout() -> str:

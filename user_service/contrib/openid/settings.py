@@ -1,6 +1,6 @@
 """Settings of logins at an OpenID provider."""
 
-from common.server import env
+from common import env
 
 # The OpenID provider whose access tokens are accepted, and the audience that they must have.
 OIDC_ISSUER = env.issuer("OIDC_ISSUER")

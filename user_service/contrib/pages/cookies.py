@@ -13,7 +13,7 @@ from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import InvalidRequest
 from common.contrib.people.cookies import get_visitor_email
-from common.server.middleware import set_security_headers
+from common.middleware import set_security_headers
 from common.web.links import get_public_origins
 from common.web.views import PageView
 from user_service.access.authentication import find_caller

@@ -19,7 +19,7 @@ from common.contrib.people.cells import ALL_QUARTERS, format_cell, parse_cell
 from common.domain import timezones, week
 from common.domain.intervals import Intervals, get_utc_offsets, iter_whole_days, subtract
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local, next_full_hour, to_local
-from common.server.pauses import YieldingList, yield_often
+from common.domain.yielding import YieldingList, yield_often
 from common.web.formatting import format_date, format_hour, format_weekday
 from common.web.i18n import BRITISH
 from user_service.contrib.events.models import Event, EventAggregate, Hours, Participant, hours_to_intervals

@@ -7,7 +7,7 @@ import requests
 from cryptography.fernet import Fernet
 from django.test import Client
 
-from common.api import bearer
+from common.api import authentication
 from tests.access.conftest import ANN, BOB, Ask, Issue
 from tests.support.oauth_calendars import CLIENT, Google
 from user_service.contrib.calendars import store as calendars
@@ -20,7 +20,7 @@ def browser_of(token: str) -> Client:
     """Return a browser in which the owner of the token is logged in."""
     browser = Client(headers={"Sec-Fetch-Site": "same-origin"})
     assert browser.post("/login", {"token": token}).status_code == 302
-    assert bearer.SESSION_COOKIE in browser.cookies
+    assert authentication.SESSION_COOKIE in browser.cookies
     return browser
 
 

@@ -6,7 +6,7 @@ import pytest
 import requests
 from django.test import Client, override_settings
 
-from common.api import bearer
+from common.api import authentication
 from tests.access.conftest import ANN, BOB
 from tests.support.pages import read_form
 from tests.support.problems import assert_problem
@@ -122,7 +122,7 @@ def test_personal_link_opens_its_answer_whoever_is_logged_in(ask: Any, lunch: st
     assert ask("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     bens = ask("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).json()["key"]
     page, browser = lunch.replace("/events/", "/event/"), Client(headers={"Sec-Fetch-Site": "same-origin"})
-    browser.cookies[bearer.SESSION_COOKIE] = ann
+    browser.cookies[authentication.SESSION_COOKIE] = ann
 
     assert read_form(browser.get(page))["name"] == ["Ann"]
     browser.post(f"{page}/key", {"key": bens})
@@ -137,7 +137,7 @@ def test_personal_link_opens_its_answer_whoever_is_logged_in(ask: Any, lunch: st
 def test_somebody_else_answers_in_the_browser_of_a_user(ask: Any, lunch: str, ann: str) -> None:
     assert ask("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     page, browser = lunch.replace("/events/", "/event/"), Client(headers={"Sec-Fetch-Site": "same-origin"})
-    browser.cookies[bearer.SESSION_COOKIE] = ann
+    browser.cookies[authentication.SESSION_COOKIE] = ann
     assert read_form(browser.get(page))["name"] == ["Ann"]
 
     form = browser.post(f"{page}/key", {}, follow=True)
@@ -157,7 +157,7 @@ def test_somebody_else_answers_in_the_browser_of_a_user(ask: Any, lunch: str, an
 def test_personal_link_is_offered_only_with_its_key(ask: Any, lunch: str, bob: str) -> None:
     assert ask("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
     browser = Client()
-    browser.cookies[bearer.SESSION_COOKIE] = bob
+    browser.cookies[authentication.SESSION_COOKIE] = bob
 
     for _ in range(2):  # the first page sets a new key
         page = browser.get(lunch.replace("/events/", "/event/"))

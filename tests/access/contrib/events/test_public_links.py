@@ -6,7 +6,7 @@ import django_redis
 import pytest
 import requests
 
-from common.api import bearer
+from common.api import authentication as api_authentication
 from tests.access.conftest import ANN, BOB, Ask, Issue, bear
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
@@ -48,7 +48,7 @@ def ended(ann: str, issue: Issue, ask: Ask) -> str:
 def test_ended_session_does_not_close_a_public_link(
     service: str, lunch: str, ended: str, system: dict[str, Service]
 ) -> None:
-    url, cookies = system[service].url, {bearer.SESSION_COOKIE: ended}
+    url, cookies = system[service].url, {api_authentication.SESSION_COOKIE: ended}
     posted, read = QUESTIONS[service]
 
     for path in read or (f"/events/{lunch}", f"/event/{lunch}"):

@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 import pytest
 from django.test import Client
 
-from common.api import bearer
+from common.api import authentication
 from tests.access.conftest import ANN, BOB, Issue, get
 from tests.support.pages import read_form
 from tests.support.servers import Service
@@ -20,7 +20,7 @@ def browse(token: str | None = None) -> Client:
     """Return a browser in which the owner of this token is logged in."""
     browser = Client(enforce_csrf_checks=True, headers={"Sec-Fetch-Site": "same-origin"})
     if token:
-        browser.cookies[bearer.SESSION_COOKIE] = token
+        browser.cookies[authentication.SESSION_COOKIE] = token
     return browser
 
 

@@ -13,8 +13,8 @@ import requests
 import time_machine
 from django.test import Client, RequestFactory
 
-from common.api import bearer
-from common.urls import LoginRedirectView
+from common.api import authentication
+from common.views import LoginRedirectView
 from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue
 from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
@@ -64,7 +64,7 @@ def test_login_returns_to_the_page_that_needed_it(ann: str) -> None:
 
 
 def test_the_session_cookie_is_a_token_hidden_from_scripts(ann: str, browser: Browser) -> None:
-    cookie = browser(ann).cookies[bearer.SESSION_COOKIE]
+    cookie = browser(ann).cookies[authentication.SESSION_COOKIE]
 
     assert cookie.value != ann
     assert re.fullmatch(r"w2m_\w{36}", cookie.value)
@@ -95,7 +95,7 @@ def test_an_invalid_token_starts_no_session(token: str) -> None:
     answer = send(browser, "/login", token=token)
 
     assert answer.status_code == 401
-    assert bearer.SESSION_COOKIE not in browser.cookies
+    assert authentication.SESSION_COOKIE not in browser.cookies
     assert token not in answer.content.decode()
     assert not list(django_redis.get_redis_connection().scan_iter("token*"))
 
@@ -220,13 +220,13 @@ def test_a_session_ends_with_its_token_and_with_its_user(
 
 def test_logout_ends_the_session_and_keeps_the_token(ann: str, browser: Browser) -> None:
     session = browser(ann)
-    kept = session.cookies[bearer.SESSION_COOKIE].value
+    kept = session.cookies[authentication.SESSION_COOKIE].value
 
     out = send(session, "/logout", "/login")
 
     assert (out.status_code, out["Location"]) == (302, "/login")
-    assert session.cookies[bearer.SESSION_COOKIE].value == ""
-    assert Client().get("/me", headers={"Cookie": f"{bearer.SESSION_COOKIE}={kept}"}).status_code == 401
+    assert session.cookies[authentication.SESSION_COOKIE].value == ""
+    assert Client().get("/me", headers={"Cookie": f"{authentication.SESSION_COOKIE}={kept}"}).status_code == 401
     assert Client().get("/me", headers={"Authorization": f"Bearer {ann}"}).status_code == 200
 
 
@@ -347,7 +347,7 @@ def test_session_goes_on_for_the_user_who_signs_up_in_it(ask: Ask, page: str | N
     session = at_provider(ANN)
     if page:
         browser = Client()
-        browser.cookies[bearer.SESSION_COOKIE] = session
+        browser.cookies[authentication.SESSION_COOKIE] = session
         assert send(browser, page, "/login", email=ANN, name="Ann", timezone="UTC").status_code == 302
     else:
         assert ask("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
@@ -406,7 +406,7 @@ def test_pages_that_depend_on_the_visitor_are_in_no_shared_cache(path: str) -> N
 
 
 def test_responses_to_a_token_or_a_session_are_in_no_shared_cache(ask: Any, ann: str) -> None:
-    session = {"Cookie": f"{bearer.SESSION_COOKIE}={ann}"}
+    session = {"Cookie": f"{authentication.SESSION_COOKIE}={ann}"}
 
     for answer in (ask("GET", f"/users/{ANN}", ann), ask("GET", f"/users/{ANN}", **session)):
         assert (answer.status_code, answer["Cache-Control"]) == (200, "private")

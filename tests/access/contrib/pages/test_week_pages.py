@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from common.api import bearer
+from common.api import authentication
 from tests.access.conftest import ANN, Ask
 from tests.access.contrib.pages.test_login import FOREIGN, send
 from tests.support.pages import read_form
@@ -96,7 +96,7 @@ def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> Non
     form = read_form(browser.get(path))
 
     saved = browser.post(path, form | {"hours": ["0.9"]}, headers=headers)
-    browser.cookies.pop(bearer.SESSION_COOKIE)
+    browser.cookies.pop(authentication.SESSION_COOKIE)
     refused = browser.post(path, form, headers=headers)
 
     assert (saved.status_code, refused.status_code) == (204, 204)

@@ -9,7 +9,7 @@ import django_redis
 import pytest
 import requests
 
-from common.api import bearer
+from common.api import authentication
 from tests.access.conftest import ANN, BOB, Ask, Issue, bear
 from tests.support.routes import EXAMPLES, get_routes
 from tests.support.servers import ROOT as SOURCE
@@ -87,7 +87,7 @@ def callers(ask: Ask, ann: str, issue: Issue, others: dict[str, str]) -> list[Ca
     own = others | {"email": ANN, "name": ANN, "token": identify(ann).token_id, "secret": users.get(ANN).feed}
     found = [
         Caller("nobody", {}, others),
-        Caller("an old session", {"cookies": {bearer.SESSION_COOKIE: f"w2m_{'0' * 36}"}}, others),
+        Caller("an old session", {"cookies": {authentication.SESSION_COOKIE: f"w2m_{'0' * 36}"}}, others),
         # Pages keep the key in a cookie.
         Caller(PERSON, {"headers": bear(guest), "cookies": {KEY_COOKIE: guest}}, others | {"name": "Ben"}),
         Caller(ORGANIZER, {"headers": bear(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
@@ -95,7 +95,7 @@ def callers(ask: Ask, ann: str, issue: Issue, others: dict[str, str]) -> list[Ca
     tokens = {scope: issue(ANN, scope) for scope in SCOPES}
     session = begin_session(identify(tokens[SELF]), tokens[SELF]).secret
     found += [Caller(scope, {"headers": bear(token)}, own) for scope, token in tokens.items()]
-    return [*found, Caller(SELF, {"cookies": {bearer.SESSION_COOKIE: session}}, own)]
+    return [*found, Caller(SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own)]
 
 
 def may_see(caller: Caller, row: Row, *, is_own: bool) -> bool:

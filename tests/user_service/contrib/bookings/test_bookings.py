@@ -14,7 +14,7 @@ import time_machine
 from icalendar import Calendar
 from rest_framework.test import APIClient
 
-from common.server.monitoring import render_metrics
+from common.metrics import render_metrics
 from tests.support import commands
 from tests.support.problems import assert_problem
 from tests.support.threads import call_concurrently

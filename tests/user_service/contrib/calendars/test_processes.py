@@ -99,7 +99,7 @@ if any("multiprocessing.forkserver" in part for part in sys.orig_argv):
     log = open(os.environ["MODULES"], "a", buffering=1)
     sys.addaudithook(lambda event, found: event == "import" and log.write(found[0] + "\\n"))
 """
-OURS_ALONE = ("user_service.settings", "user_service.store", "common.server.settings", "redis", "django_redis")
+OURS_ALONE = ("user_service.settings", "user_service.store", "common.settings", "redis", "django_redis")
 
 
 @pytest.mark.long

@@ -10,7 +10,7 @@ import django_redis
 import pytest
 from rest_framework.test import APIClient
 
-from common.server import turns
+from common import concurrency
 from tests.support.commands import call
 from tests.support.problems import assert_problem
 from tests.user_service.weeks.test_query_availability import Add, query
@@ -75,14 +75,14 @@ def test_questions_with_much_busy_time_take_turns(client: APIClient, add: Add, m
     pushed = {"kind": "busy", "intervals": [meeting(hour) for hour in range(0, 24, 2)]}
     assert client.put(f"/users/{email}/calendars/work", pushed, format="json").status_code == 201
     monkeypatch.setattr(group_availability, "SMALL_BUSY_INTERVALS", 6)
-    monkeypatch.setattr(turns, "PERMIT_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 0)
 
-    for _ in range(turns.MAX_HEAVY_REQUESTS):
-        assert turns.permits.places.acquire(timeout=0)
+    for _ in range(concurrency.MAX_HEAVY_REQUESTS):
+        assert concurrency.permits.places.acquire(timeout=0)
     try:
         half, whole = (query(client, email, start=MONDAY, end=MONDAY + hours * 60) for hours in (12, 24))
     finally:
-        turns.permits.places.release(turns.MAX_HEAVY_REQUESTS)
+        concurrency.permits.places.release(concurrency.MAX_HEAVY_REQUESTS)
 
     assert (half.status_code, whole.status_code) == (200, 503)
     assert query(client, email, start=MONDAY, end=MONDAY + 24 * 60).status_code == 200

@@ -10,7 +10,7 @@ import pytest
 from cryptography.fernet import Fernet
 
 from common.api.exceptions import APIProblem
-from common.server.env import KEYGEN_COMMAND
+from common.env import KEYGEN_COMMAND
 from tests.support.calendar_reader import USER
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.models import Calendar

@@ -15,7 +15,7 @@ import time_machine
 from cryptography.hazmat.primitives.asymmetric import rsa
 from rest_framework.exceptions import AuthenticationFailed
 
-from common.api import bearer
+from common.api import authentication
 from common.api.exceptions import ServiceUnavailable
 from tests.support.provider import (
     AUDIENCE,
@@ -264,7 +264,7 @@ FORGED: dict[str, Callable[[Provider], str]] = {
     "spaces around it": lambda p: f" {p.token()} ",
     "a line break": lambda p: p.token().replace(".", ".\n", 1),
     "five parts": lambda p: ".".join([*parts(p), *parts(p)[:2]]),
-    "too many characters": lambda p: p.token(more="x" * bearer.MAX_TOKEN_LENGTH),
+    "too many characters": lambda p: p.token(more="x" * authentication.MAX_TOKEN_LENGTH),
 }
 
 

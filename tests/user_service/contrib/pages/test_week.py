@@ -10,7 +10,7 @@ import requests
 from django.test import Client
 from rest_framework.test import APIClient
 
-from common.server.monitoring import REQUEST_ID_HEADER
+from common.request_context import REQUEST_ID_HEADER
 from tests.support.pages import FormReader, find_loaded_urls, read_form, read_markup
 from tests.support.servers import Service
 

@@ -16,7 +16,10 @@ from typing import Any, NamedTuple
 from rest_framework.exceptions import APIException, ParseError, ValidationError
 
 from common.api.exceptions import flatten_errors
-from common.api.serializers import MAX_BODY_BYTES, JSONParser, validate, validate_new_timezone
+from common.api.limits import MAX_BODY_BYTES
+from common.api.parsers import JSONParser
+from common.api.serializers import validate
+from common.api.validators import validate_new_timezone
 from user_service.contrib.bulk.readers.vcard import find_email, parse_card, read_cards, tidy
 from user_service.contrib.bulk.services import LineSerializer, MemberSerializer
 from user_service.users import PLAIN_FIELDS

@@ -11,18 +11,17 @@ from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail
 
-from common.api.meeting_fields import MAX_DURATION_MINUTES, RFC3339Field
-from common.api.openapi import with_examples
-from common.api.serializers import (
+from common.api.fields import (
+    MAX_DURATION_MINUTES,
     ChoiceField,
-    Errors,
     IntegerField,
     ListField,
-    StrictSerializer,
+    RFC3339Field,
     TextField,
     TimeZoneField,
-    make_optional,
 )
+from common.api.schema import with_examples
+from common.api.serializers import Errors, StrictSerializer, make_optional
 from common.domain import timezones, week
 from common.domain.timezones import EPOCH, MINUTE
 from user_service.contrib.events.identifiers import normalize_name

@@ -20,15 +20,22 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api.exceptions import APIProblem
-from common.api.meeting_fields import MAX_DURATION_MINUTES, DateOrDateTimeField, EventIdField, RepeatField
-from common.api.serializers import IntegerField, StrictSerializer, TimeZoneField
+from common.api.fields import (
+    MAX_DURATION_MINUTES,
+    DateOrDateTimeField,
+    EventIdField,
+    IntegerField,
+    RepeatField,
+    TimeZoneField,
+)
+from common.api.serializers import StrictSerializer
+from common.concurrency import acquire_heavy_request_permit
 from common.domain import timezones, week
-from common.domain.completeness import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
 from common.domain.intervals import FOREVER, Intervals, clip, compact, iter_whole_days, merge, subtract, widen
+from common.domain.sync_status import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds
 from common.domain.window import Window, WindowError, resolve
-from common.server.pauses import yield_often
-from common.server.turns import acquire_heavy_request_permit
+from common.domain.yielding import yield_often
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
 from user_service.contrib.events import store as events

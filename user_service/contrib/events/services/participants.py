@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import ErrorDetail, PermissionDenied, ValidationError
 
-from common.api import bearer
+from common.api import authentication
 from common.api.exceptions import APIProblem, Conflict
 from common.domain import week
 from user_service.access.callers import WRITE_USERS, sharing_rule
@@ -269,7 +269,7 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
             raise PermissionDenied(
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )
-        bearer.acts_on_other_user.set(True)
+        authentication.acts_on_other_user.set(True)
     return user
 
 

@@ -16,13 +16,13 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api import bearer
+from common.api import authentication
 from common.api.exceptions import Conflict, format_names
-from common.api.meeting_fields import BufferField
-from common.api.openapi import with_etag
-from common.api.serializers import ChoiceField, Errors, ListField
+from common.api.fields import BufferField, ChoiceField, ListField
+from common.api.schema import with_etag
+from common.api.serializers import Errors
 from common.domain import timezones, week
-from common.domain.repeats import FREQUENCIES, MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
+from common.domain.recurrence import FREQUENCIES, MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
 from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.access.callers import FREEBUSY, SELF, WRITE_USERS, Caller, HiddenUsers, check_scopes, fetch_shared
@@ -230,7 +230,7 @@ def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[
         raise KeyRequired("Log in to book people.")
     for scope in (SELF, FREEBUSY):
         check_scopes(caller, (scope, WRITE_USERS))
-    bearer.acts_on_other_user.set(True)  # for the audit log
+    authentication.acts_on_other_user.set(True)  # for the audit log
     return fetch_shared(caller, sorted(emails))
 
 

@@ -19,12 +19,13 @@ from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api import calendars
-from common.api.meeting_fields import EVENT_ID_PATTERN
-from common.api.openapi import ETAG_HEADER, no_content, with_etag
-from common.api.serializers import ChoiceField, ParsedField, StrictSerializer, validate_new_timezone
+from common import ical
+from common.api.fields import EVENT_ID_PATTERN, ChoiceField, ParsedField
+from common.api.schema import ETAG_HEADER, no_content, with_etag
+from common.api.serializers import StrictSerializer
+from common.api.validators import validate_new_timezone
 from common.api.views import ServiceView
-from common.urls import NotFoundView
+from common.views import NotFoundView
 from user_service.contrib.events import permissions
 from user_service.contrib.events import store as events
 from user_service.contrib.events.ical import CreatedEventSerializer, EventSerializer, respond
@@ -131,7 +132,7 @@ class EventView(permissions.EventBaseView):
     """One event."""
 
     parameters = EventQuerySerializer
-    renderer_classes = [*ServiceView.renderer_classes, calendars.CalendarRenderer]
+    renderer_classes = [*ServiceView.renderer_classes, ical.CalendarRenderer]
     serializer_class = EventUpdateSerializer
 
     @extend_schema(operation_id="read_event", responses=EventSerializer)

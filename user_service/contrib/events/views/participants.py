@@ -10,18 +10,10 @@ from rest_framework.exceptions import ErrorDetail
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api.emails import EmailField
-from common.api.openapi import no_content, path_parameter, with_etag, with_examples
-from common.api.serializers import (
-    BooleanField,
-    ChoiceField,
-    Errors,
-    ListField,
-    StrictSerializer,
-    TimeZoneField,
-    get_order_errors,
-    validate_path_param,
-)
+from common.api.fields import BooleanField, ChoiceField, EmailField, ListField, TimeZoneField
+from common.api.schema import no_content, path_parameter, with_etag, with_examples
+from common.api.serializers import Errors, StrictSerializer
+from common.api.validators import get_order_errors, validate_path_param
 from common.domain import week
 from user_service.contrib.events.ical import BEN, KEY
 from user_service.contrib.events.models import Event, Participant, format_utc

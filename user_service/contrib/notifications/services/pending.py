@@ -18,7 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, ngettext, override
 from icalendar import vCalAddress
 
-from common.api import calendars
+from common import ical
 from common.api.emails import to_ascii_email
 from common.api.exceptions import UnknownEvent
 from common.domain import timezones
@@ -224,8 +224,8 @@ def _add_calendar(message: EmailMessage, notice: Notice, email: str) -> None:
     [component] = calendar.events
     name, sender = parseaddr(settings.MAIL_FROM)
     answer = {"ROLE": "REQ-PARTICIPANT", "PARTSTAT": "ACCEPTED" if notice.is_coming else "NEEDS-ACTION"}
-    component.add("ORGANIZER", vCalAddress(calendars.mailto(sender)), parameters={"CN": name} if name else {})
-    component.add("ATTENDEE", vCalAddress(calendars.mailto(email)), parameters=answer)
+    component.add("ORGANIZER", vCalAddress(ical.mailto(sender)), parameters={"CN": name} if name else {})
+    component.add("ATTENDEE", vCalAddress(ical.mailto(email)), parameters=answer)
     calendar.add("METHOD", method)
     content = calendar.to_ical()
     message.add_alternative(content.decode(), subtype="calendar", params={"method": method})
@@ -234,7 +234,7 @@ def _add_calendar(message: EmailMessage, notice: Notice, email: str) -> None:
 
 def identify(event_id: str, name: str, notice: Notice) -> str:
     """Return the part of the Message-ID before the @. It is always the same for the same mail."""
-    return calendars.build_uid(event_id, name, notice.uid, str(notice.sequence), str(notice.is_canceled))
+    return ical.build_uid(event_id, name, notice.uid, str(notice.sequence), str(notice.is_canceled))
 
 
 class _Policy(EmailPolicy):

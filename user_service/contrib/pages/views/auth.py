@@ -13,7 +13,7 @@ from django.utils.translation import gettext, gettext_lazy
 from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import APIException, AuthenticationFailed, PermissionDenied
 
-from common.api import bearer
+from common.api import authentication as api_authentication
 from common.contrib.people.forms import SerializerForm
 from common.contrib.people.views import render_cross_service_form
 from common.web.links import LOGIN_PATH, START_PATH, get_next_url
@@ -37,7 +37,7 @@ class TokenForm(SerializerForm):
 
     token = forms.CharField(
         label=gettext_lazy("Token"),
-        max_length=bearer.MAX_TOKEN_LENGTH,
+        max_length=api_authentication.MAX_TOKEN_LENGTH,
         help_text=gettext_lazy("Your administrator has it. Once you’re in, you can create more."),
         widget=forms.PasswordInput({"autocomplete": "current-password", "spellcheck": "false"}),
     )

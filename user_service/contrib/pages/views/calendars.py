@@ -15,7 +15,7 @@ from rest_framework.exceptions import APIException, NotFound, ParseError, Permis
 from common.contrib.people.forms import SerializerForm
 from common.domain import timezones
 from common.domain.timezones import to_local
-from common.server.middleware import CSP_SELF, set_security_headers
+from common.middleware import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
 from user_service.access.callers import is_owner
 from user_service.contrib.bookings.lists import build_feed_url, renew_feed_secret

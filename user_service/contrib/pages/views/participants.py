@@ -14,14 +14,15 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
 from django.utils.translation import get_language, gettext, gettext_lazy
 
-from common.api import calendars
-from common.api.serializers import StrictSerializer, TimeZoneField
+from common import ical
+from common.api.fields import TimeZoneField
+from common.api.serializers import StrictSerializer
 from common.contrib.people import links
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.forms import ConfirmationRequired, SerializerForm
 from common.domain import timezones, week
 from common.domain.intervals import get_utc_offsets, subtract
-from common.domain.repeats import WEEKLY
+from common.domain.recurrence import WEEKLY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, format_rfc3339, from_local, to_local
 from common.domain.window import MAX_SERIES_DAYS
 from common.web import i18n
@@ -256,7 +257,7 @@ class AnswerPageView(cookies.EventPageView):
         """Return the values of event_links.html and event_subscription.html."""
         keys = Credentials(credentials.key)  # a login needs none
         has_key = keys.is_organizer(record.event) or keys.get_own_participant(record)
-        feed = urlencode({"format": calendars.FORMAT, "language": get_language()})
+        feed = urlencode({"format": ical.FORMAT, "language": get_language()})
         return {
             "personal_link": f"{link}#{credentials.key}" if has_key else "",
             "has_mail": bool(settings.MAIL_URL and settings.CALENDAR_KEYS),

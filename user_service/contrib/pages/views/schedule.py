@@ -13,7 +13,7 @@ from django.utils.http import content_disposition_header
 from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
 
-from common.api import calendars
+from common import ical
 from common.api.exceptions import Conflict, InvalidRequest, flatten_errors
 from common.api.serializers import validate
 from common.domain import timezones
@@ -262,9 +262,9 @@ class EventFileView(EventPageView):
             record = record._replace(event=record.event.without_dates(own.absences))
         if record.event.slot is None:
             raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
-        name = f"{record.event.title.replace('/', '-')}.{calendars.FORMAT}"
+        name = f"{record.event.title.replace('/', '-')}.{ical.FORMAT}"
         return HttpResponse(
             build_appointment_calendar(record, build_event_url(record.event, request)).to_ical(),
-            content_type=f"{calendars.MEDIA_TYPE}; charset=utf-8",
+            content_type=f"{ical.MEDIA_TYPE}; charset=utf-8",
             headers={"Content-Disposition": str(content_disposition_header(as_attachment=True, filename=name))},
         )

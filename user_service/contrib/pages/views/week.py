@@ -11,8 +11,9 @@ from django.shortcuts import render
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import PermissionDenied
 
-from common.api.emails import EmailField, normalize_email
+from common.api.emails import normalize_email
 from common.api.exceptions import PreconditionFailed
+from common.api.fields import EmailField
 from common.api.serializers import StrictSerializer
 from common.contrib.people.cells import format_cell, parse_cell
 from common.contrib.people.cookies import delete_visitor_email, get_visitor_email, set_visitor_email

@@ -4,7 +4,8 @@ from typing import Any
 
 from django.core.management.base import CommandParser
 
-from common.api.serializers import IntegerField, describe, validate
+from common.api.fields import IntegerField, describe
+from common.api.serializers import validate
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
 from user_service.contrib.events.ical import build_event_url, represent_event

@@ -4,11 +4,8 @@ Only user-service checks them. The audit log has a line for each refusal, and fo
 with the id of the token and the route, never a token or an email.
 """
 
-import logging
 import re
-from collections.abc import Callable
 from contextvars import ContextVar
-from http import HTTPStatus
 from types import SimpleNamespace
 from typing import Any
 
@@ -18,7 +15,7 @@ from rest_framework.authentication import BaseAuthentication
 from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated, PermissionDenied
 from rest_framework.request import Request
 
-from common.server import monitoring
+from common import downstream
 
 AUTH_HEADER = "Authorization"
 AUTH_SCHEME = "Bearer"
@@ -32,15 +29,12 @@ _UNREADABLE = (
 _FORGED = "Cross-origin request refused: changes under a session cookie must come from this site."
 
 _NO_TOKEN = "-"  # noqa: S105
-_REFUSALS = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS)
 
 # The token of the current request. Clients of other services send it along.
 current_token: ContextVar[str | None] = ContextVar("bearer", default=None)
 # For the audit log: the id of the request's token, and whether it acts on another user's record.
 audit_token_id: ContextVar[str] = ContextVar("token id", default=_NO_TOKEN)
 acts_on_other_user: ContextVar[bool] = ContextVar("is for another", default=False)
-
-logger = logging.getLogger("audit")
 
 
 class BearerAuthentication(BaseAuthentication):
@@ -104,7 +98,7 @@ class RelayAuthentication(BearerAuthentication):
 
 def fetch_caller() -> dict[str, Any]:
     """Return the answer of the downstream service to GET /me. Raise Relayed if the token is not valid."""
-    answer: dict[str, Any] = monitoring.get_downstream_client().request("GET", "/me")
+    answer: dict[str, Any] = downstream.get_downstream_client().request("GET", "/me")
     return answer
 
 
@@ -116,23 +110,3 @@ def authenticate_page(request: HttpRequest) -> None:
     if current_token.get() is None:
         raise NotAuthenticated
     request.user = SimpleNamespace(email=fetch_caller()["email"])  # type: ignore[assignment]
-
-
-class AuditMiddleware:
-    """Forgets the caller of the previous request on this connection, and writes the audit log."""
-
-    def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
-        self._get_response = get_response
-
-    def __call__(self, request: HttpRequest) -> HttpResponseBase:
-        current_token.set(None)
-        audit_token_id.set(_NO_TOKEN)
-        acts_on_other_user.set(False)
-        response = self._get_response(request)
-        if AUTH_HEADER in request.headers or SESSION_COOKIE in request.COOKIES:
-            response.headers.setdefault("Cache-Control", "private")  # a proxy must not show it to others
-        if response.status_code in _REFUSALS or acts_on_other_user.get():
-            action = f"{request.method} {monitoring.get_route(request)}"
-            values = {"action": action, "outcome": response.status_code, "token": audit_token_id.get()}
-            logger.info("%(action)s %(outcome)d token %(token)s", values)
-        return response

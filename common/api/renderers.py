@@ -8,26 +8,57 @@ import shlex
 from collections.abc import Mapping
 from contextlib import suppress
 from http import HTTPStatus
-from typing import IO, Any
+from typing import Any
 
+import orjson
 from django.conf import settings
 from django.forms import Form
 from django.http import QueryDict, RawPostDataException
 from django.utils.encoding import escape_uri_path
-from rest_framework import parsers, renderers, serializers
-from rest_framework.exceptions import APIException, UnsupportedMediaType
+from rest_framework import renderers
+from rest_framework.exceptions import APIException
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
 from rest_framework.utils.serializer_helpers import ReturnDict
 
-from common.api.bearer import is_same_origin
-from common.api.emails import MAX_EMAILS
 from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
-from common.api.serializers import JSONRenderer, RendererContext, StrictSerializer
+from common.api.parsers import clean_form_data
+from common.api.serializers import StrictSerializer
 
 MAX_CONTENT = 30_000  # characters
 _NUMBERS = re.compile(r"\[\s*([\d,\s]+?)\s*\]")
 MAX_CRUMBED_PATH = 500  # characters: longer than any valid path
+
+
+HTML_MEDIA_TYPE = "text/html"
+RendererContext = Mapping[str, Any]  # what a renderer knows of the request
+_default = renderers.JSONRenderer.encoder_class().default
+
+
+class JSONRenderer(renderers.JSONRenderer):
+    """JSON from orjson, or from the standard library if the client asks for indentation."""
+
+    def render(
+        self, data: Any, accepted_media_type: str | None = None, renderer_context: RendererContext | None = None
+    ) -> Any:
+        may_indent = ";" in (accepted_media_type or "") or "indent" in (renderer_context or {})
+        if data is None or (may_indent and self.get_indent(accepted_media_type or "", renderer_context or {})):
+            return super().render(data, accepted_media_type, renderer_context)
+        return orjson.dumps(data, default=_default)
+
+
+class PassthroughRenderer(renderers.BaseRenderer):
+    """The base for formats that the view has written already."""
+
+    def render(self, data: Any, *args: Any, **kwargs: Any) -> Any:
+        return data
+
+
+class PrometheusRenderer(PassthroughRenderer):
+    """The text format of Prometheus."""
+
+    media_type = "text/plain"
+    format = "prometheus"
 
 
 class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
@@ -134,32 +165,3 @@ def _read_refused(view: Any, request: Request, method: str, data: Any) -> Any:
         with suppress(APIException, WrappedAPIError, RawPostDataException):
             return request.data
     return None
-
-
-class FormParser(parsers.MultiPartParser):
-    """Parse forms of our own pages for the view's serializer."""
-
-    def parse(
-        self, stream: IO[Any], media_type: str | None = None, parser_context: Mapping[str, Any] | None = None
-    ) -> "parsers.DataAndFiles[Any, Any]":
-        """Return the fields that are not empty. Raise UnsupportedMediaType for a form of another site."""
-        assert parser_context is not None
-        if not is_same_origin(parser_context["request"]):
-            remedy = "Send JSON, with the header Content-Type: application/json."
-            raise UnsupportedMediaType(str(media_type), f"Forms are accepted only from pages of this service. {remedy}")
-        form = super().parse(stream, media_type, parser_context)
-        return parsers.DataAndFiles(clean_form_data(form.data, parser_context["view"].serializer_class), form.files)
-
-
-def clean_form_data(sent: QueryDict, serializer: type[StrictSerializer]) -> QueryDict:
-    """Return the fields that are not empty. A list is one text, with its items separated by spaces."""
-    fields = serializer().fields
-    filled = QueryDict(mutable=True)
-    for name, texts in sent.lists():
-        is_list = isinstance(fields.get(name), serializers.ListField)
-        values = [value for text in texts for value in (text.split() if is_list else [text]) if value]
-        if len(values) > MAX_EMAILS:  # too long for any list; drawing 100,000 items again would take a second
-            values[MAX_EMAILS:] = [" ".join(values[MAX_EMAILS:])]
-        if values and name != "csrfmiddlewaretoken":  # in every form of REST framework's template
-            filled.setlist(name, values)
-    return filled

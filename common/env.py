@@ -7,7 +7,7 @@ from urllib.parse import SplitResult, urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
 
-from common.server.redis_address import InvalidRedisURLError, RedisURL, parse_redis_url
+from common.redis_url import InvalidRedisURLError, RedisURL, parse_redis_url
 
 KEYGEN_COMMAND = "openssl rand -base64 32 | tr '+/' '-_'"
 

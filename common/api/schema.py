@@ -17,7 +17,8 @@ from drf_spectacular.utils import (
 from rest_framework.views import APIView
 
 from common.api.exceptions import PROBLEM_MEDIA_TYPE
-from common.api.serializers import StrictSerializer, TextField
+from common.api.fields import TextField
+from common.api.serializers import StrictSerializer
 from common.api.views import PublicView, ServiceView
 
 _TOKEN = "token"  # noqa: S105  the name of the security scheme

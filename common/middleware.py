@@ -5,15 +5,15 @@ and size limits, before a request takes any other resource. A large request take
 waits, which costs nothing but its memory.
 """
 
-import io
+import logging
 import re
-from collections.abc import Callable, Iterable
+import time
+from collections.abc import Callable
 from contextvars import ContextVar
 from http import HTTPStatus
 from typing import Any
 from urllib.parse import unquote
 
-import gevent
 from django.conf import settings
 from django.core.signals import request_finished
 from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponsePermanentRedirect
@@ -21,102 +21,35 @@ from django.middleware import common
 from django.middleware.gzip import GZipMiddleware
 from django.urls import resolve
 from django.utils.deprecation import MiddlewareMixin
-from gunicorn.http.errors import ParseException
-from rest_framework.exceptions import APIException, ParseError
+from rest_framework.exceptions import ParseError
 
-from common.api import exceptions
-from common.api.serializers import MAX_BODY_BYTES, MAX_CALENDAR_BYTES
-from common.server import static_files
-from common.server.turns import acquire_heavy_request_permit, has_permit, permits, release_permit
+from common import request_context, staticfiles
+from common.api import exceptions, handlers
+from common.api.authentication import (
+    _NO_TOKEN,
+    AUTH_HEADER,
+    SESSION_COOKIE,
+    acts_on_other_user,
+    audit_token_id,
+    current_token,
+)
+from common.concurrency import acquire_heavy_request_permit, has_permit, permits, release_permit
+from common.metrics import (
+    request_duration,
+)
+from common.request_context import (
+    REQUEST_ID_HEADER,
+    begin_request,
+    downstream_seconds,
+    get_route,
+    problem_code,
+)
 
-Environ = dict[str, Any]
-Application = Callable[..., Iterable[bytes]]
 GetResponse = Callable[[HttpRequest], HttpResponseBase]
-
-CHUNK_BYTES = 64 * 1024
-# Memory for all bodies of a worker together. The first piece of each body does not count.
-MAX_BYTES_IN_FLIGHT = 4 * MAX_CALENDAR_BYTES
-_TOO_LARGE = "A body can have at most {} bytes."
-_INCOMPLETE = "The body ended before its announced length."
-
-
-class BodyReader:
-    """WSGI middleware (PEP 3333) that passes on whole bodies with their length, also those sent in chunks.
-
-    A problem with the body (400, 408, 413, 415, 503) is raised when the view reads it, and becomes the response.
-    """
-
-    def __init__(self, application: Application) -> None:
-        self._application = application
-        self._bytes_in_flight = 0
-
-    def __call__(self, environ: Environ, start_response: Callable[..., Any]) -> Iterable[bytes]:
-        if content_type := environ.setdefault("CONTENT_TYPE", ""):
-            # All bodies are UTF-8 (RFC 8259, section 8.1), and Django would accept any codec.
-            parts = [part for part in content_type.split(";") if not part.strip().lower().startswith("charset")]
-            environ["CONTENT_TYPE"] = ";".join(parts)
-        if "HTTP_TRANSFER_ENCODING" not in environ and not environ.get("CONTENT_LENGTH"):
-            return self._application(environ, start_response)
-        with io.BytesIO() as content:
-            try:
-                self._read(environ, content)
-                environ["wsgi.input"], length = content, content.tell()
-                content.seek(0)
-            except APIException as fault:
-                environ["wsgi.input"], length = UnreadableBody(fault), 1
-            finally:
-                held = max(0, content.getbuffer().nbytes - CHUNK_BYTES)
-            environ["CONTENT_LENGTH"] = str(length)
-            environ.pop("HTTP_TRANSFER_ENCODING", None)
-            try:
-                return self._application(environ, start_response)
-            finally:
-                self._bytes_in_flight -= held
-
-    def _read(self, environ: Environ, content: io.BytesIO) -> None:
-        if environ.get("HTTP_CONTENT_ENCODING", "").strip().lower() not in ("", "identity"):
-            detail = "Compressed bodies are not supported. Send the body without a Content-Encoding."
-            fault = exceptions.APIProblem(detail, "unsupported-encoding", HTTPStatus.UNSUPPORTED_MEDIA_TYPE)
-            fault.headers = {"Accept-Encoding": "identity"}  # RFC 9110, section 15.5.16
-            raise fault
-        announced = int(environ.get("CONTENT_LENGTH") or 0)
-        is_file = environ["CONTENT_TYPE"].strip().lower().startswith(("text/calendar", "multipart/form-data"))
-        limit = MAX_CALENDAR_BYTES if is_file else MAX_BODY_BYTES
-        if announced > limit:
-            raise exceptions.BodyTooLarge(_TOO_LARGE.format(limit))
-        try:
-            with gevent.Timeout(settings.BODY_SECONDS, TimeoutError):
-                while piece := environ["wsgi.input"].read(CHUNK_BYTES):
-                    if content.tell():
-                        if self._bytes_in_flight + len(piece) > MAX_BYTES_IN_FLIGHT:
-                            raise exceptions.Overloaded
-                        self._bytes_in_flight += len(piece)
-                    content.write(piece)
-                    if content.tell() > limit:
-                        raise exceptions.BodyTooLarge(_TOO_LARGE.format(limit))
-        except TimeoutError:
-            detail = f"The body did not arrive within {settings.BODY_SECONDS:g} s."
-            raise exceptions.APIProblem(detail, "request-timeout", HTTPStatus.REQUEST_TIMEOUT) from None
-        except (OSError, ParseException):
-            raise ParseError(_INCOMPLETE) from None
-        if content.tell() < announced:
-            raise ParseError(_INCOMPLETE)
-
-
-class UnreadableBody:
-    """Replaces a body that could not be read. Reading it raises RequestFaultError."""
-
-    def __init__(self, fault: APIException) -> None:
-        self._fault = fault
-
-    def read(self, size: int = -1) -> bytes:
-        raise exceptions.WrappedAPIError(self._fault)
-
-    readline = read
 
 
 YEAR_SECONDS = 365 * 24 * 60 * 60
-_VERSIONED = re.compile(rf"{static_files.PREFIX}([0-9a-f]{{12}})/(.+)")
+_VERSIONED = re.compile(rf"{staticfiles.PREFIX}([0-9a-f]{{12}})/(.+)")
 _OURS = re.compile(r"common/|\w+_service/")
 
 
@@ -131,9 +64,9 @@ class StaticVersionMiddleware:
         if not (found := _VERSIONED.fullmatch(request.path_info)):
             return self._get_response(request)
         version, name = found.groups()
-        request.path_info = f"{static_files.PREFIX}{name}"
+        request.path_info = f"{staticfiles.PREFIX}{name}"
         response = self._get_response(request)
-        if version == static_files.VERSION and _OURS.match(name) and response.status_code < HTTPStatus.BAD_REQUEST:
+        if version == staticfiles.VERSION and _OURS.match(name) and response.status_code < HTTPStatus.BAD_REQUEST:
             response.headers["Cache-Control"] = f"max-age={YEAR_SECONDS}, public, immutable"
         # Images contain compressed files, which this leaves as they are. Those of packages would take too long.
         if response.status_code == HTTPStatus.OK and _OURS.match(name):
@@ -195,7 +128,7 @@ class LoadSheddingMiddleware:
         if len(" ".join(line)) > MAX_REQUEST_LINE_BYTES:
             detail = f"A request line can have at most {MAX_REQUEST_LINE_BYTES} bytes. Send more in the body of a POST."
             fault = exceptions.APIProblem(detail, "request-line-too-long", HTTPStatus.REQUEST_URI_TOO_LONG)
-            return exceptions.problem_response(request, fault)
+            return handlers.problem_response(request, fault)
         if request.path_info in MONITORING_PATHS:
             return self._get_response(request)
         if self._requests - permits.waiting >= settings.MAX_IN_FLIGHT:
@@ -261,5 +194,72 @@ def set_security_headers(
     for name, value in _HEADERS.items():
         response.headers[name] = value
     more = {"images": images and f" {images}", "connections": connections and f" {connections}"}
-    scripts, styles = (" ".join([CSP_SELF, *static_files.inline_sources[each]]) for each in ("script", "style"))
+    scripts, styles = (" ".join([CSP_SELF, *staticfiles.inline_sources[each]]) for each in ("script", "style"))
     response.headers["Content-Security-Policy"] = _POLICY.format(scripts=scripts, styles=styles, forms=forms, **more)
+
+
+# A client may send any word as the method. One series for each word would fill the memory.
+_METHODS = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"}
+_access_log = logging.getLogger("access")
+_LINE = "%(method)s %(route)s %(status)d %(milliseconds).1fms, of which %(downstream_milliseconds).1fms downstream"
+_ERROR_LINE = f"{_LINE}, problem %(problem)s"
+# Requested every few seconds. They are logged at DEBUG unless they fail.
+_QUIET_ROUTES = ("/health", "/health/live")
+
+
+class ObservabilityMiddleware:
+    """Assigns a request ID, writes the access log and records metrics.
+
+    The log and the metrics have the route, never the path: an email in a path is personal data.
+    """
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
+        self._get_response = get_response
+
+    def __call__(self, request: HttpRequest) -> HttpResponseBase:
+        began = time.perf_counter()
+        accepted = begin_request(request.META)
+        response = self._get_response(request)
+        response.headers[REQUEST_ID_HEADER] = accepted
+        seconds = time.perf_counter() - began
+        method, route, status = request.method or "", get_route(request), response.status_code
+        request_duration(method if method in _METHODS else "OTHER", route, status).observe(seconds)
+        is_routine = route in _QUIET_ROUTES and status == HTTPStatus.OK
+        is_error = status >= HTTPStatus.INTERNAL_SERVER_ERROR
+        _access_log.log(
+            logging.DEBUG if is_routine else logging.INFO,
+            _ERROR_LINE if is_error else _LINE,
+            {
+                "method": method,
+                "route": route,
+                "status": status,
+                "milliseconds": round(seconds * 1000, 1),
+                "downstream_milliseconds": round(downstream_seconds.get() * 1000, 1),
+                **({"problem": problem_code.get()} if is_error else {}),
+            },
+        )
+        return response
+
+
+_REFUSALS = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS)
+logger = logging.getLogger("audit")
+
+
+class AuditMiddleware:
+    """Forgets the caller of the previous request on this connection, and writes the audit log."""
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
+        self._get_response = get_response
+
+    def __call__(self, request: HttpRequest) -> HttpResponseBase:
+        current_token.set(None)
+        audit_token_id.set(_NO_TOKEN)
+        acts_on_other_user.set(False)
+        response = self._get_response(request)
+        if AUTH_HEADER in request.headers or SESSION_COOKIE in request.COOKIES:
+            response.headers.setdefault("Cache-Control", "private")  # a proxy must not show it to others
+        if response.status_code in _REFUSALS or acts_on_other_user.get():
+            action = f"{request.method} {request_context.get_route(request)}"
+            values = {"action": action, "outcome": response.status_code, "token": audit_token_id.get()}
+            logger.info("%(action)s %(outcome)d token %(token)s", values)
+        return response

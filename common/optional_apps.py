@@ -8,14 +8,14 @@ from typing import Any
 
 from django.urls import URLResolver, include, path
 
-from common.server import env
+from common import env
 
 
 @cache
 def get_optional_apps(service: str) -> tuple[str, ...]:
     """Return the additions to a service, for INSTALLED_APPS. Their folders can be deleted."""
     are_on = env.choice("ADDITIONS", "all", choices=("all", "none")) == "all"
-    files = Path(__file__).parents[2].glob(f"{service}/contrib/*/__init__.py") if are_on else ()
+    files = Path(__file__).parents[1].glob(f"{service}/contrib/*/__init__.py") if are_on else ()
     return tuple(sorted(f"{service}.contrib.{file.parent.name}" for file in files))
 
 

@@ -21,7 +21,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext, override
 
 PREFIX = "/static/"
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[1]
 
 register = template.Library()
 # What the Content-Security-Policy allows inside a page, by element: the hashes of what `inline` has written.

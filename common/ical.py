@@ -17,10 +17,10 @@ from rest_framework.exceptions import ParseError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common.api.serializers import PassthroughRenderer
+from common.api.renderers import PassthroughRenderer
 from common.domain import timezones
 from common.domain.intervals import Interval, UtcOffset, get_utc_offsets
-from common.domain.repeats import FORTNIGHTLY, MONTHLY, iter_series_dates, weekday_ordinal
+from common.domain.recurrence import FORTNIGHTLY, MONTHLY, iter_series_dates, weekday_ordinal
 from common.domain.timezones import DAY, EPOCH, MINUTE, to_local
 
 MEDIA_TYPE = "text/calendar"

@@ -1,4 +1,4 @@
-"""Settings that all services share. Each service's settings start with `from common.server.settings import *`.
+"""Settings that all services share. Each service's settings start with `from common.settings import *`.
 
 There is no SECRET_KEY: nothing here signs anything.
 """
@@ -8,9 +8,8 @@ from typing import Any
 
 from django.utils.translation import to_language
 
-from common import __version__
-from common.server import env, monitoring, static_files
-from common.server.additions import get_optional_apps
+from common import __version__, env, log, staticfiles
+from common.optional_apps import get_optional_apps
 
 # In production, a service refuses to start with development settings (see apps.py).
 PRODUCTION = env.boolean("PRODUCTION", default=False)
@@ -34,18 +33,18 @@ INSTALLED_APPS = [
 ]
 APPEND_SLASH = False  # paths end without a slash
 MIDDLEWARE = [
-    "common.server.middleware.StaticVersionMiddleware",
+    "common.middleware.StaticVersionMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
-    "common.server.monitoring.ObservabilityMiddleware",
-    "common.server.middleware.CommonMiddleware",
-    "common.server.middleware.LoadSheddingMiddleware",
-    "common.server.middleware.SecurityHeadersMiddleware",
+    "common.middleware.ObservabilityMiddleware",
+    "common.middleware.CommonMiddleware",
+    "common.middleware.LoadSheddingMiddleware",
+    "common.middleware.SecurityHeadersMiddleware",
     # Protects the forms of pages. REST framework's views are exempt and check the Origin header themselves.
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
 if not IS_OPEN:
     # After the logging of requests, before anything that can respond.
-    MIDDLEWARE.insert(3, "common.api.bearer.AuditMiddleware")
+    MIDDLEWARE.insert(3, "common.middleware.AuditMiddleware")
 # Web pages of these other origins may call the API with a token, but never with a cookie.
 if CORS_ALLOWED_ORIGINS := env.origins("ALLOWED_ORIGINS"):
     INSTALLED_APPS.append("corsheaders")
@@ -56,7 +55,7 @@ CSRF_FAILURE_VIEW = "common.web.views.csrf_failure"
 CSRF_COOKIE_HTTPONLY = True
 _TAGS = [
     "common.web.templatetags.language",
-    "common.server.static_files",
+    "common.staticfiles",
     "django.templatetags.i18n",
     "django.templatetags.static",
 ]
@@ -75,18 +74,18 @@ TEMPLATES = [
 ]
 DATABASES: dict[str, dict[str, str]] = {}
 
-STATIC_URL = f"{static_files.PREFIX}{static_files.VERSION}/"
-WHITENOISE_STATIC_PREFIX = static_files.PREFIX
+STATIC_URL = f"{staticfiles.PREFIX}{staticfiles.VERSION}/"
+WHITENOISE_STATIC_PREFIX = staticfiles.PREFIX
 # Images contain collected and compressed static files. Without this folder, WhiteNoise reads them from the packages.
 STATIC_ROOT = env.string("STATIC_ROOT", "") or None
 WHITENOISE_USE_FINDERS = STATIC_ROOT is None
 LANGUAGE_CODE = "en"
 # The languages of pages for guests, which activate one for each request. The API stays English.
-_TRANSLATIONS = sorted(Path(__file__).parents[1].glob("web/locale/*"))
+_TRANSLATIONS = sorted(Path(__file__).parent.glob("web/locale/*"))
 LANGUAGES = [(code, code) for code in (LANGUAGE_CODE, *(to_language(folder.name) for folder in _TRANSLATIONS))]
 TIME_ZONE = "UTC"
 LOG_LEVEL = env.choice("LOG_LEVEL", "INFO", choices=("DEBUG", "INFO", "WARNING", "ERROR"))
-LOG_FORMAT = env.choice("LOG_FORMAT", monitoring.TEXT, choices=(monitoring.TEXT, monitoring.JSON))
+LOG_FORMAT = env.choice("LOG_FORMAT", log.TEXT, choices=(log.TEXT, log.JSON))
 # The whole body of a request must arrive within this time.
 BODY_SECONDS = env.seconds("BODY_SECONDS", 30.0)
 # Addresses of the services as browsers see them. Pages omit links to a service without one.
@@ -106,18 +105,18 @@ REST_FRAMEWORK: dict[str, Any] = {
     "DEFAULT_AUTHENTICATION_CLASSES": [],
     "DEFAULT_PERMISSION_CLASSES": [],
     "UNAUTHENTICATED_USER": None,
-    "DEFAULT_PARSER_CLASSES": ["common.api.serializers.JSONParser", "common.api.browsable.FormParser"],
-    "DEFAULT_RENDERER_CLASSES": ["common.api.serializers.JSONRenderer", "common.api.browsable.BrowsableAPIRenderer"],
-    "DEFAULT_CONTENT_NEGOTIATION_CLASS": "common.api.serializers.ContentNegotiation",
-    "DEFAULT_SCHEMA_CLASS": "common.api.openapi.ServiceAutoSchema",
-    "EXCEPTION_HANDLER": "common.api.views.problem_exception_handler",
+    "DEFAULT_PARSER_CLASSES": ["common.api.parsers.JSONParser", "common.api.parsers.FormParser"],
+    "DEFAULT_RENDERER_CLASSES": ["common.api.renderers.JSONRenderer", "common.api.renderers.BrowsableAPIRenderer"],
+    "DEFAULT_CONTENT_NEGOTIATION_CLASS": "common.api.negotiation.ContentNegotiation",
+    "DEFAULT_SCHEMA_CLASS": "common.api.schema.ServiceAutoSchema",
+    "EXCEPTION_HANDLER": "common.api.handlers.problem_exception_handler",
 }
 
 # For the services that forward credentials: user-service decides about them.
 RELAYED_ACCESS = {
-    "DEFAULT_AUTHENTICATION_CLASSES": ["common.api.bearer.RelayAuthentication"],
+    "DEFAULT_AUTHENTICATION_CLASSES": ["common.api.authentication.RelayAuthentication"],
     "DEFAULT_PERMISSION_CLASSES": ["rest_framework.permissions.IsAuthenticated"],
-    "EXCEPTION_HANDLER": "common.api.views.relaying_exception_handler",
+    "EXCEPTION_HANDLER": "common.api.handlers.relaying_exception_handler",
 }
 
 API_CONVENTIONS = """\
@@ -133,8 +132,8 @@ SPECTACULAR_SETTINGS = {
     "SERVE_AUTHENTICATION": [],
     "SERVE_PERMISSIONS": [],
     # Most generators read one format for each call. The descriptions name the others, such as calendar files.
-    "PARSER_WHITELIST": ["common.api.serializers.JSONParser"],
-    "RENDERER_WHITELIST": ["common.api.serializers.JSONRenderer"],
+    "PARSER_WHITELIST": ["common.api.parsers.JSONParser"],
+    "RENDERER_WHITELIST": ["common.api.renderers.JSONRenderer"],
     "SWAGGER_UI_DIST": "SIDECAR",
     "COMPONENT_SPLIT_PATCH": False,
     "ENUM_GENERATE_CHOICE_DESCRIPTION": False,
@@ -144,6 +143,6 @@ SPECTACULAR_SETTINGS = {
     "SWAGGER_UI_SETTINGS": {"deepLinking": True, "validatorUrl": None},
     "POSTPROCESSING_HOOKS": [
         "drf_spectacular.hooks.postprocess_schema_enums",
-        "common.api.openapi.add_problem_responses",
+        "common.api.schema.add_problem_responses",
     ],
 }

@@ -14,7 +14,8 @@ import requests
 from django.conf import settings
 from requests.adapters import HTTPAdapter
 
-from common.api import bearer
+from common import downstream, request_context
+from common.api import authentication
 from common.api.exceptions import PROBLEM_MEDIA_TYPE as PROBLEM
 from common.api.exceptions import (
     PROBLEM_TYPE_PREFIX,
@@ -24,7 +25,6 @@ from common.api.exceptions import (
     GatewayTimeout,
     ServiceUnavailable,
 )
-from common.server import monitoring
 
 HEALTHY, UNHEALTHY = "healthy", "unhealthy"
 CONNECT_SECONDS = 0.5
@@ -56,7 +56,7 @@ class ServiceClient:
         self.name = name
         self.base_url = base_url
         self.seconds = seconds
-        monitoring.get_outage(name)  # before gunicorn forks
+        downstream.get_outage(name)  # before gunicorn forks
         self._numbers = itertools.count(1)
         self._adapter = HTTPAdapter(pool_maxsize=settings.MAX_IN_FLIGHT)
         self._verify = os.environ.get("REQUESTS_CA_BUNDLE") or True
@@ -70,8 +70,10 @@ class ServiceClient:
         BadGateway.
         """
         content = None if body is None else orjson.dumps(body)
-        with monitoring.measure_downstream(self.name):
-            response, document = self._send(method, path, seconds or self.seconds, content, bearer.current_token.get())
+        with downstream.measure_downstream(self.name):
+            response, document = self._send(
+                method, path, seconds or self.seconds, content, authentication.current_token.get()
+            )
             status = response.status_code
             if status in (HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT):
                 fault = ServiceUnavailable if status == HTTPStatus.SERVICE_UNAVAILABLE else GatewayTimeout
@@ -92,7 +94,7 @@ class ServiceClient:
 
     def check_health(self) -> dict[str, Any]:
         """Return version and dependencies of the service. If it is unhealthy, raise a Problem with these in `extra`."""
-        with monitoring.measure_downstream(self.name):
+        with downstream.measure_downstream(self.name):
             response, document = self._send("GET", "/health", settings.HEALTH_SECONDS)
             answer = self._check_object(response, document)
         status, state = response.status_code, answer.get("status")
@@ -110,7 +112,9 @@ class ServiceClient:
         self, method: str, path: str, seconds: float, body: bytes | None = None, token: str | None = None
     ) -> tuple[requests.Response, Any]:
         """Return the response, and its JSON or None. Retry once after a lost replica or a closed connection."""
-        headers = monitoring.trace_headers() | ({bearer.AUTH_HEADER: f"{bearer.AUTH_SCHEME} {token}"} if token else {})
+        headers = request_context.trace_headers() | (
+            {authentication.AUTH_HEADER: f"{authentication.AUTH_SCHEME} {token}"} if token else {}
+        )
         try:
             # The timeouts of requests apply to each read. gevent's bounds the whole exchange, in a gevent worker.
             with gevent.Timeout(seconds):

@@ -1,1 +1,0 @@
-"""Settings, middleware, limits, logs, metrics and health checks, and the client between services."""
