@@ -3,17 +3,17 @@ on: [push, pull_request]
 permissions: {contents: read}
 
 jobs:
-  linux:
+  gate:
     runs-on: ubuntu-latest
+    timeout-minutes: 20
     strategy:
       matrix: {python: ["3.11", "3.14"]}
     steps:
       - uses: actions/checkout@v6
+        with: {fetch-depth: 0} # the compatibility tests start earlier releases
       - uses: actions/setup-python@v6
         with: {python-version: "${{ matrix.python }}"}
-      - run: make lint
-      - run: make lint-scripts
-      - run: make test
+      - run: .ci/run
 
   containers:
     runs-on: ubuntu-latest
@@ -32,7 +32,7 @@ jobs:
       - uses: actions/setup-python@v6
         with: {python-version: "3.14"}
       - run: make .venv/run
-      - name: Start the system, and ask the first question of the README
+      - name: Start the system, and send the first query of the README
         run: |
           make run &
           curl --silent --fail --retry 60 --retry-delay 1 --retry-connrefused http://localhost:8003/health

@@ -22,7 +22,7 @@ CONFIG = Path(__file__).with_name("schemathesis.toml")
 # How many requests for each operation, besides those for the limits. Without it, they are the same each time.
 EXAMPLES = os.environ.get("FUZZ_EXAMPLES")
 TOKENS = "/tokens"
-SECONDS = 3600 if EXAMPLES else 300
+SECONDS = 3600 if EXAMPLES else 900
 
 
 @pytest.fixture(scope="module")
