@@ -1,4 +1,4 @@
-"""The command `w2meet`: runs the whole system, or a management command of one service."""
+"""The `w2meet` command: runs the whole system, or a management command of one service."""
 
 import os
 import sys
@@ -9,7 +9,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from common import __version__
 from common.management.cli import Utility
-from compose.launcher import run
+from compose.launcher import config, data_dir, run
 
 EXAMPLES = """\
 examples:
@@ -22,26 +22,32 @@ examples:
 
 
 def main() -> None:
-    """Run what the command line names. A bad setting ends the program with one line."""
+    """Run the subcommand. An invalid setting exits with a one-line message."""
     service = sys.argv[1] if len(sys.argv) > 1 else ""
-    # A forked process that asks macOS for its proxies may crash: pass them on in variables, and never none.
-    proxies = {"no": f"localhost,{run.HOST}"} | getproxies()
-    os.environ.update({f"{name}_proxy": value for name, value in proxies.items()})
+    _export_proxies()
     try:
-        if service in run.SERVICES:
-            run.use_ports_of_running_system()
-            os.environ.update(DJANGO_SETTINGS_MODULE=f"{run.module(service)}.settings")
+        if service in config.SERVICES:
+            data_dir.use_ports_of_running_system()
+            os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
             Utility([f"w2meet {service}", *sys.argv[2:]]).execute()
         else:
-            _parser().parse_args()
+            _build_parser().parse_args()
             run.main()
-    except ImproperlyConfigured as error:
-        sys.exit(str(error))
+    except ImproperlyConfigured as exc:
+        sys.exit(str(exc))
     except KeyboardInterrupt:  # before the supervisor handles it
         sys.exit(130)
 
 
-def _parser() -> ArgumentParser:
+def _export_proxies() -> None:
+    """Set at least one proxy variable. Otherwise, forked processes ask macOS for its proxies, and may crash."""
+    proxies = getproxies()
+    proxies.setdefault("no", f"localhost,{config.HOST}")
+    for scheme, value in proxies.items():
+        os.environ[f"{scheme}_proxy"] = value
+
+
+def _build_parser() -> ArgumentParser:
     parser = ArgumentParser(
         "w2meet",
         description="Find when a group can meet.",
@@ -51,7 +57,7 @@ def _parser() -> ArgumentParser:
     parser.add_argument("--version", action="version", version=__version__)
     commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
     commands.add_parser("run", help="start Redis and the three services, until Ctrl-C", description=run.__doc__)
-    for service in run.SERVICES:
+    for service in config.SERVICES:
         commands.add_parser(service, help=f"run a management command of {service}")
     return parser
 

@@ -1,4 +1,4 @@
-"""Programs from conda-forge, for machines without them. They are in the Python environment, and removed with it."""
+"""Install missing programs from conda-forge into the virtual environment, so that they are removed with it."""
 
 import asyncio
 import os
@@ -11,51 +11,51 @@ import tempfile
 from contextlib import suppress
 from pathlib import Path
 
-FOLDER = Path(sys.prefix, "conda-forge")
-INSTALLER = Path(__file__).parents[1] / "installer.lock"
+INSTALL_DIR = Path(sys.prefix, "conda-forge")
+INSTALLER_LOCK = Path(__file__).parents[1] / "installer.lock"
 
 
 def find_valkey() -> str:
-    """Return the path of a Valkey. Raise the version with each release: then an upgrade downloads the newest, too."""
+    """Return the path of Valkey. Raise the minimum version with each release, so that upgrades download a new one."""
     return find("valkey-server", "valkey-server>=9.0.3,<10")
 
 
 def find(program: str, package: str) -> str:
     """Return the path of a program. The first call downloads its package, or raises OSError."""
-    folder = FOLDER / package
-    if not folder.exists():
+    prefix = INSTALL_DIR / package
+    if not prefix.exists():
         print(f"Downloading {program} from conda-forge.", flush=True)
-        FOLDER.mkdir(exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=FOLDER) as unfinished:
-            # The installer is larger than what it installs, so it does not stay.
-            tools = f"{unfinished}/tools"
+        INSTALL_DIR.mkdir(exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=INSTALL_DIR) as temp_dir:
+            # The installer is larger than what it installs, so it is deleted afterwards.
+            tools = f"{temp_dir}/tools"
             options = ["--quiet", "--disable-pip-version-check", "--no-deps", "--require-hashes", "--retries=1"]
-            _run_python("-m", "pip", "install", *options, f"--requirement={INSTALLER}", f"--target={tools}")
-            _run_python(__file__, package, unfinished, PYTHONPATH=tools)
-            with suppress(OSError):  # another start was faster
-                Path(unfinished, "finished").rename(folder)
-        for other in FOLDER.glob(f"{re.split('[<>=]', package)[0]}[<>=]*"):
-            if other != folder:  # an earlier version
-                shutil.rmtree(other, ignore_errors=True)
-    return str(folder / "bin" / program)
+            _run_python("-m", "pip", "install", *options, f"--requirement={INSTALLER_LOCK}", f"--target={tools}")
+            _run_python(__file__, package, temp_dir, PYTHONPATH=tools)
+            with suppress(OSError):  # another process installed it first
+                Path(temp_dir, "prefix").rename(prefix)
+        for sibling in INSTALL_DIR.glob(f"{re.split('[<>=]', package)[0]}[<>=]*"):
+            if sibling != prefix:  # an earlier version
+                shutil.rmtree(sibling, ignore_errors=True)
+    return str(prefix / "bin" / program)
 
 
 def _run_python(*arguments: str, **environment: str) -> None:
     if subprocess.run([sys.executable, "-P", *arguments], env=os.environ | environment, check=False).returncode:
-        raise OSError("the lines above say why")
+        raise OSError("see the output above")
 
 
-async def _install(package: str, folder: Path) -> None:
-    from rattler import Gateway, VirtualPackage, install, solve  # noqa: PLC0415  it is only there for this
+async def _install(package: str, temp_dir: Path) -> None:
+    from rattler import Gateway, VirtualPackage, install, solve  # noqa: PLC0415  it is only installed for this subprocess
 
-    cache = folder / "cache"
-    gateway, system = Gateway(cache_dir=cache), VirtualPackage.detect()
-    packages = await solve(["conda-forge"], [package], gateway, virtual_packages=system)
-    await install(packages, folder / "finished", cache, show_progress=False)
+    cache = temp_dir / "cache"
+    gateway = Gateway(cache_dir=cache)
+    packages = await solve(["conda-forge"], [package], gateway, virtual_packages=VirtualPackage.detect())
+    await install(packages, temp_dir / "prefix", cache, show_progress=False)
 
 
 if __name__ == "__main__":
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     sys.tracebacklimit = 0  # messages are enough
     asyncio.run(_install(sys.argv[1], Path(sys.argv[2])))
-    os._exit(0)  # threads of rattler may still run. At a usual end of Python, that can be a fatal error
+    os._exit(0)  # threads of rattler may still run. A normal exit could then crash the interpreter

@@ -1,4 +1,4 @@
-"""Keep processes running: start them in order, restart those that die, stop them in reverse. `run.py` says which."""
+"""A small process supervisor: starts programs in order, restarts those that exit, and stops them in reverse order."""
 
 import os
 import select
@@ -12,144 +12,186 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from queue import Empty, SimpleQueue
 
-# gunicorn finishes the requests of a service within 8 s. Then the process is killed.
-STOP_SECONDS = 10
-MAX_DEATHS, WITHIN_SECONDS = 5, 60
+# gunicorn finishes its open requests within 8 s. A process that takes longer than this is killed.
+STOP_TIMEOUT_SECONDS = 10
+# The supervisor gives up if one program exits this often within the window.
+MAX_EXITS = 5
+EXIT_WINDOW_SECONDS = 60
 
 
 @dataclass
-class Part:
-    """A process to run. `title` also says where it listens. `prefix` puts the name before each line that it prints."""
+class Program:
+    """A supervised process.
+
+    `title` is its name and address, for messages. With `captures_output`, its output is logged with its name as a
+    prefix; otherwise it writes directly to the terminal. Times are from `time.monotonic()`.
+    """
 
     name: str
     title: str
     command: Sequence[str]
-    prefix: bool = False
+    captures_output: bool = False
     process: subprocess.Popen[str] | None = None
     watcher: threading.Thread = field(default_factory=threading.Thread)
     start_at: float = 0
-    deaths: list[float] = field(default_factory=list)
+    exit_times: list[float] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class _Exited:
+    """Event: the process of a program has exited."""
+
+    program: Program
+
+
+@dataclass(frozen=True)
+class _Shutdown:
+    """Event: stop all programs, because of an error or on request."""
+
+    error: str | None = None
 
 
 class Supervisor:
-    """Runs parts. Create it in the main thread: it handles the signals that stop the program.
+    """Runs programs. Create it in the main thread, because it installs signal handlers.
 
-    What is logged before `announce` is shown only if `is_verbose`, or if the start fails and no service has said why.
+    Until `announce` is called, log lines are buffered unless `is_verbose`. They are printed if the startup fails and no
+    service has printed the cause itself.
     """
 
     def __init__(self, *, is_verbose: bool) -> None:
-        self.is_ready = False
-        # The main thread waits for these: a part that has died, a reason to stop, or None for a signal to stop.
-        self.events: SimpleQueue[Part | str | None] = SimpleQueue()
+        self._is_ready = False
         self._is_verbose = is_verbose
-        self._start_log: list[str] = []
-        for number in (signal.SIGINT, signal.SIGTERM):
-            signal.signal(number, lambda *_: self.events.put(None))
-        signal.signal(signal.SIGHUP, lambda *_: self._stop_silently())
-        threading.Thread(target=self._watch_output, daemon=True).start()
+        self._events: SimpleQueue[_Exited | _Shutdown] = SimpleQueue()
+        self._startup_log: list[str] = []
+        for signum in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(signum, lambda *_: self._events.put(_Shutdown()))
+        signal.signal(signal.SIGHUP, lambda *_: self._shut_down_silently())
+        threading.Thread(target=self._watch_stdout, daemon=True).start()
 
-    def run(self, parts: Sequence[Part]) -> str | None:
-        """Run the parts until a signal or a failure. Return when all have stopped, with the reason of a failure."""
+    def run(self, programs: Sequence[Program]) -> str | None:
+        """Run the programs until a signal or a failure. Once all have stopped, return the error message, if any."""
         try:
             while True:
-                for part in parts:
-                    if not part.process and part.start_at <= time.monotonic() and self.events.empty():
-                        self._start(part)
-                pauses = [part.start_at - time.monotonic() for part in parts if not part.process]
-                with suppress(Empty):
-                    event = self.events.get(timeout=max(0, min(pauses)) if pauses else None)
-                    reason = self._plan_restart(event) if isinstance(event, Part) else event
-                    has_printed_why = isinstance(event, Part) and not event.prefix
-                    if reason and not (self.is_ready or has_printed_why):
-                        self.announce(*self._start_log)
-                    if reason or event is None:
-                        return reason
+                self._start_due(programs)
+                event = self._wait_for_event(programs)
+                if isinstance(event, _Shutdown):
+                    if event.error:
+                        self._flush_startup_log()
+                    return event.error
+                if isinstance(event, _Exited) and (error := self._schedule_restart(event.program)):
+                    if event.program.captures_output:
+                        self._flush_startup_log()
+                    return error
         finally:
-            self._stop(parts)
+            self._stop(programs)
 
     def announce(self, *lines: str) -> None:
-        """Print lines in any case. From then on, everything is printed at once."""
-        self.is_ready = True
+        """Print these lines, and stop buffering log lines."""
+        self._is_ready = True
         for line in lines:
             self._print(line)
 
+    def abort(self, error: str) -> None:
+        """Make `run` stop all programs and return this error. Any thread may call it."""
+        self._events.put(_Shutdown(error))
+
+    def _start_due(self, programs: Sequence[Program]) -> None:
+        for program in programs:
+            if not program.process and program.start_at <= time.monotonic() and self._events.empty():
+                self._start(program)
+
+    def _wait_for_event(self, programs: Sequence[Program]) -> _Exited | _Shutdown | None:
+        """Return the next event, or None if a program is due to start before that."""
+        start_times = [program.start_at for program in programs if not program.process]
+        timeout = max(0, min(start_times) - time.monotonic()) if start_times else None
+        try:
+            return self._events.get(timeout=timeout)
+        except Empty:
+            return None
+
+    def _start(self, program: Program) -> None:
+        program.process = subprocess.Popen(
+            program.command,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE if program.captures_output else None,
+            stderr=subprocess.STDOUT,
+            errors="replace",
+            start_new_session=True,  # otherwise Ctrl-C would reach all programs at once, but they must stop in order
+        )
+        self._log_status(f"{program.name} started (pid={program.process.pid})")
+        program.watcher = threading.Thread(target=self._watch, args=(program, program.process), daemon=True)
+        program.watcher.start()
+
+    def _watch(self, program: Program, process: subprocess.Popen[str]) -> None:
+        """Log the output of a process, and report its exit."""
+        for line in process.stdout or ():
+            self._log(f"{program.name:<20} | {line.rstrip()}")
+        process.wait()
+        _kill_session(process.pid)  # orphaned gunicorn workers would keep the port open
+        self._log_status(f"{program.name} stopped (rc={process.returncode})")
+        self._events.put(_Exited(program))
+
+    def _schedule_restart(self, program: Program) -> str | None:
+        """Schedule a restart with exponential backoff, or return why the system has to stop instead."""
+        now = time.monotonic()
+        program.process = None
+        program.exit_times = [exited for exited in program.exit_times if exited > now - EXIT_WINDOW_SECONDS]
+        program.exit_times.append(now)
+        if not self._is_ready:
+            return f"W2Meet has stopped: {program.title} ended during the start. The lines above say why."
+        if len(program.exit_times) == MAX_EXITS:
+            frequency = f"{MAX_EXITS} times within {EXIT_WINDOW_SECONDS} s"
+            return f"W2Meet has stopped: {program.title} ended {frequency}. The lines above say why."
+        delay = 2 ** (len(program.exit_times) - 1)
+        program.start_at = now + delay
+        self._log_status(f"{program.title} restarts in {delay} s")
+        return None
+
+    def _stop(self, programs: Sequence[Program]) -> None:
+        """Stop the programs in reverse order: each needs the earlier ones to finish its last requests."""
+        for program in reversed(programs):
+            if program.process and program.watcher.is_alive():
+                self._log_status(f"sending SIGTERM to {program.name} (pid {program.process.pid})")
+                program.process.terminate()
+                program.watcher.join(STOP_TIMEOUT_SECONDS)
+                if program.watcher.is_alive():
+                    _kill_session(program.process.pid)
+                    program.watcher.join()
+
+    def _log_status(self, message: str) -> None:
+        self._log(f"{'system':<20} | {time.strftime('%H:%M:%S')} {message}")
+
     def _log(self, line: str) -> None:
-        if self.is_ready or self._is_verbose:
+        if self._is_ready or self._is_verbose:
             self._print(line)
         else:
-            self._start_log.append(line)
+            self._startup_log.append(line)
 
-    def _say(self, line: str) -> None:
-        self._log(f"{'system':<20} | {time.strftime('%H:%M:%S')} {line}")
+    def _flush_startup_log(self) -> None:
+        if not self._is_ready:
+            self.announce(*self._startup_log)
 
     def _print(self, line: str) -> None:
         try:
-            sys.stdout.write(f"{line}\n")  # in one piece: several threads print
+            sys.stdout.write(f"{line}\n")  # in a single write, because several threads print
             sys.stdout.flush()
         except OSError:
-            self._stop_silently()
+            self._shut_down_silently()
 
-    def _watch_output(self) -> None:
-        """Stop everything when the terminal that shows our output was closed."""
-        output = select.poll()
-        output.register(sys.stdout, 0)
-        output.poll()
-        self._stop_silently()
+    def _watch_stdout(self) -> None:
+        """Shut down when the terminal or pipe that receives the output is closed."""
+        poller = select.poll()
+        poller.register(sys.stdout, 0)
+        poller.poll()
+        self._shut_down_silently()
 
-    def _stop_silently(self) -> None:
-        silence = os.open(os.devnull, os.O_WRONLY)
+    def _shut_down_silently(self) -> None:
+        devnull = os.open(os.devnull, os.O_WRONLY)
         for stream in (sys.stdout, sys.stderr):
-            os.dup2(silence, stream.fileno())
-        self.events.put(None)
-
-    def _start(self, part: Part) -> None:
-        part.process = subprocess.Popen(
-            part.command,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE if part.prefix else None,
-            stderr=subprocess.STDOUT,
-            errors="replace",
-            start_new_session=True,  # Ctrl-C would otherwise reach all parts at once, and they stop in order
-        )
-        self._say(f"{part.name} started (pid={part.process.pid})")
-        part.watcher = threading.Thread(target=self._watch, args=(part, part.process), daemon=True)
-        part.watcher.start()
-
-    def _watch(self, part: Part, process: subprocess.Popen[str]) -> None:
-        for line in process.stdout or ():
-            self._log(f"{part.name:<20} | {line.rstrip()}")
-        process.wait()
-        _kill_session(process.pid)  # workers that have lost their master would keep its port
-        self._say(f"{part.name} stopped (rc={process.returncode})")
-        self.events.put(part)
-
-    def _plan_restart(self, part: Part) -> str | None:
-        """Plan the next start of a part that has died, or return why everything has to stop."""
-        now = time.monotonic()
-        part.process = None
-        part.deaths = [*(death for death in part.deaths if death > now - WITHIN_SECONDS), now]
-        if not self.is_ready:
-            return f"W2Meet has stopped: {part.title} ended during the start. The lines above say why."
-        if len(part.deaths) == MAX_DEATHS:
-            times = f"{MAX_DEATHS} times within {WITHIN_SECONDS} s"
-            return f"W2Meet has stopped: {part.title} ended {times}. The lines above say why."
-        pause = 2 ** (len(part.deaths) - 1)
-        part.start_at = now + pause
-        self._say(f"{part.title} restarts in {pause} s")
-        return None
-
-    def _stop(self, parts: Sequence[Part]) -> None:
-        """Stop the parts from the last to the first: each needs those before it to answer its last requests."""
-        for part in reversed(parts):
-            if part.process and part.watcher.is_alive():
-                self._say(f"sending SIGTERM to {part.name} (pid {part.process.pid})")
-                part.process.terminate()
-                part.watcher.join(STOP_SECONDS)
-                if part.watcher.is_alive():
-                    _kill_session(part.process.pid)
-                    part.watcher.join()
+            os.dup2(devnull, stream.fileno())
+        self._events.put(_Shutdown())
 
 
-def _kill_session(leader: int) -> None:
-    with suppress(ProcessLookupError, PermissionError):  # macOS raises the second if all have ended just now
-        os.killpg(leader, signal.SIGKILL)
+def _kill_session(leader_pid: int) -> None:
+    with suppress(ProcessLookupError, PermissionError):  # macOS raises the latter if all processes have just exited
+        os.killpg(leader_pid, signal.SIGKILL)

@@ -3,7 +3,7 @@
 import pytest
 import requests
 
-from compose.launcher.run import SERVICES
+from compose.launcher.config import SERVICES
 from tests.access.conftest import bear
 from tests.support.pages import BROWSER
 from tests.support.problems import CONTENT_TYPE

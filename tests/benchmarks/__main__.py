@@ -15,10 +15,10 @@ from rich.console import Console
 from rich.progress import Progress
 from rich.table import Table
 
-from tests.benchmarks import bookings, events, growth, meetings, nodes, picture, population
+from tests.benchmarks import bookings, chart, events, growth, meetings, nodes, population
 from tests.benchmarks import calendars as reading
 from tests.benchmarks.load import Row, Times, one_by_one, timed, together
-from tests.benchmarks.questions import Calls
+from tests.benchmarks.queries import Calls
 from tests.support.redis_data import stored_emails
 from tests.support.servers import System
 from user_service.store import keys
@@ -137,7 +137,7 @@ def main() -> None:
     console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in sizes))
     console.print(f"Bytes in Redis for each answer to an event: {bytes_per_answer:.0f}")
     if options.picture:
-        picture.draw(groups, look_ups, options.picture)
+        chart.draw(groups, look_ups, options.picture)
 
 
 def milliseconds(seconds: float) -> str:

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 
 from tests.benchmarks import population
 from tests.benchmarks.load import Times, one_by_one
-from tests.benchmarks.questions import Calls
+from tests.benchmarks.queries import Calls
 from tests.support.redis_nodes.cluster import MASTERS, Cluster
 from tests.support.redis_nodes.network import DirectNetwork
 from tests.support.servers import System

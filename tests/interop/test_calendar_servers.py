@@ -24,7 +24,7 @@ from tests.support.caldav_servers import (
     Xandikos,
 )
 from tests.support.servers import TIMEOUT_SECONDS, Redis, Service, eventually
-from tests.system.test_calendars import Reader
+from tests.support.worker import Worker
 
 pytestmark = pytest.mark.outside
 
@@ -153,7 +153,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     with Redis(tmp_path_factory.mktemp("redis")) as redis:
         env = {"REDIS_URL": redis.url, "CALENDAR_KEYS": Fernet.generate_key().decode()}
         env["CALENDAR_LEASE_SECONDS"] = "60"
-        reader = Reader(redis.url, CALENDAR_PRIVATE_NETWORKS="127.0.0.1/32", **env)
+        reader = Worker(redis.url, CALENDAR_PRIVATE_NETWORKS="127.0.0.1/32", **env)
         with Service("user-service", **env) as running, reader:
             yield running
 

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
-from compose.launcher.run import SERVICES, variable
+from compose.launcher.config import SERVICES, env_name
 from tests.support.certificates import create_server_context
 from tests.support.gateway import Gateway
 from tests.support.pages import BROWSER, FormReader
@@ -106,9 +106,9 @@ class Proxy(Server):
 def gateway(program: Callable[[str], str], tmp_path_factory: pytest.TempPathFactory) -> Iterator[Gateway]:
     """The gateway in front of the three services, which know their public name."""
     program("haproxy")
-    public = {variable(name, "PUBLIC_URL"): f"https://{NAME}" for name in SERVICES}
+    public = {env_name(name, "PUBLIC_URL"): f"https://{NAME}" for name in SERVICES}
     with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), ALLOWED_HOSTS=NAME, **public) as system:
-        others = {variable(name, "")[:-1]: system.urls[name].removeprefix("http://") for name in SERVICES}
+        others = {env_name(name, "")[:-1]: system.urls[name].removeprefix("http://") for name in SERVICES}
         with Gateway(system.users, **others, FORWARDED_PROTO="https", TRUSTED_PROXIES="127.0.0.0/8") as gateway:
             yield gateway
 

@@ -10,7 +10,7 @@ from urllib.parse import urljoin, urlsplit
 import pytest
 import requests
 
-from compose.launcher.run import variable
+from compose.launcher.config import env_name
 from tests.support.commands import run
 from tests.support.gateway import Gateway
 from tests.support.pages import BROWSER, FormReader, find_loaded_urls
@@ -95,7 +95,7 @@ def test_one_login_leads_to_the_pages_of_all_services(tmp_path: Path) -> None:
     port = free_port()
     address = f"http://{HOST}:{port}"
     env = {"ACCESS": "token", "WEB_CONCURRENCY": "1", "FORWARDED_ALLOW_IPS": "*"}
-    env |= dict.fromkeys((variable(name, "PUBLIC_URL") for name in SERVICES), address)
+    env |= dict.fromkeys((env_name(name, "PUBLIC_URL") for name in SERVICES), address)
     with ExitStack() as running, requests.Session() as browser:
         redis = running.enter_context(Redis(tmp_path))
         new = '{"email": "ann@example.org", "name": "Ann"}'

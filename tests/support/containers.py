@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from compose.launcher.run import HOST, SERVICES, variable
+from compose.launcher.config import HOST, SERVICES, env_name
 from tests.support.servers import ROOT, eventually, free_port
 
 FILE = ROOT / "compose" / "compose.yaml"
@@ -38,9 +38,9 @@ class Compose:
 
     def __init__(self) -> None:
         self.project = f"w2meet-test-{os.getpid()}"
-        self.ports = {variable(name, "PORT"): str(free_port()) for name in SERVICES}
+        self.ports = {env_name(name, "PORT"): str(free_port()) for name in SERVICES}
         self.env = {name: value for name, value in os.environ.items() if name not in SETTINGS} | self.ports
-        self.urls = {name: f"http://{HOST}:{self.ports[variable(name, 'PORT')]}" for name in SERVICES}
+        self.urls = {name: f"http://{HOST}:{self.ports[env_name(name, 'PORT')]}" for name in SERVICES}
         self.users, self.availability, self.suggestions = self.urls.values()
 
     def __call__(self, *words: str, check: bool = True) -> "subprocess.CompletedProcess[str]":

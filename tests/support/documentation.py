@@ -5,6 +5,9 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+from urllib.parse import urljoin
+
+import requests
 
 from tests.support.servers import ROOT
 
@@ -116,3 +119,25 @@ def find_anchors(page: Path) -> set[str]:
     text = re.sub(r"^```.*?^```$", "", page.read_text(), flags=re.MULTILINE | re.DOTALL)
     titles = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
     return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
+
+
+def crawl_manual(*own: str) -> dict[str, str]:
+    """Follow all links between the manuals of these services, and return the pages by their addresses."""
+    links = {f"{url}/manual" for url in own}
+    pages: dict[str, str] = {}
+    while missing := {link.partition("#")[0] for link in links} - pages.keys():
+        for address in missing:
+            answer = requests.get(address, timeout=30)
+            assert answer.status_code == 200, address
+            pages[address] = answer.text
+            found = re.findall(r'href="([^"]*(?:/manual|#)[^"]*)"', answer.text)
+            there = {urljoin(address, link) for link in found if link != "#main"}
+            links |= {link for link in there if link.startswith(own)}
+
+    for link in links:
+        address, _, heading = link.partition("#")
+        assert not heading or f' id="{heading}"' in pages[address], link
+    return pages
+
+
+OLDEST_PYTHON, NEWEST_PYTHON = map(int, re.findall(r"Python 3\.(\d+) to 3\.(\d+)", (ROOT / "README.md").read_text())[0])

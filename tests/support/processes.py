@@ -1,5 +1,8 @@
 """The processes and ports of a system, to check that none are left."""
 
+import os
+import re
+import signal
 import socket
 from pathlib import Path
 
@@ -36,3 +39,8 @@ def _words(file: Path) -> list[str]:
 def _listens(port: int) -> bool:
     with socket.socket() as probe:
         return probe.connect_ex((HOST, port)) == 0
+
+
+def kill_program(system: System, part: str) -> None:
+    """End the first process of a running part, as the kernel would."""
+    os.kill(int(re.findall(rf"{part} started \(pid=(\d+)\)", system.log)[-1]), signal.SIGKILL)

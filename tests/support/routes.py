@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
-from compose.launcher.run import SERVICES, module
+from compose.launcher.config import SERVICES, package_name
 from tests.support.servers import ROOT
 
 EXAMPLES = {
@@ -64,5 +64,5 @@ if __name__ == "__main__":
     from django.urls import get_resolver
 
     django.setup()
-    found = {name: sorted(_paths(get_resolver(f"{module(name)}.urls").url_patterns)) for name in SERVICES}
+    found = {name: sorted(_paths(get_resolver(f"{package_name(name)}.urls").url_patterns)) for name in SERVICES}
     sys.stdout.write(json.dumps(found))

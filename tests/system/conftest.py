@@ -6,10 +6,10 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support import containers
+from tests.support.core_flow import REDIS_PASSWORD
 from tests.support.kubernetes import OVERLAYS, Cluster
 from tests.support.servers import HOST, Redis, System
 
-PASSWORD = "correct-horse"
 OLD_REDIS = """#!/bin/sh
 test "$1" = --version && exec echo 'Redis server v=6.0.16 sha=00000000:0 malloc=jemalloc-5.2.1 bits=64 build=0'
 touch "$DATA_DIR/old-redis"
@@ -34,7 +34,7 @@ def redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
 @pytest.fixture(scope="package")
 def system(redis: Redis) -> Iterator[System]:
     """A system on `redis`, with a password."""
-    with System(REDIS_URL=f"redis://default:{PASSWORD}@{HOST}:{redis.port}/0") as running:
+    with System(REDIS_URL=f"redis://default:{REDIS_PASSWORD}@{HOST}:{redis.port}/0") as running:
         yield running
 
 

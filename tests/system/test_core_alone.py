@@ -14,16 +14,16 @@ import pytest
 import redis
 import requests
 
-from compose.launcher import run
+from compose.launcher import config
 from tests.support.commands import command
+from tests.support.documentation import crawl_manual
 from tests.support.problems import assert_problem
 from tests.support.servers import ROOT, Service
-from tests.system.test_manual import read_manual
 
 GRID = [[int(day < 5 and 9 <= hour < 12) for hour in range(24)] for day in range(7)]
 ANN, BOB = "ann@example.org", "bob@example.org"
 ADDED = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login")
-PACKAGES = ("common", *map(run.module, run.SERVICES))
+PACKAGES = ("common", *map(config.package_name, config.SERVICES))
 LONG = pytest.mark.long
 OF_SERVICES = ["access", "availability_service", "common", "suggestion_service", "user_service"]
 
@@ -56,11 +56,11 @@ def core(request: pytest.FixtureRequest, code: Path) -> Iterator[Core]:
     """Start the services with each kind of access."""
     with redis.Redis.from_url(os.environ["REDIS_URL"]) as store:
         store.flushdb()
-    known = {name: os.environ.get(run.variable(name, "URL"), "") for name in run.SERVICES}
-    public = {run.variable(name, "PUBLIC_URL"): url for name, url in known.items() if url}
+    known = {name: os.environ.get(config.env_name(name, "URL"), "") for name in config.SERVICES}
+    public = {config.env_name(name, "PUBLIC_URL"): url for name, url in known.items() if url}
     with ExitStack() as running:
         urls = {}
-        for name in run.SERVICES:
+        for name in config.SERVICES:
             service = Service(name, urlsplit(known[name]).port, ACCESS=request.param, **public)
             service.code = code
             urls[name] = running.enter_context(service).url
@@ -118,10 +118,10 @@ def test_pages_lead_to_no_addition(core: Core, path: str) -> None:
 
 
 def test_manual_has_no_page_about_an_addition(core: Core) -> None:
-    assert not any("/contrib/" in address for address in read_manual(*core.urls.values()))
+    assert not any("/contrib/" in address for address in crawl_manual(*core.urls.values()))
 
 
-@pytest.mark.parametrize("service", [run.module(name) for name in run.SERVICES])
+@pytest.mark.parametrize("service", [config.package_name(name) for name in config.SERVICES])
 def test_the_core_names_no_addition(service: str) -> None:
     files = [file for file in (ROOT / service).rglob("*.py") if "contrib" not in file.relative_to(ROOT).parts]
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import redis
 
-from compose.launcher.run import REDIS, REDIS_PORT, SERVICES, variable
+from compose.launcher.config import REDIS, REDIS_PORT, SERVICES, env_name
 from tests.support.documentation import (
     PAGES,
     Step,
@@ -68,7 +68,7 @@ def run(commands: str, system: System, variables: dict[str, str]) -> tuple[str, 
     """Run commands in the shell of a reader, who keeps the variables that earlier commands have set."""
     assert not re.search(r"^(make|docker)\b", commands, re.MULTILINE), "Mark this block: <!-- not run: reason -->"
     for name, default in SERVICES.items():
-        commands = commands.replace(f":{default}", f":{system.ports[variable(name, 'PORT')]}")
+        commands = commands.replace(f":{default}", f":{system.ports[env_name(name, 'PORT')]}")
     inherited = {
         name: value
         for name, value in os.environ.items()
@@ -93,7 +93,7 @@ def run(commands: str, system: System, variables: dict[str, str]) -> tuple[str, 
 
 def to_standard_ports(text: str, system: System) -> str:
     for name, default in SERVICES.items():
-        text = text.replace(f":{system.ports[variable(name, 'PORT')]}", f":{default}")
+        text = text.replace(f":{system.ports[env_name(name, 'PORT')]}", f":{default}")
     return text
 
 
@@ -101,7 +101,7 @@ def test_the_table_lists_exactly_the_variables_that_are_read() -> None:
     listed = re.findall(r"^\| `([A-Z0-9_]+)` \|", SETTINGS_PAGE.read_text(), re.MULTILINE)
     files = [file for pattern in CODE for file in ROOT.glob(pattern)]
     read = {name for file in files for found in READ.findall(file.read_text()) for name in found if name}
-    ports = {variable(name, "PORT") for name in (*SERVICES, REDIS)}
+    ports = {env_name(name, "PORT") for name in (*SERVICES, REDIS)}
 
     assert {"DEBUG", "REDIS_SECONDS", "DATA_DIR", "WEB_CONCURRENCY", "PYTHON"} < read
     assert sorted(listed) == sorted(read | ports)
@@ -109,7 +109,7 @@ def test_the_table_lists_exactly_the_variables_that_are_read() -> None:
 
 @pytest.mark.parametrize(("server", "port"), [*SERVICES.items(), (REDIS, REDIS_PORT)])
 def test_ports_in_the_table_are_the_defaults(server: str, port: int) -> None:
-    assert f"| `{variable(server, 'PORT')}` | {port} |" in SETTINGS_PAGE.read_text()
+    assert f"| `{env_name(server, 'PORT')}` | {port} |" in SETTINGS_PAGE.read_text()
 
 
 @pytest.mark.parametrize("page", PAGES, ids=str)

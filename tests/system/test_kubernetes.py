@@ -9,7 +9,7 @@ import requests
 import yaml
 
 from common import __version__
-from compose.launcher.run import SERVICES, variable
+from compose.launcher.config import SERVICES, env_name
 from tests.support.kubernetes import FIELDS, GATEWAY, PARTS, READER, REDIS, Cluster, Manifest, find_pod_names
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
 
@@ -35,7 +35,7 @@ WITHOUT_EXAMPLE = {
     *("HEALTH_BIND", "USER_SERVICE_BIND", "AVAILABILITY_SERVICE_BIND", "SUGGESTION_SERVICE_BIND"),
 }
 # Settings of Compose that a cluster does not need.
-EXAMPLES_OF_COMPOSE = {"DEBUG", "PUBLISH_ADDRESS", "REDIS_MEMORY_LIMIT", *(variable(name, "PORT") for name in SERVICES)}
+EXAMPLES_OF_COMPOSE = {"DEBUG", "PUBLISH_ADDRESS", "REDIS_MEMORY_LIMIT", *(env_name(name, "PORT") for name in SERVICES)}
 
 
 def sources(name: str) -> str:
@@ -131,7 +131,7 @@ def test_ingress_routes_the_hosts_of_the_settings(cluster: Cluster) -> None:
         for path in rule["http"]["paths"]
     }
 
-    (address,) = {env[variable(name, "PUBLIC_URL")] for name in SERVICES}
+    (address,) = {env[env_name(name, "PUBLIC_URL")] for name in SERVICES}
     assert destinations == {address: SERVICES["user-service"]}, "the port that has the paths of all services"
     hosts = [rule["host"] for rule in ingress["spec"]["rules"]]
     assert ingress["spec"]["tls"][0]["hosts"] == hosts
@@ -149,7 +149,7 @@ def test_settings_are_those_of_compose(cluster: Cluster) -> None:
 
 
 def test_containers_get_only_settings_that_they_read(cluster: Cluster) -> None:
-    public_urls = {variable(name, "PUBLIC_URL") for name in SERVICES}  # the sources put these names together
+    public_urls = {env_name(name, "PUBLIC_URL") for name in SERVICES}  # the sources put these names together
     gunicorn_settings = {"FORWARDED_ALLOW_IPS"}
     for name in cluster.pods.keys() - {REDIS}:
         read = set(re.findall(r"\w+", sources(name))) | public_urls | gunicorn_settings

@@ -13,7 +13,7 @@ from typing import Any, Self
 import pytest
 import requests
 
-from compose.launcher.run import SERVICES
+from compose.launcher.config import SERVICES
 from tests.support.certificates import create_server_context
 from tests.support.containers import REDIS_IMAGE
 from tests.support.kubernetes import NAME, Cluster

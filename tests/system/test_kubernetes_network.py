@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from compose.launcher.run import SERVICES
+from compose.launcher.config import SERVICES
 from tests.support.kubernetes import GATEWAY, NAME, NAMESPACE_NAME, READER, REDIS, Cluster, Peer
 
 pytestmark = pytest.mark.long

@@ -7,11 +7,10 @@ import requests
 
 from tests.support.factories import create_user
 from tests.support.oauth_calendars import CLIENT, Google
+from tests.support.processes import kill_program
 from tests.support.provider import AUDIENCE, CLIENT_ID, Provider
 from tests.support.servers import ROOT, System, eventually
-from tests.system.test_calendars import FILE
-from tests.system.test_neighboring_calendars import HOUR, NINE, Person
-from tests.system.test_run import kill
+from tests.support.worker import HOUR, NINE, WEEKLY_MEETING_ICS, CalendarOwner
 
 pytestmark = pytest.mark.long
 
@@ -24,18 +23,18 @@ def test_calendars_are_read_and_parts_restart(tmp_path: Path) -> None:
         google.busy["primary"] = [(NINE, NINE + HOUR)]
         env = {"GOOGLE_URL": google.url} | {f"GOOGLE_{name.upper()}": value for name, value in CLIENT.items()}
         with System(DATA_DIR=str(tmp_path), **MACOS, **env) as system:
-            ann = Person()
+            ann = CalendarOwner()
             ann.email = create_user(system.users, "ann", "monday 00-24")
             ann.put(system.users, "google")
             calendars = f"{system.users}/users/{ann.email}/calendars"
             kind = {"Content-Type": "text/calendar"}
-            assert requests.put(f"{calendars}/work", FILE, headers=kind, timeout=30).status_code == 202
+            assert requests.put(f"{calendars}/work", WEEKLY_MEETING_ICS, headers=kind, timeout=30).status_code == 202
 
             def states() -> list[str]:
                 return [each["state"] for each in requests.get(calendars, timeout=30).json()["calendars"]]
 
             eventually(lambda: states() == ["ok", "ok"], "both calendars")
-            kill(system, "user-service")
+            kill_program(system, "user-service")
             eventually(lambda: system.log.count("user-service started") == 2, "another start")
 
 

@@ -1,56 +1,22 @@
 """A cluster and a Redis behind Sentinels, a user-service on each, and the table of faults."""
 
-from collections.abc import Callable, Iterable, Iterator
-from typing import NamedTuple
-from zlib import crc32
+from collections.abc import Callable, Iterator
 
 import pytest
 
 from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.node import DataNode
+from tests.support.redis_nodes.failover import FailureResult
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import RedisWithSentinels
 from tests.support.servers import RELAXED_TIMEOUTS, Service
 
-BUCKETS = 64
-KEY = "{07}"  # the bucket whose node fails or moves
 # One replica more than a write waits for, so that writes go on after the loss of a master.
 ENGINES: dict[str, Callable[[], Nodes]] = {"cluster": lambda: Cluster(replicas=2), "sentinel": RedisWithSentinels}
 HEAD = "| fault | engine | acknowledged | lost | seconds without writes |"
 
 
-class Row(NamedTuple):
-    """The effect of a fault."""
-
-    fault: str
-    engine: str
-    acknowledged: int
-    lost: int
-    seconds_without_writes: float
-
-    def __str__(self) -> str:
-        *words, seconds = self
-        return f"| {' | '.join(map(str, words))} | {seconds:.1f} |"
-
-
-TABLE = pytest.StashKey[list[Row]]()
-
-
-def key_of(email: str) -> str:
-    """Return the hash tag in the keys of a user."""
-    return f"{{{crc32(email.encode()) % BUCKETS:02}}}"
-
-
-def choose_master(nodes: Nodes, emails: Iterable[str]) -> tuple[DataNode, Callable[[str], bool]]:
-    """Wait for healthy nodes. Return a master, and a function that checks whether an email is on it.
-
-    `emails` must include all buckets.
-    """
-    nodes.wait_until_healthy()
-    master = nodes.master_of(KEY)
-    buckets = {key for key in set(map(key_of, emails)) if nodes.master_of(key) is master}
-    return master, lambda email: key_of(email) in buckets
+TABLE = pytest.StashKey[list[FailureResult]]()
 
 
 @pytest.fixture(scope="package", autouse=True)
@@ -96,7 +62,7 @@ def stored(users: Service) -> list[str]:
 
 
 @pytest.fixture(scope="package")
-def table(pytestconfig: pytest.Config) -> list[Row]:
+def table(pytestconfig: pytest.Config) -> list[FailureResult]:
     """The rows of the table, which is printed at the end."""
     return pytestconfig.stash.setdefault(TABLE, [])
 

@@ -8,10 +8,10 @@ import requests
 from tests.support import factories
 from tests.support.problems import assert_problem
 from tests.support.redis_nodes.cluster import Cluster
+from tests.support.redis_nodes.failover import FAILING_BUCKET, get_hash_tag
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.servers import Service, eventually
-from tests.system.redis_nodes.conftest import KEY, key_of
-from tests.system.test_calendars import FILE, Reader
+from tests.support.worker import WEEKLY_MEETING_ICS, Worker
 
 pytestmark = pytest.mark.nodes
 
@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = 10
 def upload(session: requests.Session, path: str) -> bool:
     """Return whether a calendar was accepted."""
     headers = {"Content-Type": "text/calendar"}
-    return session.put(path, data=FILE, headers=headers, timeout=TIMEOUT_SECONDS).status_code == 202
+    return session.put(path, data=WEEKLY_MEETING_ICS, headers=headers, timeout=TIMEOUT_SECONDS).status_code == 202
 
 
 def is_read(session: requests.Session, path: str) -> bool:
@@ -34,11 +34,11 @@ def is_read(session: requests.Session, path: str) -> bool:
 
 def test_every_accepted_calendar_is_read_after_the_loss_of_a_master(nodes: Nodes, users: Service, engine: str) -> None:
     nodes.wait_until_healthy()
-    master = nodes.master_of(KEY)
+    master = nodes.master_of(FAILING_BUCKET)
     names = [f"{engine}{number:02}" for number in range(COUNT)]
     paths = [f"{users.url}/users/{factories.create_user(users.url, name)}/calendars/work" for name in names]
     env = nodes.env | {"REDIS_REPLICAS": "1"}
-    with Reader(env.pop("REDIS_URL"), **env), requests.Session() as session:
+    with Worker(env.pop("REDIS_URL"), **env), requests.Session() as session:
         assert all(upload(session, path) for path in paths[: COUNT // 2])
         with nodes.killed(master):
             for path in paths[COUNT // 2 :]:
@@ -52,16 +52,16 @@ def test_every_accepted_calendar_is_read_after_the_loss_of_a_master(nodes: Nodes
 
 def test_a_service_that_starts_with_unreachable_buckets_serves_others(cluster: Cluster) -> None:
     cluster.wait_until_healthy()
-    master = cluster.master_of(KEY)
+    master = cluster.master_of(FAILING_BUCKET)
     (replica,) = cluster.replicas_of(master)
     names = [f"late{number:02}" for number in range(COUNT)]
-    elsewhere = [name for name in names if cluster.master_of(key_of(factories.email(name))) is not master]
+    elsewhere = [name for name in names if cluster.master_of(get_hash_tag(factories.email(name))) is not master]
     there = next(name for name in names if name not in elsewhere)
     with (
         cluster.frozen(master),
         cluster.frozen(replica),
         Service("user-service", None, **cluster.env, WEB_CONCURRENCY="1") as users,
-        Reader(cluster.url),
+        Worker(cluster.url),
         requests.Session() as session,
     ):
         # Each process first has to find the nodes that answer.

@@ -8,12 +8,12 @@ import pytest
 
 from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
+from tests.support.redis_nodes.failover import FAILING_BUCKET, FailureResult, choose_master, get_hash_tag
 from tests.support.redis_nodes.load import Load, Request
 from tests.support.redis_nodes.node import DataNode
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import RedisWithSentinels
 from tests.support.servers import Service, eventually
-from tests.system.redis_nodes.conftest import KEY, Row, choose_master, key_of
 from user_service.store.connection import UPGRADE_SECONDS
 
 pytestmark = pytest.mark.nodes
@@ -28,7 +28,7 @@ FAULTS: dict[str, Fault] = {"killed": Nodes.killed, "frozen": Nodes.frozen, "cut
 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_loss_of_a_master_loses_no_acknowledged_write(
-    nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[Row], fault: str
+    nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult], fault: str
 ) -> None:
     master, is_concerned = choose_master(nodes, stored)
     there = [Request("GET", f"/users/{email}") for email in stored if is_concerned(email)]
@@ -37,7 +37,7 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
         eventually(lambda: load.count_since(0, is_concerned) > WRITES, "writes")
         with FAULTS[fault](nodes, master):
             began = time.monotonic()
-            nodes.wait_for_another_master(KEY, master)
+            nodes.wait_for_another_master(FAILING_BUCKET, master)
             changed = time.monotonic()
             eventually(lambda: load.count_since(changed, is_concerned) > WRITES, "writes on another master")
         nodes.wait_until_healthy()
@@ -45,7 +45,7 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
         eventually(lambda: load.count_since(healed, is_concerned) > WRITES, "writes after the recovery")
         seconds = load.seconds_without_writes(began, is_concerned)
     lost = load.lost()
-    table.append(Row(fault, engine, len(load.acknowledged), len(lost), seconds))
+    table.append(FailureResult(fault, engine, len(load.acknowledged), len(lost), seconds))
 
     assert lost == []
     assert set(load.statuses) <= {200, 201, 503}
@@ -59,8 +59,8 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
 
 def test_people_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> None:
     cluster.wait_until_healthy()
-    master = cluster.master_of(KEY)
-    emails = [email for email in factories.emails(150) if cluster.master_of(key_of(email)) is not master]
+    master = cluster.master_of(FAILING_BUCKET)
+    emails = [email for email in factories.emails(150) if cluster.master_of(get_hash_tag(email)) is not master]
     with Service("user-service", None, **cluster.env) as users, ExitStack() as frozen:
         elsewhere = [
             Request("GET", f"/users/{factories.create_user(users.url, email.partition('@')[0])}") for email in emails
@@ -76,21 +76,21 @@ def test_people_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> N
     assert max(read.seconds for read in reads) < REDIS_SECONDS
 
 
-def test_without_redis_replicas_the_loss_of_a_master_loses_writes(table: list[Row]) -> None:
+def test_without_redis_replicas_the_loss_of_a_master_loses_writes(table: list[FailureResult]) -> None:
     with (
         RedisWithSentinels() as nodes,
         Service("user-service", None, **nodes.env, REDIS_REPLICAS="0") as users,
         Load(users.url).running() as load,
     ):
         eventually(lambda: len(load.acknowledged) > WRITES, "writes")
-        master = nodes.master_of(KEY)
+        master = nodes.master_of(FAILING_BUCKET)
         with nodes.cut_off(master):
             began = time.monotonic()
-            nodes.wait_for_another_master(KEY, master)
+            nodes.wait_for_another_master(FAILING_BUCKET, master)
             eventually(lambda: load.count_since(began, bool) > WRITES, "writes that no replica has")
         nodes.wait_until_healthy()
         seconds = load.seconds_without_writes(began, bool)
         lost = load.lost()
-    table.append(Row("cut off, REDIS_REPLICAS=0", "sentinel", len(load.acknowledged), len(lost), seconds))
+    table.append(FailureResult("cut off, REDIS_REPLICAS=0", "sentinel", len(load.acknowledged), len(lost), seconds))
 
     assert lost

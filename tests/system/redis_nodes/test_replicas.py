@@ -7,16 +7,16 @@ import requests
 
 from tests.support.problems import assert_problem
 from tests.support.redis_nodes.cluster import Cluster
+from tests.support.redis_nodes.failover import FAILING_BUCKET, FailureResult, choose_master, get_hash_tag
 from tests.support.redis_nodes.load import Load
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.servers import Service, eventually
-from tests.system.redis_nodes.conftest import KEY, Row, choose_master, key_of
 
 pytestmark = pytest.mark.nodes
 
 
 def test_a_master_without_replicas_acknowledges_nothing(
-    nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[Row]
+    nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult]
 ) -> None:
     master, is_concerned = choose_master(nodes, stored)
     with Load(users.url).running() as load:
@@ -31,7 +31,7 @@ def test_a_master_without_replicas_acknowledges_nothing(
         eventually(lambda: load.count_since(healed, is_concerned) > 20, "writes after the recovery")
         seconds = load.seconds_without_writes(began, is_concerned)
     lost = load.lost()
-    table.append(Row("replicas cut off", engine, len(load.acknowledged), len(lost), seconds))
+    table.append(FailureResult("replicas cut off", engine, len(load.acknowledged), len(lost), seconds))
 
     assert lost == []
     assert set(load.statuses) <= {200, 201, 503}
@@ -43,7 +43,7 @@ def test_retrying_an_unconfirmed_write_does_not_acknowledge_it(nodes: Nodes, use
     path = f"{users.url}/users/{stored[0]}"
     week = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
     writes = [("PATCH", path, {"name": "Renamed"}), ("PUT", f"{path}/availability", week)]
-    with nodes.cut_off(*nodes.replicas_of(nodes.master_of(key_of(stored[0])))):
+    with nodes.cut_off(*nodes.replicas_of(nodes.master_of(get_hash_tag(stored[0])))):
         for method, url, body in writes:
             for _ in range(2):
                 answer = requests.request(method, url, json=body, timeout=30)
@@ -55,23 +55,25 @@ def test_retrying_an_unconfirmed_write_does_not_acknowledge_it(nodes: Nodes, use
         assert requests.request(method, url, json=body, timeout=30).ok
 
 
-def test_a_new_master_refuses_writes_until_it_has_a_replica(cluster: Cluster, table: list[Row]) -> None:
+def test_a_new_master_refuses_writes_until_it_has_a_replica(cluster: Cluster, table: list[FailureResult]) -> None:
     cluster.wait_until_healthy()
-    master = cluster.master_of(KEY)
+    master = cluster.master_of(FAILING_BUCKET)
     with (
         Service("user-service", None, **cluster.env, REDIS_REPLICAS="1") as users,
-        Load(users.url, is_chosen=lambda email: key_of(email) == KEY).running() as load,
+        Load(users.url, is_chosen=lambda email: get_hash_tag(email) == FAILING_BUCKET).running() as load,
     ):
         eventually(lambda: len(load.acknowledged) > 20, "writes")
         with cluster.killed(master):
             began = time.monotonic()
-            cluster.wait_for_another_master(KEY, master)
+            cluster.wait_for_another_master(FAILING_BUCKET, master)
             changed, refused = time.monotonic(), load.statuses[503]
             eventually(lambda: load.statuses[503] > refused + 10, "refusals")
             assert load.count_since(changed, bool) == 0
         eventually(lambda: load.count_since(began, bool) > 20, "writes")
         seconds = load.seconds_without_writes(began, bool)
         lost = load.lost()
-    table.append(Row("killed, without another replica", "cluster", len(load.acknowledged), len(lost), seconds))
+    table.append(
+        FailureResult("killed, without another replica", "cluster", len(load.acknowledged), len(lost), seconds)
+    )
 
     assert lost == []

@@ -4,9 +4,9 @@ import pytest
 
 from tests.support import factories
 from tests.support.redis_nodes.cluster import Cluster
+from tests.support.redis_nodes.failover import FAILING_BUCKET, get_hash_tag
 from tests.support.redis_nodes.load import Load, Request
 from tests.support.servers import Service, eventually
-from tests.system.redis_nodes.conftest import KEY, key_of
 
 pytestmark = pytest.mark.nodes
 
@@ -15,7 +15,7 @@ MOVES = {"by-keys": Cluster.move_keys, "at-once": Cluster.move_slot}
 
 
 def is_in_the_slot(email: str) -> bool:
-    return key_of(email) == KEY
+    return get_hash_tag(email) == FAILING_BUCKET
 
 
 def wait_for_writes(load: Load) -> None:
@@ -35,8 +35,8 @@ def test_no_request_fails_while_a_slot_moves(cluster: Cluster, how: str) -> None
         with Load(users.url, one_by_one, at_once, pages, is_chosen=is_in_the_slot).running() as load:
             for _ in range(COUNT):
                 wait_for_writes(load)
-                source = cluster.master_of(KEY)
-                MOVES[how](cluster, KEY, next(node for node in cluster.masters() if node is not source))
+                source = cluster.master_of(FAILING_BUCKET)
+                MOVES[how](cluster, FAILING_BUCKET, next(node for node in cluster.masters() if node is not source))
             wait_for_writes(load)
 
         assert load.lost() == []

@@ -13,7 +13,7 @@ import pytest
 import requests
 from cryptography.fernet import Fernet
 
-from compose.launcher.run import SERVICES
+from compose.launcher.config import SERVICES
 from tests.support.servers import System
 
 pytestmark = pytest.mark.fuzz

@@ -1,44 +1,22 @@
 """Services of this release together with those of the previous one, as during an upgrade."""
 
-import subprocess
-import sys
 from contextlib import ExitStack
 from pathlib import Path
-from urllib.parse import urlsplit
 
 import pytest
 import requests
 
 from tests.support.commands import run
 from tests.support.factories import create_user
-from tests.support.servers import ROOT, Redis, Service
+from tests.support.releases import RELEASE, WITH_EVENTS, WITH_SERIES, OldService, unpack_release
+from tests.support.servers import Redis, Service
 
 pytestmark = pytest.mark.long
 
-RELEASE, WITH_EVENTS, WITH_SERIES = "e898f72", "0019db7", "17b42a2"
 NAMES = ("user-service", "availability-service", "suggestion-service")
 # Which services are new. Each one only calls the one before it, and meets an earlier and a later release of it.
 MIXTURES = [(True, True, False), (False, True, True), (True, False, True)]
 BUSY = {"kind": "busy", "intervals": [{"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}]}
-
-
-class OldService(Service):
-    """A service of the previous release, whose files are in `folder`."""
-
-    def __init__(self, folder: Path, name: str, **env: str) -> None:
-        super().__init__(name, **env)
-        module = f"{name.replace('-', '_')}.wsgi"
-        serve = [
-            sys.executable,
-            "-m",
-            "gunicorn",
-            "-c",
-            "compose/gunicorn.conf.py",
-            "-b",
-            urlsplit(self.url).netloc,
-            module,
-        ]
-        self.command = ["env", f"--chdir={folder}", *serve]
 
 
 def start(running: ExitStack, release: Path, is_new: tuple[bool, bool, bool], folder: Path) -> list[str]:
@@ -55,29 +33,19 @@ def start(running: ExitStack, release: Path, is_new: tuple[bool, bool, bool], fo
 @pytest.fixture(scope="module")
 def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The files of an earlier release."""
-    return unpack(RELEASE, tmp_path_factory.mktemp("release"))
+    return unpack_release(RELEASE, tmp_path_factory.mktemp("release"))
 
 
 @pytest.fixture(scope="module")
 def with_events(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The files of the first release with events."""
-    return unpack(WITH_EVENTS, tmp_path_factory.mktemp("with_events"))
+    return unpack_release(WITH_EVENTS, tmp_path_factory.mktemp("with_events"))
 
 
 @pytest.fixture(scope="module")
 def with_series(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The files of the first release with meetings that repeat."""
-    return unpack(WITH_SERIES, tmp_path_factory.mktemp("with_series"))
-
-
-def unpack(commit: str, folder: Path) -> Path:
-    """Write the files of a release into the folder, from the history of this repository."""
-    archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"This copy of the repository has no commit {commit}.")
-    folder.mkdir(exist_ok=True)
-    subprocess.run(["tar", "--extract", "--directory", str(folder)], input=archive.stdout, check=True)
-    return folder
+    return unpack_release(WITH_SERIES, tmp_path_factory.mktemp("with_series"))
 
 
 @pytest.mark.parametrize("is_new", MIXTURES, ids=lambda mixture: "-".join("new" if new else "old" for new in mixture))

@@ -2,7 +2,6 @@
 
 import random
 import signal
-import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,36 +10,12 @@ import pytest
 import redis
 import requests
 
-from tests.support.servers import ROOT, Redis, Server, Service, eventually
+from tests.support.servers import Redis, Service, eventually
+from tests.support.worker import WEEKLY_MEETING_ICS, Worker
 
 pytestmark = pytest.mark.long
 
 COUNT, KILLS = 120, 40
-LEASE_SECONDS = 2
-FILE = """BEGIN:VCALENDAR
-VERSION:2.0
-PRODID:-//test//EN
-BEGIN:VEVENT
-UID:1
-DTSTART:20260105T090000Z
-DTEND:20260105T100000Z
-RRULE:FREQ=WEEKLY
-END:VEVENT
-END:VCALENDAR
-"""
-
-
-class Reader(Server):
-    """A process that reads calendars."""
-
-    def __init__(self, redis_url: str, **env: str) -> None:
-        settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings", "REDIS_URL": redis_url}
-        command = [sys.executable, str(ROOT / "user_service" / "manage.py"), "read_calendars"]
-        super().__init__(command, settings | {"CALENDAR_LEASE_SECONDS": str(LEASE_SECONDS)} | env)
-
-    def ready(self) -> bool:
-        """Return whether it runs: it listens on no port."""
-        return self.running
 
 
 @pytest.fixture
@@ -56,22 +31,22 @@ def test_killed_readers_neither_lose_nor_duplicate_calendars(store: Redis) -> No
             assert session.post(f"{users.url}/users", json={"email": email, "name": "P"}, timeout=30).status_code == 201
             path = f"{users.url}/users/{email}/calendars/work"
             headers = {"Content-Type": "text/calendar"}
-            assert session.put(path, data=FILE, headers=headers, timeout=30).status_code == 202
+            assert session.put(path, data=WEEKLY_MEETING_ICS, headers=headers, timeout=30).status_code == 202
         gone = f"{users.url}/users/{emails[0]}"
-        readers = [Reader(store.url).start() for _ in range(3)]
+        readers = [Worker(store.url).start() for _ in range(3)]
         chance = random.Random(1)
         try:
             for number in range(KILLS):
                 time.sleep(chance.uniform(0.05, 0.5))  # kill it at any time, even during its start
                 readers[number % 3].stop(signal.SIGKILL)
                 readers[number % 3].close()
-                readers[number % 3] = Reader(store.url).start()
+                readers[number % 3] = Worker(store.url).start()
                 if number == KILLS // 2:
                     assert session.delete(gone, timeout=30).status_code == 204
             left = emails[1:]
 
             def are_read() -> bool:
-                return all(state_of(session, users, email) == "ok" for email in left)
+                return all(fetch_sync_state(session, users, email) == "ok" for email in left)
 
             eventually(are_read, "all calendars", pause_seconds=0.5)
         finally:
@@ -89,21 +64,21 @@ def test_killed_readers_neither_lose_nor_duplicate_calendars(store: Redis) -> No
         assert sum(client.zcard(key) for key in keys if key.startswith("due:")) == len(left)
 
 
-def state_of(session: requests.Session, users: Service, email: str) -> str:
+def fetch_sync_state(session: requests.Session, users: Service, email: str) -> str:
     """Return the state of the user's calendar."""
     answer = session.get(f"{users.url}/users/{email}/calendars/work", timeout=30).json()
     return str(answer["state"])
 
 
 def test_idle_reader_stops_at_once(store: Redis) -> None:
-    with Reader(store.url) as reader, store.client() as client:
+    with Worker(store.url) as reader, store.client() as client:
         eventually(lambda: count_searches(client) > 0, "the first search of the reader")
 
         assert reader.stop() == 0
 
 
 def test_reader_logs_when_redis_is_lost_and_back(store: Redis) -> None:
-    with Reader(store.url) as reader, store.client() as client:
+    with Worker(store.url) as reader, store.client() as client:
         eventually(lambda: count_searches(client) > 0, "the first search of the reader")
         store.stop()
         eventually(lambda: "redis failed: Redis cannot be reached." in reader.log, "a warning")

@@ -11,12 +11,12 @@ from socket import create_server
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from compose.launcher import run
-from compose.launcher.run import check_ports, check_redis
+from compose.launcher import config
+from compose.launcher.checks import check_ports, check_redis
 from tests.support import processes
+from tests.support.documentation import NEWEST_PYTHON, OLDEST_PYTHON
 from tests.support.servers import HOST, ROOT, Redis, System, free_port
 
-OLDEST, NEWEST = map(int, re.findall(r"Python 3\.(\d+) to 3\.(\d+)", (ROOT / "README.md").read_text())[0])
 PYTHON_WITHOUT_PIP = "#!/bin/sh\nexit 0\n"
 CORRUPT = {
     "appendonly.aof.manifest": "file appendonly.aof.1.incr.aof seq 1 type i\n",
@@ -60,7 +60,7 @@ def test_unusable_publish_address(value: str, monkeypatch: pytest.MonkeyPatch) -
     monkeypatch.setenv("PUBLISH_ADDRESS", value)
 
     with pytest.raises(ImproperlyConfigured, match="must be this machine's IP address in your network, such as 192"):
-        run.read_address(HOST)
+        config.get_publish_address(HOST)
 
 
 def test_redis_url_without_a_redis(tmp_path: Path) -> None:
@@ -176,9 +176,12 @@ def script(folder: Path, text: str) -> Path:
 @pytest.mark.parametrize(
     ("minor", "platform", "is_supported"),
     [
-        *((minor, "linux", OLDEST <= minor <= NEWEST) for minor in range(OLDEST - 1, NEWEST + 2)),
-        (OLDEST, "darwin", False),
-        (OLDEST + 1, "darwin", True),
+        *(
+            (minor, "linux", OLDEST_PYTHON <= minor <= NEWEST_PYTHON)
+            for minor in range(OLDEST_PYTHON - 1, NEWEST_PYTHON + 2)
+        ),
+        (OLDEST_PYTHON, "darwin", False),
+        (OLDEST_PYTHON + 1, "darwin", True),
     ],
 )
 def test_python_that_is_too_old_too_new_or_without_venv(
@@ -189,7 +192,8 @@ def test_python_that_is_too_old_too_new_or_without_venv(
     made = make_run_in(tmp_path, script(tmp_path, f"#!/bin/sh\n{answers}\n"))
 
     assert made.returncode != 0
-    needed = f"This is Python 3.{minor}.0. W2Meet needs Python 3.{OLDEST} to 3.{NEWEST}, on a Mac 3.{OLDEST + 1} to "
+    supported = f"3.{OLDEST_PYTHON} to 3.{NEWEST_PYTHON}, on a Mac 3.{OLDEST_PYTHON + 1} to "
+    needed = f"This is Python 3.{minor}.0. W2Meet needs Python {supported}"
     no_venv = "This Python cannot make virtual environments. On Debian and Ubuntu, install python3-venv."
     assert made.stderr.startswith(no_venv if is_supported else needed)
     assert not (tmp_path / ".venv").exists()

@@ -7,13 +7,13 @@ import pytest
 import requests
 
 from tests.support import factories
+from tests.support.core_flow import assert_group_gets_its_meeting, create_group, is_healthy
 from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.node import PASSWORD, USER
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import SENTINEL_PASSWORD, RedisWithSentinels
 from tests.support.servers import HOST, Service, System, eventually
-from tests.system import test_main_job as main_job
-from tests.system.test_calendars import FILE
+from tests.support.worker import WEEKLY_MEETING_ICS
 
 pytestmark = pytest.mark.nodes
 
@@ -28,14 +28,14 @@ ALL: dict[str, Callable[[], Nodes]] = {
 @pytest.mark.parametrize("kind", ALL)
 def test_people_get_a_suggestion(kind: str) -> None:
     with ALL[kind]() as nodes, System(**nodes.env) as system:
-        group = main_job.create_group(system)
+        group = create_group(system)
         path = f"{system.users}/users/{group[0]}/calendars/work"
-        uploaded = requests.put(path, data=FILE, headers={"Content-Type": "text/calendar"}, timeout=30)
+        uploaded = requests.put(path, data=WEEKLY_MEETING_ICS, headers={"Content-Type": "text/calendar"}, timeout=30)
         assert uploaded.status_code == 202, uploaded.text
 
-        main_job.test_people_in_two_zones_get_a_meeting(system, group)
+        assert_group_gets_its_meeting(system, group)
         eventually(lambda: requests.get(path, timeout=30).json()["state"] == "ok", "a calendar that is read")
-        assert main_job.healthy(system)
+        assert is_healthy(system)
         assert not [
             secret for secret in (PASSWORD, quote(PASSWORD, safe=""), SENTINEL_PASSWORD) if secret in system.log
         ]

@@ -1,0 +1,69 @@
+"""Checks before anything starts. Each exits with a message that names the remedy."""
+
+import errno
+import socket
+import sys
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack
+
+import redis
+from redis.connection import parse_url
+
+from common.redis_url import STANDALONE, InvalidRedisURLError, parse_redis_url
+from compose.launcher.config import env_name
+
+CONNECT_TIMEOUT_SECONDS = 3
+
+
+def check_ports(ports: Mapping[str, int], hosts: Sequence[str]) -> None:
+    """Check that the port of each service is free on every host. Report all ports that are in use."""
+    errors = []
+    variables = []
+    with ExitStack() as sockets:  # they stay open, to detect two services on the same port
+        for service, port in ports.items():
+            for host in hosts:
+                probe = sockets.enter_context(socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET))
+                probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                try:
+                    probe.bind((host.strip("[]"), port))
+                    probe.listen()
+                except OSError as exc:
+                    if exc.errno == errno.EADDRNOTAVAIL:
+                        sys.exit(f"PUBLISH_ADDRESS must be an address of this machine, not {host}.")
+                    errors.append(f"{service} cannot use port {port} of {host}: {exc.strerror}.")
+                    variables.append(env_name(service, "PORT"))
+    if errors:
+        names = ", ".join(dict.fromkeys(variables))
+        sys.exit("\n".join([*errors, f"Is W2Meet running already? To use other ports, set {names}."]))
+
+
+def check_redis(url: str, password: str) -> None:
+    """Check that the Redis at `url` is reachable. Messages omit the URL, because it may contain a password."""
+    try:
+        address = parse_redis_url(url)
+        if address.kind == STANDALONE:
+            _ping(url, password)
+        elif not any(_is_reachable(host) for host in address.hosts):
+            sys.exit(f"REDIS_URL: none of {address.name()} can be reached.")
+    except InvalidRedisURLError as exc:
+        sys.exit(f"REDIS_URL is not the address of a Redis: {exc}.")
+    except (ValueError, TypeError):
+        sys.exit("REDIS_URL is not the address of a Redis: it has an unknown or malformed option.")
+    except redis.RedisError as exc:
+        sys.exit(f"REDIS_URL: the Redis at {address.name()} cannot be used: {exc}")
+
+
+def _ping(url: str, password: str) -> None:
+    options = parse_url(url)
+    options.update(socket_timeout=CONNECT_TIMEOUT_SECONDS, socket_connect_timeout=CONNECT_TIMEOUT_SECONDS)
+    if password:  # it overrides the password in the URL, as in user-service
+        options["password"] = password
+    redis.Redis(connection_pool=redis.ConnectionPool(**options)).ping()
+
+
+def _is_reachable(host: tuple[str, int]) -> bool:
+    try:
+        socket.create_connection(host, timeout=CONNECT_TIMEOUT_SECONDS).close()
+    except OSError:
+        return False
+    return True

@@ -1,0 +1,67 @@
+"""The data directory: Redis's files, the encryption key for calendars, and a lock file."""
+
+import fcntl
+import os
+import re
+import secrets
+import sys
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from compose.launcher.config import ROOT, env_name, set_default
+
+LOCK_FILE = "lock"
+CALENDAR_KEY_FILE = "calendar-key"
+
+
+def get_data_dir() -> Path:
+    """Return DATA_DIR. The default is `.data` in a checkout, and a directory in the user's home otherwise."""
+    if directory := os.environ.get("DATA_DIR"):
+        return Path(directory).resolve()
+    if (ROOT / "pyproject.toml").exists():
+        return ROOT / ".data"
+    data_home = os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share"
+    return Path(data_home).resolve() / "w2meet"
+
+
+@contextmanager
+def lock_data_dir(directory: Path, ports: Mapping[str, int]) -> Iterator[None]:
+    """Create the data directory and lock it: two Redis servers in one directory would corrupt the data.
+
+    While the lock is held, the lock file lists the ports, so that management commands can find the running system.
+    """
+    path = directory / LOCK_FILE
+    try:
+        directory.mkdir(parents=True, exist_ok=True)
+        lock_file = path.open("a")  # "w" would truncate the file of a running system
+        fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        path.write_text("".join(f"{env_name(service, 'PORT')}={port}\n" for service, port in ports.items()))
+    except BlockingIOError:
+        sys.exit(f"Another W2Meet uses the data in {directory}. Set DATA_DIR to use another folder.")
+    except OSError as exc:
+        sys.exit(f"Cannot store data in {directory}: {exc.strerror}. Set DATA_DIR to use another folder.")
+    with lock_file:
+        try:
+            yield
+        finally:
+            lock_file.truncate(0)
+
+
+def use_ports_of_running_system() -> None:
+    """Export the ports from the lock file, so that a command reaches the running system. Existing variables win."""
+    with suppress(OSError, RuntimeError):  # there is no lock file, or no home directory
+        content = (get_data_dir() / LOCK_FILE).read_text()
+        for name, port in re.findall(r"(\w+)=(\d+)", content):
+            set_default(name, port)
+
+
+def get_or_create_calendar_key(directory: Path) -> str:
+    """Return the key that encrypts the URLs and passwords of calendars."""
+    path = directory / CALENDAR_KEY_FILE
+    path.touch(mode=0o600)
+    key = path.read_text().strip()
+    if not key:
+        key = f"{secrets.token_urlsafe(32)}="
+        path.write_text(key)
+    return key
