@@ -17,7 +17,7 @@ from rich.table import Table
 
 from tests.benchmarks import bookings, chart, events, growth, meetings, nodes, population
 from tests.benchmarks import calendars as reading
-from tests.benchmarks.load import Row, Times, one_by_one, timed, together
+from tests.benchmarks.load import Row, Times, run_sequentially, timed, together
 from tests.benchmarks.queries import Calls
 from tests.support.redis_data import stored_emails
 from tests.support.servers import System
@@ -68,24 +68,24 @@ class Bench:
             some = calls.some(make, 30_000) if make == calls.create else calls.some(make)
             half = len(some) // 2
             per_second, _ = together(some[:half], self.seconds)
-            yield Row(count, name, one_by_one(some[half:], self.seconds), self.mget(count), per_second)
+            yield Row(count, name, run_sequentially(some[half:], self.seconds), self.mget(count), per_second)
 
     def groups(self, calls: Calls) -> Iterator[Row]:
         """Time calls about groups of increasing size."""
         for size in self.progress.track([size for size in GROUPS if size <= self.users], description="Groups"):
             for name, kind in {"common": calls.common, "suggestions": calls.suggest}.items():
                 some = calls.some(kind(size), 5)
-                yield Row(size, name, one_by_one(some, self.seconds), self.mget(size))
+                yield Row(size, name, run_sequentially(some, self.seconds), self.mget(size))
 
     def calendars(self) -> dict[str, tuple[Times, Times]]:
         """Time the first suggestion for the largest group, before and after storing meetings for everyone."""
         size = GROUPS[-1]
         calls = Calls(self.system, size)
-        questions = {"all": calls.suggest(size), "half of them": calls.suggest(size, min_attendees=size // 2)}
-        some = {name: calls.some(make, 5) for name, make in questions.items()}
-        before = {name: one_by_one(each, self.seconds) for name, each in some.items()}
+        queries = {"all": calls.suggest(size), "half of them": calls.suggest(size, min_attendees=size // 2)}
+        some = {name: calls.some(make, 5) for name, make in queries.items()}
+        before = {name: run_sequentially(calls, self.seconds) for name, calls in some.items()}
         population.store_meetings(self.system.redis_url, size)
-        return {name: (before[name], one_by_one(each, self.seconds)) for name, each in some.items()}
+        return {name: (before[name], run_sequentially(calls, self.seconds)) for name, calls in some.items()}
 
     def look_ups(self, calls: Calls) -> Iterator[Row]:
         """Time calls to user-service whose duration should not depend on the number of users."""
@@ -96,7 +96,7 @@ class Bench:
             "look up 50": calls.look_up,
         }.items():
             some = calls.some(make, 30_000) if make == calls.create else calls.some(make)
-            yield Row(self.users, name, one_by_one(some, self.seconds), self.mget(50))
+            yield Row(self.users, name, run_sequentially(some, self.seconds), self.mget(50))
 
     def bytes_per_user(self) -> float:
         """Return the memory that Redis needs for each user."""
@@ -128,9 +128,9 @@ def main() -> None:
             if users == POPULATIONS[1]:
                 endpoints, groups = list(bench.endpoints(calls)), list(bench.groups(calls))
         calendars = bench.calendars()
-        bytes_per_answer, answered = events.measure(system, 100 if options.quick else 1_000, bench.seconds)
+        bytes_per_answer, responded = events.measure(system, 100 if options.quick else 1_000, bench.seconds)
     console.print(endpoints_table(endpoints), groups_table(groups), calendars_table(calendars))
-    console.print(look_ups_table(look_ups), events_table(answered))
+    console.print(look_ups_table(look_ups), events_table(responded))
     console.print(nodes_table(nodes.measure(0.5 if options.quick else 2)))
     for line in chain(growth.measure(), reading.measure(), bookings.measure()):
         console.print(line)
@@ -183,7 +183,7 @@ def calendars_table(rows: dict[str, tuple[Times, Times]]) -> Table:
 
 def events_table(rows: dict[str, Times]) -> Table:
     """Show milliseconds for calls about events."""
-    made = table(f"Events with {events.PEOPLE} people", "call", "median ms", "99 % ms")
+    made = table(f"Events with {events.EMAILS} people", "call", "median ms", "99 % ms")
     for name, times in rows.items():
         made.add_row(name, milliseconds(times.median), milliseconds(times.late))
     return made

@@ -1,6 +1,6 @@
 """What booking a group costs: `python -m tests.benchmarks.bookings`.
 
-Measures the CPU time of user-service for each request. Everybody has 20 other meetings.
+Measures the CPU time of user-service for each request. Each attendee has 20 other meetings.
 """
 
 import os
@@ -26,7 +26,7 @@ YEAR = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
 def spent(service: Service) -> float:
     """Return the CPU seconds of the workers of a service."""
     fields = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in service.workers]
-    return sum(int(ticks) for each in fields for ticks in each[11:13]) / os.sysconf("SC_CLK_TCK")
+    return sum(int(ticks) for stat in fields for ticks in stat[11:13]) / os.sysconf("SC_CLK_TCK")
 
 
 def measure() -> Iterator[str]:
@@ -38,8 +38,8 @@ def measure() -> Iterator[str]:
     ):
         people = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(SIZES[-1])]
         for number, person in enumerate(people):
-            found = ((EPOCH + minute * MINUTE for minute in slot) for slot in merge(meetings(number)))
-            busy = [{"start": start.isoformat(), "end": end.isoformat()} for start, end in found]
+            slots = ((EPOCH + minute * MINUTE for minute in slot) for slot in merge(meetings(number)))
+            busy = [{"start": start.isoformat(), "end": end.isoformat()} for start, end in slots]
             body = {"kind": "busy", "intervals": busy}
             requests.put(f"{service.url}/users/{person}/calendars/work", json=body, timeout=30).raise_for_status()
 

@@ -1,6 +1,6 @@
 """What reading a calendar costs: `python -m tests.benchmarks.calendars`.
 
-Measures the CPU time of the reader with all of its processes. Everything is fetched over TLS.
+Measures the CPU time of the worker with all of its processes. Everything is fetched over TLS.
 """
 
 import os
@@ -30,7 +30,7 @@ from user_service.store import keys
 COUNT = 20  # calendars, each of another user
 TURNS = 3
 SIZES = (20, 500)  # events
-PATIENCE_SECONDS = 300.0
+TIMEOUT_SECONDS = 300.0
 
 
 class Feed(StubServer):
@@ -63,7 +63,7 @@ class Feed(StubServer):
 
 
 class Reader(Server):
-    """The calendar reader."""
+    """The worker."""
 
     def ready(self) -> bool:
         """Return whether it runs: it listens on no port."""
@@ -74,14 +74,14 @@ class Reader(Server):
         assert self.process
         threads = Path(f"/proc/{self.process.pid}/task").glob("*/children")
         ticks = 0
-        for pid in (self.process.pid, *(child for each in threads for child in each.read_text().split())):
+        for pid in (self.process.pid, *(child for thread in threads for child in thread.read_text().split())):
             fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
             ticks += sum(map(int, fields[11:15]))
         return ticks / os.sysconf("SC_CLK_TCK")
 
 
 class Bench:
-    """A reader, and servers to read from."""
+    """A worker, and servers to read from."""
 
     def __init__(self, running: ExitStack) -> None:
         folder = Path(running.enter_context(tempfile.TemporaryDirectory()))
@@ -130,7 +130,7 @@ class Bench:
         before = self.reader.spent()
         for calendar in self.calendars:
             assert requests.post(f"{calendar}/refresh", timeout=30).status_code == 202
-        eventually(self._are_read, "all calendars", PATIENCE_SECONDS)
+        eventually(self._are_read, "all calendars", TIMEOUT_SECONDS)
         assert {requests.get(calendar, timeout=30).json()["state"] for calendar in self.calendars} == {"ok"}
         return (self.reader.spent() - before) / COUNT
 
@@ -149,8 +149,8 @@ class Bench:
             feed.knows_versions, feed.changes = False, True
             yield f"feed with {size} events, one changed", self._repeat()
         account = {"url": self.caldav.url, "username": USERNAME, "password": PASSWORD}
-        for kind, more in {"caldav": account, "google": {}, "microsoft": {}}.items():
-            self.add(kind, {"kind": kind, **more})
+        for kind, extra in {"caldav": account, "google": {}, "microsoft": {}}.items():
+            self.add(kind, {"kind": kind, **extra})
             yield f"{kind}, unchanged", self._repeat()
 
     def _repeat(self) -> float:

@@ -11,7 +11,7 @@ from tests.benchmarks.load import Row
 
 # Make the file reproducible except for the results.
 mpl.rcParams |= {"svg.hashsalt": "w2meet", "svg.fonttype": "none"}
-COLOURS = ("#0072b2", "#d55e00", "#009e73", "#cc79a7")  # safe for color-blind people (Okabe and Ito)
+COLORS = ("#0072b2", "#d55e00", "#009e73", "#cc79a7")  # safe for color-blind readers (Okabe and Ito)
 
 
 def draw(groups: Iterable[Row], look_ups: Iterable[Row], file: Path) -> None:
@@ -29,10 +29,10 @@ def draw(groups: Iterable[Row], look_ups: Iterable[Row], file: Path) -> None:
 
 def _lines(axes: Axes, rows: list[Row], *, each: bool) -> None:
     names = list(dict.fromkeys(row.name for row in rows))
-    for name, colour in zip(names, COLOURS, strict=False):
+    for name, color in zip(names, COLORS, strict=False):
         mine = [row for row in rows if row.name == name]
         figures = [row.times.median * (1e6 / row.size if each else 1e3) for row in mine]
-        axes.plot([row.size for row in mine], figures, marker="o", color=colour, label=name)
+        axes.plot([row.size for row in mine], figures, marker="o", color=color, label=name)
     first = [row for row in rows if row.name == names[0]]
     mget = [row.mget.median * (1e6 / row.size if each else 1e3) for row in first]
     axes.plot([row.size for row in first], mget, "--", color="#555555", label="Redis's own MGET")

@@ -1,4 +1,4 @@
-"""Events with 50 people each: the memory for their answers, and the times of calls about them.
+"""Events with 50 participants each: the memory for their responses, and the latency of their endpoints.
 
 `python -m tests.benchmarks.events COUNT` stores events, and prints their ids.
 """
@@ -11,25 +11,25 @@ import sys
 
 import redis
 
-from tests.benchmarks.load import Call, Times, one_by_one
+from tests.benchmarks.load import Call, Times, run_sequentially
 from tests.benchmarks.population import ZONES
 from tests.support.servers import ROOT, System
 
-PEOPLE = 50
+EMAILS = 50
 DATES = [f"2030-01-{day:02}" for day in range(7, 12)]
 EVENT = {"title": "Team lunch", "timezone": ZONES[0], "dates": DATES, "start": "09:00", "end": "17:00"}
 
 
-def answer(chance: random.Random) -> dict[str, object]:
-    """Return an answer with two hours or more on each date."""
-    starts = [chance.randrange(8, 15) for _ in DATES]
-    hours = [(f"{start:02}:00", f"{start + chance.randrange(2, 6):02}:00") for start in starts]
+def build_response(rng: random.Random) -> dict[str, object]:
+    """Return a response with two hours or more on each date."""
+    starts = [rng.randrange(8, 15) for _ in DATES]
+    hours = [(f"{start:02}:00", f"{start + rng.randrange(2, 6):02}:00") for start in starts]
     intervals = [{"date": day, "start": start, "end": end} for day, (start, end) in zip(DATES, hours, strict=True)]
-    return {"timezone": chance.choice(ZONES), "intervals": intervals}
+    return {"timezone": rng.choice(ZONES), "intervals": intervals}
 
 
 def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str, Times]]:
-    """Store `count` events. Return the bytes that Redis needs per answer, and the times of each call."""
+    """Store `count` events. Return the bytes that Redis needs per response, and the times of each call."""
     with redis.Redis.from_url(system.redis_url) as client:
         before = client.info("memory")["used_memory"]
         env = os.environ | {"REDIS_URL": system.redis_url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
@@ -37,11 +37,11 @@ def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str
         ids = subprocess.run(command, cwd=ROOT, env=env, check=True, capture_output=True, text=True).stdout.split()[
             :100
         ]
-        size = (client.info("memory")["used_memory"] - before) / (count * PEOPLE)
-    chance = random.Random(0)
+        size = (client.info("memory")["used_memory"] - before) / (count * EMAILS)
+    rng = random.Random(0)
     calls = {
         "PUT a new answer": [
-            Call("PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(answer(chance)).encode())
+            Call("PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(build_response(rng)).encode())
             for number in range(100)
             for event in ids
         ],
@@ -53,7 +53,7 @@ def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str
             Call("GET", system.suggestions, f"/suggestions?event={event}&min_attendees=1&prefer=best") for event in ids
         ],
     }
-    return size, {name: one_by_one(some, seconds) for name, some in calls.items()}
+    return size, {name: run_sequentially(some, seconds) for name, some in calls.items()}
 
 
 def store(count: int) -> None:
@@ -68,12 +68,12 @@ def store(count: int) -> None:
     from user_service.contrib.events.views.events import create_event  # noqa: PLC0415
     from user_service.contrib.events.views.participants import ResponseInputSerializer  # noqa: PLC0415
 
-    chance = random.Random(0)
+    rng = random.Random(0)
     event = validate(EventCreateSerializer, EVENT)
     for _ in range(count):
         record, _ = create_event(event)
-        for number in range(PEOPLE):
-            fields = validate(ResponseInputSerializer, answer(chance))
+        for number in range(EMAILS):
+            fields = validate(ResponseInputSerializer, build_response(rng))
             save_answer(record.event.id, f"Person {number}", fields, Credentials())
         sys.stdout.write(f"{record.event.id}\n")
 

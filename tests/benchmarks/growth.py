@@ -1,8 +1,8 @@
 """What large groups cost: `python -m tests.benchmarks.growth`.
 
 - the time until everyone is busy at a series of a year
-- a suggested series for 50 people in 1 and in 50 time zones
-- the memory of user-service while four visitors ask at once about the largest event, and afterwards
+- a suggested series for 50 users in 1 and in 50 time zones
+- the memory of user-service while four visitors query the largest event at once, and afterwards
 """
 
 import sys
@@ -16,7 +16,7 @@ from typing import Any
 import requests
 
 from common.domain.week import DAYS
-from tests.benchmarks.time_zones import ZONES, start_services, write_time
+from tests.benchmarks.time_zones import ZONES, format_time, start_services
 from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Service
 
@@ -25,7 +25,7 @@ VISITORS = 4
 YEAR = {"start": "2030-01-01", "end": "2031-01-01"}
 OPTIONS = {"repeat": "weekly", "min_attendees": 1}
 SERIES = {"start": "2030-01-01T19:00:00Z", "end": "2030-01-01T20:00:00Z", "repeat": "weekly", "until": "2030-12-31"}
-PATIENCE = {"USER_SERVICE_SECONDS": "60", "AVAILABILITY_SERVICE_SECONDS": "60"}  # memory is measured, not the time-out
+TIMEOUT = {"USER_SERVICE_SECONDS": "60", "AVAILABILITY_SERVICE_SECONDS": "60"}  # memory is measured, not the time-out
 ANY_TIME = {"title": "All of us", "timezone": "UTC", "weekdays": DAYS, "start": "00:00", "end": "24:00"}
 
 
@@ -35,44 +35,44 @@ def send(method: str, url: str, body: Any = None, key: str = "") -> requests.Res
     return requests.request(method, url, json=body, headers=headers, timeout=60)
 
 
-def create(users: str, answers: Sequence[dict[str, Any]]) -> tuple[str, str]:
-    """Create an event with these answers. Return its URL and the organizer's key."""
+def create(users: str, responses: Sequence[dict[str, Any]]) -> tuple[str, str]:
+    """Create an event with these responses. Return its URL and the organizer's key."""
     created = send("POST", f"{users}/events", ANY_TIME).json()
     event = f"{users}/events/{created['id']}"
-    for number, answer in enumerate(answers):
-        assert send("PUT", f"{event}/people/{number}", answer).status_code == 201
+    for number, response in enumerate(responses):
+        assert send("PUT", f"{event}/people/{number}", response).status_code == 201
     return event, created["key"]
 
 
-def agree(users: str, people: Sequence[str]) -> float:
+def schedule_series(users: str, people: Sequence[str]) -> float:
     """Return the seconds in which everyone becomes busy: the response waits for it."""
-    event, key = create(users, [{"email": each} for each in people])
-    began = time.monotonic()
+    event, key = create(users, [{"email": email} for email in people])
+    started = time.monotonic()
     assert send("PUT", f"{event}/slot", SERIES, key).status_code == 200
-    took = time.monotonic() - began
+    durations = time.monotonic() - started
     assert len(send("GET", f"{users}/users/{people[-1]}/busy?start=2030-01-01&end=2031-01-01").json()["busy"]) == 53
     send("DELETE", event, key=key)
-    return took
+    return durations
 
 
 def suggest(users: str, suggestions: str, zones: Sequence[str]) -> float:
-    """Return the seconds for a suggested series. Its people are spread over these time zones."""
+    """Return the seconds for a suggested series. Its attendees are spread over these time zones."""
     people = [
         create_user(users, f"z{len(zones)}-{number}", *ALWAYS, timezone=zones[number % len(zones)])
         for number in range(50)
     ]
-    began = time.monotonic()
-    answer = send("POST", f"{suggestions}/suggestions", {"attendees": people, "timezone": "UTC", **YEAR, **OPTIONS})
-    assert answer.status_code == 200, answer.text
-    return time.monotonic() - began
+    started = time.monotonic()
+    response = send("POST", f"{suggestions}/suggestions", {"attendees": people, "timezone": "UTC", **YEAR, **OPTIONS})
+    assert response.status_code == 200, response.text
+    return time.monotonic() - started
 
 
-def write_largest(number: int) -> dict[str, Any]:
-    """Return an answer with as many separate times as a week can have, half of them only if needed."""
+def build_largest_response(number: int) -> dict[str, Any]:
+    """Return a response with as many separate times as a week can have, half of them only if needed."""
     return {
         "timezone": ZONES[number * len(ZONES) // GROUPS[-1]],
         "intervals": [
-            {"day": day, "start": write_time(quarter), "end": write_time(quarter + 1), "if_needed": quarter % 4 == 2}
+            {"day": day, "start": format_time(quarter), "end": format_time(quarter + 1), "if_needed": quarter % 4 == 2}
             for day in DAYS
             for quarter in range(0, 96, 2)
         ],
@@ -86,10 +86,10 @@ def measure_memory(service: Service) -> int:
     return sum(int(text.partition("\nPss:")[2].split()[0]) for text in texts) >> 10
 
 
-def ask_largest(services: Sequence[Service]) -> Iterator[str]:
-    """Yield how a year of the largest event is refused, and the memory while visitors ask about what is allowed."""
+def query_largest(services: Sequence[Service]) -> Iterator[str]:
+    """Yield how a year-long query of the largest event is rejected, and the memory used by the largest valid query."""
     users, _, suggestions = (service.url for service in services)
-    event, _ = create(users, [write_largest(number) for number in range(GROUPS[-1])])
+    event, _ = create(users, [build_largest_response(number) for number in range(GROUPS[-1])])
     body = {"event": event.rpartition("/")[2], **YEAR, **OPTIONS}
     refusal = send("POST", f"{suggestions}/suggestions", body)
     assert refusal.status_code == 400, refusal.text
@@ -98,27 +98,29 @@ def ask_largest(services: Sequence[Service]) -> Iterator[str]:
     body["end"] = str(date.fromisoformat(YEAR["start"]) + timedelta(weeks=weeks))
     most = dict.fromkeys(services, 0)
     with ThreadPoolExecutor(VISITORS) as pool:
-        asked = [pool.submit(send, "POST", f"{suggestions}/suggestions", body) for _ in range(VISITORS)]
-        while not all(each.done() for each in asked):
+        futures = [pool.submit(send, "POST", f"{suggestions}/suggestions", body) for _ in range(VISITORS)]
+        while not all(future.done() for future in futures):
             most = {service: max(before, measure_memory(service)) for service, before in most.items()}
             time.sleep(0.1)
-    answers = [f"{each.result().status_code} after {each.result().elapsed.total_seconds():.1f} s" for each in asked]
-    yield f"largest event: {VISITORS} visitors at once, {weeks} weeks: {', '.join(answers)}"
+    responses = [
+        f"{future.result().status_code} after {future.result().elapsed.total_seconds():.1f} s" for future in futures
+    ]
+    yield f"largest event: {VISITORS} visitors at once, {weeks} weeks: {', '.join(responses)}"
     for service, before in most.items():
         yield f"memory of {service.name}: {before} MiB at most, {measure_memory(service)} MiB afterwards"
 
 
 def measure() -> Iterator[str]:
     """Yield the figures as text."""
-    with start_services(**PATIENCE) as services:
+    with start_services(**TIMEOUT) as services:
         users, _, suggestions = (service.url for service in services)
         people = [create_user(users, f"p{number:03}", *ALWAYS) for number in range(GROUPS[-1])]
         for count in GROUPS:
-            yield f"everyone busy at a series, {count} people: {agree(users, people[:count]):.1f} s"
+            yield f"everyone busy at a series, {count} people: {schedule_series(users, people[:count]):.1f} s"
         for count in (1, 50):
-            took = suggest(users, suggestions, ZONES[:: len(ZONES) // count][:count])
-            yield f"series for 50 people in {count} time zones: {took:.1f} s"
-        yield from ask_largest(services)
+            durations = suggest(users, suggestions, ZONES[:: len(ZONES) // count][:count])
+            yield f"series for 50 people in {count} time zones: {durations:.1f} s"
+        yield from query_largest(services)
 
 
 if __name__ == "__main__":

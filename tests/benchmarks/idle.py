@@ -1,6 +1,6 @@
-"""What an idle minute of the calendar reader costs, by the number of stored users: `python -m tests.benchmarks.idle`.
+"""What an idle minute of the worker costs, by the number of stored users: `python -m tests.benchmarks.idle`.
 
-Measures the CPU time of the reader and of Redis, after the reader has read all users once, as it does when it starts.
+Measures the CPU time of the worker and of Redis, after the worker has read all users once, as it does when it starts.
 """
 
 import os
@@ -20,7 +20,7 @@ from user_service.store import keys
 POPULATIONS = (1_000, 1_000_000)
 MINUTE = 60
 BATCH = 1_000
-PATIENCE_SECONDS = 600.0
+TIMEOUT_SECONDS = 600.0
 
 
 def measure() -> Iterator[str]:
@@ -32,8 +32,8 @@ def measure() -> Iterator[str]:
             copy_users(client, count)
             asked = count_reads(client)
             with Reader(command("user_service", "read_calendars"), os.environ | env) as reader:
-                eventually(lambda asked=asked: count_reads(client) > asked, "the first read", PATIENCE_SECONDS)
-                eventually(lambda: is_idle(client), "an idle reader", PATIENCE_SECONDS)
+                eventually(lambda asked=asked: count_reads(client) > asked, "the first read", TIMEOUT_SECONDS)
+                eventually(lambda: is_idle(client), "an idle reader", TIMEOUT_SECONDS)
                 start, before = reader.spent(), client.info("cpu")
                 time.sleep(MINUTE)
                 own, after = reader.spent() - start, client.info("cpu")
@@ -59,7 +59,7 @@ def count_reads(client: Client) -> int:
 
 
 def is_idle(client: Client) -> bool:
-    """Return whether nobody reads users for five seconds."""
+    """Return whether no user is read for five seconds."""
     before = count_reads(client)
     time.sleep(5)
     return count_reads(client) == before

@@ -51,7 +51,7 @@ class Row:
     per_second: float | None = None
 
 
-def one_by_one(calls: list[Call], seconds: float, at_least: int = 5) -> Times:
+def run_sequentially(calls: list[Call], seconds: float, at_least: int = 5) -> Times:
     """Repeat the calls with one client for `seconds`, and return their times."""
     return Times(tuple(_loop(calls, seconds, at_least)))
 
@@ -78,30 +78,30 @@ def _threads(seconds: float, calls: list[Call]) -> list[float]:
 def _loop(calls: list[Call], seconds: float, at_least: int) -> Iterator[float]:
     connection = http.client.HTTPConnection(urlsplit(calls[0].url).netloc)
     until = time.perf_counter() + seconds
-    answers = _answers(connection, calls)
-    yield from islice(answers, at_least)
-    for took in answers:
-        yield took
+    responses = _run_calls(connection, calls)
+    yield from islice(responses, at_least)
+    for durations in responses:
+        yield durations
         if time.perf_counter() > until:
             break
     connection.close()
 
 
-def _answers(connection: http.client.HTTPConnection, calls: list[Call]) -> Iterator[float]:
+def _run_calls(connection: http.client.HTTPConnection, calls: list[Call]) -> Iterator[float]:
     while True:
         for call in calls:
-            yield _seconds(partial(_answer, connection, call))
+            yield _seconds(partial(_send_call, connection, call))
 
 
-def _answer(connection: http.client.HTTPConnection, call: Call) -> None:
+def _send_call(connection: http.client.HTTPConnection, call: Call) -> None:
     headers = {"Content-Type": "application/json"} if call.body else {}
     connection.request(call.method, call.path, call.body, headers)
-    answer = connection.getresponse()
-    content = answer.read()
-    assert answer.status < 300, f"{call.method} {call.path}: {answer.status} {content[:200]!r}"
+    response = connection.getresponse()
+    content = response.read()
+    assert response.status < 300, f"{call.method} {call.path}: {response.status} {content[:200]!r}"
 
 
 def _seconds(work: Callable[[], object]) -> float:
-    began = time.perf_counter()
+    started = time.perf_counter()
     work()
-    return time.perf_counter() - began
+    return time.perf_counter() - started

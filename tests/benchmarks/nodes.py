@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from tests.benchmarks import population
-from tests.benchmarks.load import Times, one_by_one
+from tests.benchmarks.load import Times, run_sequentially
 from tests.benchmarks.queries import Calls
 from tests.support.redis_nodes.cluster import MASTERS, Cluster
 from tests.support.redis_nodes.network import DirectNetwork
@@ -40,10 +40,10 @@ def _running(nodes: Cluster, **env: str) -> Iterator[System]:
 
 def _measure_calls(system: System, name: str, seconds: float) -> Iterator[tuple[str, Times]]:
     calls = Calls(system, 2 * BATCH)
-    yield f"weeks of {BATCH:,}", one_by_one(calls.some(calls.fetch_weeks(BATCH), 5), seconds)
-    yield "GET /users, a page of 100", one_by_one(calls.some(calls.page), seconds)
-    yield "GET /users/{email}", one_by_one(calls.some(calls.read), seconds)
-    yield "PUT /users/{email}/availability", one_by_one(calls.some(calls.replace_week), seconds)
+    yield f"weeks of {BATCH:,}", run_sequentially(calls.some(calls.fetch_weeks(BATCH), 5), seconds)
+    yield "GET /users, a page of 100", run_sequentially(calls.some(calls.page), seconds)
+    yield "GET /users/{email}", run_sequentially(calls.some(calls.read), seconds)
+    yield "PUT /users/{email}/availability", run_sequentially(calls.some(calls.replace_week), seconds)
     # Skip the users that the measurement before has created.
     calls.created = len(name) * CREATED
-    yield "POST /users", one_by_one(calls.some(calls.create, CREATED), seconds)
+    yield "POST /users", run_sequentially(calls.some(calls.create, CREATED), seconds)

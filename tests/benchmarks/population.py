@@ -21,10 +21,8 @@ def email(number: int) -> str:
 
 def grid(number: int) -> list[list[int]]:
     """Return a random week that is free during working hours."""
-    chance = random.Random(number)
-    return [
-        [int((day < 5 and hour in WORKING_HOURS) or chance.random() < 0.5) for hour in range(24)] for day in range(7)
-    ]
+    rng = random.Random(number)
+    return [[int((day < 5 and hour in WORKING_HOURS) or rng.random() < 0.5) for hour in range(24)] for day in range(7)]
 
 
 def timezone(number: int) -> str:

@@ -1,4 +1,4 @@
-"""The calls that are measured."""
+"""The requests that are measured."""
 
 import json
 import random
@@ -26,71 +26,71 @@ class Calls:
 
     def some(self, make: Make, count: int = DIFFERENT) -> list[Call]:
         """Return different calls of one kind."""
-        chance = random.Random(0)
-        return [make(chance) for _ in range(count)]
+        rng = random.Random(0)
+        return [make(rng) for _ in range(count)]
 
-    def emails(self, chance: random.Random, count: int) -> list[str]:
+    def emails(self, rng: random.Random, count: int) -> list[str]:
         """Return random users, without repetition."""
-        return [email(number) for number in chance.sample(range(self.users), count)]
+        return [email(number) for number in rng.sample(range(self.users), count)]
 
-    def read(self, chance: random.Random) -> Call:
+    def read(self, rng: random.Random) -> Call:
         """Read a user."""
-        return Call("GET", self.system.users, f"/users/{email(chance.randrange(self.users))}")
+        return Call("GET", self.system.users, f"/users/{email(rng.randrange(self.users))}")
 
-    def read_week(self, chance: random.Random) -> Call:
+    def read_week(self, rng: random.Random) -> Call:
         """Read a user's week."""
-        return Call("GET", self.system.users, f"/users/{email(chance.randrange(self.users))}/availability")
+        return Call("GET", self.system.users, f"/users/{email(rng.randrange(self.users))}/availability")
 
-    def replace_week(self, chance: random.Random) -> Call:
+    def replace_week(self, rng: random.Random) -> Call:
         """Replace a user's week."""
-        number = chance.randrange(self.users)
+        number = rng.randrange(self.users)
         body = json.dumps({"grid": grid(number)}).encode()
         return Call("PUT", self.system.users, f"/users/{email(number)}/availability", body)
 
-    def create(self, chance: random.Random) -> Call:
+    def create(self, rng: random.Random) -> Call:
         """Create a user. Each email is used once."""
         self.created += 1
-        body = {"email": f"new{self.users}-{self.created}@example.com", "name": "New", "timezone": chance.choice(ZONES)}
+        body = {"email": f"new{self.users}-{self.created}@example.com", "name": "New", "timezone": rng.choice(ZONES)}
         return Call("POST", self.system.users, "/users", json.dumps(body).encode())
 
-    def page(self, chance: random.Random) -> Call:
+    def page(self, rng: random.Random) -> Call:
         """List a hundred users."""
-        return Call("GET", self.system.users, f"/users?{urlencode({'limit': chance.choice([99, 100])})}")
+        return Call("GET", self.system.users, f"/users?{urlencode({'limit': rng.choice([99, 100])})}")
 
-    def look_up(self, chance: random.Random) -> Call:
+    def look_up(self, rng: random.Random) -> Call:
         """Look up the weeks of fifty users."""
-        query = urlencode([("email", one) for one in self.emails(chance, 50)])
+        query = urlencode([("email", address) for address in self.emails(rng, 50)])
         return Call("GET", self.system.users, f"/users/availability?{query}")
 
     def fetch_weeks(self, count: int) -> Make:
         """Query the weeks of a group, as availability-service does."""
 
-        def make(chance: random.Random) -> Call:
-            body = json.dumps({"emails": self.emails(chance, count), "encoding": "compact"}).encode()
+        def make(rng: random.Random) -> Call:
+            body = json.dumps({"emails": self.emails(rng, count), "encoding": "compact"}).encode()
             return Call("POST", self.system.users, "/users/availability/query", body)
 
         return make
 
-    def group(self, url: str, path: str, count: int, **more: object) -> Make:
-        """Ask about a group with GET, or with POST if it is too large for a query string."""
+    def group(self, url: str, path: str, count: int, **extra: object) -> Make:
+        """Query a group with GET, or with POST if it is too large for a query string."""
 
-        def make(chance: random.Random) -> Call:
-            people = self.emails(chance, count)
+        def make(rng: random.Random) -> Call:
+            people = self.emails(rng, count)
             if count <= 50:
-                query = urlencode([("attendees", one) for one in people] + list({**WINDOW, **more}.items()))
+                query = urlencode([("attendees", email) for email in people] + list({**WINDOW, **extra}.items()))
                 return Call("GET", url, f"{path}?{query}")
-            return Call("POST", url, path, json.dumps({"attendees": people, **WINDOW, **more}).encode())
+            return Call("POST", url, path, json.dumps({"attendees": people, **WINDOW, **extra}).encode())
 
         return make
 
     def common(self, count: int) -> Make:
-        """Ask when `count` people can meet."""
+        """Request the common time of `count` attendees."""
         return self.group(self.system.availability, "/availability/common", count)
 
     def heatmap(self, count: int) -> Make:
-        """Ask how many of `count` people are free in each hour."""
+        """Request the heat map of `count` attendees."""
         return self.group(self.system.availability, "/availability/heatmap", count)
 
-    def suggest(self, count: int, **more: object) -> Make:
-        """Ask for suggestions for `count` people."""
-        return self.group(self.system.suggestions, "/suggestions", count, **more)
+    def suggest(self, count: int, **extra: object) -> Make:
+        """Request suggestions for `count` users."""
+        return self.group(self.system.suggestions, "/suggestions", count, **extra)

@@ -1,4 +1,4 @@
-"""Sets the clock of a process apart from that of others. Python runs this as it starts, where PYTHONPATH leads here."""
+"""Shift the clock of a process. Python runs this at startup if this directory is on PYTHONPATH."""
 
 import os
 from datetime import UTC, datetime, timedelta

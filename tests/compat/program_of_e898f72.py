@@ -96,7 +96,7 @@ CALLS = [
         },
         {"emails": ["cyd@example.org", "dee@example.org"], "start": 31566180, "end": 31567620},
     ),
-    # Questions about a group.
+    # Queries about a group.
     Call(
         AVAILABILITY,
         f"GET /availability/common?attendees=cyd@example.org&{MONDAY}",

@@ -27,11 +27,11 @@ DETAILS = ("", "/availability", "/overrides", "/calendars", "/sharing")
 
 
 def load(name: str, client: redis.Redis) -> dict[str, Any]:
-    """Fill an empty Redis with a store. Return the answers of the release by path."""
+    """Fill an empty Redis with a store. Return the responses of the release by path."""
     for line in (FOLDER / f"{name}.redis").read_text().splitlines():
         client.execute_command(*map(_unquote, WORD.findall(line)))
-    answers: dict[str, Any] = json.loads((FOLDER / f"{name}.json").read_text())
-    return answers
+    responses: dict[str, Any] = json.loads((FOLDER / f"{name}.json").read_text())
+    return responses
 
 
 def record(name: str, client: redis.Redis, url: str) -> None:
@@ -43,10 +43,10 @@ def record(name: str, client: redis.Redis, url: str) -> None:
     paths += sorted(f"/events/{key.decode().rpartition(':')[2]}" for key in client.scan_iter("event:*"))
     lines = []
     for path in ("/users?limit=1000", *paths):
-        answer = requests.get(url + path, timeout=30)
-        if answer.ok:
-            # The grid says the same as the intervals, and the URL has the port of that day.
-            members = {member: value for member, value in answer.json().items() if member not in ("grid", "url")}
+        response = requests.get(url + path, timeout=30)
+        if response.ok:
+            # The grid repeats the intervals, and the URL has the port of that day.
+            members = {member: value for member, value in response.json().items() if member not in ("grid", "url")}
             lines.append(f"{json.dumps(path)}: {json.dumps(members, ensure_ascii=False)}")
     (FOLDER / f"{name}.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
 

@@ -29,7 +29,7 @@ def program(request: pytest.FixtureRequest) -> ModuleType:
 
 @pytest.fixture(scope="module")
 def broken_requests(system: System, program: ModuleType) -> list[str]:
-    """Send the requests of the program. Return what differs from the answers of the release."""
+    """Send the requests of the program. Return what differs from the responses of the release."""
     return [f"{call.request}: {difference}" for call in program.CALLS for difference in send(call, system.urls)]
 
 

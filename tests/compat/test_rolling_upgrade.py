@@ -1,4 +1,4 @@
-"""Replacing one service after the other, while people use the system, fails no request and loses nothing.
+"""Replacing one service after the other, under load, fails no request and loses nothing.
 
 The older version comes from the history of the repository. In a shallow clone, which does not have it, this version
 replaces itself: that shows that the steps work.
@@ -29,7 +29,7 @@ pytestmark = [
 
 SERVICES = ("user-service", "availability-service", "suggestion-service")
 ANN, BOB = factories.email("ann"), factories.email("bob")
-QUESTION = {"attendees": [ANN, BOB], "start": "2030-01-07", "timezone": "Europe/Berlin"}
+QUERY = {"attendees": [ANN, BOB], "start": "2030-01-07", "timezone": "Europe/Berlin"}
 CONFIGURATION = """
 defaults
     mode http
@@ -70,11 +70,13 @@ class Balancer(Server):
 
 
 class Replica(Service):
-    """A service of any version, whose neighbors are behind the balancer."""
+    """A service of any version, with its dependencies behind the balancer."""
 
     def __init__(self, name: str, port: int, source: Path, balancer: Balancer, redis: Redis) -> None:
-        neighbors = {f"{each.replace('-', '_').upper()}_URL": balancer.url(each) for each in SERVICES}
-        super().__init__(name, port, REDIS_URL=redis.url, WEB_CONCURRENCY="1", LOG_LEVEL="INFO", **neighbors)
+        service_urls = {
+            f"{service_name.replace('-', '_').upper()}_URL": balancer.url(service_name) for service_name in SERVICES
+        }
+        super().__init__(name, port, REDIS_URL=redis.url, WEB_CONCURRENCY="1", LOG_LEVEL="INFO", **service_urls)
         self.source = source
         # Each version has its own configuration of gunicorn.
         self.command = [part.replace(str(ROOT / "compose"), str(source / "compose")) for part in self.command]
@@ -91,10 +93,10 @@ def source(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
     """The files of the older version."""
     archive = tmp_path / "source.tar"
     with archive.open("wb") as file:
-        found = subprocess.run(
+        result = subprocess.run(
             ["git", "archive", request.param], cwd=ROOT, stdout=file, stderr=subprocess.DEVNULL, check=False
         )
-    if found.returncode:
+    if result.returncode:
         return ROOT
     folder = tmp_path / "source"
     shutil.unpack_archive(archive, folder)
@@ -105,8 +107,8 @@ def read_user(connection: HTTPConnection, name: str) -> None:
     connection.request("GET", f"/users/{ANN}")
 
 
-def ask(path: str, connection: HTTPConnection, name: str) -> None:
-    connection.request("POST", path, json.dumps(QUESTION), {"Content-Type": "application/json"})
+def send_request(path: str, connection: HTTPConnection, name: str) -> None:
+    connection.request("POST", path, json.dumps(QUERY), {"Content-Type": "application/json"})
 
 
 def test_an_upgrade_under_load_fails_no_request_and_loses_no_user(source: Path, tmp_path: Path) -> None:
@@ -124,37 +126,38 @@ def test_an_upgrade_under_load_fails_no_request_and_loses_no_user(source: Path, 
         clients = [
             Clients(users, create_user),
             Clients(users, read_user),
-            Clients(availability, partial(ask, "/availability/common")),
-            Clients(suggestions, partial(ask, "/suggestions")),
+            Clients(availability, partial(send_request, "/availability/common")),
+            Clients(suggestions, partial(send_request, "/suggestions")),
         ]
         with ExitStack() as load:
-            for each in clients:
-                load.enter_context(each.running(2))
+            for client in clients:
+                load.enter_context(client.running(2))
             for name in SERVICES:  # each service only calls the ones before it
                 new = running.enter_context(Replica(name, balancer.replicas[name][1], ROOT, balancer, redis))
-                eventually(partial(has_answered, new), "a request to the new replica")
+                eventually(partial(have_responded, new), "a request to the new replica")
                 assert old[name].stop(signal.SIGTERM) == 0
                 wait_for_more(clients)
 
-        assert [each.cut_off + each.refused for each in clients] == [[]] * len(clients)
-        emails = {factories.email(name) for name in clients[0].done}
+        assert [client.cut_off + client.error_bodies for client in clients] == [[]] * len(clients)
+        emails = {factories.email(name) for name in clients[0].acknowledged}
         stored = run("user_service", "export_users", REDIS_URL=redis.url).out.splitlines()
         assert emails <= {json.loads(line)["email"] for line in stored}
 
 
-def has_answered(replica: Replica) -> bool:
+def have_responded(replica: Replica) -> bool:
     return " 200 " in replica.log or " 201 " in replica.log
 
 
 def wait_for_more(clients: Sequence[Clients]) -> None:
-    before = [len(each.done) for each in clients]
+    before = [len(client.acknowledged) for client in clients]
     eventually(
-        lambda: all(len(each.done) > count + 20 for each, count in zip(clients, before, strict=True)), "more answers"
+        lambda: all(len(client.acknowledged) > count + 20 for client, count in zip(clients, before, strict=True)),
+        "more answers",
     )
 
 
 @pytest.mark.parametrize("source", ["ea1a8339"], indirect=True)
-def test_release_before_keeps_people_busy_with_a_booked_series(source: Path, tmp_path: Path) -> None:
+def test_previous_release_keeps_the_reservations_of_a_booked_series(source: Path, tmp_path: Path) -> None:
     if source == ROOT:
         pytest.skip("this is a shallow clone")
     balancer = Balancer(tmp_path)
@@ -165,9 +168,9 @@ def test_release_before_keeps_people_busy_with_a_booked_series(source: Path, tmp
         old = running.enter_context(Replica("user-service", ports[1], source, balancer, redis))
         factories.create_user(new.url, "ann", *factories.ALWAYS)
 
-        def book(service: Replica, name: str, day: str, hour: int, **more: str) -> int:
+        def book(service: Replica, name: str, day: str, hour: int, **extra: str) -> int:
             time = {"start": f"2030-01-{day}T{hour:02}:00:00Z", "end": f"2030-01-{day}T{hour + 1:02}:00:00Z"}
-            body = {"title": "Meeting", "attendees": [ANN], **time, **more}
+            body = {"title": "Meeting", "attendees": [ANN], **time, **extra}
             return requests.put(f"{service.url}/bookings/{name}", json=body, timeout=30).status_code
 
         assert book(new, "seminar", "07", 10, repeat="weekly", until="2030-01-28") == 201
@@ -176,5 +179,5 @@ def test_release_before_keeps_people_busy_with_a_booked_series(source: Path, tmp
         shown = requests.get(f"{old.url}/bookings/seminar", timeout=30).json()
         assert shown["start"] == "2030-01-07T10:00:00Z"
         busy = requests.get(f"{new.url}/users/{ANN}/busy?start=2030-01-01&end=2030-02-01", timeout=30).json()["busy"]
-        assert [each["start"][8:13] for each in busy] == ["07T10", "14T10", "14T12", "21T10", "28T10"]
+        assert [interval["start"][8:13] for interval in busy] == ["07T10", "14T10", "14T12", "21T10", "28T10"]
         assert book(new, "other", "14", 12) == 200

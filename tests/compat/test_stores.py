@@ -32,13 +32,13 @@ def correct(value: Any) -> Any:
     return CORRECTED.get(value, value) if isinstance(value, str) else value
 
 
-def find_differences(answers: dict[str, Any], url: str) -> dict[str, list[str]]:
+def find_differences(expected: dict[str, Any], url: str) -> dict[str, list[str]]:
     """Return the differences from the responses of the release, by path."""
-    found = {path: requests.get(url + path, timeout=30).json() for path in answers}
-    for path in found:
+    actual = {path: requests.get(url + path, timeout=30).json() for path in expected}
+    for path in actual:
         if path.startswith("/users?"):
-            answers[path]["results"].sort(key=lambda user: str(user["email"]))
-    compared = {path: list(compare(answers[path], found[path])) for path in found if AMBIGUOUS not in path}
+            expected[path]["results"].sort(key=lambda user: str(user["email"]))
+    compared = {path: list(compare(expected[path], actual[path])) for path in actual if AMBIGUOUS not in path}
     return {path: differences for path, differences in compared.items() if differences}
 
 
@@ -48,12 +48,12 @@ def find_differences(answers: dict[str, Any], url: str) -> dict[str, list[str]]:
 def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_path: Path) -> None:
     with Redis(tmp_path) as redis:
         with redis.client() as client:
-            answers = correct(stores.load(name, client))
+            responses = correct(stores.load(name, client))
         with Service("user-service", REDIS_URL=redis.url) as service:
-            assert find_differences(answers, service.url) == {}
+            assert find_differences(responses, service.url) == {}
             migrated = run("user_service", "migrate_store", REDIS_URL=redis.url)
             assert migrated.code == 0, migrated.err
-            assert find_differences(answers, service.url) == {}
+            assert find_differences(responses, service.url) == {}
         with redis.client() as client:
             assert [key for key in client.scan_iter() if b"{" not in key and not key.startswith(b"token:")] == [
                 b"normal-emails"
@@ -72,7 +72,7 @@ def test_tokens_of_a_release_are_still_listed(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_people_of_a_release_are_free_again_without_their_event(tmp_path: Path) -> None:
+def test_deleting_an_event_of_a_release_frees_its_users(tmp_path: Path) -> None:
     event, key = "w6157b98t80bqwxj", "1qk33b4nv51ngj93y724mf0s"
     with Redis(tmp_path) as redis:
         with redis.client() as client:

@@ -1,1 +1,1 @@
-"""W2Meet beside the real programs of others: calendar and mail servers, login providers, and proxies."""
+"""W2Meet with real third-party software: calendar and mail servers, login providers, and proxies."""

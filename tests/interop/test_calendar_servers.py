@@ -41,9 +41,9 @@ def at(day: int, clock: str, zone: ZoneInfo = BERLIN) -> datetime:
     return datetime.combine(MONDAY + timedelta(days=day), time.fromisoformat(clock), zone)
 
 
-def write(name: str, moment: datetime) -> str:
+def write(name: str, instant: datetime) -> str:
     """Return a property with a local time."""
-    return f"{name};TZID={moment.tzinfo}:{moment:%Y%m%dT%H%M%S}"
+    return f"{name};TZID={instant.tzinfo}:{instant:%Y%m%dT%H%M%S}"
 
 
 def lasts(start: datetime, minutes: int = 60) -> tuple[str, str]:
@@ -59,8 +59,8 @@ def hour(day: int, clock: str, zone: ZoneInfo = BERLIN, minutes: int = 60) -> tu
     return at(day, clock, zone), at(day, clock, zone) + timedelta(minutes=minutes)
 
 
-def invited(answer: str) -> tuple[str, str]:
-    return "ORGANIZER:mailto:boss@example.net", f"ATTENDEE;PARTSTAT={answer}:{ME}"
+def invited(response: str) -> tuple[str, str]:
+    return "ORGANIZER:mailto:boss@example.net", f"ATTENDEE;PARTSTAT={response}:{ME}"
 
 
 class Case(NamedTuple):
@@ -117,19 +117,22 @@ class Ann:
     def __init__(self, url: str) -> None:
         self.url = f"{url}/users/{factories.create_user(url, 'ann', timezone='Europe/Berlin')}"
 
-    def connect(self, server: CalDAVServer, **more: Any) -> None:
+    def connect(self, server: CalDAVServer, **extra: Any) -> None:
         account = {"kind": "caldav", "url": server.url + server.address, "username": USERNAME, "password": PASSWORD}
-        added = requests.put(f"{self.url}/calendars/home", json=account | more, timeout=30)
+        added = requests.put(f"{self.url}/calendars/home", json=account | extra, timeout=30)
         assert added.status_code == 202, added.text
 
     def read(self) -> set[tuple[datetime, datetime]]:
         """Read the account now, again if there was no time for all of it, and return the busy time of two weeks."""
         eventually(self._read_once, "a reading of all calendars", 5 * TIMEOUT_SECONDS)
         window = {"start": f"{MONDAY}", "end": f"{MONDAY + timedelta(days=14)}"}
-        found = requests.get(f"{self.url}/busy", params=window, timeout=30).json()
-        [calendar] = found["calendars"]
+        body = requests.get(f"{self.url}/busy", params=window, timeout=30).json()
+        [calendar] = body["calendars"]
         assert (calendar["state"], calendar["missing"], calendar["unread_events"]) == ("ok", [], 0), calendar
-        return {(datetime.fromisoformat(each["start"]), datetime.fromisoformat(each["end"])) for each in found["busy"]}
+        return {
+            (datetime.fromisoformat(interval["start"]), datetime.fromisoformat(interval["end"]))
+            for interval in body["busy"]
+        }
 
     def _read_once(self) -> bool:
         """Read the account, and return whether no server or process was too slow for that."""
@@ -143,7 +146,7 @@ class Ann:
             return str(calendar["next_read"]) > now
 
         eventually(is_read, "a reading", pause_seconds=0.2)
-        reasons = {calendar["reason"], *(each["reason"] for each in calendar["missing"])}
+        reasons = {calendar["reason"], *(failure["reason"] for failure in calendar["missing"])}
         passing = ("in time", "took longer", "cannot be reached")
         return not any(words in reason for words in passing for reason in reasons)
 
@@ -160,9 +163,9 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
 
 @pytest.fixture
 def ann(service: Service) -> Iterator[Ann]:
-    found = Ann(service.url)
-    yield found
-    requests.delete(found.url, timeout=30).raise_for_status()
+    user = Ann(service.url)
+    yield user
+    requests.delete(user.url, timeout=30).raise_for_status()
 
 
 @pytest.fixture(params=[Radicale, Xandikos, OldXandikos, SOGo, DAViCal, Cyrus, SabreDAV])

@@ -1,4 +1,4 @@
-"""People log in at real OpenID providers, oidc-provider and Gitea, and programs use their tokens."""
+"""Users log in at real OpenID providers, oidc-provider and Gitea, and programs use their tokens."""
 
 import re
 import subprocess
@@ -38,7 +38,7 @@ def browser() -> Iterator[Browser]:
 
 @pytest.fixture
 def open_page(browser: Browser) -> Iterator[Open]:
-    """Return a function that opens a URL on a device of its own."""
+    """Return a function that opens a URL in a new browser context."""
     devices = []
 
     def open_page(address: str) -> Page:
@@ -54,17 +54,17 @@ def open_page(browser: Browser) -> Iterator[Open]:
 
 
 def serve(port: int, **env: str) -> Service:
-    """Return a user-service that people log in to at a provider."""
+    """Return a user-service that users log in to at a provider."""
     return Service("user-service", port, ACCESS="token", WEB_CONCURRENCY="1", **env)
 
 
-def who_is(page: Page) -> str:
+def get_logged_in_email(page: Page) -> str:
     """Return the email of the person who is logged in."""
     expect(page).to_have_url(re.compile("/start$"))
     return str(page.evaluate("fetch('/me').then(answer => answer.json())")["email"])
 
 
-def ask_who(service: Service, token: str) -> requests.Response:
+def fetch_token_identity(service: Service, token: str) -> requests.Response:
     """Send an access token of the provider."""
     return requests.get(f"{service.url}/me", headers={authentication.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
 
@@ -108,29 +108,29 @@ def log_in(page: Page, email: str, account: str = "", button: str = "Log in") ->
 def test_an_account_stays_the_same_person_and_another_needs_permission(service: Service, open_page: Open) -> None:
     store(ANN)
     login = f"{service.url}/login"
-    assert who_is(log_in(open_page(login), ANN, "1")) == ANN
-    assert who_is(log_in(open_page(login), NEW, "1")) == ANN
+    assert get_logged_in_email(log_in(open_page(login), ANN, "1")) == ANN
+    assert get_logged_in_email(log_in(open_page(login), NEW, "1")) == ANN
 
-    refused = log_in(open_page(login), ANN, "2").get_by_role("alert")
-    expect(refused).to_contain_text(f"{ANN} belongs to another account")
-    command = re.search(r"allow_account (\S+) (\S+)$", refused.inner_text())
+    rejected = log_in(open_page(login), ANN, "2").get_by_role("alert")
+    expect(rejected).to_contain_text(f"{ANN} belongs to another account")
+    command = re.search(r"allow_account (\S+) (\S+)$", rejected.inner_text())
     assert command
     assert commands.run("user_service", *command[0].split()).code == 0
 
-    assert who_is(log_in(open_page(login), ANN, "2")) == ANN
+    assert get_logged_in_email(log_in(open_page(login), ANN, "2")) == ANN
 
 
 @needs_node
-def test_the_next_visitor_of_a_device_is_asked_for_a_password(
+def test_the_next_visitor_of_a_device_must_enter_a_password(
     service: Service, provider: RealProvider, open_page: Open
 ) -> None:
     page = log_in(open_page(f"{service.url}/login"), "first@example.org")
-    assert who_is(page) == "first@example.org"
+    assert get_logged_in_email(page) == "first@example.org"
     page.goto(f"{service.url}/login")
     page.get_by_role("button", name="Log out").click()
     expect(page.get_by_text("You’re logged out here, but maybe not at")).to_be_visible()
 
-    assert who_is(log_in(page, "second@example.org")) == "second@example.org"
+    assert get_logged_in_email(log_in(page, "second@example.org")) == "second@example.org"
 
     page.goto(f"{service.url}/login")
     page.get_by_role("button", name="Log out").click()
@@ -141,7 +141,7 @@ def test_the_next_visitor_of_a_device_is_asked_for_a_password(
 
 
 @needs_node
-def test_each_refusal_says_what_helps(service: Service, open_page: Open) -> None:
+def test_each_login_error_names_the_remedy(service: Service, open_page: Open) -> None:
     page = log_in(open_page(f"{service.url}/login"), "unverified@example.org")
     expect(page.get_by_role("alert")).to_contain_text("Verify it there and log in again.")
 
@@ -155,25 +155,25 @@ def test_tokens_work_without_the_provider_and_with_new_keys_under_old_ids(
 ) -> None:
     tokens = [provider.fetch_client_token(algorithm) for algorithm in ("RS256", "ES256", "EdDSA")]
     for token in tokens:
-        assert ask_who(service, token).json() == {
+        assert fetch_token_identity(service, token).json() == {
             "email": None, "name": None, "is_stored": False, "scopes": ["freebusy:read"],
         }  # fmt: skip
-    assert ask_who(service, provider.fetch_user_token(EVE)).json()["email"] == EVE
+    assert fetch_token_identity(service, provider.fetch_user_token(EVE)).json()["email"] == EVE
     provider.freeze()
     try:
-        assert ask_who(service, tokens[0]).status_code == 200
+        assert fetch_token_identity(service, tokens[0]).status_code == 200
     finally:
         provider.thaw()
 
     provider.restart()
 
-    assert who_is(log_in(open_page(f"{service.url}/login"), EVE)) == EVE
-    assert ask_who(service, provider.fetch_client_token()).status_code == 200
-    assert [ask_who(service, token).status_code for token in tokens] == [401] * 3
+    assert get_logged_in_email(log_in(open_page(f"{service.url}/login"), EVE)) == EVE
+    assert fetch_token_identity(service, provider.fetch_client_token()).status_code == 200
+    assert [fetch_token_identity(service, token).status_code for token in tokens] == [401] * 3
 
 
 @needs_node
-def test_a_wrong_issuer_is_no_fault_of_the_provider(provider: RealProvider, open_page: Open) -> None:
+def test_a_wrong_issuer_is_not_reported_as_a_provider_failure(provider: RealProvider, open_page: Open) -> None:
     with serve(free_port(), OIDC_ISSUER=f"{provider.issuer}/", OIDC_CLIENT_ID=provider.client_id) as service:
         page = open_page(f"{service.url}/login")
         page.get_by_role("link", name="Log in at").click()
@@ -185,7 +185,7 @@ def test_a_wrong_issuer_is_no_fault_of_the_provider(provider: RealProvider, open
 
 
 class Gitea(Server):
-    """Gitea as it is installed: people can sign up with any email, which it calls verified."""
+    """Gitea as it is installed: anyone can sign up with any email, which it calls verified."""
 
     def __init__(self, program: str, folder: Path) -> None:
         port = free_port()
@@ -210,7 +210,7 @@ class Gitea(Server):
         super().__init__([*self.program, "web"])
 
     def ready(self) -> bool:
-        """Return whether it answers."""
+        """Return whether it responds."""
         try:
             return requests.get(f"{self.issuer}/api/healthz", timeout=30).ok
         except requests.RequestException:
@@ -221,17 +221,17 @@ class Gitea(Server):
         command = [*self.program, "admin", "user", "create", "--admin", *named, "--must-change-password=false"]
         subprocess.run(command, check=True, capture_output=True, timeout=60)
 
-    def ask(self, method: str, path: str, **body: Any) -> Any:
+    def request(self, method: str, path: str, **body: Any) -> Any:
         """Call its API as the administrator."""
-        answer = requests.request(
+        response = requests.request(
             method, f"{self.issuer}/api/v1/{path}", json=body, auth=("root", PASSWORD), timeout=60
         )
-        assert answer.ok, answer.text
-        return answer.json() if answer.content else None
+        assert response.ok, response.text
+        return response.json() if response.content else None
 
     def add(self, name: str, email: str) -> None:
-        """Do what people can do there themselves."""
-        self.ask("POST", "admin/users", username=name, email=email, password=PASSWORD, must_change_password=False)
+        """Create what a Gitea user could create."""
+        self.request("POST", "admin/users", username=name, email=email, password=PASSWORD, must_change_password=False)
 
 
 @pytest.fixture(scope="module")
@@ -254,21 +254,23 @@ def log_in_at_gitea(page: Page, name: str) -> Page:
     return page
 
 
-def test_an_email_that_nobody_verified_does_not_lead_to_its_user(gitea: Gitea, open_page: Open) -> None:
+def test_an_unverified_email_does_not_log_in_as_its_user(gitea: Gitea, open_page: Open) -> None:
     port = free_port()
     uri = f"http://{HOST}:{port}/login/callback"
-    client = gitea.ask("POST", "user/applications/oauth2", name="W2Meet", redirect_uris=[uri], confidential_client=True)
+    client = gitea.request(
+        "POST", "user/applications/oauth2", name="W2Meet", redirect_uris=[uri], confidential_client=True
+    )
     env = {"OIDC_ISSUER": gitea.issuer, "OIDC_CLIENT_ID": client["client_id"]}
     store(BOSS)
     gitea.add("boss", BOSS)
     with serve(port, OIDC_CLIENT_SECRET=client["client_secret"], **env) as service:
         page = log_in_at_gitea(open_page(f"{service.url}/login"), "boss")
-        assert who_is(page) == BOSS
+        assert get_logged_in_email(page) == BOSS
         page.goto(f"{service.url}/login")
         page.get_by_role("button", name="Log out").click()
         expect(page.get_by_text("If others use this device, log out there, too.")).to_be_visible()
 
-        gitea.ask("DELETE", "admin/users/boss")
+        gitea.request("DELETE", "admin/users/boss")
         gitea.add("bob", BOSS)
         page = log_in_at_gitea(open_page(f"{service.url}/login"), "bob")
 

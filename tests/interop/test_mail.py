@@ -32,12 +32,12 @@ from tests.support.threads import run_in_threads
 pytestmark = pytest.mark.outside
 
 CLIENTS, BOOKINGS, ROUNDS = 10, 12, 4
-PEOPLE = [email(name) for name in ("ann", "ben", "cyd", "dee", "eva")]  # only Ann is a user
+EMAILS = [email(name) for name in ("ann", "ben", "cyd", "dee", "eva")]  # only Ann is a user
 SENT_SECONDS = 600  # the lease of a killed process, and the pause after several failed attempts
 
 
 class Reader(Server):
-    """The calendar reader, which sends mail."""
+    """The worker, which sends mail."""
 
     def ready(self) -> bool:
         return True
@@ -51,19 +51,19 @@ class Office(Service):
         self.settings = {
             "REDIS_URL": redis.url,
             "MAIL_URL": f"smtp://{USERNAME}:{quote(PASSWORD, safe='')}@{HOST}:{exim.port}",
-            # Not the domain of PEOPLE: a Message-ID has this one after hexadecimal digits, which may be "dee".
+            # Not the domain of EMAILS: a Message-ID has this one after hexadecimal digits, which may be "dee".
             "MAIL_FROM": "W2Meet <meetings@example.com>",
             "REQUESTS_CA_BUNDLE": str(exim.authority),
         }
         super().__init__("user-service", **self.settings)
 
-    def book(self, name: str, hour: int, *invite: str, **more: Any) -> None:
+    def book(self, name: str, hour: int, *invite: str, **extra: Any) -> None:
         times = {"start": f"2030-01-07T{hour:02}:00:00Z", "end": f"2030-01-07T{hour + 1:02}:00:00Z"}
-        body = {"title": name, "attendees": [PEOPLE[0]], "invite": invite, "if_free": False, **times, **more}
+        body = {"title": name, "attendees": [EMAILS[0]], "invite": invite, "if_free": False, **times, **extra}
         requests.put(f"{self.url}/bookings/{name}", json=body, timeout=60).raise_for_status()
 
     def wait_for_mail(self) -> None:
-        """Wait until everyone knows everything, as operators see it."""
+        """Wait until the metric reports no pending notifications."""
         eventually(
             lambda: "\nw2meet_mail_waiting 0.0\n" in requests.get(f"{self.url}/metrics", timeout=60).text,
             "the last mail",
@@ -86,7 +86,7 @@ def office(tmp_path: Path, program: Callable[[str], str]) -> Iterator[Office]:
 def test_calendars_add_move_and_cancel_a_meeting(office: Office, tmp_path: Path, program: Callable[[str], str]) -> None:
     with Reader(command("user_service", "read_calendars"), office.settings):
         for hour in (9, 11):
-            office.book("Interview", hour, PEOPLE[0])
+            office.book("Interview", hour, EMAILS[0])
             office.wait_for_mail()
         requests.delete(f"{office.url}/bookings/Interview", timeout=60).raise_for_status()
         eventually(lambda: len(office.exim.mails) == 3, "three mails")
@@ -106,13 +106,13 @@ def test_calendars_add_move_and_cancel_a_meeting(office: Office, tmp_path: Path,
 
 
 def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) -> None:
-    """The clocks change in March. Everyone meets at ten by their own clock. The mail leaves by the other port."""
+    """DST begins in March. Everyone meets at ten, local time. Email is sent through the other port."""
     office.settings["MAIL_URL"] = f"smtps{office.settings['MAIL_URL'][4:]}".replace(
         str(office.exim.port), str(office.exim.tls_port)
     )
     weekly = {"timezone": "Europe/Berlin", "repeat": "weekly", "until": "2030-04-08", "skipped": ["2030-01-14"]}
     with Reader(command("user_service", "read_calendars"), office.settings):
-        office.book("Seminar", 9, PEOPLE[1], **weekly)
+        office.book("Seminar", 9, EMAILS[1], **weekly)
         eventually(lambda: office.exim.mails, "a mail")
     [mail] = office.exim.mails
     text = mail.get_body(("plain",)).get_content()
@@ -127,7 +127,7 @@ def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) ->
 def test_password_is_not_sent_to_a_server_with_a_foreign_certificate(office: Office) -> None:
     del office.settings["REQUESTS_CA_BUNDLE"]
     with Reader(command("user_service", "read_calendars"), office.settings) as reader:
-        office.book("Interview", 9, PEOPLE[0])
+        office.book("Interview", 9, EMAILS[0])
         eventually(lambda: "mail failed: [SSL: CERTIFICATE_VERIFY_FAILED]" in reader.log, "the reason")
     assert office.exim.mails == []
 
@@ -144,51 +144,51 @@ def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server
     over, titles = Flag(), [f"Meeting{number}" for number in range(BOOKINGS)]
 
     def use(number: int) -> None:
-        chance = random.Random(number)
+        rng = random.Random(number)
         while not over.is_set():
-            title = chance.choice(titles)
-            if chance.random() < 0.2:
+            title = rng.choice(titles)
+            if rng.random() < 0.2:
                 requests.delete(f"{office.url}/bookings/{title}", timeout=60)
             else:
-                office.book(title, chance.randrange(3), *chance.sample(PEOPLE, 3), place=chance.choice(["A", "B"]))
-            time.sleep(chance.random())
+                office.book(title, rng.randrange(3), *rng.sample(EMAILS, 3), place=rng.choice(["A", "B"]))
+            time.sleep(rng.random())
 
     readers = [Reader(command("user_service", "read_calendars"), office.settings) for _ in range(2)]
-    chance, kills = random.Random(1), 0
+    rng, kills = random.Random(1), 0
     with readers[0], readers[1]:
         with run_in_threads([partial(use, number) for number in range(CLIENTS)], over):
             for _ in range(ROUNDS):
                 for reader in readers:
-                    time.sleep(2 + 3 * chance.random())
+                    time.sleep(2 + 3 * rng.random())
                     reader.stop(signal.SIGKILL)
                     reader.start()
                     kills += 1
                 office.exim.stop(signal.SIGKILL)
                 time.sleep(3)
                 office.exim.start().wait_until_ready()
-                kills += len(readers)  # each may have been sending a mail
+                kills += len(readers)  # each may have been sending an email
         office.wait_for_mail()
         eventually(lambda: not [*Path(office.exim.folder, "spool/input").glob("*-H")], "delivery", SENT_SECONDS)
         log = "".join(reader.log for reader in readers) + office.log
     mails = office.exim.mails
-    # Exim itself may deliver a mail twice after it died. Then both have the same Received header.
+    # Exim itself may deliver an email twice after it died. Then both have the same Received header.
     copies = len({mail["Received"] for mail in mails}) - len({mail["Message-ID"] for mail in mails})
     received = defaultdict(list)
     for mail in mails:
-        assert {each for each in PEOPLE if each in mail.as_string() + read_invitation(mail)} == {mail["To"]}
+        assert {email for email in EMAILS if email in mail.as_string() + read_invitation(mail)} == {mail["To"]}
         received[str(mail["To"])].append(read_invitation(mail))
     # Exim may deliver what waited in any order. Mail programs skip an outdated invitation (RFC 5546, section 2.1.5).
-    files = [sorted(received[each], key=find_sequence) for each in PEOPLE]
+    files = [sorted(received[email], key=find_sequence) for email in EMAILS]
     calendars = open_with_evolution(tmp_path / "evolution", files)
 
-    wanted = defaultdict(set)
+    expected = defaultdict(set)
     for title in titles:
-        found = requests.get(f"{office.url}/bookings/{title}", timeout=60).json()
-        for each in found.get("invite", []):
-            wanted[each].add((title, found["start"], found["place"]))
-    for each, entries in zip(PEOPLE, calendars, strict=True):
+        body = requests.get(f"{office.url}/bookings/{title}", timeout=60).json()
+        for address in body.get("invite", []):
+            expected[address].add((title, body["start"], body["place"]))
+    for address, entries in zip(EMAILS, calendars, strict=True):
         events = [Calendar.from_ical(entry) for entry in entries]
         shown = [(str(e["SUMMARY"]), f"{e['DTSTART'].dt:%Y-%m-%dT%H:%M:%SZ}", str(e["LOCATION"])) for e in events]
-        assert sorted(shown) == sorted(wanted[each])
+        assert sorted(shown) == sorted(expected[address])
     assert copies <= kills, "a mail may only come twice if its sender or the server died"
-    assert not [each for each in PEOPLE if each in log]
+    assert not [email for email in EMAILS if email in log]

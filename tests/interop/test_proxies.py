@@ -64,7 +64,7 @@ AROUND = {
 
 
 def week_from(begin: str) -> dict[str, object]:
-    """Return the body that makes somebody free each day from this time."""
+    """Return the body that makes a user free each day from this time."""
     days = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
     return {"intervals": [{"day": day, "start": begin, "end": "17:00"} for day in days]}
 
@@ -89,15 +89,15 @@ class Proxy(Server):
         self.browser = requests.Session()
         self.browser.headers["Host"] = NAME
 
-    def ask(self, method: str, path: str, **more: object) -> requests.Response:
-        """Send a request, and follow no redirect: nobody is at the address of the manual."""
+    def request(self, method: str, path: str, **extra: object) -> requests.Response:
+        """Send a request, and follow no redirect: no server runs at the manual's example address."""
         options = {"verify": self.certificate, "allow_redirects": False, "timeout": 60}
-        return self.browser.request(method, self.url + path, **options, **more)
+        return self.browser.request(method, self.url + path, **options, **extra)
 
     def ready(self) -> bool:
         """Return whether it forwards requests."""
         try:
-            return self.ask("GET", "/health").ok
+            return self.request("GET", "/health").ok
         except requests.ConnectionError:
             return False
 
@@ -122,42 +122,42 @@ def proxy(
 ) -> Iterator[Proxy]:
     with Proxy(program(request.param), tmp_path_factory.mktemp("proxy"), gateway.url) as running:
         for email in (ANN, BOB):
-            running.ask("POST", "/users", json={"email": email, "name": email[:3], "timezone": "Europe/Berlin"})
-            assert running.ask("PUT", f"/users/{email}/availability", json=week_from("08:00")).status_code == 200
+            running.request("POST", "/users", json={"email": email, "name": email[:3], "timezone": "Europe/Berlin"})
+            assert running.request("PUT", f"/users/{email}/availability", json=week_from("08:00")).status_code == 200
         yield running
 
 
 def test_a_group_finds_a_time(proxy: Proxy) -> None:
-    question = {"start": str(DAY), "attendees": f"{ANN},{BOB}"}
+    query = {"start": str(DAY), "attendees": f"{ANN},{BOB}"}
 
-    assert len(proxy.ask("GET", "/suggestions", params=question).json()["suggestions"]) == 1
-    page = proxy.ask("GET", "/find", params=question, headers={"Accept": BROWSER})
+    assert len(proxy.request("GET", "/suggestions", params=query).json()["suggestions"]) == 1
+    page = proxy.request("GET", "/find", params=query, headers={"Accept": BROWSER})
     assert (page.status_code, page.headers["Content-Type"]) == (200, "text/html; charset=utf-8")
 
 
 def test_a_form_is_accepted_and_leads_to_a_page_of_the_same_site(proxy: Proxy) -> None:
     headers = {"Accept": BROWSER, "Origin": f"https://{NAME}", "Referer": f"https://{NAME}/event/new"}
-    form = FormReader(proxy.ask("GET", "/event/new", headers=headers).text).fields
+    form = FormReader(proxy.request("GET", "/event/new", headers=headers).text).fields
     cookies = {"Cookie": "; ".join(f"{cookie.name}={cookie.value}" for cookie in proxy.browser.cookies)}
 
     form |= {"title": ["Lunch"], "kind": ["dates"], "dates": [str(DAY)], "timezone": ["Europe/Berlin"]}
-    created = proxy.ask("POST", "/event/new", data=form, headers=headers | cookies)
+    created = proxy.request("POST", "/event/new", data=form, headers=headers | cookies)
 
     assert created.status_code == 302, created.text
-    page = proxy.ask("GET", urlsplit(created.headers["Location"]).path, headers=headers)
+    page = proxy.request("GET", urlsplit(created.headers["Location"]).path, headers=headers)
     assert f"https://{NAME}/event/" in page.text
 
 
 def test_a_change_needs_the_current_version_and_no_older_one(proxy: Proxy) -> None:
     """The proxies change an `ETag` when they compress."""
-    read = proxy.ask("GET", f"/users/{ANN}/availability")
+    read = proxy.request("GET", f"/users/{ANN}/availability")
     tag = read.headers["ETag"]
     assert read.headers["Content-Encoding"] == "gzip"
     assert tag.startswith("W/") or tag.endswith('-gzip"')
-    assert proxy.ask("GET", f"/users/{ANN}/availability", headers={"If-None-Match": tag}).status_code == 304
+    assert proxy.request("GET", f"/users/{ANN}/availability", headers={"If-None-Match": tag}).status_code == 304
 
     first, second = (
-        proxy.ask("PUT", f"/users/{ANN}/availability", json=week_from(begin), headers={"If-Match": tag})
+        proxy.request("PUT", f"/users/{ANN}/availability", json=week_from(begin), headers={"If-Match": tag})
         for begin in ("09:00", "10:00")
     )
 
@@ -169,8 +169,10 @@ def test_the_largest_requests_reach_the_service(proxy: Proxy) -> None:
     event = "BEGIN:VEVENT\r\nUID:{}\r\nDTSTART:20300107T100000Z\r\nDTEND:20300107T110000Z\r\nEND:VEVENT\r\n"
     events = "".join(event.format(f"{number}-{'x' * 500}") for number in range(5_000))
     calendar = f"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//test//EN\r\n{events}END:VCALENDAR\r\n"
-    stored = proxy.ask("PUT", f"/users/{ANN}/calendars/work", data=calendar, headers={"Content-Type": "text/calendar"})
+    stored = proxy.request(
+        "PUT", f"/users/{ANN}/calendars/work", data=calendar, headers={"Content-Type": "text/calendar"}
+    )
     assert stored.status_code == 202, stored.text
 
-    assert_problem(proxy.ask("GET", f"/suggestions?attendees={'x' * 64_000}"), 400)
-    assert proxy.ask("GET", f"/users/{ANN}", headers={"Authorization": f"Bearer {'x' * 18_000}"}).status_code == 200
+    assert_problem(proxy.request("GET", f"/suggestions?attendees={'x' * 64_000}"), 400)
+    assert proxy.request("GET", f"/users/{ANN}", headers={"Authorization": f"Bearer {'x' * 18_000}"}).status_code == 200

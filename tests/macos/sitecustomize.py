@@ -1,4 +1,4 @@
-"""Takes away what macOS lacks, and refuses what it refuses. Python runs this where PYTHONPATH leads here."""
+"""Emulate the limitations of macOS. Python runs this at startup if this directory is on PYTHONPATH."""
 
 import _socket
 import os

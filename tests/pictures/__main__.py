@@ -1,4 +1,4 @@
-"""Draw the pictures of the README into .github/images, from a system with the people of `seed_demo`."""
+"""Draw the pictures of the README into .github/images, from a system with the users of `seed_demo`."""
 
 import tempfile
 from pathlib import Path
@@ -13,7 +13,7 @@ from tests.support.servers import ROOT, System
 
 IMAGES = ROOT / ".github" / "images"
 GROUP = [f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eva")]
-QUESTION = {"start": "2030-01-07", "timezone": "Europe/Berlin", "min_attendees": 4}
+QUERY = {"start": "2030-01-07", "timezone": "Europe/Berlin", "min_attendees": 4}
 
 
 def main() -> None:
@@ -27,20 +27,20 @@ def main() -> None:
 
 
 def heatmap(system: System) -> str:
-    """Return the heat map of five people, as the service draws it."""
-    query = urlencode([*(("attendees", email) for email in GROUP), *QUESTION.items(), ("format", "svg")])
+    """Return the heat map of five users, as the service draws it."""
+    query = urlencode([*(("attendees", email) for email in GROUP), *QUERY.items(), ("format", "svg")])
     return requests.get(f"{system.availability}/availability/heatmap?{query}", timeout=30).text
 
 
 def create_event(system: System) -> str:
-    """Create an event that some people have answered, and return the URL of its page."""
+    """Create an event with a few responses, and return the URL of its page."""
     dates = ["2030-01-08", "2030-01-09", "2030-01-10"]
     fields = {"title": "Team lunch", "timezone": "Europe/Berlin", "dates": dates, "start": "11:00", "end": "15:00"}
     event = requests.post(f"{system.users}/events", json=fields, timeout=30).json()
     hours = {"Ben": ("11:00", "13:00"), "Cleo": ("12:00", "15:00"), "Dana": ("12:00", "14:00")}
     for name, (start, end) in hours.items():
-        answer = {"intervals": [{"date": day, "start": start, "end": end} for day in dates[: len(name) - 1]]}
-        assert requests.put(f"{system.users}/events/{event['id']}/people/{name}", json=answer, timeout=30).ok
+        response = {"intervals": [{"date": day, "start": start, "end": end} for day in dates[: len(name) - 1]]}
+        assert requests.put(f"{system.users}/events/{event['id']}/people/{name}", json=response, timeout=30).ok
     return str(event["url"])
 
 
@@ -48,7 +48,7 @@ def photograph(address: str, file: Path, **size: int) -> None:
     """Take a screenshot of a page."""
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium.path(), args=list(chromium.OPTIONS))
-        page = browser.new_page(viewport=size, locale="en-GB", timezone_id=QUESTION["timezone"])
+        page = browser.new_page(viewport=size, locale="en-GB", timezone_id=QUERY["timezone"])
         page.goto(address)
         for part in ("#heatmap button", "#best li"):
             page.locator(part).first.wait_for()

@@ -1,1 +1,1 @@
-"""Tests of faults and overload, in the services and at the gateway."""
+"""Tests of failures and overload, in the services and at the gateway."""

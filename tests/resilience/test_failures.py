@@ -1,4 +1,4 @@
-"""Faults caused on purpose: no acknowledged change is lost, and the services recover by themselves."""
+"""Injected failures: no acknowledged change is lost, and the services recover by themselves."""
 
 import http.client
 import json
@@ -28,12 +28,12 @@ CLOCKS = ROOT / "tests" / "clocks"
 
 
 def read(connection: http.client.HTTPConnection, name: str) -> None:
-    """Ask for the list of users."""
+    """Request the list of users."""
     connection.request("GET", "/users")
 
 
 def suggest(connection: http.client.HTTPConnection, name: str) -> None:
-    """Ask when Ann can meet."""
+    """Request suggestions for Ann."""
     connection.request("GET", f"/suggestions?attendees={ANN}")
 
 
@@ -63,22 +63,24 @@ def open_files(process: int) -> int:
 
 def last_file(folder: Path) -> Path:
     """Return the append-only file that Redis writes to."""
-    (found,) = folder.glob("appendonlydir/*.incr.aof")
-    return found
+    (path,) = folder.glob("appendonlydir/*.incr.aof")
+    return path
 
 
 def test_no_acknowledged_write_is_lost_when_redis_is_killed(redis: Redis, users: Service) -> None:
     with Clients(users.url, create_user).running(4) as clients:
-        eventually(lambda: len(clients.done) > 100, "a hundred users")
+        eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
         redis.stop(signal.SIGKILL)
-        eventually(lambda: clients.answers[503] > 4, "refusals")
-        before = len(clients.done)
+        eventually(lambda: clients.status_counts[503] > 4, "refusals")
+        before = len(clients.acknowledged)
         redis.start().wait_until_ready()
-        eventually(lambda: len(clients.done) > before + 100, "a hundred more, without a restart of user-service")
+        eventually(
+            lambda: len(clients.acknowledged) > before + 100, "a hundred more, without a restart of user-service"
+        )
 
-    assert set(clients.answers) == {201, 503}
+    assert set(clients.status_counts) == {201, 503}
     assert clients.cut_off == []
-    assert set(clients.done) <= stored(redis)
+    assert set(clients.acknowledged) <= stored(redis)
     assert users.is_healthy()
 
 
@@ -100,7 +102,7 @@ def test_forms_return_503_while_redis_is_down(redis: Redis, users: Service) -> N
 
 
 @pytest.mark.long
-def test_full_disk_refuses_writes_and_loses_none(tmp_path: Path) -> None:
+def test_full_disk_rejects_writes_and_loses_none(tmp_path: Path) -> None:
     with Redis(tmp_path) as redis, Service("user-service", REDIS_URL=redis.url) as users:
         redis.stop()
         # Writes above the limit fail, as on a full disk. The default action of the signal would end the process.
@@ -110,15 +112,15 @@ def test_full_disk_refuses_writes_and_loses_none(tmp_path: Path) -> None:
         limit = last_file(tmp_path).stat().st_size + 10_000
         resource.prlimit(redis.process.pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
         with Clients(users.url, create_user).running(2) as clients:
-            eventually(lambda: clients.answers[503], "a refusal")
-        refused = get(users)
+            eventually(lambda: clients.status_counts[503], "a refusal")
+        rejected = get(users)
         redis.wait()
 
         redis.start().wait_until_ready()
 
-        assert_problem(refused, 503, "Redis cannot be reached.")
-        assert set(clients.answers) == {201, 503}
-        assert set(clients.done) <= stored(redis)
+        assert_problem(rejected, 503, "Redis cannot be reached.")
+        assert set(clients.status_counts) == {201, 503}
+        assert set(clients.acknowledged) <= stored(redis)
         eventually(users.is_healthy, "health")
 
 
@@ -138,15 +140,15 @@ def test_truncated_file_loses_only_the_last_write(redis: Redis, users: Service, 
 
 def test_copy_of_the_data_folder_during_writes_is_a_backup(redis: Redis, users: Service, tmp_path: Path) -> None:
     with Clients(users.url, create_user).running(4) as clients:
-        eventually(lambda: len(clients.done) > 100, "a hundred users")
-        before = set(clients.done)
+        eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
+        before = set(clients.acknowledged)
         shutil.copytree(redis.folder / "appendonlydir", tmp_path / "copy" / "appendonlydir")
 
     with Redis(tmp_path / "copy") as restored:
         assert before <= stored(restored)
 
 
-def test_killed_worker_is_replaced_while_the_other_answers(users: Service) -> None:
+def test_killed_worker_is_replaced_while_the_other_responds(users: Service) -> None:
     killed = users.workers[0]
     os.kill(killed, signal.SIGKILL)
     eventually(lambda: not Path(f"/proc/{killed}/fd").exists() or killed not in users.workers, "the end of the worker")
@@ -157,21 +159,21 @@ def test_killed_worker_is_replaced_while_the_other_answers(users: Service) -> No
 
 
 @pytest.mark.long
-def test_stopping_service_answers_every_accepted_request(redis: Redis) -> None:
+def test_stopping_service_serves_every_accepted_request(redis: Redis) -> None:
     with (
         Service("user-service", REDIS_URL=redis.url) as users,
         Clients(users.url, create_user).running(4) as clients,
     ):
-        eventually(lambda: len(clients.done) > 100, "a hundred users")
+        eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
         assert stop_gracefully(users) == 0
 
-    assert set(clients.answers) == {201}
+    assert set(clients.status_counts) == {201}
     assert clients.cut_off == []
-    assert stored(redis) == set(clients.done)
+    assert stored(redis) == set(clients.acknowledged)
 
 
 @pytest.mark.long
-def test_stopping_service_answers_the_connections_in_its_queue(redis: Redis) -> None:
+def test_stopping_service_serves_the_connections_in_its_backlog(redis: Redis) -> None:
     """An upload that does not end takes the only connection of the worker, so the others wait in the kernel."""
     narrow = {
         "WEB_CONCURRENCY": "1",
@@ -234,22 +236,22 @@ def test_idle_connection_does_not_delay_the_stop(redis: Redis) -> None:
         requests.Session() as kept,
     ):
         assert kept.get(f"{users.url}/users", timeout=30).status_code == 200
-        began = time.monotonic()
+        started = time.monotonic()
         assert stop_gracefully(users) == 0
 
-        assert time.monotonic() - began < TIMEOUT_SECONDS / 2
+        assert time.monotonic() - started < TIMEOUT_SECONDS / 2
 
 
 @pytest.mark.long
-def test_make_run_answers_every_accepted_request_when_it_stops(tmp_path: Path) -> None:
+def test_make_run_serves_every_accepted_request_when_it_stops(tmp_path: Path) -> None:
     with System(DATA_DIR=str(tmp_path)) as system:
         factories.create_user(system.users, "ann", *factories.ALWAYS)
         with Clients(system.suggestions, suggest).running(4) as clients:
-            eventually(lambda: len(clients.done) > 20, "suggestions")
+            eventually(lambda: len(clients.acknowledged) > 20, "suggestions")
             system.send(signal.SIGTERM)
             system.wait()
 
-    assert set(clients.answers) == {200}
+    assert set(clients.status_counts) == {200}
     assert clients.cut_off == []
 
 
@@ -280,14 +282,14 @@ def test_default_window_is_the_same_in_services_with_different_clocks(users: Ser
         Service("suggestion-service", AVAILABILITY_SERVICE_URL=availability.url) as service,
     ):
 
-        def ask() -> tuple[str, str]:
+        def send_request() -> tuple[str, str]:
             common = get(availability, f"/availability/common?attendees={ANN}").json()
             (meeting,) = get(service, f"/suggestions?attendees={ANN}").json()["suggestions"]
             return common["start"], meeting["start"]
 
         # The window begins with the next hour, and another one may begin between the two requests.
-        eventually(lambda: len(set(ask())) == 1, "the same start from both")
-        assert datetime.fromisoformat(ask()[1]) - datetime.now(UTC) > timedelta(days=2)
+        eventually(lambda: len(set(send_request())) == 1, "the same start from both")
+        assert datetime.fromisoformat(send_request()[1]) - datetime.now(UTC) > timedelta(days=2)
 
 
 @pytest.mark.long
@@ -298,7 +300,7 @@ def test_failing_requests_leave_no_files_or_connections_open(redis: Redis, users
     with Service("availability-service", None, **env) as service, ThreadPoolExecutor(clients) as pool:
 
         def statuses() -> set[int]:
-            return {answer.status_code for answer in pool.map(lambda _: get(service, path), range(30))}
+            return {response.status_code for response in pool.map(lambda _: get(service, path), range(30))}
 
         eventually(lambda: statuses() == {404}, "answers in time")
         before = open_files(service.workers[0])

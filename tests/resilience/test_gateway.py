@@ -17,8 +17,8 @@ from tests.support.stub_server import StubServer, respond_with
 
 pytestmark = pytest.mark.skipif(not shutil.which("haproxy"), reason="haproxy is not installed")
 
-PATIENCE_SECONDS = 30
-IMPATIENT = {"CLIENT_TIMEOUT": "1s", "SERVER_TIMEOUT": "1s"}
+TIMEOUT_SECONDS = 30
+SHORT_TIMEOUTS = {"CLIENT_TIMEOUT": "1s", "SERVER_TIMEOUT": "1s"}
 MEBIBYTE = 1024 * 1024
 UNFINISHED = b"POST /users HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n"
 FORGED = {
@@ -45,7 +45,7 @@ def gateway(users: Service) -> Iterator[Gateway]:
 
 @pytest.fixture(scope="module")
 def impatient(users: Service) -> Iterator[Gateway]:
-    with Gateway(users.url, **IMPATIENT) as running:
+    with Gateway(users.url, **SHORT_TIMEOUTS) as running:
         yield running
 
 
@@ -65,9 +65,9 @@ def read_all(connection: socket.socket) -> bytes:
 
 
 def test_request_reaches_the_service(gateway: Gateway) -> None:
-    answer = requests.post(f"{gateway.url}/users", json={"email": "ann@example.org", "name": "Ann"}, timeout=30)
+    response = requests.post(f"{gateway.url}/users", json={"email": "ann@example.org", "name": "Ann"}, timeout=30)
 
-    assert answer.status_code == 201
+    assert response.status_code == 201
     assert requests.get(f"{gateway.url}/users/ann@example.org", timeout=30).json()["name"] == "Ann"
 
 
@@ -81,9 +81,9 @@ def test_incomplete_head_is_disconnected(impatient: Gateway) -> None:
 def test_incomplete_body_returns_408(impatient: Gateway, part: bytes) -> None:
     with impatient.connect() as connection:
         connection.sendall(UNFINISHED + part)
-        answer = read_all(connection)
+        response = read_all(connection)
 
-    head, _, body = answer.partition(b"\r\n\r\n")
+    head, _, body = response.partition(b"\r\n\r\n")
     assert head.startswith(b"HTTP/1.1 408 ")
     assert b"content-type: application/problem+json" in head.lower()
     assert json.loads(body)["instance"] == "/users"
@@ -92,7 +92,7 @@ def test_incomplete_body_returns_408(impatient: Gateway, part: bytes) -> None:
 @pytest.mark.long
 def test_client_that_does_not_read_is_disconnected(stub_server: StubServer) -> None:
     stub_server.behave = respond_with(b" " * 64 * MEBIBYTE)
-    with Gateway(stub_server.url, **IMPATIENT) as gateway, gateway.connect() as connection:
+    with Gateway(stub_server.url, **SHORT_TIMEOUTS) as gateway, gateway.connect() as connection:
         connection.sendall(b"GET /users HTTP/1.1\r\nHost: localhost\r\n\r\n")
         time.sleep(3)
 
@@ -100,13 +100,13 @@ def test_client_that_does_not_read_is_disconnected(stub_server: StubServer) -> N
 
 
 def test_idle_connections_do_not_count(gateway: Gateway) -> None:
-    with ExitStack() as held:
+    with ExitStack() as stack:
         for _ in range(2 * MAX_CONNECTIONS):
-            session = held.enter_context(requests.Session())
+            session = stack.enter_context(requests.Session())
             assert session.get(f"{gateway.url}/users", timeout=30).status_code == 200
 
 
-def test_too_many_requests_at_work_from_one_address_return_429(users: Service) -> None:
+def test_too_many_concurrent_requests_from_one_address_return_429(users: Service) -> None:
     responses: list[requests.Response] = []
 
     def status_is(status: int) -> bool:
@@ -114,10 +114,10 @@ def test_too_many_requests_at_work_from_one_address_return_429(users: Service) -
         return responses[-1].status_code == status
 
     with Gateway(users.url) as gateway:
-        with ExitStack() as held:
-            # More than needed: the gateway may refuse one of them while it still counts an earlier request.
+        with ExitStack() as stack:
+            # More than needed: the gateway may reject one of them while it still counts an earlier request.
             for _ in range(2 * MAX_CONNECTIONS):
-                held.enter_context(gateway.connect()).sendall(UNFINISHED)
+                stack.enter_context(gateway.connect()).sendall(UNFINISHED)
             # A thread of HAProxy may read this request before another has read all of those.
             eventually(lambda: status_is(429), "a refusal")
 
@@ -172,36 +172,36 @@ def test_long_request_line_reaches_the_service(gateway: Gateway) -> None:
     emails = "&".join(f"email={'%61' * 60}{number}@{'example.' * 20}org" for number in range(50))
     address = f"{gateway.url}/users/availability?{emails}&email=" + "a" * (60_000 - len(emails))
 
-    answer = requests.get(address, timeout=30)
+    response = requests.get(address, timeout=30)
 
-    assert answer.status_code == 400
-    assert answer.json()["instance"] == "/users/availability"
-    assert "errors" in answer.json()
+    assert response.status_code == 400
+    assert response.json()["instance"] == "/users/availability"
+    assert "errors" in response.json()
     assert_problem(requests.get(address + "a" * 20_000, timeout=30), 414, code="request-line-too-long")
 
 
 @pytest.mark.parametrize(("content_type", "mebibytes"), [("application/json", 2), ("text/calendar", 10)])
 def test_body_above_the_limit_returns_413(content_type: str, mebibytes: int, impatient: Gateway) -> None:
-    def answer(length: int) -> bytes:
+    def send_head(length: int) -> bytes:
         with impatient.connect() as connection:
             head = f"POST /users HTTP/1.1\r\nHost: localhost\r\nContent-Type: {content_type}\r\n"
             connection.sendall(f"{head}Content-Length: {length}\r\n\r\n".encode())
             return connection.recv(65536)
 
-    allowed = answer(mebibytes * MEBIBYTE)
-    refused = answer(mebibytes * MEBIBYTE + 1)
+    allowed = send_head(mebibytes * MEBIBYTE)
+    rejected = send_head(mebibytes * MEBIBYTE + 1)
 
     assert allowed.startswith(b"HTTP/1.1 408 ")  # it waited for the body
-    assert refused.startswith(b"HTTP/1.1 413 ")
-    assert b'"detail":"A body may have 2 MiB, a calendar file 10 MiB."' in refused
+    assert rejected.startswith(b"HTTP/1.1 413 ")
+    assert b'"detail":"A body may have 2 MiB, a calendar file 10 MiB."' in rejected
 
 
 def test_body_of_2_mib_reaches_the_service(gateway: Gateway) -> None:
     headers = {"Content-Type": "application/json"}
-    answer = requests.post(f"{gateway.url}/users", b" " * (2 * MEBIBYTE), headers=headers, timeout=30)
+    response = requests.post(f"{gateway.url}/users", b" " * (2 * MEBIBYTE), headers=headers, timeout=30)
 
-    assert answer.status_code == 400
-    assert answer.json()["type"] == "urn:w2meet:problem:parse-error"
+    assert response.status_code == 400
+    assert response.json()["type"] == "urn:w2meet:problem:parse-error"
 
 
 def test_access_token_of_16_kb_reaches_the_service(gateway: Gateway) -> None:
@@ -225,37 +225,37 @@ def test_forged_forwarding_headers_are_replaced(stub_server: StubServer) -> None
 
 
 def test_missing_service_returns_503(gateway: Gateway) -> None:
-    answer = requests.get(f"{gateway.url}/suggestions", headers={"X-Request-ID": "mine"}, timeout=30)
+    response = requests.get(f"{gateway.url}/suggestions", headers={"X-Request-ID": "mine"}, timeout=30)
 
-    assert_problem(answer, 503, "No replica of the service is running.")
-    assert (answer.json()["request_id"], answer.json()["instance"]) == ("mine", "/suggestions")
-    assert answer.headers["Retry-After"] == "1"
+    assert_problem(response, 503, "No replica of the service is running.")
+    assert (response.json()["request_id"], response.json()["instance"]) == ("mine", "/suggestions")
+    assert response.headers["Retry-After"] == "1"
 
 
 def test_malformed_response_returns_502(stub_server: StubServer) -> None:
     with Gateway(stub_server.url) as gateway:
         stub_server.behave = respond_with({}, "nonsense")
 
-        answer = requests.get(f"{gateway.url}/users", timeout=30)
+        response = requests.get(f"{gateway.url}/users", timeout=30)
 
-    assert_problem(answer, 502, "The service stopped before")
+    assert_problem(response, 502, "The service stopped before")
 
 
 def test_slow_service_returns_504(stub_server: StubServer) -> None:
-    with Gateway(stub_server.url, **IMPATIENT) as gateway:
+    with Gateway(stub_server.url, **SHORT_TIMEOUTS) as gateway:
         stub_server.behave = stub_server.hang
 
-        answer = requests.get(f"{gateway.url}/users", timeout=PATIENCE_SECONDS)
+        response = requests.get(f"{gateway.url}/users", timeout=TIMEOUT_SECONDS)
 
-    assert_problem(answer, 504, "The service did not answer in time.")
+    assert_problem(response, 504, "The service did not answer in time.")
 
 
 def test_malformed_request_returns_400(gateway: Gateway) -> None:
     with gateway.connect() as connection:
         connection.sendall(b"GET\r\n\r\n")
-        answer = read_all(connection)
+        response = read_all(connection)
 
-    assert b" 400 " in answer.splitlines()[0]
+    assert b" 400 " in response.splitlines()[0]
 
 
 def test_rate_limit_counts_all_callers_of_one_address(users: Service) -> None:
@@ -263,13 +263,13 @@ def test_rate_limit_counts_all_callers_of_one_address(users: Service) -> None:
         statuses = []
         for number in range(60):
             credentials = {"Authorization": f"Bearer {number}"}
-            answer = session.get(f"{gateway.url}/health/live", headers=credentials, timeout=30)
-            statuses.append(answer.status_code)
+            response = session.get(f"{gateway.url}/health/live", headers=credentials, timeout=30)
+            statuses.append(response.status_code)
 
         assert statuses == sorted(statuses)
         assert 0 < statuses.count(200) <= 50  # some were sent until it was ready
-        assert_problem(answer, 429, "Too many requests or connections", code="throttled")
-        assert answer.headers["Retry-After"] == "60"
+        assert_problem(response, 429, "Too many requests or connections", code="throttled")
+        assert response.headers["Retry-After"] == "60"
 
 
 @pytest.mark.parametrize("path", ["/metrics", "/metrics/", "/%6Detrics", "//metrics", "/metrics?x=1"])
@@ -280,13 +280,13 @@ def test_metrics_are_not_public(path: str, gateway: Gateway, users: Service) -> 
 
 @pytest.mark.parametrize("name", ["SCRIPT_NAME", "PATH_INFO"])
 def test_headers_cannot_change_the_path(name: str, gateway: Gateway) -> None:
-    answer = requests.get(f"{gateway.url}/a/metrics", headers={name: "/a"}, timeout=30)
+    response = requests.get(f"{gateway.url}/a/metrics", headers={name: "/a"}, timeout=30)
 
-    assert_problem(answer, 404, "No such path.")
+    assert_problem(response, 404, "No such path.")
     assert requests.get(f"{gateway.url}/users", headers={name: "/a"}, timeout=30).status_code == 200
 
 
 def test_other_paths_that_end_with_metrics_reach_the_service(gateway: Gateway) -> None:
-    refused = requests.get(f"{gateway.url}/users/metrics", timeout=30)
+    rejected = requests.get(f"{gateway.url}/users/metrics", timeout=30)
 
-    assert_problem(refused, 404, "There is no user with the email metrics.")
+    assert_problem(rejected, 404, "There is no user with the email metrics.")

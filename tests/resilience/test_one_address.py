@@ -31,13 +31,13 @@ PREFLIGHT = {"Access-Control-Request-Method": "PUT", "Access-Control-Request-Hea
 
 @pytest.fixture(scope="module")
 def gateway() -> Iterator[Gateway]:
-    """A gateway in front of three servers that answer with the name of a service."""
+    """A gateway in front of three servers that respond with the name of a service."""
     with ExitStack() as running:
         urls = []
         for name in SERVICES:
-            neighbour = running.enter_context(StubServer())
-            neighbour.behave = respond_with({"service": name})
-            urls.append(neighbour.url)
+            stub = running.enter_context(StubServer())
+            stub.behave = respond_with({"service": name})
+            urls.append(stub.url)
         users, availability, suggestions = urls
         hosts = {
             "AVAILABILITY_SERVICE": availability.removeprefix("http://"),
@@ -64,31 +64,33 @@ def test_each_path_leads_to_its_service(gateway: Gateway, service: str) -> None:
     assert set(answering.values()) == {service}, answering
 
 
-def ask(gateway: Gateway, origin: str, method: str = "GET", path: str = "/users", **headers: str) -> requests.Response:
+def send_request(
+    gateway: Gateway, origin: str, method: str = "GET", path: str = "/users", **headers: str
+) -> requests.Response:
     return requests.request(method, gateway.url + path, headers={"Origin": origin, **headers}, timeout=30)
 
 
 def test_listed_origins_see_errors_of_the_gateway() -> None:
-    with StubServer() as neighbour:
-        neighbour.behave = respond_with({})
+    with StubServer() as stub:
+        stub.behave = respond_with({})
         env = {"RATE_PER_ADDRESS": "5", "ALLOWED_ORIGINS": f"http://localhost:3000, {PAGE}"}
-        with Gateway(neighbour.url, **env) as gateway:
-            missing = ask(gateway, PAGE, path="/suggestions")  # there is no suggestion-service
-            refused = [ask(gateway, PAGE) for _ in range(6)][-1]
-            preflight = ask(gateway, PAGE, "OPTIONS", **PREFLIGHT)
-            foreign = [ask(gateway, OTHER), ask(gateway, OTHER, "OPTIONS", **PREFLIGHT)]
+        with Gateway(stub.url, **env) as gateway:
+            missing = send_request(gateway, PAGE, path="/suggestions")  # there is no suggestion-service
+            rejected = [send_request(gateway, PAGE) for _ in range(6)][-1]
+            preflight = send_request(gateway, PAGE, "OPTIONS", **PREFLIGHT)
+            foreign = [send_request(gateway, OTHER), send_request(gateway, OTHER, "OPTIONS", **PREFLIGHT)]
 
     assert_problem(missing, 503, "No replica")
-    assert_problem(refused, 429, "Too many requests")
-    for answer in (missing, refused):
-        assert answer.headers["Access-Control-Allow-Origin"] == PAGE
-        assert "Retry-After" in answer.headers["Access-Control-Expose-Headers"]
+    assert_problem(rejected, 429, "Too many requests")
+    for response in (missing, rejected):
+        assert response.headers["Access-Control-Allow-Origin"] == PAGE
+        assert "Retry-After" in response.headers["Access-Control-Expose-Headers"]
     assert preflight.status_code == 204
     assert preflight.headers["Access-Control-Allow-Methods"] == "PUT"
     assert preflight.headers["Access-Control-Allow-Headers"] == "authorization,if-match"
-    for answer in foreign:
-        assert answer.status_code == 429
-        assert "Access-Control-Allow-Origin" not in answer.headers
+    for response in foreign:
+        assert response.status_code == 429
+        assert "Access-Control-Allow-Origin" not in response.headers
 
 
 def test_one_login_leads_to_the_pages_of_all_services(tmp_path: Path) -> None:
@@ -117,10 +119,10 @@ def test_one_login_leads_to_the_pages_of_all_services(tmp_path: Path) -> None:
         browser.headers["Accept"] = BROWSER
         login = browser.get(f"{address}/find?attendees=ann@example.org", timeout=30)
         assert urlsplit(login.url).path == "/login"
-        found = browser.post(
+        response = browser.post(
             login.url, FormReader(login.text).fields | {"token": [token]}, timeout=30, headers={"Origin": address}
         )
-        assert (found.status_code, urlsplit(found.url).path) == (200, "/find"), found.text
+        assert (response.status_code, urlsplit(response.url).path) == (200, "/find"), response.text
 
         seen: set[str] = set()
         links = {f"{address}/start", f"{address}/heatmap"}
@@ -131,10 +133,10 @@ def test_one_login_leads_to_the_pages_of_all_services(tmp_path: Path) -> None:
                 seen.add(link)
                 if urlsplit(link).path == "/" or urlsplit(link).path.startswith(("/static", "/docs", "/manual")):
                     continue
-                found_here = {
+                resources = {
                     urljoin(answer.url, href)
                     for href in [*find_loaded_urls(answer.text), *re.findall(r'<a [^>]*href="([^"#?]+)', answer.text)]
                 }
-                assert not [one for one in found_here if not one.startswith((address, "data:"))], link
-                links |= found_here
+                assert not [resource for resource in resources if not resource.startswith((address, "data:"))], link
+                links |= resources
         assert {f"{address}{path}" for path in ("/week", "/find", "/event/new")} <= seen

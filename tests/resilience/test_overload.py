@@ -1,4 +1,4 @@
-"""Overload: requests above the limits are refused early, and /health/live still answers."""
+"""Overload: requests above the limits are rejected early, and /health/live still responds."""
 
 import json
 import socket
@@ -91,23 +91,23 @@ def test_aborted_upload_leaves_no_traceback(usual: Service) -> None:
     assert "Traceback" not in usual.log
 
 
-def test_requests_above_the_limit_are_refused_at_once(small: Service, redis: Redis) -> None:
+def test_requests_above_the_limit_are_rejected_immediately(small: Service, redis: Redis) -> None:
     with ThreadPoolExecutor(10 * LIMIT) as pool:
         redis.freeze()
         try:
-            asked = [pool.submit(get, small) for _ in range(10 * LIMIT)]
-            eventually(lambda: sum(one.done() for one in asked) >= 9 * LIMIT, "early refusals")
+            futures = [pool.submit(get, small) for _ in range(10 * LIMIT)]
+            eventually(lambda: sum(future.done() for future in futures) >= 9 * LIMIT, "early refusals")
             operation = [get(small, path).status_code for path in ("/health/live", "/health", "/metrics")]
         finally:
             redis.thaw()
-        answers = sorted((one.result() for one in asked), key=lambda answer: answer.status_code)
+        responses = sorted((future.result() for future in futures), key=lambda response: response.status_code)
 
     assert operation == [200, 503, 200]
-    assert [answer.status_code for answer in answers] == [200] * LIMIT + [503] * 9 * LIMIT
-    for answer in answers[LIMIT:]:
-        assert_problem(answer, 503, TOO_MUCH)
-        assert answer.json()["type"] == "urn:w2meet:problem:overloaded"
-        assert int(answer.headers["Retry-After"]) > 0
+    assert [response.status_code for response in responses] == [200] * LIMIT + [503] * 9 * LIMIT
+    for response in responses[LIMIT:]:
+        assert_problem(response, 503, TOO_MUCH)
+        assert response.json()["type"] == "urn:w2meet:problem:overloaded"
+        assert int(response.headers["Retry-After"]) > 0
     eventually(lambda: get(small).status_code == 200, "an answer")
 
 
@@ -119,33 +119,33 @@ def test_browser_above_the_limit_gets_a_page(small: Service, redis: Redis) -> No
     with ThreadPoolExecutor(LIMIT) as pool:
         redis.freeze()
         try:
-            asked = [pool.submit(get, small) for _ in range(LIMIT)]
+            futures = [pool.submit(get, small) for _ in range(LIMIT)]
             eventually(lambda: "Gerade ist zu viel los." in read(), "a page")
         finally:
             redis.thaw()
-    assert {one.result().status_code for one in asked} <= {200, 503}
+    assert {future.result().status_code for future in futures} <= {200, 503}
 
 
-def test_short_burst_is_answered(usual: Service) -> None:
+def test_short_burst_is_served(usual: Service) -> None:
     with ThreadPoolExecutor(60) as pool:
-        answers = list(pool.map(lambda _: get(usual), range(240)))
+        responses = list(pool.map(lambda _: get(usual), range(240)))
 
-    assert {answer.status_code for answer in answers} == {200}
+    assert {response.status_code for response in responses} == {200}
 
 
-def test_overload_of_user_service_is_reported_by_the_service_above(small: Service, redis: Redis) -> None:
+def test_overload_of_user_service_is_reported_by_availability_service(small: Service, redis: Redis) -> None:
     path = f"/availability/common?attendees={factories.email('ann')}"
     with Service("availability-service", USER_SERVICE_URL=small.url) as above, ThreadPoolExecutor(3 * LIMIT) as pool:
         redis.freeze()
         try:
-            asked = [pool.submit(get, above, path) for _ in range(3 * LIMIT)]
-            eventually(lambda: any(one.done() for one in asked), "a refusal")
-            refused = [one.result() for one in asked if one.done()]
+            futures = [pool.submit(get, above, path) for _ in range(3 * LIMIT)]
+            eventually(lambda: any(future.done() for future in futures), "a refusal")
+            rejected = [future.result() for future in futures if future.done()]
         finally:
             redis.thaw()
 
-    for answer in refused:
-        assert_problem(answer, 503, TOO_MUCH)
+    for response in rejected:
+        assert_problem(response, 503, TOO_MUCH)
 
 
 def test_many_heat_maps_do_not_block_other_requests(redis: Redis) -> None:
@@ -158,9 +158,9 @@ def test_many_heat_maps_do_not_block_other_requests(redis: Redis) -> None:
     ):
         factories.create_user(users.url, "ann", *factories.ALWAYS)
         before = service.workers
-        asked = [pool.submit(get, service, f"/heatmap?{ann}&start=2030-01-01&end=2030-04-02") for _ in range(MAPS)]
+        futures = [pool.submit(get, service, f"/heatmap?{ann}&start=2030-01-01&end=2030-04-02") for _ in range(MAPS)]
         other = get(service, f"/availability/common?{ann}")
-        statuses = {one.result().status_code for one in asked}
+        statuses = {future.result().status_code for future in futures}
 
         assert other.status_code == 200
         assert statuses == {200, 503}
@@ -172,8 +172,8 @@ def test_memory_for_large_bodies_is_bounded(usual: Service) -> None:
     before = resident_bytes(worker)
     with ExitStack() as stack:
         first = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
-        more = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
-        assert {status(connection) for connection in more} == {503}
+        extra = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
+        assert {status(connection) for connection in extra} == {503}
         assert resident_bytes(worker) - before < 3 * BODIES * BODY_BYTES
         page = requests.post(f"{usual.url}/week", "x" * BODY_BYTES, headers=FORM, timeout=30)
         assert (page.status_code, page.headers["Retry-After"], "Too much is going on" in page.text) == (503, "1", True)
@@ -186,13 +186,13 @@ def test_memory_for_large_bodies_is_bounded(usual: Service) -> None:
     assert get(usual).status_code == 200
 
 
-def ask(service: Service) -> int:
+def send_request(service: Service) -> int:
     """Return the status of a request whose response has 1.9 MB."""
     headers = {"Content-Type": "application/json"}
     return requests.post(f"{service.url}/users/availability/query", MUCH, headers=headers, timeout=30).status_code
 
 
-def begin_to_ask(service: Service) -> socket.socket:
+def send_without_reading(service: Service) -> socket.socket:
     """Send the same request and do not read the response, which is larger than all buffers."""
     address = urlsplit(service.url)
     connection = socket.socket()
@@ -207,12 +207,12 @@ def begin_to_ask(service: Service) -> socket.socket:
 def test_clients_that_do_not_read_are_disconnected(redis: Redis) -> None:
     env = {"REDIS_URL": redis.url, "WEB_CONCURRENCY": "1", "READER_SECONDS": "10"}
     with Service("user-service", None, **env) as service, ExitStack() as stack:
-        answered = [status(stack.enter_context(begin_to_ask(service))) for _ in range(READERS)]
+        responded = [status(stack.enter_context(send_without_reading(service))) for _ in range(READERS)]
 
-        assert answered == sorted(answered)
-        assert set(answered) == {200, 503}
-        assert ask(service) == 503
+        assert responded == sorted(responded)
+        assert set(responded) == {200, 503}
+        assert send_request(service) == 503
         assert get(service).status_code == 200
-        eventually(lambda: ask(service) == 200, "the end of all clients that do not read", pause_seconds=0.5)
+        eventually(lambda: send_request(service) == 200, "the end of all clients that do not read", pause_seconds=0.5)
         assert "connections: Disconnected a client that read nothing for 10 s" in service.log
         assert "Traceback" not in service.log

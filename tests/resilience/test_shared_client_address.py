@@ -1,4 +1,4 @@
-"""A class behind one address: 30 browsers open an event, answer, and correct their answers at the same moment."""
+"""A school class behind one IP address: 30 browsers open an event, respond, and correct their responses at once."""
 
 import html
 import re
@@ -76,8 +76,8 @@ class Pupil:
         for session in (self.page, *self.others):
             session.mount("http://", again)
 
-    def answer(self, event: str) -> None:
-        """Open the event, answer it, and correct the answer."""
+    def respond(self, event: str) -> None:
+        """Open the event, submit a response, and correct it."""
         page = self.open(event)
         for hour in ("09", "10"):
             fields = read_form(page) | {"name": self.name, "free": [f"2030-01-08.{hour}"]}
@@ -95,18 +95,20 @@ class Pupil:
         for inner, outer in self.urls.items():
             addresses = [address.replace(inner, outer) for address in addresses]
         with ThreadPoolExecutor(len(self.others)) as pool:
-            answers = list(pool.map(lambda session, part: session.get(part, timeout=60), cycle(self.others), addresses))
-        self.statuses.update(answer.status_code for answer in [*page.history, page, *answers])
+            responses = list(
+                pool.map(lambda session, part: session.get(part, timeout=60), cycle(self.others), addresses)
+            )
+        self.statuses.update(response.status_code for response in [*page.history, page, *responses])
         return page
 
 
-def test_class_behind_one_address_answers_at_once(system: System, urls: dict[str, str]) -> None:
+def test_class_behind_one_address_responds_at_once(system: System, urls: dict[str, str]) -> None:
     created = requests.post(f"{system.users}/events", json=EVENT, timeout=30).json()
     event = f"{urls[system.users]}/event/{created['id']}"
     pupils = [Pupil(f"Pupil {number}", urls) for number in range(PUPILS)]
 
     with ThreadPoolExecutor(PUPILS) as pool:
-        list(pool.map(lambda pupil: pupil.answer(event), pupils))
+        list(pool.map(lambda pupil: pupil.respond(event), pupils))
 
     statuses = sum((pupil.statuses for pupil in pupils), Counter[int]())
     assert statuses.keys() <= {200, 302}, statuses

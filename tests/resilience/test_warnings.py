@@ -1,4 +1,4 @@
-"""What is wrong with a Redis that still answers is in /health of all services, in a metric, and in the log."""
+"""Problems of a Redis that still responds appear in /health of all services, in a metric, and in the log."""
 
 import re
 import shlex
@@ -44,11 +44,11 @@ def services(redis: Redis) -> Iterator[list[Service]]:
 
 
 def report(service: Service) -> dict[str, Any]:
-    """Return the answer of /health, which has to be healthy for services of earlier releases."""
-    answer = requests.get(f"{service.url}/health", timeout=TIMEOUT_SECONDS)
-    assert (answer.status_code, answer.json()["status"]) == (200, "healthy")
-    found: dict[str, Any] = answer.json()
-    return found
+    """Return the response of /health, which has to be healthy for services of earlier releases."""
+    response = requests.get(f"{service.url}/health", timeout=TIMEOUT_SECONDS)
+    assert (response.status_code, response.json()["status"]) == (200, "healthy")
+    body: dict[str, Any] = response.json()
+    return body
 
 
 def find_codes(service: Service) -> set[str]:
@@ -60,7 +60,7 @@ def find_codes(service: Service) -> set[str]:
 
 
 def find_outages(service: Service) -> list[str]:
-    """Return what the log says about outages."""
+    """Return the log messages about outages."""
     return LOST.findall(service.log)
 
 
@@ -68,20 +68,20 @@ def find_outages(service: Service) -> list[str]:
     ("setting", "value", "normal", "code"),
     [("maxmemory", 1, 0, "redis-full"), ("min-replicas-to-write", 1, 0, "redis-replicas")],
 )
-def test_redis_that_refuses_changes(
+def test_redis_that_rejects_writes(
     redis: Redis, services: Sequence[Service], setting: str, value: int, normal: int, code: str
 ) -> None:
     users, _, suggestions = services
     with redis.client() as client:
         client.config_set(setting, value)
         try:
-            refused = requests.post(f"{users.url}/users", json=NEW_USER, timeout=TIMEOUT_SECONDS)
+            rejected = requests.post(f"{users.url}/users", json=NEW_USER, timeout=TIMEOUT_SECONDS)
             (warning,) = report(suggestions)["warnings"]
             assert find_codes(users) == {code} == {warning["code"]}
         finally:
             client.config_set(setting, normal)
 
-    assert_problem(refused, 503, warning["message"])
+    assert_problem(rejected, 503, warning["message"])
     assert f"changes to redis failed: {warning['message']}" in find_outages(users)
     eventually(lambda: not find_codes(users), "no warning")
     eventually(lambda: report(users) and find_outages(users)[-1] == "changes to redis works again", "the end")
@@ -116,13 +116,13 @@ def test_redis_that_may_delete_data(tmp_path: Path) -> None:
 
         with redis.client() as client:
             client.flushall()
-        with closing(Service("user-service", REDIS_URL=redis.url, **PRODUCTION).start()) as refused:
-            assert refused.wait() == 1
-            assert refused.log.strip().endswith(f"This service does not start: {warning['message']}")
+        with closing(Service("user-service", REDIS_URL=redis.url, **PRODUCTION).start()) as rejected:
+            assert rejected.wait() == 1
+            assert rejected.log.strip().endswith(f"This service does not start: {warning['message']}")
 
 
 @pytest.mark.parametrize("command", ["wait", "info", "set"])
-def test_redis_that_withholds_a_right(command: str, tmp_path: Path) -> None:
+def test_redis_that_denies_a_command(command: str, tmp_path: Path) -> None:
     account = ("--user", "w2meet", "on", ">secret", "~*", "&*", "+@all", f"-{command}")
     text = f"Redis does not let its user run {command.upper()}."
     with Redis(tmp_path, None, *account) as redis:
@@ -140,7 +140,7 @@ def test_redis_that_withholds_a_right(command: str, tmp_path: Path) -> None:
         assert_problem(created, 503, text)
 
 
-def test_rights_in_the_manual_are_enough(tmp_path: Path) -> None:
+def test_documented_acl_is_sufficient(tmp_path: Path) -> None:
     manual = (ROOT / "user_service" / "store" / "README.md").read_text()
     (words,) = re.findall(r"^redis-cli acl setuser w2meet (.*?)^```", manual, re.MULTILINE | re.DOTALL)
     rights = shlex.split(words.replace("\\\n", " "))
@@ -157,33 +157,33 @@ def test_rights_in_the_manual_are_enough(tmp_path: Path) -> None:
         assert client.acl_log() == []
 
 
-def test_redis_without_client_names_the_missing_right(tmp_path: Path) -> None:
+def test_acl_without_the_client_command_is_reported(tmp_path: Path) -> None:
     """Each connection needs CLIENT SETNAME, so nothing works."""
     account = ("--user", "w2meet", "on", ">secret", "~*", "&*", "+@all", "-client")
     with Redis(tmp_path, None, *account) as redis:
         url = redis.url.replace("//", "//w2meet:secret@")
         with Service("user-service", REDIS_URL=url, WEB_CONCURRENCY="1") as users:
-            answer = requests.get(f"{users.url}/health", timeout=TIMEOUT_SECONDS)
+            response = requests.get(f"{users.url}/health", timeout=TIMEOUT_SECONDS)
 
-    assert answer.status_code == 503
-    assert answer.json()["dependencies"]["redis"]["error"] == "Redis does not let its user run CLIENT."
+    assert response.status_code == 503
+    assert response.json()["dependencies"]["redis"]["error"] == "Redis does not let its user run CLIENT."
 
 
 def test_lost_redis_is_logged_once_and_again_when_it_is_back(redis: Redis, services: Sequence[Service]) -> None:
     users, common, _ = services
     before = [len(find_outages(service)) for service in (users, common)]
 
-    def ask() -> requests.Response:
+    def send_request() -> requests.Response:
         return requests.get(f"{common.url}/availability/common?attendees=eve@example.org", timeout=TIMEOUT_SECONDS)
 
     redis.stop(signal.SIGKILL)
-    answers = [ask() for _ in range(20)]
-    assert {answer.status_code for answer in answers} == {503}
+    responses = [send_request() for _ in range(20)]
+    assert {response.status_code for response in responses} == {503}
     redis.start().wait_until_ready()
 
     def is_over() -> bool:
-        answer = ask()
-        return answer.status_code == 404 and all(find_outages(each)[-1].endswith("again") for each in (users, common))
+        response = send_request()
+        return response.status_code == 404 and all(find_outages(item)[-1].endswith("again") for item in (users, common))
 
     eventually(is_over, "the end of both outages")
 
@@ -192,13 +192,15 @@ def test_lost_redis_is_logged_once_and_again_when_it_is_back(redis: Redis, servi
     assert find_outages(common)[before[1] :] == [f"user-service failed: {cause}", "user-service works again"]
     for service in (users, common):
         (line,) = (
-            line for line in service.log.splitlines() if answers[0].headers["X-Request-ID"] in line and "access" in line
+            line
+            for line in service.log.splitlines()
+            if responses[0].headers["X-Request-ID"] in line and "access" in line
         )
         assert line.endswith(", problem unavailable")
     assert samples(users.url)["w2meet_downstream_errors_total", labels(service="redis", problem="unavailable")] >= 20
 
 
-def test_every_service_tells_its_version(services: Sequence[Service]) -> None:
+def test_every_service_reports_its_version(services: Sequence[Service]) -> None:
     for service in services:
         assert report(service)["version"] == __version__
         assert samples(service.url)["w2meet_info", labels(version=__version__)] == 1
@@ -208,8 +210,8 @@ def test_every_service_tells_its_version(services: Sequence[Service]) -> None:
 
 def test_head_requests_leave_no_warning(services: Sequence[Service]) -> None:
     paths = ["/", "/health", "/start", "/users", "/nowhere"]
-    answers = [requests.head(services[0].url + path, timeout=TIMEOUT_SECONDS) for path in paths]
+    responses = [requests.head(services[0].url + path, timeout=TIMEOUT_SECONDS) for path in paths]
 
-    assert [answer.status_code for answer in answers] == [200] * 4 + [404]
+    assert [response.status_code for response in responses] == [200] * 4 + [404]
     eventually(lambda: "HEAD /.* 404" in services[0].log, "the last request in the log")
     assert "WARNING" not in "".join(line for line in services[0].log.splitlines() if "gunicorn" in line)

@@ -64,8 +64,8 @@ class CalDAVServer(Server):
             event[:0] = Timezone.from_tzid(zone).to_ical().decode().splitlines()
         text = "\r\n".join(["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//tests//EN", *event, "END:VCALENDAR", ""])
         headers = {"Content-Type": "text/calendar; charset=utf-8"}
-        answer = self.session.put(f"{self.url}{self.home}{calendar}/{uid}.ics", text.encode(), headers=headers)
-        assert answer.ok, answer.text
+        response = self.session.put(f"{self.url}{self.home}{calendar}/{uid}.ics", text.encode(), headers=headers)
+        assert response.ok, response.text
 
     def delete(self, calendar: str, uid: str) -> None:
         """Delete an event."""
@@ -126,7 +126,7 @@ class OldXandikos(Xandikos):
 
 
 def run_as(user: str, folder: str) -> list[str]:
-    """Return the start of a command that runs as this user, who gets the folder. That takes root; others stay."""
+    """Return a command prefix that switches to this user, who gets the folder. It is empty without root."""
     if os.getuid():
         return []
     shutil.chown(folder, user)
@@ -134,7 +134,7 @@ def run_as(user: str, folder: str) -> list[str]:
 
 
 class Postgres(Server):
-    """An empty PostgreSQL in a folder of its own, in which everybody on this machine is an administrator."""
+    """An empty PostgreSQL in a folder of its own, in which every local user is an administrator."""
 
     def __init__(self) -> None:
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"), default=None)
@@ -158,10 +158,10 @@ class Postgres(Server):
 
     def run(self, *command: str, text: str = "") -> None:
         """Run a program that connects to it."""
-        done = subprocess.run(
+        result = subprocess.run(
             command, env=os.environ | self.login, input=text, capture_output=True, text=True, check=False
         )
-        assert done.returncode == 0, done.stderr
+        assert result.returncode == 0, result.stderr
 
     def close(self) -> None:
         super().close()
@@ -224,7 +224,7 @@ class SOGo(WithPostgres):
         return [*run_as("sogo", self._folder.name), self.program, *options], port, {}
 
     def stop(self, number: signal.Signals = signal.SIGKILL) -> int:
-        """End it at once. A graceful end takes half a minute."""
+        """Stop it immediately. A graceful shutdown takes half a minute."""
         return super().stop(number)
 
     def close(self) -> None:
@@ -322,7 +322,7 @@ class Cyrus(CalDAVServer):
         (folder / "zones.tab").write_text(f"{name}\n")
 
     def ready(self) -> bool:
-        """Create the user's mailbox, which calendars need, as soon as IMAP answers."""
+        """Create the user's mailbox, which calendars need, as soon as IMAP responds."""
         try:
             with imaplib.IMAP4(HOST, self._imap, timeout=30) as connection:
                 connection.authenticate("PLAIN", lambda _: f"\0cyrus\0{PASSWORD}".encode())

@@ -46,16 +46,16 @@ def link(name: str, href: str) -> str:
     return f"<{name}><href>{href}</href></{name}>"
 
 
-def calendar(more: str = "", version: str = "1", reports: str = "<C:calendar-query/>") -> str:
+def calendar(extra: str = "", version: str = "1", reports: str = "<C:calendar-query/>") -> str:
     """Return the properties of a calendar."""
     return (
-        f"<resourcetype><collection/><C:calendar/></resourcetype><sync-token>{version}</sync-token>{more}"
+        f"<resourcetype><collection/><C:calendar/></resourcetype><sync-token>{version}</sync-token>{extra}"
         f"<supported-report-set><supported-report><report>{reports}</report></supported-report></supported-report-set>"
     )
 
 
 class CalDAVProvider(StubServer):
-    """Answers by method and path, such as `PROPFIND /`: 404 if `says` has no entry, and 401 without the password."""
+    """Routes by method and path, such as `PROPFIND /`: 404 if `routes` has no entry, and 401 without the password."""
 
     realm = "CalDAV"
 
@@ -139,7 +139,7 @@ class Nextcloud(CalDAVProvider):
         }
 
     def begin_maintenance(self) -> None:
-        """Answer as during an update."""
+        """Respond as during an update."""
         page = respond_with(b"", "503 Service Unavailable", "application/xml", "X-Nextcloud-Maintenance-Mode: 1")
         self.routes = dict.fromkeys(self.routes, page)
 

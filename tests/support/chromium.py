@@ -69,8 +69,8 @@ def path() -> str:
         subprocess.run(["apt-get", "update", "--quiet"], check=False)
         subprocess.run(["apt-get", "install", "--yes", "--quiet", "--no-install-recommends", _NAMES[0]], check=False)
     for name in _NAMES:
-        if found := shutil.which(name):
-            return found
+        if executable := shutil.which(name):
+            return executable
     missing = f"There is no {_NAMES[0]} here, so NO page was tried in a browser. apt-get install {_NAMES[0]}"
     if os.environ.get("CI"):
         pytest.fail(missing)
@@ -78,7 +78,7 @@ def path() -> str:
 
 
 def emulate_ios_15(context: BrowserContext) -> None:
-    """Take away what iOS 15.0 lacks, before any script of a page runs."""
+    """Remove the features that iOS 15.0 lacks, before any script of a page runs."""
     for owner, names in _MISSING_IN_IOS_15.items():
         context.add_init_script(f"for (const name of '{names}'.split(' ')) delete {owner}[name]")
 
@@ -90,7 +90,7 @@ def emulate_ios_15(context: BrowserContext) -> None:
 
 
 class ErrorCollector:
-    """Collects the faults of pages: requests to other hosts, and errors and warnings on the console."""
+    """Collects the errors of pages: requests to other hosts, and errors and warnings on the console."""
 
     def __init__(self, context: BrowserContext, hosts: tuple[str, ...]) -> None:
         self.hosts = hosts

@@ -39,15 +39,15 @@ def call(*arguments: str, stdin: str = "") -> Result:
         try:
             with mock.patch.object(sys, "stdin", typed):
                 call_command(*arguments)
-        except CommandError as fault:
-            code = fault.returncode
-            err.write(f"CommandError: {fault}\n")
+        except CommandError as exc:
+            code = exc.returncode
+            err.write(f"CommandError: {exc}\n")
     return Result(code, out.getvalue(), err.getvalue())
 
 
 def run(service: str, *arguments: str, stdin: str = "", **env: str) -> Result:
     """Run a command in a process of its own, with pipes."""
-    done = subprocess.run(
+    result = subprocess.run(
         command(service, *arguments),
         input=stdin,
         env=os.environ | _settings(service) | env,
@@ -57,7 +57,7 @@ def run(service: str, *arguments: str, stdin: str = "", **env: str) -> Result:
         check=False,
         timeout=TIMEOUT_SECONDS,
     )
-    return Result(done.returncode, done.stdout, done.stderr)
+    return Result(result.returncode, result.stdout, result.stderr)
 
 
 def run_on_terminal(service: str, *arguments: str, typed: str = "", **env: str) -> Result:

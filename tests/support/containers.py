@@ -23,8 +23,8 @@ def get_unavailable_reason() -> str | None:
     try:
         for command in (["docker", "info"], ["docker", "compose", "version"]):
             subprocess.run(command, capture_output=True, check=True, timeout=30)
-    except (OSError, subprocess.SubprocessError) as fault:
-        return f"no container engine answers: {fault}"
+    except (OSError, subprocess.SubprocessError) as exc:
+        return f"no container engine answers: {exc}"
     return None
 
 
@@ -58,8 +58,8 @@ class Compose:
 
     def inspect(self, service: str) -> dict[str, Any]:
         """Return what `docker inspect` prints for a service's first container."""
-        found: dict[str, Any] = json.loads(docker("inspect", self.containers(service)[0]).stdout)[0]
-        return found
+        details: dict[str, Any] = json.loads(docker("inspect", self.containers(service)[0]).stdout)[0]
+        return details
 
     def execute(self, service: str, *command: str, check: bool = True) -> str:
         """Run a command in a service's container, and return its output."""
@@ -103,10 +103,10 @@ class Compose:
         """Return the IDs of all containers, volumes and networks of the project."""
         label = f"label=com.docker.compose.project={self.project}"
         kinds = (["ps", "--all"], ["volume", "ls"], ["network", "ls"])
-        return [found for kind in kinds for found in docker(*kind, "--quiet", "--filter", label).stdout.split()]
+        return [object_id for kind in kinds for object_id in docker(*kind, "--quiet", "--filter", label).stdout.split()]
 
 
 def _run(command: list[str], env: dict[str, str] | None, *, check: bool) -> "subprocess.CompletedProcess[str]":
-    done = subprocess.run(command, env=env, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS)
-    assert done.returncode == 0 or not check, f"{command} failed:\n{done.stdout}\n{done.stderr}"
-    return done
+    result = subprocess.run(command, env=env, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS)
+    assert result.returncode == 0 or not check, f"{command} failed:\n{result.stdout}\n{result.stderr}"
+    return result

@@ -17,7 +17,7 @@ def create_monday_user(system: System, email: str, timezone: str, start: str, en
 
 
 def create_group(system: System) -> list[str]:
-    """Create two people who share Mondays from 9:00 to 10:15, Berlin time."""
+    """Create two users who share Mondays from 9:00 to 10:15, Berlin time."""
     emails = ["berlin@main.example", "kathmandu@main.example"]
     create_monday_user(system, emails[0], "Europe/Berlin", "09:00", "12:00")
     create_monday_user(system, emails[1], "Asia/Kathmandu", "12:00", "15:00")
@@ -43,11 +43,11 @@ def is_healthy(system: System) -> bool:
 
 def assert_group_gets_its_meeting(system: System, group: list[str]) -> None:
     """Check the common time and the suggestion for the users of `create_group`."""
-    answer = fetch_suggestions(system, group).json()
+    response = fetch_suggestions(system, group).json()
 
     assert fetch_common_time(system, group).json()["common"] == [
         {"start": "2030-01-07T09:00:00+01:00", "end": "2030-01-07T10:15:00+01:00", "day": "monday", "minutes": 75}
     ]
-    (meeting,) = answer["suggestions"]
+    (meeting,) = response["suggestions"]
     assert (meeting["start"], meeting["end"]) == ("2030-01-07T09:00:00+01:00", "2030-01-07T10:00:00+01:00")
     assert meeting["available"] == group

@@ -19,13 +19,13 @@ def unpack(name: str, *packages: str) -> Path:
         return folder
     if not shutil.which("apt-get"):
         pytest.skip(f"{name} comes from Debian, and this is no Debian")
-    with tempfile.TemporaryDirectory(dir=folder.parent) as unfinished:
+    with tempfile.TemporaryDirectory(dir=folder.parent) as temp_dir:
         command = ["apt-get", "download", *packages]
-        done = subprocess.run(command, cwd=unfinished, capture_output=True, text=True, timeout=SECONDS, check=False)
-        if done.returncode:
-            pytest.skip(f"{name} cannot be downloaded: {done.stderr.strip().splitlines()[-1]}")
-        root = Path(unfinished, "root")
-        for package in Path(unfinished).glob("*.deb"):
+        result = subprocess.run(command, cwd=temp_dir, capture_output=True, text=True, timeout=SECONDS, check=False)
+        if result.returncode:
+            pytest.skip(f"{name} cannot be downloaded: {result.stderr.strip().splitlines()[-1]}")
+        root = Path(temp_dir, "root")
+        for package in Path(temp_dir).glob("*.deb"):
             subprocess.run(["dpkg-deb", "-x", package, root], check=True)
         root.chmod(0o755)
         try:

@@ -42,8 +42,8 @@ def parse_session(page: Path) -> list[Step | dict[str, str]]:
     skip = False
     previous_end = -1
     text = (ROOT / page).read_text()
-    for found in _COMMENT_OR_BLOCK.finditer(text):
-        comment, language = found["comment"], found["language"]
+    for match in _COMMENT_OR_BLOCK.finditer(text):
+        comment, language = match["comment"], match["language"]
         if comment is not None:
             if comment.startswith("restart with "):
                 session.append(dict(pair.split("=", 1) for pair in comment.removeprefix("restart with ").split()))
@@ -51,14 +51,14 @@ def parse_session(page: Path) -> list[Step | dict[str, str]]:
             continue
         if language == "sh":
             if not skip:
-                session.append(Step(found["text"]))
-            previous_end = -1 if skip else found.end()
+                session.append(Step(match["text"]))
+            previous_end = -1 if skip else match.end()
         else:
-            follows = previous_end >= 0 and not text[previous_end : found.start()].strip()
+            follows = previous_end >= 0 and not text[previous_end : match.start()].strip()
             if follows and language in ("text", "json") and not skip:
                 step = session[-1]
                 assert isinstance(step, Step)
-                step.output, step.language = found["text"], language
+                step.output, step.language = match["text"], language
             previous_end = -1
         skip = False
     return session
@@ -69,19 +69,19 @@ def has_restart(page: Path) -> bool:
     return any(isinstance(step, dict) for step in parse_session(page))
 
 
-def describe_difference(step: Step, printed: str) -> str:
+def describe_difference(step: Step, output: str) -> str:
     """Return how the output differs from the page, or an empty text."""
     if step.output is None:
         return ""
     if step.language == "json":
-        expected, actual = json.loads(_mask(step.output)), json.loads(_mask(printed))
+        expected, actual = json.loads(_mask(step.output)), json.loads(_mask(output))
         if _matches(expected, actual):
             return ""
         return f"expected {json.dumps(expected, indent=1)}\nprinted  {json.dumps(actual, indent=1)}"
     pattern = ".*".join(re.escape(part) for part in _tidy(step.output).split(ANYTHING))
-    if re.fullmatch(pattern, _tidy(printed), re.DOTALL):
+    if re.fullmatch(pattern, _tidy(output), re.DOTALL):
         return ""
-    return f"expected:\n{_tidy(step.output)}\nprinted:\n{_tidy(printed)}"
+    return f"expected:\n{_tidy(step.output)}\nprinted:\n{_tidy(output)}"
 
 
 def _mask(text: str) -> str:
@@ -121,18 +121,18 @@ def find_anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
 
 
-def crawl_manual(*own: str) -> dict[str, str]:
+def crawl_manual(*service_urls: str) -> dict[str, str]:
     """Follow all links between the manuals of these services, and return the pages by their addresses."""
-    links = {f"{url}/manual" for url in own}
+    links = {f"{url}/manual" for url in service_urls}
     pages: dict[str, str] = {}
     while missing := {link.partition("#")[0] for link in links} - pages.keys():
         for address in missing:
-            answer = requests.get(address, timeout=30)
-            assert answer.status_code == 200, address
-            pages[address] = answer.text
-            found = re.findall(r'href="([^"]*(?:/manual|#)[^"]*)"', answer.text)
-            there = {urljoin(address, link) for link in found if link != "#main"}
-            links |= {link for link in there if link.startswith(own)}
+            response = requests.get(address, timeout=30)
+            assert response.status_code == 200, address
+            pages[address] = response.text
+            hrefs = re.findall(r'href="([^"]*(?:/manual|#)[^"]*)"', response.text)
+            targets = {urljoin(address, link) for link in hrefs if link != "#main"}
+            links |= {link for link in targets if link.startswith(service_urls)}
 
     for link in links:
         address, _, heading = link.partition("#")

@@ -28,20 +28,20 @@ def install(name: str, *commands: list[str]) -> Path:
     if folder.exists():
         return folder
     CACHE.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=CACHE) as unfinished:
+    with tempfile.TemporaryDirectory(dir=CACHE) as temp_dir:
         for command in commands:
             if not shutil.which(command[0]):
                 pytest.skip(f"{command[0]} is not installed")
-            done = subprocess.run(
-                command, cwd=unfinished, capture_output=True, text=True, timeout=INSTALL_SECONDS, check=False
+            result = subprocess.run(
+                command, cwd=temp_dir, capture_output=True, text=True, timeout=INSTALL_SECONDS, check=False
             )
-            if done.returncode:
-                pytest.skip(f"{name} cannot be installed: {done.stderr.strip().splitlines()[-1]}")
+            if result.returncode:
+                pytest.skip(f"{name} cannot be installed: {result.stderr.strip().splitlines()[-1]}")
         try:
-            Path(unfinished).rename(folder)
+            Path(temp_dir).rename(folder)
         except OSError:  # a parallel test was faster
             assert folder.exists()
-        Path(unfinished).mkdir(exist_ok=True)  # for the context manager
+        Path(temp_dir).mkdir(exist_ok=True)  # for the context manager
     return folder
 
 
@@ -88,10 +88,10 @@ class Relay(StubServer):
 
     def __init__(self, port: int, paths: dict[str, str]) -> None:
         super().__init__()
-        self.behave = self._pass_on
+        self.behave = self._forward
         self._target, self._paths = f"http://{HOST}:{port}", paths
 
-    def _pass_on(self, connection: Any) -> None:
+    def _forward(self, connection: Any) -> None:
         received = self.received[-1]
         method, target, _ = received.line.split()
         for ours, theirs in self._paths.items():
@@ -99,12 +99,12 @@ class Relay(StubServer):
         headers = {
             name: received.headers[name] for name in ("Authorization", "Content-Type") if name in received.headers
         }
-        answer = requests.request(
+        response = requests.request(
             method, self._target + target, data=received.body, headers=headers, allow_redirects=False, timeout=30
         )
-        location = [f"Location: {answer.headers['Location']}"] if "Location" in answer.headers else []
-        content_type = answer.headers.get("Content-Type", "text/plain")
-        respond_with(answer.content, f"{answer.status_code} {answer.reason}", content_type, *location)(connection)
+        location = [f"Location: {response.headers['Location']}"] if "Location" in response.headers else []
+        content_type = response.headers.get("Content-Type", "text/plain")
+        respond_with(response.content, f"{response.status_code} {response.reason}", content_type, *location)(connection)
 
     def choose_account(self, url: str, account: str = ACCOUNT) -> str:
         """Click on an account on the consent page. Return the URL to which the browser is sent."""
@@ -139,12 +139,12 @@ class MyWorld(Server):
         """Create an account with busy times. Return its refresh token."""
         seed = {"user": {"email": "ann@acme.com"}, "calendars": [{"id": "ann@acme.com", "busy": busy}]}
         spec = {"name": "ann", "servers": {"calendar": {"service": "calendar", "seed": seed}}}
-        answer = requests.post(f"{self.url}/envs", json={"spec": spec}, timeout=30)
-        assert answer.ok, answer.text
-        self.instance = answer.json()["servers"]["calendar"]["instance"]
-        return str(answer.json()["credentials"]["agent"]["google_authorized_user"]["refresh_token"])
+        response = requests.post(f"{self.url}/envs", json={"spec": spec}, timeout=30)
+        assert response.ok, response.text
+        self.instance = response.json()["servers"]["calendar"]["instance"]
+        return str(response.json()["credentials"]["agent"]["google_authorized_user"]["refresh_token"])
 
-    def fail(self, kind: str, **more: object) -> None:
+    def fail(self, kind: str, **extra: object) -> None:
         """Make the next call fail."""
-        faults = [{"kind": kind, **more}]
-        assert requests.put(f"{self.url}/instances/{self.instance}/faults", json=faults, timeout=30).ok
+        errors = [{"kind": kind, **extra}]
+        assert requests.put(f"{self.url}/instances/{self.instance}/faults", json=errors, timeout=30).ok

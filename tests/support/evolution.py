@@ -1,6 +1,6 @@
 """Give invitations to evolution-data-server, the calendar of GNOME. Debian's own Python runs this file.
 
-Standard input has a list for each person: the calendar files of their mails, in order. The output has the entries that
+Standard input has a list for each person: the calendar files of their emails, in order. The output has the entries that
 each person has in the end.
 """
 

@@ -30,12 +30,12 @@ def create_user(url: str, name: str, *hours: str, timezone: str = "UTC") -> str:
         "timezone": timezone,
         "availability": {"intervals": [_interval(text) for text in hours]},
     }
-    answer = requests.post(f"{url}/users", json=body, timeout=30)
-    assert answer.status_code == 201, answer.text
+    response = requests.post(f"{url}/users", json=body, timeout=30)
+    assert response.status_code == 201, response.text
     return email(name)
 
 
 def _interval(text: str) -> dict[str, str]:
-    found = re.fullmatch(r"(\w+) (\d\d)(:\d\d)?-(\d\d)(:\d\d)?", text)
-    assert found, text
-    return {"day": found[1], "start": f"{found[2]}{found[3] or ':00'}", "end": f"{found[4]}{found[5] or ':00'}"}
+    match = re.fullmatch(r"(\w+) (\d\d)(:\d\d)?-(\d\d)(:\d\d)?", text)
+    assert match, text
+    return {"day": match[1], "start": f"{match[2]}{match[3] or ':00'}", "end": f"{match[4]}{match[5] or ':00'}"}

@@ -22,8 +22,8 @@ def open_browser(timezone: str) -> Iterator[Remote]:
     try:
         options.binary_location = conda_forge.find("FirefoxApp/firefox", "firefox")
         driver = conda_forge.find("geckodriver", "geckodriver")
-    except OSError as fault:
-        pytest.skip(f"Firefox cannot be had here: {fault}")
+    except OSError as exc:
+        pytest.skip(f"Firefox cannot be installed: {exc}")
     with Driver([driver, f"--websocket-port={free_port()}"], timezone) as server:
         connection = RemoteConnection(client_config=ClientConfig(server.url))
         with Remote(connection, options=options) as browser:

@@ -13,7 +13,7 @@ from schemathesis import Case, GenerationMode, HookContext
 from common.domain import timezones, window
 
 MAX_EMAILS_IN_QUERY = 50
-_MOMENT = (
+_DATE_TIME_PATTERN = (
     "^20[2-9][0-9]-(0[1-9]|1[0-2])-(0[1-9]|1[0-9]|2[0-8])"
     "(T([01][0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9])?(Z|[+-](0[0-9]|1[0-2]):[0-5][0-9]))?$"
 )
@@ -26,7 +26,7 @@ _ONE_OF = {
     ("grid", "intervals"): ("NewAvailability",),
     ("row", "intervals"): ("NewOverride", "NewOverrides"),
 }
-_ANSWER = {
+_RESPONSE_RULES = {
     "oneOf": [{"required": ["intervals"]}, {"required": ["email"]}, {"required": ["name"], "maxProperties": 1}],
     "dependentRequired": {"timezone": ["intervals"]},
 }
@@ -43,17 +43,19 @@ LUNCH: dict[str, Any] = {
 
 @schemathesis.hook
 def before_load_schema(context: HookContext, raw_schema: dict[str, Any]) -> None:
-    """Add what the descriptions say: many generators of clients could not read it in the schemas."""
+    """Add the rules that only the descriptions state: many generators of clients could not read it in the schemas."""
     schemas = raw_schema["components"]["schemas"]
     schemas["TimeZone"]["enum"] = [
         "UTC",
         *sorted(timezones.get_timezone_names())[::50],
     ]  # all of them would take too long
-    schemas["Moment"]["pattern"] = _MOMENT
-    schemas.get("NewAnswer", {}).update(_ANSWER)
+    schemas["Moment"]["pattern"] = _DATE_TIME_PATTERN
+    schemas.get("NewAnswer", {}).update(_RESPONSE_RULES)
     for call in (call for calls in raw_schema["paths"].values() for call in calls.values() if isinstance(call, dict)):
         # The documents describe the JSON alone.
-        call["parameters"] = [each for each in call.get("parameters", []) if each.get("name") != "format"]
+        call["parameters"] = [
+            parameter for parameter in call.get("parameters", []) if parameter.get("name") != "format"
+        ]
     for fields, names in _ONE_OF.items():
         for name in schemas.keys() & {*names}:
             schemas[name]["oneOf"] = [{"required": [field]} for field in fields]
@@ -83,33 +85,33 @@ def before_call(context: HookContext, case: Case[Any], kwargs: dict[str, Any]) -
     if case.meta is None or case.meta.generation.mode is not GenerationMode.POSITIVE:
         return
     if "/events" in case.path:
-        _mend_event(case)
+        _fix_event(case)
     if "/bookings" in case.path and isinstance(case.body, dict):
-        _mend_booking(case.body)
+        _fix_booking(case.body)
     if "email" in case.path_parameters and case.meta.phase.name != "stateful":  # where deleted users stay deleted
         _restore_user(case)
     if case.path.endswith("/busy"):
         case.query.pop("start", None)  # the default end is in 400 days
     for values in (case.query, case.body, case.path_parameters):
         if isinstance(values, dict):
-            values.update(_mend_texts(values))
-            _mend_dates(values)
-            _mend_window(values)
-            _mend_range(values)
-            _mend_calendar(values)
-            _mend_people(values)
-            _mend_booking_of_question(values)
-            _mend_intervals(values)
+            values.update(_fix_texts(values))
+            _fix_dates(values)
+            _fix_window(values)
+            _fix_range(values)
+            _fix_calendar(values)
+            _fix_attendees(values)
+            _fix_booking_in_query(values)
+            _fix_intervals(values)
             if b"\0" in base64.urlsafe_b64decode(str(values.get("cursor", ""))):
                 values["cursor"] = "YQ=="
 
 
-def _mend_texts(value: Any) -> Any:
+def _fix_texts(value: Any) -> Any:
     """Replace texts that cannot be seen, or have control characters."""
     if isinstance(value, dict):
-        return {name: _mend_texts(inner) for name, inner in value.items()}
+        return {name: _fix_texts(inner) for name, inner in value.items()}
     if isinstance(value, list):
-        return [_mend_texts(inner) for inner in value]
+        return [_fix_texts(inner) for inner in value]
     if not isinstance(value, str) or (any(map(str.isalnum, value)) and not _CONTROL.search(unquote(value))):
         return value
     return "Text"
@@ -124,12 +126,12 @@ def _restore_user(case: Case[Any]) -> None:
         calendar = f"{url}/{case.path_parameters['email']}/calendars/{case.path_parameters['name']}"
         requests.put(calendar, json={"kind": "busy", "intervals": []}, timeout=30)
     if case.method == "DELETE" and "date" in case.path_parameters:
-        _mend_dates(case.path_parameters)
+        _fix_dates(case.path_parameters)
         override = f"{url}/{case.path_parameters['email']}/overrides/{case.path_parameters['date']}"
         requests.put(override, json={"intervals": []}, timeout=30)
 
 
-def _mend_event(case: Case[Any]) -> None:
+def _fix_event(case: Case[Any]) -> None:
     """Use an existing event, the organizer's key, and only fields that fit this event."""
     url = str(case.operation.base_url).rstrip("/")
     event = requests.post(f"{url}/events", json=LUNCH, timeout=30).json()
@@ -140,18 +142,18 @@ def _mend_event(case: Case[Any]) -> None:
         if case.method != "PUT" and "name" in case.path_parameters:
             case.path_parameters["name"] = "Ben"
     if isinstance(case.body, dict):
-        _mend_event_body(case.body)
+        _fix_event_body(case.body)
         if "event" in case.body:
             case.body = {"event": event["id"]}
         if case.path.endswith("/changes"):
             case.body = {"events": {event["id"]: 0}}
-        if case.path.endswith("/slot"):  # people and series depend on the event
+        if case.path.endswith("/slot"):  # participants and series depend on the event
             if_free = {"if_free": True} if "if_free" in case.body else {}
             case.body = {"start": "2030-01-08T12:00:00Z", "end": "2030-01-08T13:00:00Z"} | if_free
 
 
-def _mend_booking(body: dict[str, Any]) -> None:
-    """Book a time to come, once or as a whole series, also if people are busy. The fuzzed service sends no mail."""
+def _fix_booking(body: dict[str, Any]) -> None:
+    """Book a future time, once or as a whole series, also if users are busy. The fuzzed service sends no mail."""
     body |= {"start": "2030-01-08T12:00:00Z", "end": "2030-01-08T13:00:00Z", "if_free": False}
     if {"repeat", "until", "skipped"} & body.keys():
         body |= {"repeat": "weekly", "until": "2030-01-22", "skipped": ["2030-01-15"]}
@@ -159,7 +161,7 @@ def _mend_booking(body: dict[str, Any]) -> None:
         body.pop(name, None)
 
 
-def _mend_event_body(body: dict[str, Any]) -> None:
+def _fix_event_body(body: dict[str, Any]) -> None:
     """Use only times that an event like LUNCH has."""
     if "dates" in body:
         body.pop("weekdays", None)
@@ -173,7 +175,7 @@ def _mend_event_body(body: dict[str, Any]) -> None:
         interval["date"] = LUNCH["dates"][0]
 
 
-def _mend_window(values: dict[str, Any]) -> None:
+def _fix_window(values: dict[str, Any]) -> None:
     """Replace windows that are too long, end before they start, or lie outside the supported years."""
     texts = [values.get(name, "") for name in ("start", "end")]
     if not all(isinstance(text, str) and not _TIME_OF_DAY.fullmatch(text) for text in texts):
@@ -189,7 +191,7 @@ def _mend_window(values: dict[str, Any]) -> None:
         values |= {"start": "2030-01-07", "end": "2030-01-14T12:00:00+05:45"}
 
 
-def _mend_dates(values: dict[str, Any]) -> None:
+def _fix_dates(values: dict[str, Any]) -> None:
     """Move dates to a supported year. 2028 has a 29 February."""
     for name in ("date", "from", "to"):
         if isinstance(values.get(name), str):
@@ -198,17 +200,17 @@ def _mend_dates(values: dict[str, Any]) -> None:
         values["dates"] = [f"2028{day[4:]}" for day in values["dates"]]
 
 
-def _mend_range(values: dict[str, Any]) -> None:
+def _fix_range(values: dict[str, Any]) -> None:
     """Put the dates in order, less than a year apart."""
     if {"from", "to"} <= values.keys():
         first, last = sorted(map(date.fromisoformat, (values["from"], values["to"])))
         values |= {"from": first.isoformat(), "to": min(last, first + timedelta(days=300)).isoformat()}
 
 
-def _mend_calendar(values: dict[str, Any]) -> None:
+def _fix_calendar(values: dict[str, Any]) -> None:
     """Send the fields of the calendar's kind. Push busy time for kinds that need an app at Google or Microsoft."""
     intervals = [{"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}]
-    # The reader looks up these hosts. `.invalid` never exists (RFC 6761).
+    # The worker looks up these hosts. `.invalid` never exists (RFC 6761).
     fields: dict[str, dict[str, Any]] = {
         "busy": {"intervals": intervals},
         "feed": {"url": "https://calendar.invalid/a.ics"},
@@ -221,24 +223,24 @@ def _mend_calendar(values: dict[str, Any]) -> None:
         values |= kept | fields[str(kept["kind"]).lower()]
 
 
-def _mend_booking_of_question(values: dict[str, Any]) -> None:
-    """Name no booking in a question about an event, which has its own people."""
+def _fix_booking_in_query(values: dict[str, Any]) -> None:
+    """Remove the booking from a query about an event, which has its own participants."""
     if "event" in values:
         values.pop("booking", None)
 
 
-def _mend_people(values: dict[str, Any]) -> None:
-    """Limit the number of people and the quorum, and make an attendee the organizer."""
+def _fix_attendees(values: dict[str, Any]) -> None:
+    """Limit the number of attendees and the quorum, and make an attendee the organizer."""
     values.pop("first_meeting", None)  # it has to be that of a series
     for name in ("attendees", "optional_attendees", "email"):
         if isinstance(values.get(name), list):
             values[name] = values[name][: MAX_EMAILS_IN_QUERY // 2]
     if "attendees" not in values:
-        for name in ("optional_attendees", "organizer", "pools", "buffer"):  # an event has its own people
+        for name in ("optional_attendees", "organizer", "pools", "buffer"):  # an event has its own participants
             values.pop(name, None)
         return
     values.pop("event", None)
-    if "pools" in values:  # nobody can take two places
+    if "pools" in values:  # an attendee cannot fill two pools
         values["pools"] = [] if "repeat" in values else [{"attendees": ["pool@example.org"]}]
     if "repeat" in values:
         values.setdefault("timezone", "UTC")
@@ -251,7 +253,7 @@ def _mend_people(values: dict[str, Any]) -> None:
         values["organizer"] = values["attendees"][0]
 
 
-def _mend_intervals(values: dict[str, Any]) -> None:
+def _fix_intervals(values: dict[str, Any]) -> None:
     """Make the intervals of a week end after they start."""
     for interval in values.get("availability", values).get("intervals", []):
         interval["start"], interval["end"] = sorted([interval["start"], interval["end"]])

@@ -12,14 +12,14 @@ MAX_CONNECTIONS = 20
 class Gateway(Server):
     """The gateway in front of one user-service. There is nothing behind its other two ports."""
 
-    def __init__(self, user_service_url: str, **more: str) -> None:
+    def __init__(self, user_service_url: str, **extra: str) -> None:
         self.port, self.health_port = free_port(), free_port()
         self.url = f"http://{HOST}:{self.port}"
-        nowhere = f"{HOST}:{free_port()}"
+        closed_address = f"{HOST}:{free_port()}"
         env = {
             "USER_SERVICE": user_service_url.removeprefix("http://"),
-            "AVAILABILITY_SERVICE": nowhere,
-            "SUGGESTION_SERVICE": nowhere,
+            "AVAILABILITY_SERVICE": closed_address,
+            "SUGGESTION_SERVICE": closed_address,
             "USER_SERVICE_BIND": f"{HOST}:{self.port}",
             "AVAILABILITY_SERVICE_BIND": f"{HOST}:{free_port()}",
             "SUGGESTION_SERVICE_BIND": f"{HOST}:{free_port()}",
@@ -28,7 +28,7 @@ class Gateway(Server):
             "SERVER_TIMEOUT": "60s",
             "MAX_CONNECTIONS_PER_ADDRESS": str(MAX_CONNECTIONS),
         }
-        super().__init__(["haproxy", "-db", "-f", str(ROOT / "compose" / "haproxy.cfg")], env | more)
+        super().__init__(["haproxy", "-db", "-f", str(ROOT / "compose" / "haproxy.cfg")], env | extra)
 
     def ready(self) -> bool:
         """Return whether it forwards requests."""

@@ -13,7 +13,7 @@ from common.clients import ServiceClient
 def main(url: str, seconds: str) -> None:
     """Print the response, or the type and detail of the problem."""
     try:
-        sys.stdout.write(str(ServiceClient("neighbour", url, float(seconds)).ask("POST", "/question", {})))
+        sys.stdout.write(str(ServiceClient("neighbour", url, float(seconds)).request("POST", "/question", {})))
     except APIProblem as problem:
         sys.stdout.write(f"{type(problem).__name__}: {problem.detail}")
 

@@ -1,4 +1,4 @@
-"""Read calendars with other libraries than the one that writes them."""
+"""Parse calendars with libraries other than the one that writes them."""
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta, tzinfo
@@ -20,9 +20,9 @@ def parse_calendar(text: str) -> Any:
 
 def parse_timezone(text: str, name: str) -> tzinfo:
     """Return the time zone that a VTIMEZONE defines, without using its name."""
-    found = tzical(StringIO(text)).get(name)
-    assert isinstance(found, tzinfo)
-    return found
+    tz = tzical(StringIO(text)).get(name)
+    assert isinstance(tz, tzinfo)
+    return tz
 
 
 def expand_quarters(component: Any, start: datetime, end: datetime) -> Iterator[datetime]:

@@ -32,28 +32,28 @@ def _connect(connection: http.client.HTTPConnection) -> bool:
 
 
 class Clients:
-    """`answers` counts statuses, and `refused` has the bodies of all errors.
+    """`status_counts` counts the responses by status, and `error_bodies` has the bodies of all errors.
 
     `cut_off` has the exceptions of requests that were sent and got no response. A connection that arrives just when the
-    port closes is reset before a server can accept it. That counts as a refusal.
+    port closes is reset before a server can accept it. That counts as a rejected connection.
     """
 
     def __init__(self, url: str, send: Send) -> None:
         self.address = urlsplit(url).netloc
         self.send = send
-        self.answers: Counter[int] = Counter()
-        self.done: list[str] = []
-        self.refused: list[bytes] = []
+        self.status_counts: Counter[int] = Counter()
+        self.acknowledged: list[str] = []
+        self.error_bodies: list[bytes] = []
         self.cut_off: list[OSError | http.client.HTTPException] = []
         self._over = threading.Event()
 
     @contextmanager
     def running(self, count: int) -> Iterator["Clients"]:
         """Run `count` clients until the context ends."""
-        with run_in_threads([partial(self._ask, f"c{number}") for number in range(count)], self._over):
+        with run_in_threads([partial(self._send, f"c{number}") for number in range(count)], self._over):
             yield self
 
-    def _ask(self, name: str) -> None:
+    def _send(self, name: str) -> None:
         """Repeat requests until the context ends or the server refuses connections."""
         connection = http.client.HTTPConnection(self.address, timeout=30)
         number = 0
@@ -64,20 +64,20 @@ class Clients:
             number += 1
             try:
                 self._once(connection, f"{name}-{number}")
-            except (OSError, http.client.HTTPException) as fault:
+            except (OSError, http.client.HTTPException) as exc:
                 connection.close()
-                is_unread = isinstance(fault, OSError) and fault.errno in {errno.ECONNRESET, errno.EPIPE}
+                is_unread = isinstance(exc, OSError) and exc.errno in {errno.ECONNRESET, errno.EPIPE}
                 if is_new and is_unread and not _connect(connection):
                     return
-                self.cut_off.append(fault)
+                self.cut_off.append(exc)
         connection.close()
 
     def _once(self, connection: http.client.HTTPConnection, name: str) -> None:
         self.send(connection, name)
-        answer = connection.getresponse()
-        body = answer.read()
-        self.answers[answer.status] += 1
-        if answer.status < 300:
-            self.done.append(name)
+        response = connection.getresponse()
+        body = response.read()
+        self.status_counts[response.status] += 1
+        if response.status < 300:
+            self.acknowledged.append(name)
         else:
-            self.refused.append(body)
+            self.error_bodies.append(body)

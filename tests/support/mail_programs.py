@@ -19,7 +19,7 @@ from tests.support.servers import HOST, Server, free_port
 SECONDS = 60
 ATTEMPTS, TIMEOUT = 3, 124  # evolution-data-server hangs now and then when it starts
 USERNAME, PASSWORD = "w2meet", "p@ss:wörd/1"
-# It takes mail from those who log in, with TLS. All goes into one folder: there is no way to any other server.
+# It accepts email from authenticated clients over TLS, and delivers it to one directory. It relays nothing.
 _EXIM = """
 primary_hostname = mail.example.org
 local_interfaces = 127.0.0.1
@@ -76,7 +76,7 @@ longdatetimeformat = %Y-%m-%d %H:%M
 
 
 class Exim(Server):
-    """A mail server that keeps what it gets in the folder `mail`."""
+    """A mail server that stores all messages in the directory `mail`."""
 
     def __init__(self, program: str) -> None:
         # Not in a folder of pytest, which only root can read: Exim is another user then.
@@ -94,12 +94,12 @@ class Exim(Server):
         super().__init__([program, "-C", str(configuration), "-bdf", "-q5s", "-oX", ports])
 
     def close(self) -> None:
-        """End it, and delete its folder."""
+        """Stop it, and delete its folder."""
         super().close()
         self._temporary.cleanup()
 
     def ready(self) -> bool:
-        """Return whether it greets."""
+        """Return whether it sends its SMTP greeting."""
         try:
             with smtplib.SMTP(HOST, self.port, local_hostname="localhost", timeout=SECONDS) as client:
                 return client.noop()[0] == 250
@@ -108,7 +108,7 @@ class Exim(Server):
 
     @property
     def mails(self) -> list[EmailMessage]:
-        """All mails so far, in order."""
+        """All emails so far, in order."""
         files = sorted(Path(self.folder, "mail", "new").glob("*"), key=lambda file: file.stat().st_mtime_ns)
         return [message_from_bytes(file.read_bytes(), policy=policy.default) for file in files]  # type: ignore[misc]
 
@@ -127,19 +127,19 @@ def open_with_evolution(folder: Path, people: Sequence[Sequence[str]]) -> list[l
     folder.mkdir()
     script = str(Path(__file__).with_name("evolution.py"))
     for _ in range(ATTEMPTS):
-        done = subprocess.run(
+        process = subprocess.run(
             ["timeout", str(SECONDS), "dbus-run-session", "--", "/usr/bin/python3", script],
             input=json.dumps(people),
             env={"HOME": str(folder), "PATH": os.environ["PATH"]},
             stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,  # it complains about its surroundings
+            stderr=subprocess.DEVNULL,  # it logs warnings about its environment
             text=True,
             check=False,
         )
-        if done.returncode != TIMEOUT:
+        if process.returncode != TIMEOUT:
             break
-    found: list[list[str]] = json.loads(done.stdout)
-    return found
+    entries: list[list[str]] = json.loads(process.stdout)
+    return entries
 
 
 def open_with_khal(folder: Path, files: Sequence[str]) -> list[str]:

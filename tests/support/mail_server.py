@@ -1,4 +1,4 @@
-"""A small mail server for faults that real ones do not show when a test needs them."""
+"""A stub SMTP server, for failures that real servers cannot be made to produce."""
 
 import socketserver
 import threading
@@ -10,16 +10,16 @@ HOST = "127.0.0.1"
 
 
 class MailServer(socketserver.ThreadingTCPServer):
-    """Keeps the mails that it takes. `answers` has other replies than usual, by the beginning of what it is told.
+    """Stores the emails that it accepts. `replies` overrides the default reply to commands with a given prefix.
 
-    An empty reply closes the connection. The end of a mail is a ".". It is only answered while
+    An empty reply closes the connection. The "." that ends a message gets its reply only while
     `is_awake` is set.
     """
 
     daemon_threads = allow_reuse_address = True
 
     def __init__(self) -> None:
-        super().__init__((HOST, 0), _Dialogue)
+        super().__init__((HOST, 0), _SMTPHandler)
         self.mails: list[EmailMessage] = []
         self.answers: dict[str, str] = {}
         self.is_responsive = threading.Event()
@@ -27,7 +27,7 @@ class MailServer(socketserver.ThreadingTCPServer):
         self.url = f"smtp://{HOST}:{self.server_address[1]}"
 
     def take(self) -> list[EmailMessage]:
-        """Return the new mails."""
+        """Return the emails received since the last call."""
         mails, self.mails = self.mails, []
         return mails
 
@@ -35,30 +35,30 @@ class MailServer(socketserver.ThreadingTCPServer):
         threading.Thread(target=self.serve_forever, args=[0.01]).start()
         return self
 
-    def __exit__(self, *fault: Any) -> None:
+    def __exit__(self, *exc_info: Any) -> None:
         self.shutdown()
         self.server_close()
 
 
-class _Dialogue(socketserver.StreamRequestHandler):
+class _SMTPHandler(socketserver.StreamRequestHandler):
     server: MailServer
 
     def handle(self) -> None:
-        """Answer until the client says QUIT."""
+        """Reply to commands until the client sends QUIT."""
         self.wfile.write(b"220 test\r\n")
         while line := self.rfile.readline().decode().strip():
             usual = {"data": "354 go on", "quit": "221 bye"}.get(line.lower(), "250 ok")
-            reply = self._say(line, usual)
+            reply = self._reply(line, usual)
             if not reply:
                 return
             if reply.startswith("354"):
-                lines = [each.removeprefix(b".") for each in iter(self.rfile.readline, b".\r\n")]
+                lines = [item.removeprefix(b".") for item in iter(self.rfile.readline, b".\r\n")]
                 self.server.mails.append(message_from_bytes(b"".join(lines), policy=policy.default))  # type: ignore[arg-type]
-                if not self._say(".", "250 taken"):
+                if not self._reply(".", "250 taken"):
                     return
 
-    def _say(self, line: str, usual: str) -> str:
-        """Reply, and return that, or "" at the end."""
+    def _reply(self, line: str, usual: str) -> str:
+        """Send a reply and return it. Return "" if the session is over."""
         reply = next(
             (reply for start, reply in self.server.answers.items() if line.lower().startswith(start.lower())), usual
         )

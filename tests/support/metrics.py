@@ -13,10 +13,10 @@ def labels(**given: str) -> Labels:
 
 def samples(url: str) -> dict[tuple[str, Labels], float]:
     """Return the value of each sample in a service's /metrics, by name and labels."""
-    answer = requests.get(f"{url}/metrics", timeout=30)
-    assert answer.status_code == 200, answer.text
-    families = text_string_to_metric_families(answer.text)
-    return {(found.name, labels(**found.labels)): found.value for family in families for found in family.samples}
+    response = requests.get(f"{url}/metrics", timeout=30)
+    assert response.status_code == 200, response.text
+    families = text_string_to_metric_families(response.text)
+    return {(entry.name, labels(**entry.labels)): entry.value for family in families for entry in family.samples}
 
 
 def sample(url: str, name: str, **of: str) -> float | None:

@@ -37,7 +37,7 @@ def respond_with_error(status: str, error: object, *headers: str) -> Behavior:
 class OAuthCalendars(StubServer):
     """The common parts of both. A test sets the decision of the user, and which requests fail.
 
-    `behaviour` replaces the next answers of the calendar API. `next` has the next answers at a path; None is the usual.
+    `api_behavior` overrides the calendar API. `next` queues the next responses for a path; None is the default one.
     """
 
     authorize_path = token_path = api_path = list_path = ""
@@ -68,32 +68,32 @@ class OAuthCalendars(StubServer):
             ("POST", "/revoke"): lambda: self.revoke(dict(parse_qsl(body))),
         }
         following = self.next.get(address.path, [])
-        if following and (behaviour := following.pop(0)):
-            behaviour(connection)
+        if following and (behavior := following.pop(0)):
+            behavior(connection)
         elif address.path.startswith(self.api_path.rpartition("/")[0]):
             self._dispatch_api_request(address.path, dict(parse_qsl(address.query)))(connection)
         else:
             handlers.get((method, address.path), lambda: respond_with({}, "404 Not Found"))()(connection)
 
-    def authorize(self, asked: Query) -> Behavior:
+    def authorize(self, params: Query) -> Behavior:
         """Redirect the browser back at once, as if the user had clicked."""
-        back = {"state": asked["state"]}
-        if asked["client_id"] != CLIENT["client_id"] or asked["code_challenge_method"] != "S256":
+        back = {"state": params["state"]}
+        if params["client_id"] != CLIENT["client_id"] or params["code_challenge_method"] != "S256":
             return respond_with(b"Error 400: invalid_request", "400 Bad Request", "text/html")
         if self.refusal:
             back["error"] = self.refusal
         else:
             back["code"] = secrets.token_hex(8)
-            scope = " ".join(each for each in asked["scope"].split() if each != self.deselected)
-            is_offline = self.is_offline(asked)
-            self.grants[back["code"]] = Grant(scope, asked["code_challenge"], asked["redirect_uri"], is_offline)
-        return respond_with(b"", "302 Found", "text/html", f"Location: {asked['redirect_uri']}?{urlencode(back)}")
+            scope = " ".join(future for future in params["scope"].split() if future != self.deselected)
+            is_offline = self.is_offline(params)
+            self.grants[back["code"]] = Grant(scope, params["code_challenge"], params["redirect_uri"], is_offline)
+        return respond_with(b"", "302 Found", "text/html", f"Location: {params['redirect_uri']}?{urlencode(back)}")
 
-    def is_offline(self, asked: Query) -> bool:
+    def is_offline(self, params: Query) -> bool:
         raise NotImplementedError
 
     def issue_token_response(self, form: Query) -> Behavior:
-        """Answer as RFC 6749, sections 4.1.3 and 6, with the errors of section 5.2."""
+        """Respond as in RFC 6749, sections 4.1.3 and 6, with the errors of section 5.2."""
         if {name: form.get(name) for name in CLIENT} != CLIENT:
             return respond_with_error("401 Unauthorized", "invalid_client")
         token: dict[str, Any] = {"token_type": "Bearer", "expires_in": 3599}
@@ -133,13 +133,13 @@ class OAuthCalendars(StubServer):
         self.grants.clear()
 
     def expire_access_tokens(self) -> None:
-        """Let all access tokens expire. New ones can still be had."""
+        """Let all access tokens expire. They can still be refreshed."""
         for grant in self.grants.values():
             grant.access_tokens.clear()
 
     def _dispatch_api_request(self, path: str, query: Query) -> Behavior:
         token = self.received[-1].headers.get("Authorization", "").removeprefix("Bearer ")
-        grant = next((each for each in self.grants.values() if token in each.access_tokens), None)
+        grant = next((grant for grant in self.grants.values() if token in grant.access_tokens), None)
         if grant is None:
             return respond_with_error("401 Unauthorized", {"code": 401, "message": "Invalid Credentials"})
         if path == self.list_path:
@@ -165,11 +165,11 @@ class Google(OAuthCalendars):
         self.errors: dict[str, str] = {}
         self.groups: dict[str, list[str]] = {}
 
-    def is_offline(self, asked: Query) -> bool:
-        return (asked.get("access_type"), asked.get("prompt")) == ("offline", "consent")
+    def is_offline(self, params: Query) -> bool:
+        return (params.get("access_type"), params.get("prompt")) == ("offline", "consent")
 
     def fail(self, status: str, reason: str, *headers: str) -> None:
-        """Make the API answer with an error."""
+        """Make the API respond with an error."""
         error = {
             "code": int(status.split(maxsplit=1)[0]),
             "message": reason,
@@ -187,16 +187,20 @@ class Google(OAuthCalendars):
     def handle_api_request(self, grant: Grant, path: str, query: Query) -> Behavior:
         if "https://www.googleapis.com/auth/calendar.freebusy" not in grant.scope.split():
             return respond_with_error("403 Forbidden", {"code": 403, "errors": [{"reason": "insufficientPermissions"}]})
-        asked = self.received[-1].json
-        start, end = (datetime.fromisoformat(asked[name]) for name in ("timeMin", "timeMax"))
+        params = self.received[-1].json
+        start, end = (datetime.fromisoformat(params[name]) for name in ("timeMin", "timeMax"))
         if end - start > timedelta(days=90):
             return respond_with_error("400 Bad Request", {"code": 400, "errors": [{"reason": "timeRangeTooLong"}]})
-        ids = [each["id"] for each in asked["items"]]
-        answer = {"kind": "calendar#freeBusy", "timeMin": asked["timeMin"], "timeMax": asked["timeMax"]}
-        groups = {each: {"calendars": self.groups[each]} for each in ids if each in self.groups}
-        members = [member for each in ids for member in self.groups.get(each, [each])]
-        more = {"groups": groups} if groups else {}
-        return respond_with(answer | more | {"calendars": {each: self._describe(each, start, end) for each in members}})
+        ids = [item["id"] for item in params["items"]]
+        response = {"kind": "calendar#freeBusy", "timeMin": params["timeMin"], "timeMax": params["timeMax"]}
+        groups = {
+            calendar_id: {"calendars": self.groups[calendar_id]} for calendar_id in ids if calendar_id in self.groups
+        }
+        members = [member for calendar_id in ids for member in self.groups.get(calendar_id, [calendar_id])]
+        extra = {"groups": groups} if groups else {}
+        return respond_with(
+            response | extra | {"calendars": {item: self._describe(item, start, end) for item in members}}
+        )
 
     def _describe(self, name: str, start: datetime, end: datetime) -> dict[str, Any]:
         reason = self.errors.get(name, "" if name in self.busy else "notFound")
@@ -223,32 +227,34 @@ class Microsoft(OAuthCalendars):
         self.max_page_size = 1000  # on a page
         self.others: dict[str, list[dict[str, Any]]] = {}  # the events of other calendars, by id
 
-    def is_offline(self, asked: Query) -> bool:
-        return "offline_access" in asked["scope"].split()
+    def is_offline(self, params: Query) -> bool:
+        return "offline_access" in params["scope"].split()
 
     def rotate(self, grant: Grant) -> dict[str, str]:
         return {"refresh_token": self.add_refresh_token(grant)}
 
-    def add(self, start: datetime, end: datetime, show_as: str = "busy", calendar: str = "", **more: object) -> None:
+    def add(self, start: datetime, end: datetime, show_as: str = "busy", calendar: str = "", **extra: object) -> None:
         """Add an event to the main calendar or to another one, with times in UTC."""
         times = {
             name: {"dateTime": f"{at:%Y-%m-%dT%H:%M:%S}.0000000", "timeZone": "UTC"}
             for name, at in (("start", start.astimezone(UTC)), ("end", end.astimezone(UTC)))
         }
         events = self.others.setdefault(calendar, []) if calendar else self.events
-        events.append({"isAllDay": False, "isCancelled": False, "showAs": show_as} | times | more)
+        events.append({"isAllDay": False, "isCancelled": False, "showAs": show_as} | times | extra)
 
     def calendar_view_path(self, calendar: str) -> str:
         """Return the path at which another calendar is read."""
         return f"{self.list_path}/{calendar}/calendarView"
 
     def fail(self, status: str, code: str, *headers: str) -> None:
-        """Make the API answer with an error."""
+        """Make the API respond with an error."""
         self.api_behavior = respond_with_error(status, {"code": code, "message": code}, *headers)
 
     def list_calendars(self, grant: Grant, query: Query) -> Behavior:
         main = {"id": "AAMkMain", "name": "Calendar", "isDefaultCalendar": True}
-        others = [{"id": each, "name": each.title(), "isDefaultCalendar": False} for each in self.others]
+        others = [
+            {"id": calendar_id, "name": calendar_id.title(), "isDefaultCalendar": False} for calendar_id in self.others
+        ]
         return self.cut([main, *others], self.list_path, query)
 
     def handle_api_request(self, grant: Grant, path: str, query: Query) -> Behavior:
@@ -257,14 +263,16 @@ class Microsoft(OAuthCalendars):
         assert self.received[-1].headers["Prefer"] == 'outlook.timezone="UTC"'
         path = path.replace("calendarview", "calendarView")
         views = {self.api_path: self.events} | {
-            self.calendar_view_path(each): events for each, events in self.others.items()
+            self.calendar_view_path(calendar_id): events for calendar_id, events in self.others.items()
         }
         if path not in views:
             return respond_with_error(
                 "404 Not Found", {"code": "ErrorItemNotFound", "message": "The object was not found."}
             )
         start, end = query["startDateTime"][:19], query["endDateTime"][:19]
-        shown = [each for each in views[path] if each["start"]["dateTime"] < end and each["end"]["dateTime"] > start]
+        shown = [
+            event for event in views[path] if event["start"]["dateTime"] < end and event["end"]["dateTime"] > start
+        ]
         return self.cut(shown, path, query)
 
     def cut(self, shown: list[dict[str, Any]], path: str, query: Query) -> Behavior:

@@ -15,7 +15,7 @@ RENEW = "If the change is intended, run `make schemas` and review the diff."
 
 
 def check_golden(service: str) -> None:
-    """Check that the served document equals the committed one. Without additions, it is a part of that."""
+    """Check that the served document equals the committed one. Without optional apps, it is a part of that."""
     golden = FOLDER / service / "openapi.yml"
     served = APIClient().get("/schema").content.decode()
     if get_optional_apps(service):

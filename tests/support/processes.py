@@ -42,5 +42,5 @@ def _listens(port: int) -> bool:
 
 
 def kill_program(system: System, part: str) -> None:
-    """End the first process of a running part, as the kernel would."""
+    """Kill the main process of a supervised program, as the OOM killer would."""
     os.kill(int(re.findall(rf"{part} started \(pid=(\d+)\)", system.log)[-1]), signal.SIGKILL)

@@ -91,14 +91,14 @@ def build_jwt(header: object, payload: object, sign: Callable[[bytes], bytes]) -
 
 
 class Provider(StubServer):
-    """A provider that follows the specification, unless `instead` has another behaviour for a path.
+    """A provider that follows the specification, unless `path_behaviors` overrides a path.
 
     `grants` maps a code to the claims of the ID token and the PKCE challenge, as if a user had logged in.
     """
 
     def __init__(self) -> None:
         super().__init__()
-        self.behave = self.answer
+        self.behave = self._route
         self.issuer = self.url
         self.keys = [make_key(algorithm) for algorithm in ("RS256", "ES256", "EdDSA")]
         self.description: dict[str, Any] = {
@@ -122,16 +122,16 @@ class Provider(StubServer):
         """The first key."""
         return self.keys[0]
 
-    def answer(self, connection: Any) -> None:
-        """Answer the latest request by its path."""
+    def _route(self, connection: Any) -> None:
+        """Handle the latest request according to its path."""
         path = self.asked[-1]
-        behaviours: dict[str, Callable[[], Behavior]] = {
+        behaviors: dict[str, Callable[[], Behavior]] = {
             DISCOVERY: lambda: respond_with(self.description),
             KEYS: lambda: respond_with({"keys": [*self.other_keys, *(key.jwk for key in self.keys)]}),
             TOKEN: self.redeem,
             USERINFO: lambda: respond_with(self.userinfo),
         }
-        behave = self.path_behaviors.get(path) or behaviours.get(path, lambda: respond_with({}, "404 Not Found"))()
+        behave = self.path_behaviors.get(path) or behaviors.get(path, lambda: respond_with({}, "404 Not Found"))()
         behave(connection)
 
     def redeem(self) -> Behavior:

@@ -32,11 +32,11 @@ def install() -> Path:
         return folder
     cache.mkdir(parents=True, exist_ok=True)
     # Renamed when it is complete: another test may install it at the same time.
-    with tempfile.TemporaryDirectory(dir=cache) as unfinished:
-        copy = Path(shutil.copytree(SOURCE, Path(unfinished, "copy")))
+    with tempfile.TemporaryDirectory(dir=cache) as temp_dir:
+        copy = Path(shutil.copytree(SOURCE, Path(temp_dir, "copy")))
         command = ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"]
-        done = subprocess.run(command, cwd=copy, capture_output=True, text=True, timeout=INSTALL_SECONDS, check=False)
-        assert done.returncode == 0, done.stderr
+        result = subprocess.run(command, cwd=copy, capture_output=True, text=True, timeout=INSTALL_SECONDS, check=False)
+        assert result.returncode == 0, result.stderr
         try:
             copy.rename(folder)
         except OSError:
@@ -74,23 +74,23 @@ class RealProvider(Server):
     def fetch_client_token(self, algorithm: str = "RS256", scope: str = "freebusy:read") -> str:
         """Return an access token for a program (RFC 6749, section 4.4; RFC 8707)."""
         form = {"grant_type": "client_credentials", "resource": self.audience, "scope": scope}
-        answer = requests.post(f"{self.issuer}/token", data=form, auth=(f"program-{algorithm}", "secret"), timeout=30)
-        assert answer.ok, answer.text
-        return str(answer.json()["access_token"])
+        response = requests.post(f"{self.issuer}/token", data=form, auth=(f"program-{algorithm}", "secret"), timeout=30)
+        assert response.ok, response.text
+        return str(response.json()["access_token"])
 
     def log_in(self, address: str, email: str) -> str:
         """Log in at the URL to which a browser was sent. Return the one to which it is sent back."""
         with requests.Session() as browser:
             page = browser.get(address, timeout=30)
             assert page.url.startswith(f"{self.issuer}/interaction/"), page.text
-            answer = browser.post(page.url, {"login": email}, timeout=30, allow_redirects=False)
-            while answer.headers["Location"].startswith(self.issuer):
-                answer = browser.get(answer.headers["Location"], timeout=30, allow_redirects=False)
-            return answer.headers["Location"]
+            response = browser.post(page.url, {"login": email}, timeout=30, allow_redirects=False)
+            while response.headers["Location"].startswith(self.issuer):
+                response = browser.get(response.headers["Location"], timeout=30, allow_redirects=False)
+            return response.headers["Location"]
 
     def fetch_user_token(self, email: str, scope: str = "openid email self") -> str:
         """Log in, and return an access token (RFC 6749, section 4.1; RFC 7636, appendix B; RFC 8707)."""
-        asked: dict[str, Any] = {
+        params: dict[str, Any] = {
             "client_id": self.client_id,
             "response_type": "code",
             "redirect_uri": self.env["REDIRECT_URI"],
@@ -99,7 +99,7 @@ class RealProvider(Server):
             "code_challenge": "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM",
             "code_challenge_method": "S256",
         }
-        address = str(requests.Request("GET", f"{self.issuer}/auth", params=asked).prepare().url)
+        address = str(requests.Request("GET", f"{self.issuer}/auth", params=params).prepare().url)
         code = parse_qs(urlsplit(self.log_in(address, email)).query)["code"]
         form = {
             "grant_type": "authorization_code",
@@ -109,6 +109,6 @@ class RealProvider(Server):
             "code": code,
             "code_verifier": "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk",
         }
-        answer = requests.post(f"{self.issuer}/token", data=form, timeout=30)
-        assert answer.ok, answer.text
-        return str(answer.json()["access_token"])
+        response = requests.post(f"{self.issuer}/token", data=form, timeout=30)
+        assert response.ok, response.text
+        return str(response.json()["access_token"])

@@ -1,4 +1,4 @@
-"""Look into a Redis, and make it refuse writes."""
+"""Inspect the data in Redis, and make it reject writes."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -35,7 +35,7 @@ def stored_emails(client: redis.Redis) -> set[str]:
 
 @contextmanager
 def unwritable(client: redis.Redis, family: str) -> Iterator[None]:
-    """Make Redis refuse writes to keys of a family, as if their node were gone."""
+    """Make Redis reject writes to keys of a family, as if their node were gone."""
     others = [f"~{name}:*" for name in FAMILIES if name != family]
     client.execute_command("ACL", "SETUSER", "default", "resetkeys", f"%R~{family}:*", *others)
     try:

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from common.domain.timezones import get_timezone
 
-# Offsets with quarters and halves of an hour, and one with seconds. Clock changes of half an hour, at midnight,
+# Offsets with quarters and halves of an hour, and one with seconds. DST changes of half an hour, at midnight,
 # a minute past it, and not on the hour; a skipped day; two changes within a week.
 ZONES = (
     "Africa/Cairo",
@@ -88,24 +88,24 @@ def free_minutes(person: Attendee, start: int, end: int) -> list[bool]:
     """Return whether a person is free in each minute: by override, or else by week, and not busy."""
     week = [is_free(person.week, quarter * person.slots // QUARTERS, person.slots) for quarter in range(QUARTERS)]
     days = {day: [is_free(row, quarter, 96) for quarter in range(96)] for day, row in person.overrides.items()}
-    found = []
+    free = []
     for at, quarter in zip(range(start, end), quarters(person.zone, start, end), strict=True):
         row = days.get(datetime.fromtimestamp(at * 60, person.zone).date()) if days else None
-        found.append(row[quarter % 96] if row else week[quarter])
+        free.append(row[quarter % 96] if row else week[quarter])
     for begin, until in person.busy:
         inside = range(max(begin, start), min(until, end))
-        found[inside.start - start : inside.start - start + len(inside)] = [False] * len(inside)
-    return found
+        free[inside.start - start : inside.start - start + len(inside)] = [False] * len(inside)
+    return free
 
 
 def runs(groups: Iterable[frozenset[str]], start: int) -> list[Run]:
     """Return the longest intervals during which the group stays the same."""
-    found = []
+    intervals = []
     for group, minutes in groupby(groups):
         end = start + len(list(minutes))
-        found.append((start, end, group))
+        intervals.append((start, end, group))
         start = end
-    return found
+    return intervals
 
 
 def meetings(
@@ -121,40 +121,40 @@ def meetings(
 ) -> list[Run]:
     """Return the meetings that start before a minute, with those who can stay, by trying each minute.
 
-    `free` has the free people of each minute from 0 on, and `shows` the minute of the hour in local time.
+    `free` has the free attendees of each minute from 0 on, and `shows` the minute of the hour in local time.
     """
     enough = [len(group & required) >= quorum for group in free]
     aligned = [align == 1 or shows[at] % align == 0 for at in range(len(free))]
     stride = next(minutes for minutes in count(step, step) if minutes % align == 0)
-    tried = set()
+    candidates = set()
     for origin in (at for at in range(len(free)) if enough[at]):
         if not origin or not enough[origin - 1] or free[origin] - free[origin - 1]:
-            wanted = origin
+            expected = origin
             for at in takewhile(enough.__getitem__, range(origin, len(free))):
-                if at >= wanted and aligned[at]:
-                    tried.add(at)
-                    wanted = at + stride
-    found = []
-    for start in sorted(at for at in tried if at < before and at + duration <= len(free)):
+                if at >= expected and aligned[at]:
+                    candidates.add(at)
+                    expected = at + stride
+    feasible = []
+    for start in sorted(at for at in candidates if at < before and at + duration <= len(free)):
         staying = frozenset.intersection(*free[start : start + duration])
         if len(staying & required) >= quorum:
-            found.append((start, start + duration, staying))
-    return found
+            feasible.append((start, start + duration, staying))
+    return feasible
 
 
 @cache
 def offset_transitions(name: str) -> tuple[int, ...]:
     """Return the minutes at which the UTC offset of a zone changes, in all supported years."""
     where = get_timezone(name)
-    found = []
+    transitions = []
     for before in range(FIRST_MINUTE, LAST_MINUTE - DAY, DAY):
         low, high = before, before + DAY
         if _offset(low, where) != (after := _offset(high, where)):
             while high - low > 1:
                 middle = (low + high) // 2
                 low, high = (low, middle) if _offset(middle, where) == after else (middle, high)
-            found.append(high)
-    return tuple(found)
+            transitions.append(high)
+    return tuple(transitions)
 
 
 def _offset(at: int, where: ZoneInfo) -> object:
@@ -163,7 +163,7 @@ def _offset(at: int, where: ZoneInfo) -> object:
 
 @st.composite
 def dst_transitions(draw: st.DrawFn, names: Sequence[str] = ZONES) -> tuple[ZoneInfo, int]:
-    """Draw a zone and a minute at which its clocks change. If they never do, draw the start of a year."""
+    """Draw a zone and a minute at which its UTC offset changes. If it never does, draw the start of a year."""
     name = draw(st.sampled_from(names))
     return get_timezone(name), draw(
         st.sampled_from(offset_transitions(name)) if offset_transitions(name) else year_ends()
@@ -194,7 +194,7 @@ def weeks(slots: int = QUARTERS) -> st.SearchStrategy[int]:
 
 @st.composite
 def queries(draw: st.DrawFn, max_days: int = 10) -> tuple[list[Attendee], int, int]:
-    """Draw one to five people, and a window that usually contains, touches or just misses a clock change."""
+    """Draw one to five attendees, and a window that usually contains, touches or just misses a DST change."""
     where, change = draw(dst_transitions())
     near = draw(st.sets(st.sampled_from(ZONES), min_size=1, max_size=3))
     others = st.sampled_from([where, *map(get_timezone, sorted(near))])

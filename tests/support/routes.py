@@ -41,10 +41,10 @@ def get_routes(service: str) -> list[Route]:
 def _read_paths() -> dict[str, list[str]]:
     """Return the paths of each service. The process that runs the tests may have other settings, or none."""
     env = os.environ | {"DJANGO_SETTINGS_MODULE": "tests.support.combined_settings"}
-    printed = subprocess.run(
+    output = subprocess.run(
         [sys.executable, "-m", __name__], env=env, cwd=ROOT, capture_output=True, text=True, check=True
     ).stdout
-    paths: dict[str, list[str]] = json.loads(printed)
+    paths: dict[str, list[str]] = json.loads(output)
     return paths
 
 

@@ -16,8 +16,8 @@ HERE = Path(__file__).parent
 
 def read_with_dateutil(text: str) -> list[int]:
     """Return the start of each meeting in 2030 and 2031, as seconds since 1970."""
-    found = recurring_ical_events.of(Calendar.from_ical(text)).between(date(2030, 1, 1), date(2031, 12, 31))
-    return sorted(int(event.start.timestamp()) for event in found)
+    events = recurring_ical_events.of(Calendar.from_ical(text)).between(date(2030, 1, 1), date(2031, 12, 31))
+    return sorted(int(event.start.timestamp()) for event in events)
 
 
 def read_with_sabre(text: str) -> list[int]:
@@ -34,8 +34,8 @@ def read_with_ical_js(text: str) -> list[int]:
 
 def _run(command: list[str], text: str, env: dict[str, str]) -> list[int]:
     env |= {"PATH": os.environ["PATH"]}
-    done = subprocess.run(command, input=text, env=env, stdout=subprocess.PIPE, text=True, timeout=60, check=True)
-    return sorted(map(int, done.stdout.split()))
+    result = subprocess.run(command, input=text, env=env, stdout=subprocess.PIPE, text=True, timeout=60, check=True)
+    return sorted(map(int, result.stdout.split()))
 
 
 READERS = [read_with_dateutil, read_with_sabre, read_with_ical_js]

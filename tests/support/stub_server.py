@@ -1,4 +1,4 @@
-"""A fake server for errors that real services cannot reproduce."""
+"""A stub HTTP server, for errors that real services cannot be made to produce."""
 
 import json
 import socket
@@ -31,15 +31,15 @@ class ReceivedRequest(NamedTuple):
         return json.loads(self.body)
 
 
-def respond_with(body: object, status: str = "200 OK", content_type: str = "application/json", *more: str) -> Behavior:
-    """Answer with a body: bytes as they are, anything else as JSON."""
+def respond_with(body: object, status: str = "200 OK", content_type: str = "application/json", *extra: str) -> Behavior:
+    """Respond with a body: bytes as they are, anything else as JSON."""
     content = body if isinstance(body, bytes) else json.dumps(body).encode()
-    head = [f"HTTP/1.1 {status}", f"Content-Type: {content_type}", f"Content-Length: {len(content)}", *more]
+    head = [f"HTTP/1.1 {status}", f"Content-Type: {content_type}", f"Content-Length: {len(content)}", *extra]
     return send_raw("\r\n".join([*head, "", ""]).encode() + content)
 
 
 def respond_with_problem(status: str, code: str, /, **members: object) -> Behavior:
-    """Answer with a problem document, as W2Meet's services do."""
+    """Respond with a problem document, as W2Meet's services do."""
     body = {"type": f"urn:w2meet:problem:{code}", "detail": "So it is.", **members}
     return respond_with(body, status, "application/problem+json")
 
@@ -62,9 +62,9 @@ def closed_port() -> Iterator[str]:
         yield f"http://{HOST}:{bound.getsockname()[1]}"
 
 
-def in_sequence(*behaviours: Behavior) -> Behavior:
-    """Use each behaviour for one request."""
-    left = iter(behaviours)
+def in_sequence(*behaviors: Behavior) -> Behavior:
+    """Use each behavior for one request, in order."""
+    left = iter(behaviors)
 
     def behave(connection: socket.socket) -> None:
         next(left)(connection)
@@ -83,7 +83,7 @@ class StubServer:
         self.url = f"http://{host}:{self._server.server_address[1]}"
 
     def wrap(self, context: ssl.SSLContext) -> None:
-        """Speak TLS from now on."""
+        """Use TLS for new connections."""
         self._server.socket = context.wrap_socket(self._server.socket, server_side=True, do_handshake_on_connect=False)
 
     def hang(self, connection: socket.socket) -> None:
@@ -111,7 +111,7 @@ class StubServer:
         threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()
         return self
 
-    def __exit__(self, *fault: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.over.set()
         self._server.shutdown()
         self._server.server_close()

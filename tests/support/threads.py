@@ -9,15 +9,15 @@ from typing import TypeVar
 
 
 @contextmanager
-def run_in_threads(work: Iterable[Callable[[], object]], over: threading.Event) -> Iterator[None]:
-    """Start each function in a thread. At the end of the context, set `over`, and wait for all threads."""
-    threads = [threading.Thread(target=each) for each in work]
+def run_in_threads(work: Iterable[Callable[[], object]], stop: threading.Event) -> Iterator[None]:
+    """Start each function in a thread. At the end of the context, set `stop`, and wait for all threads."""
+    threads = [threading.Thread(target=function) for function in work]
     for thread in threads:
         thread.start()
     try:
         yield
     finally:
-        over.set()
+        stop.set()
         for thread in threads:
             thread.join()
 

@@ -1,4 +1,4 @@
-"""Weeks, odd emails and parallel calls for the tests of user-service."""
+"""Weekly availability and unusual emails for the tests of user-service."""
 
 from urllib.parse import quote
 

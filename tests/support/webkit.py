@@ -1,4 +1,4 @@
-"""The engine of Safari: Debian's WebKitGTK, driven with Selenium, on a screen that nobody sees."""
+"""The engine of Safari: Debian's WebKitGTK, driven with Selenium, on a virtual display."""
 
 import shutil
 from collections.abc import Iterator

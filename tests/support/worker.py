@@ -23,7 +23,7 @@ END:VCALENDAR
 
 
 class Worker(Server):
-    """A process that reads calendars."""
+    """The worker, `read_calendars`."""
 
     def __init__(self, redis_url: str, **env: str) -> None:
         settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings", "REDIS_URL": redis_url}
@@ -44,9 +44,9 @@ class CalendarOwner(requests.Session):
 
     email = ""
 
-    def put(self, service: str, kind: str, **more: Any) -> Any:  # type: ignore[override]
-        """Add a calendar, and agree at the provider if there is one."""
-        body = {"kind": kind} | more
+    def put(self, service: str, kind: str, **extra: Any) -> Any:  # type: ignore[override]
+        """Add a calendar, and consent at the provider if there is one."""
+        body = {"kind": kind} | extra
         added = self.request("PUT", f"{service}/users/{self.email}/calendars/{kind}", json=body, timeout=30)
         assert added.status_code == 202, added.text
         if url := added.json()["connect_url"]:

@@ -1,4 +1,4 @@
-"""Every setting that the manual lists works in compose/.env, or Compose refuses it."""
+"""Every setting that the manual lists works in compose/.env, or Compose rejects it."""
 
 import json
 import re
@@ -12,9 +12,9 @@ from tests.support.servers import ROOT
 
 MANUAL = (ROOT / "compose" / "README.md").read_text()
 LISTED = set(re.findall(r"`([A-Z][A-Z0-9_]+)`", "".join(re.findall(r"^\| (`.+?`) \|", MANUAL, re.MULTILINE))))
-# Images set the first two. Shells set the others for other programs, so Compose must not refuse them.
+# Images set the first two. Shells set the others for other programs, so Compose must not reject them.
 IGNORED = {"PORT", "STATIC_ROOT", "PYTHON", "XDG_DATA_HOME"}
-REFUSED = {"DATA_DIR", "REDIS_PORT"}
+REJECTED = {"DATA_DIR", "REDIS_PORT"}
 
 
 def test_example_has_every_setting_with_its_default() -> None:
@@ -23,7 +23,7 @@ def test_example_has_every_setting_with_its_default() -> None:
     shown = dict(re.findall(r"^(\w+)=(.*)$", example, re.MULTILINE))
     defaults = dict(re.findall(r"\$\{(\w+):-([^${}]*)\}", text))
 
-    assert shown.keys() == READ - REFUSED
+    assert shown.keys() == READ - REJECTED
     assert not {name for name, value in shown.items() if value and value != defaults[name]}
 
 
@@ -34,18 +34,18 @@ def test_compose_reads_every_setting_of_the_manual() -> None:
 
 @pytest.mark.compose
 @pytest.mark.parametrize("name", sorted(LISTED - IGNORED))
-def test_setting_reaches_a_container_or_is_refused(container_engine: None, name: str, tmp_path: Path) -> None:
+def test_setting_reaches_a_container_or_is_rejected(container_engine: None, name: str, tmp_path: Path) -> None:
     value = "54321" if name.endswith("_PORT") else "192.0.2.7" if name == "PUBLISH_ADDRESS" else "/marked"
     (tmp_path / "env").write_text(f"{name}={value}")
     compose = Compose()
     for port in compose.ports:
         del compose.env[port]
-    done = compose("--env-file", str(tmp_path / "env"), "config", "--format=json", check=name not in REFUSED)
+    result = compose("--env-file", str(tmp_path / "env"), "config", "--format=json", check=name not in REJECTED)
 
-    if name in REFUSED:
-        assert done.returncode != 0
-        assert f"{name} has no effect in Compose, so remove it." in done.stderr
+    if name in REJECTED:
+        assert result.returncode != 0
+        assert f"{name} has no effect in Compose, so remove it." in result.stderr
         return
-    services = json.loads(done.stdout)["services"].values()
+    services = json.loads(result.stdout)["services"].values()
     reached = [service.get(part) for service in services for part in ("environment", "ports", "volumes", "command")]
     assert value in json.dumps(reached)

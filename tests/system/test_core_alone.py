@@ -1,4 +1,4 @@
-"""The core of each service works without any addition: in a copy that has none, and with ADDITIONS=none."""
+"""The core of each service works without optional apps: in a copy that lacks them, and with ADDITIONS=none."""
 
 import os
 import shutil
@@ -22,23 +22,23 @@ from tests.support.servers import ROOT, Service
 
 GRID = [[int(day < 5 and 9 <= hour < 12) for hour in range(24)] for day in range(7)]
 ANN, BOB = "ann@example.org", "bob@example.org"
-ADDED = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login")
+OPTIONAL_PATHS = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login")
 PACKAGES = ("common", *map(config.package_name, config.SERVICES))
 LONG = pytest.mark.long
-OF_SERVICES = ["access", "availability_service", "common", "suggestion_service", "user_service"]
+SERVICE_TEST_PACKAGES = ["access", "availability_service", "common", "suggestion_service", "user_service"]
 
 
 @pytest.fixture(scope="module", params=["without the folders", pytest.param("with ADDITIONS=none", marks=LONG)])
 def code(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """Return a copy of the project without additions. Their tests are missing, too."""
+    """Return a copy of the project without optional apps. Their tests are missing, too."""
     copy = tmp_path_factory.mktemp("core")
     with pytest.MonkeyPatch.context() as patch:
-        kept = PACKAGES if request.param == "with ADDITIONS=none" else ()
-        if kept:
+        complete_packages = PACKAGES if request.param == "with ADDITIONS=none" else ()
+        if complete_packages:
             patch.setenv("ADDITIONS", "none")
         for name in (*PACKAGES, "compose", "tests"):
-            left_out = ["__pycache__", *(() if name in kept else ("contrib",))]
-            shutil.copytree(ROOT / name, copy / name, ignore=shutil.ignore_patterns(*left_out))
+            ignored = ["__pycache__", *(() if name in complete_packages else ("contrib",))]
+            shutil.copytree(ROOT / name, copy / name, ignore=shutil.ignore_patterns(*ignored))
         for file in ("pyproject.toml", "README.md", "Makefile"):
             shutil.copy(ROOT / file, copy)
         yield copy
@@ -56,12 +56,12 @@ def core(request: pytest.FixtureRequest, code: Path) -> Iterator[Core]:
     """Start the services with each kind of access."""
     with redis.Redis.from_url(os.environ["REDIS_URL"]) as store:
         store.flushdb()
-    known = {name: os.environ.get(config.env_name(name, "URL"), "") for name in config.SERVICES}
-    public = {config.env_name(name, "PUBLIC_URL"): url for name, url in known.items() if url}
+    configured_urls = {name: os.environ.get(config.env_name(name, "URL"), "") for name in config.SERVICES}
+    public = {config.env_name(name, "PUBLIC_URL"): url for name, url in configured_urls.items() if url}
     with ExitStack() as running:
         urls = {}
         for name in config.SERVICES:
-            service = Service(name, urlsplit(known[name]).port, ACCESS=request.param, **public)
+            service = Service(name, urlsplit(configured_urls[name]).port, ACCESS=request.param, **public)
             service.code = code
             urls[name] = running.enter_context(service).url
         yield Core(urls, create_root(code) if request.param == "token" else {})
@@ -75,7 +75,7 @@ def create_root(code: Path) -> dict[str, str]:
     return {"Authorization": f"Bearer {token}"}
 
 
-def test_the_core_suggests_when_two_people_can_meet(core: Core) -> None:
+def test_the_core_suggests_a_meeting_for_two_users(core: Core) -> None:
     users, availability, suggestions = core.urls.values()
     session = requests.Session()
     session.headers.update(core.headers)
@@ -83,14 +83,14 @@ def test_the_core_suggests_when_two_people_can_meet(core: Core) -> None:
         body = {"email": email, "name": email[:3].title(), "timezone": zone, "availability": {"grid": GRID}}
         assert session.post(f"{users}/users", json=body, timeout=30).status_code == 201
         assert session.get(f"{users}/users/{email}/availability", timeout=30).json()["grid"] == GRID
-    asked = {"attendees": [ANN, BOB], "start": "2030-01-07", "end": "2030-01-08"}
+    params = {"attendees": [ANN, BOB], "start": "2030-01-07", "end": "2030-01-08"}
 
-    [common] = session.get(f"{availability}/availability/common", params=asked, timeout=30).json()["common"]
+    [common] = session.get(f"{availability}/availability/common", params=params, timeout=30).json()["common"]
 
     assert (common["start"], common["end"]) == ("2030-01-07T09:00:00+00:00", "2030-01-07T11:00:00+00:00")
     for prefer, start in (("first", "09:00"), ("last", "10:00")):
-        found = session.get(f"{suggestions}/suggestions", params=asked | {"prefer": prefer}, timeout=30).json()
-        assert [each["start"] for each in found["suggestions"]] == [f"2030-01-07T{start}:00+00:00"]
+        suggested = session.get(f"{suggestions}/suggestions", params=params | {"prefer": prefer}, timeout=30).json()
+        assert [suggestion["start"] for suggestion in suggested["suggestions"]] == [f"2030-01-07T{start}:00+00:00"]
 
 
 def test_health_cascades(core: Core) -> None:
@@ -101,23 +101,23 @@ def test_health_cascades(core: Core) -> None:
         assert health["status"] == "healthy"
 
 
-def test_question_about_an_event_returns_404(core: Core) -> None:
+def test_query_about_an_event_returns_404(core: Core) -> None:
     for name, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
-        answer = requests.get(f"{core.urls[name]}{path}?event=7k3m9q2x4p8r5t6w", headers=core.headers, timeout=30)
+        response = requests.get(f"{core.urls[name]}{path}?event=7k3m9q2x4p8r5t6w", headers=core.headers, timeout=30)
 
-        assert_problem(answer, 404, "There is no such event.", code="unknown-event")
+        assert_problem(response, 404, "There is no such event.", code="unknown-event")
 
 
 @pytest.mark.parametrize("path", ["/", "/docs", "/health", "/manual", "/nothing"])
-def test_pages_lead_to_no_addition(core: Core, path: str) -> None:
+def test_pages_link_to_no_optional_app(core: Core, path: str) -> None:
     for url in core.urls.values():
         page = requests.get(f"{url}{path}", headers={"Accept": "text/html", "User-Agent": "Mozilla/5.0"}, timeout=30)
 
         assert page.status_code == (404 if path == "/nothing" else 200)
-        assert not any(f'href="{url}{link}"' in page.text or f'href="{link}"' in page.text for link in ADDED)
+        assert not any(f'href="{url}{link}"' in page.text or f'href="{link}"' in page.text for link in OPTIONAL_PATHS)
 
 
-def test_manual_has_no_page_about_an_addition(core: Core) -> None:
+def test_manual_has_no_page_about_an_optional_app(core: Core) -> None:
     assert not any("/contrib/" in address for address in crawl_manual(*core.urls.values()))
 
 
@@ -134,10 +134,10 @@ def test_import_contracts_hold(code: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("suite", OF_SERVICES)
+@pytest.mark.parametrize("suite", SERVICE_TEST_PACKAGES)
 def test_all_tests_of_the_core_pass(code: Path, suite: str) -> None:
     """The suite `access` has ACCESS=token."""
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-m", "pytest", f"tests/{suite}", "-q", "-p", "no:cacheprovider"],
         cwd=code,
         capture_output=True,
@@ -145,4 +145,4 @@ def test_all_tests_of_the_core_pass(code: Path, suite: str) -> None:
         check=False,
     )
 
-    assert done.returncode == 0, done.stdout[-5000:]
+    assert result.returncode == 0, result.stdout[-5000:]

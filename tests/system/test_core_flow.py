@@ -1,4 +1,4 @@
-"""The main job through all three services, also while Redis fails."""
+"""The core flow through all three services, also while Redis fails."""
 
 import re
 import signal
@@ -29,14 +29,14 @@ def group(system: System) -> list[str]:
 
 def fetch_root_cause(url: str) -> str:
     """Return the error of the innermost dependency of an unhealthy service."""
-    answer = requests.get(f"{url}/health", timeout=TIMEOUT_SECONDS)
-    assert answer.status_code == 503
-    assert REDIS_PASSWORD not in answer.text
-    found: dict[str, Any] = answer.json()
-    while found.get("dependencies"):
-        (found,) = found["dependencies"].values()
-        assert found["status"] == "unhealthy"
-    return str(found["error"])
+    response = requests.get(f"{url}/health", timeout=TIMEOUT_SECONDS)
+    assert response.status_code == 503
+    assert REDIS_PASSWORD not in response.text
+    body: dict[str, Any] = response.json()
+    while body.get("dependencies"):
+        (body,) = body["dependencies"].values()
+        assert body["status"] == "unhealthy"
+    return str(body["error"])
 
 
 def test_users_in_two_time_zones_get_a_meeting(system: System, group: list[str]) -> None:
@@ -44,9 +44,9 @@ def test_users_in_two_time_zones_get_a_meeting(system: System, group: list[str])
 
 
 def test_request_id_is_in_the_logs_of_all_services(system: System, group: list[str]) -> None:
-    asked = fetch_suggestions(system, group, **{"X-Request-ID": "from-the-caller/1"})
+    params = fetch_suggestions(system, group, **{"X-Request-ID": "from-the-caller/1"})
 
-    assert asked.headers["X-Request-ID"] == "from-the-caller/1"
+    assert params.headers["X-Request-ID"] == "from-the-caller/1"
     line = re.compile(r"^(\S+) +\| .* \[from-the-caller/1\] access: ", re.MULTILINE)
     eventually(lambda: sorted(line.findall(system.log)) == sorted(system.urls), "a line of each service")
 

@@ -58,8 +58,8 @@ def test_examples_with_other_settings_print_the_documented_output(page: Path, tm
 def follow(steps: list[Step], system: System, variables: dict[str, str]) -> dict[str, str]:
     """Run the steps of a page, and return the variables that they have set."""
     for step in steps:
-        printed, variables = run(step.commands, system, variables)
-        difference = describe_difference(step, to_standard_ports(printed, system))
+        output, variables = run(step.commands, system, variables)
+        difference = describe_difference(step, to_standard_ports(output, system))
         assert not difference, f"{step.commands}\n{difference}"
     return variables
 
@@ -76,7 +76,7 @@ def run(commands: str, system: System, variables: dict[str, str]) -> tuple[str, 
     }
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     mark = "variables-of-the-reader"
-    ran = subprocess.run(
+    result = subprocess.run(
         ["bash", "-c", f"set -a -e -o pipefail\n{commands}\necho {mark}\nenv -0"],
         env=inherited | system.ports | variables | {"PATH": path},
         cwd=ROOT,
@@ -84,11 +84,11 @@ def run(commands: str, system: System, variables: dict[str, str]) -> tuple[str, 
         text=True,
         check=False,
     )
-    assert ran.returncode == 0, f"{commands}\n{ran.stdout}{ran.stderr}"
-    printed, _, listed = ran.stdout.rpartition(f"{mark}\n")
+    assert result.returncode == 0, f"{commands}\n{result.stdout}{result.stderr}"
+    output, _, listed = result.stdout.rpartition(f"{mark}\n")
     shell = dict(pair.split("=", 1) for pair in listed.split("\0") if "=" in pair)
     set_now = {name: value for name, value in shell.items() if value != inherited.get(name) and name.isupper()}
-    return printed, {name: value for name, value in set_now.items() if name not in {*system.ports, "PATH", "SHLVL"}}
+    return output, {name: value for name, value in set_now.items() if name not in {*system.ports, "PATH", "SHLVL"}}
 
 
 def to_standard_ports(text: str, system: System) -> str:
@@ -100,7 +100,7 @@ def to_standard_ports(text: str, system: System) -> str:
 def test_the_table_lists_exactly_the_variables_that_are_read() -> None:
     listed = re.findall(r"^\| `([A-Z0-9_]+)` \|", SETTINGS_PAGE.read_text(), re.MULTILINE)
     files = [file for pattern in CODE for file in ROOT.glob(pattern)]
-    read = {name for file in files for found in READ.findall(file.read_text()) for name in found if name}
+    read = {name for file in files for match in READ.findall(file.read_text()) for name in match if name}
     ports = {env_name(name, "PORT") for name in (*SERVICES, REDIS)}
 
     assert {"DEBUG", "REDIS_SECONDS", "DATA_DIR", "WEB_CONCURRENCY", "PYTHON"} < read

@@ -51,7 +51,7 @@ class Disk:
         docker("volume", "rm", "--force", self.name, check=False)
 
     def ready(self) -> bool:
-        """Return whether Redis answers."""
+        """Return whether Redis responds."""
         try:
             return bool(redis.Redis.from_url(self.url, socket_timeout=5).ping())
         except redis.RedisError:
@@ -74,18 +74,18 @@ def disk(container_engine: None) -> Iterator[Disk]:
         small.remove()
 
 
-def test_full_disk_refuses_writes_and_loses_none(disk: Disk) -> None:
+def test_full_disk_rejects_writes_and_loses_none(disk: Disk) -> None:
     with Service("user-service", REDIS_URL=disk.url) as users:
         with Clients(users.url, create_user).running(2) as clients:
-            eventually(lambda: clients.answers[503], "a refusal")
-        refused = requests.post(f"{users.url}/users", json={"email": "late@example.org", "name": "L"}, timeout=30)
-        assert_problem(refused, 503, "Redis ")
+            eventually(lambda: clients.status_counts[503], "a refusal")
+        rejected = requests.post(f"{users.url}/users", json={"email": "late@example.org", "name": "L"}, timeout=30)
+        assert_problem(rejected, 503, "Redis ")
 
         disk.make_room()
         disk.start()
         eventually(users.is_healthy, "health")
 
-        assert set(clients.answers) == {201, 503}
+        assert set(clients.status_counts) == {201, 503}
         with redis.Redis.from_url(disk.url) as client:
             stored = stored_emails(client)
-        assert set(map(factories.email, clients.done)) <= stored
+        assert set(map(factories.email, clients.acknowledged)) <= stored

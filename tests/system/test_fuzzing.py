@@ -34,8 +34,8 @@ def open_system(tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
 
 
 @pytest.fixture(autouse=True)
-def _people(open_system: System) -> None:
-    """Store the people that schemathesis.toml names."""
+def _users(open_system: System) -> None:
+    """Store the users that schemathesis.toml names."""
     for email in ("ann@example.org", "raj@example.org"):
         free = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
         body = {"email": email, "name": "Someone", "availability": free}
@@ -51,15 +51,15 @@ def test_responses_match_the_openapi_document(service: str, open_system: System,
     command += ["--max-examples", EXAMPLES] if EXAMPLES else ["--generation-deterministic"]
     report = ["--report", "har", "--report-har-path", str(tmp_path / "har.json")]
 
-    tried = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-m", *command, *report], capture_output=True, text=True, timeout=SECONDS, check=False
     )
 
-    assert tried.returncode == 0, tried.stdout + tried.stderr
-    answered = json.loads((tmp_path / "har.json").read_text())["log"]["entries"]
+    assert result.returncode == 0, result.stdout + result.stderr
+    responded = json.loads((tmp_path / "har.json").read_text())["log"]["entries"]
     document = requests.get(f"{url}/schema", {"format": "json"}, timeout=30).json()
     tried_all = [(method, path) for method, path in operations(document) if not path.startswith(TOKENS)]
-    assert not [operation for operation in tried_all if not succeeded(operation, answered)]
+    assert not [operation for operation in tried_all if not succeeded(operation, responded)]
 
 
 def operations(document: dict[str, Any]) -> list[tuple[str, str]]:
@@ -67,12 +67,12 @@ def operations(document: dict[str, Any]) -> list[tuple[str, str]]:
     return [(method.upper(), path) for path, methods in document["paths"].items() for method in methods]
 
 
-def succeeded(operation: tuple[str, str], answered: list[dict[str, Any]]) -> bool:
+def succeeded(operation: tuple[str, str], responded: list[dict[str, Any]]) -> bool:
     """Return whether the operation succeeded at least once."""
     method, path = operation
     pattern = re.compile(r"http://[^/]+" + re.sub(r"\\{\w+\\}", "[^/?]+", re.escape(path)) + r"(\?.*)?")
     return any(
         entry["request"]["method"] == method and pattern.fullmatch(entry["request"]["url"])
-        for entry in answered
+        for entry in responded
         if entry["response"]["status"] < 300
     )

@@ -1,4 +1,4 @@
-"""Clients that generators make from the OpenAPI documents do the main job."""
+"""Clients generated from the OpenAPI documents complete the core flow."""
 
 import os
 import re
@@ -52,11 +52,11 @@ def run(folder: Path, *command: str | Path) -> str:
         "PATH": f"{tools}/node_modules/.bin:{Path(sys.executable).parent}:{os.environ['PATH']}",
         "PYTHONPATH": f"{tools}/python:{folder}",
     }
-    done = subprocess.run(
+    result = subprocess.run(
         list(map(str, command)), cwd=folder, env=env, capture_output=True, text=True, timeout=SECONDS, check=False
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
 
 
 def generate(generator: str, folder: Path, name: str) -> None:
@@ -87,15 +87,15 @@ def execute(folder: Path, source: Path, *arguments: str) -> str:
 
 
 @pytest.mark.parametrize("program", sorted(PROGRAMS.iterdir()), ids=lambda program: program.stem)
-def test_generated_client_does_the_main_job(program: Path, folder: Path, system: System) -> None:
+def test_generated_client_completes_the_core_flow(program: Path, folder: Path, system: System) -> None:
     for name in ("user", "availability", "suggestion"):
         generate(program.stem, folder, name)
     source = Path(shutil.copy(program, folder))
 
-    printed = execute(folder, source, *system.urls.values())
+    output = execute(folder, source, *system.urls.values())
 
     domain = program.read_text().partition("ann@")[2].partition('"')[0]
-    assert printed.splitlines() == [
+    assert output.splitlines() == [
         "2030-01-07T11:00:00+01:00",
         "2030-01-07T09:00:00+01:00",
         "BEGIN:VCALENDAR",
@@ -113,10 +113,10 @@ def test_examples_of_the_manual(generator: str, language: str, suffix: str, fold
         free = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
         body = {"email": email, "name": "Someone", "availability": free}
         assert requests.post(f"{system.users}/users", json=body, timeout=30).status_code in {201, 409}
-    found = re.search(rf"^```{language}\n(.*?)^```$", PAGE.read_text(), re.MULTILINE | re.DOTALL)
-    assert found
+    match = re.search(rf"^```{language}\n(.*?)^```$", PAGE.read_text(), re.MULTILINE | re.DOTALL)
+    assert match
     generate(generator, folder, "suggestion")
     source = folder / f"example{suffix}"
-    source.write_text(found[1].replace("http://localhost:8003", system.suggestions))
+    source.write_text(match[1].replace("http://localhost:8003", system.suggestions))
 
     assert re.match(r"2030-01-07.09:00:00", execute(folder, source))

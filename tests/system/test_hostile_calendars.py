@@ -64,53 +64,55 @@ def uploads(url: str, emails: list[str]) -> Iterator[list[str]]:
         path = f"{url}/users/{email}/calendars/hostile"
         with requests.Session() as session:
             while not over.is_set():
-                answer = session.put(path, content, headers={"Content-Type": "text/calendar"}, timeout=30)
-                assert answer.status_code == 202, answer.text
+                response = session.put(path, content, headers={"Content-Type": "text/calendar"}, timeout=30)
+                assert response.status_code == 202, response.text
                 while (state := session.get(path, timeout=30).json()["state"]) == "waiting" and not over.wait(0.2):
                     pass
                 states.append(state)
 
     with ThreadPoolExecutor(len(emails)) as pool:
-        running = [pool.submit(upload, *each) for each in zip(emails, HOSTILE.values(), strict=True)]
+        running = [pool.submit(upload, *address) for address in zip(emails, HOSTILE.values(), strict=True)]
         try:
             yield states
         finally:
             over.set()
-        for each in running:
-            each.result()
+        for future in running:
+            future.result()
 
 
 def test_hostile_calendars_do_not_delay_other_requests(system: System) -> None:
-    asked = [factories.create_user(system.users, f"asked{number}", *factories.ALWAYS) for number in range(10)]
+    attendees = [factories.create_user(system.users, f"asked{number}", *factories.ALWAYS) for number in range(10)]
     hostile = [factories.create_user(system.users, name) for name in HOSTILE]
-    query = "&".join(f"attendees={email}" for email in asked)
+    query = "&".join(f"attendees={email}" for email in attendees)
     week = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
 
-    def ask(method: str, url: str, body: object = None) -> Callable[[], requests.Response]:
+    def build_request(method: str, url: str, body: object = None) -> Callable[[], requests.Response]:
         return lambda: session.request(method, url, json=body, timeout=30)
 
     with requests.Session() as session:
-        healths = [ask("GET", f"{url}/health") for url in system.urls.values()]
-        questions = [
-            ask("GET", f"{system.users}/users/{asked[0]}"),
-            ask("PUT", f"{system.users}/users/{asked[1]}/availability", week),
-            ask("GET", f"{system.availability}/availability/common?{query}"),
-            ask("GET", f"{system.suggestions}/suggestions?{query}"),
+        healths = [build_request("GET", f"{url}/health") for url in system.urls.values()]
+        queries = [
+            build_request("GET", f"{system.users}/users/{attendees[0]}"),
+            build_request("PUT", f"{system.users}/users/{attendees[1]}/availability", week),
+            build_request("GET", f"{system.availability}/availability/common?{query}"),
+            build_request("GET", f"{system.suggestions}/suggestions?{query}"),
         ]
-        took: dict[Callable[[], requests.Response], list[float]] = {one: [] for one in healths + questions}
+        durations: dict[Callable[[], requests.Response], list[float]] = {
+            send_request: [] for send_request in healths + queries
+        }
 
         with uploads(system.users, hostile) as states:
             until = time.monotonic() + LOAD_SECONDS
-            for one in itertools.cycle(took):
-                began = time.monotonic()
-                answer = one()
-                took[one].append(time.monotonic() - began)
-                assert answer.status_code == 200, answer.text
-                if began > until:
+            for send_request in itertools.cycle(durations):
+                started = time.monotonic()
+                response = send_request()
+                durations[send_request].append(time.monotonic() - started)
+                assert response.status_code == 200, response.text
+                if started > until:
                     break
             eventually(lambda: "refused" in states, "a calendar that is refused")
         for email in hostile:
             assert session.delete(f"{system.users}/users/{email}", timeout=30).status_code == 204
 
-    # Reading a calendar that is refused takes this long. Most requests did not wait for one.
-    assert max(map(statistics.median, took.values())) < CPU_SECONDS
+    # Reading a calendar that is rejected takes this long. Most requests did not wait for one.
+    assert max(map(statistics.median, durations.values())) < CPU_SECONDS

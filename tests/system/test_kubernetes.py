@@ -74,7 +74,7 @@ def test_images_and_manual_name_this_version() -> None:
 def test_everything_is_in_one_namespace(cluster: Cluster) -> None:
     (namespace,) = cluster.of("Namespace")
 
-    assert {one["metadata"].get("namespace") for one in cluster.manifests if one != namespace} == {
+    assert {manifest["metadata"].get("namespace") for manifest in cluster.manifests if manifest != namespace} == {
         namespace["metadata"]["name"]
     }
 
@@ -95,12 +95,16 @@ def test_autoscaled_deployments_set_no_replicas(cluster: Cluster) -> None:
     targets = {scaler["spec"]["scaleTargetRef"]["name"] for scaler in cluster.of("HorizontalPodAutoscaler")}
 
     assert targets == SERVICES.keys()
-    assert all(("replicas" in one["spec"]) == (name not in targets) for name, one in cluster.workloads.items())
+    assert all(
+        ("replicas" in workload["spec"]) == (name not in targets) for name, workload in cluster.workloads.items()
+    )
 
 
 def test_ports_and_addresses_exist(cluster: Cluster) -> None:
-    port_names = {name: {one["name"] for one in cluster.container(name).get("ports", [])} for name in cluster.pods}
-    ports = {one["metadata"]["name"]: one["spec"]["ports"] for one in cluster.of("Service")}
+    port_names = {
+        name: {port_spec["name"] for port_spec in cluster.container(name).get("ports", [])} for name in cluster.pods
+    }
+    ports = {manifest["metadata"]["name"]: manifest["spec"]["ports"] for manifest in cluster.of("Service")}
     for name, service_ports in ports.items():
         assert {port["targetPort"] for port in service_ports} <= port_names[name.removesuffix("-pods")]
     for name in cluster.pods:
@@ -167,34 +171,34 @@ def test_secrets_are_referenced_and_documented(cluster: Cluster) -> None:
     assert {key for key in cluster.secret_keys() if f"`{key}`" in GUIDE.read_text()} == cluster.secret_keys()
 
 
-def test_reader_and_user_service_have_the_same_settings(cluster: Cluster) -> None:
+def test_worker_and_user_service_have_the_same_settings(cluster: Cluster) -> None:
     service, reader = (cluster.environment(name, SECRETS) for name in ("user-service", READER))
 
     assert service.keys() - reader.keys() - PARTS == {"FORWARDED_ALLOW_IPS", "OIDC_CLIENT_SECRET"}
-    # The reader serves no requests, so it needs no host names.
+    # The worker serves no requests, so it needs no host names.
     assert {name for name in reader if reader[name] != service[name]} == {"ALLOWED_HOSTS"}
 
 
 @pytest.mark.parametrize("name", SERVICES)
 def test_service_becomes_ready_without_its_dependencies(cluster: Cluster, name: str) -> None:
     probe = cluster.container(name)["readinessProbe"]["httpGet"]
-    nowhere = f"{HOST}:{free_port()}"
+    closed_address = f"{HOST}:{free_port()}"
     # The host names of a cluster do not resolve here.
     env = {
-        key: re.sub(r"(?<=//)(redis|[a-z]+-service):\d+", nowhere, value)
+        key: re.sub(r"(?<=//)(redis|[a-z]+-service):\d+", closed_address, value)
         for key, value in (cluster.environment(name, SECRETS) | {"MAIL_FROM": "meet@example.org"}).items()
     }
 
     with closing(Service(name, None, **env).start()) as service:
-        eventually(lambda: ask(service, probe) == 200, f"a response to {probe}")
-        assert ask(service, probe | {"path": "/health"}) == 503
+        eventually(lambda: send_request(service, probe) == 200, f"a response to {probe}")
+        assert send_request(service, probe | {"path": "/health"}) == 503
         by_address = [{"name": "Host", "value": f"{FIELDS['status.podIP']}:8000"}]
-        assert ask(service, {"path": "/metrics", "httpHeaders": by_address}) == 200
+        assert send_request(service, {"path": "/metrics", "httpHeaders": by_address}) == 200
         assert f"[{FIELDS['status.podIP']}]" in env["ALLOWED_HOSTS"].split(",")  # in brackets, as in URLs
 
 
-def ask(service: Service, probe: Manifest) -> int | None:
-    """Send a probe as a node does, and return the status, or None if nothing answers."""
+def send_request(service: Service, probe: Manifest) -> int | None:
+    """Send a probe as a node does, and return the status, or None if there is no response."""
     headers = {header["name"]: header["value"] for header in probe["httpHeaders"]}
     try:
         return requests.get(service.url + probe["path"], headers=headers, timeout=30).status_code
@@ -202,7 +206,7 @@ def ask(service: Service, probe: Manifest) -> int | None:
         return None
 
 
-def test_pods_have_minimal_rights(cluster: Cluster) -> None:
+def test_pods_have_minimal_privileges(cluster: Cluster) -> None:
     (namespace,) = cluster.of("Namespace")
     assert namespace["metadata"]["labels"]["pod-security.kubernetes.io/enforce"] == "restricted"
     for name, pod in cluster.pods.items():
@@ -222,7 +226,7 @@ def test_pods_have_minimal_rights(cluster: Cluster) -> None:
 def test_images_are_those_of_compose_and_do_not_run_as_root(cluster: Cluster) -> None:
     stages = (ROOT / "compose" / "Dockerfile").read_text().split("\nFROM ")
     users = {
-        stage.split()[2]: found[1] for stage in stages if (found := re.search(r"^USER (\S+)", stage, re.MULTILINE))
+        stage.split()[2]: match[1] for stage in stages if (match := re.search(r"^USER (\S+)", stage, re.MULTILINE))
     }
     assert users.keys() == {"gateway", "service"}
     for name in cluster.pods.keys() - {REDIS}:
@@ -249,7 +253,7 @@ def test_redis_is_configured_as_in_compose(one_redis: Cluster) -> None:
 def test_grace_period_is_long_enough_for_a_graceful_stop(cluster: Cluster) -> None:
     settings = (ROOT / "compose" / "gunicorn.conf.py").read_text()
     gunicorn = sum(
-        int(found) for found in re.findall(r"^(?:graceful_timeout|keepalive) = (\d+)", settings, re.MULTILINE)
+        int(match) for match in re.findall(r"^(?:graceful_timeout|keepalive) = (\d+)", settings, re.MULTILINE)
     )
     (haproxy,) = re.findall(r"hard-stop-after (\d+)s", (ROOT / "compose" / "haproxy.cfg").read_text())
     for name, seconds in {**dict.fromkeys(SERVICES, gunicorn), GATEWAY: int(haproxy)}.items():

@@ -23,22 +23,22 @@ pytestmark = pytest.mark.kubernetes
 
 HOST = "meet.example.org"
 PAUSE_IMAGE = "w2meet.local/pause:1"  # it holds the network of a pod
-PEOPLE = ["ann@example.org", "bob@example.org"]
+EMAILS = ["ann@example.org", "bob@example.org"]
 
 
 def read_commands(page: str, beginning: str) -> str:
     """Return the block of commands on a page of the manual that begins with this text."""
     blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "compose" / page).read_text(), re.DOTALL)
-    (found,) = (block for block in blocks if block.startswith(beginning))
-    return str(found)
+    (commands,) = (block for block in blocks if block.startswith(beginning))
+    return str(commands)
 
 
 def run(commands: str, folder: Path = ROOT) -> str:
     """Run commands of a shell, and return their output. Fail with their errors."""
     script = ["bash", "-e", "-o", "pipefail", "-c", commands]
-    done = subprocess.run(script, cwd=folder, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, f"{commands}\n{done.stdout}\n{done.stderr}"
-    return done.stdout
+    result = subprocess.run(script, cwd=folder, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, f"{commands}\n{result.stdout}\n{result.stderr}"
+    return result.stdout
 
 
 def kubectl(command: str) -> str:
@@ -78,8 +78,8 @@ class NetworkPlugin(Thread):
             for port in (6379, 8000)
             if (pods[source], pods[target], port) in self._allowed
         ]
-        known = "--append PODS --match conntrack --ctstate ESTABLISHED --jump ACCEPT"
-        lines = ["*filter", ":PODS -", known, *rules, "--append PODS --jump DROP", "COMMIT", ""]
+        established = "--append PODS --match conntrack --ctstate ESTABLISHED --jump ACCEPT"
+        lines = ["*filter", ":PODS -", established, *rules, "--append PODS --jump DROP", "COMMIT", ""]
         subprocess.run(["iptables-restore", "--noflush"], input="\n".join(lines), text=True, check=True)
 
 
@@ -96,23 +96,23 @@ class Visitor(Thread):
     def run(self) -> None:
         while not self._is_over.wait(0.1):
             email = f"{uuid.uuid4().hex}@example.org"
-            if self._ask("POST", "/users", json={"email": email, "name": "Eve"}):
+            if self._send("POST", "/users", json={"email": email, "name": "Eve"}):
                 self.stored.append(email)
-            self._ask("GET", f"/suggestions?start=2030-01-07&attendees={','.join(PEOPLE)}")
+            self._send("GET", f"/suggestions?start=2030-01-07&attendees={','.join(EMAILS)}")
 
     def __enter__(self) -> Self:
         self.start()
         return self
 
-    def __exit__(self, *fault: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self._is_over.set()
         self.join()
 
-    def _ask(self, method: str, path: str, **more: Any) -> bool:
+    def _send(self, method: str, path: str, **extra: Any) -> bool:
         try:
-            response = self._browser.request(method, f"https://{HOST}{path}", timeout=60, **more)
-        except requests.RequestException as fault:
-            self.faults.append(repr(fault))
+            response = self._browser.request(method, f"https://{HOST}{path}", timeout=60, **extra)
+        except requests.RequestException as exc:
+            self.faults.append(repr(exc))
             return False
         if not response.ok:
             self.faults.append(f"{method} {path} {response.status_code} {response.text}")
@@ -139,8 +139,8 @@ def change(folder: Path, **settings: str) -> None:
 
 def wait_for_pods() -> None:
     """Wait until all pods are ready, and none is left of an older version."""
-    for each in kubectl("get deployments,statefulsets --output name").split():
-        kubectl(f"rollout status --timeout 5m {each}")
+    for workload in kubectl("get deployments,statefulsets --output name").split():
+        kubectl(f"rollout status --timeout 5m {workload}")
 
 
 @pytest.fixture(scope="module")
@@ -172,16 +172,16 @@ def browser(manifests: Path) -> requests.Session:
     session.trust_env = False
     session.headers["Authorization"] = f"Bearer {run(commands).split()[-1]}"
     week = {"intervals": [{"day": "monday", "start": "09:00", "end": "11:00"}]}
-    for email in PEOPLE:
+    for email in EMAILS:
         session.post(f"https://{HOST}/users", json={"email": email, "name": email}, timeout=60)
         assert session.put(f"https://{HOST}/users/{email}/availability", json=week, timeout=60).ok
     return session
 
 
-def test_people_find_a_time(browser: requests.Session) -> None:
-    found = browser.get(f"https://{HOST}/suggestions?start=2030-01-07&attendees={','.join(PEOPLE)}", timeout=60)
+def test_users_get_a_suggestion(browser: requests.Session) -> None:
+    response = browser.get(f"https://{HOST}/suggestions?start=2030-01-07&attendees={','.join(EMAILS)}", timeout=60)
 
-    assert found.json()["suggestions"] != [], found.text
+    assert response.json()["suggestions"] != [], response.text
     assert browser.get(f"https://{HOST}/start", timeout=60).ok
 
 
@@ -206,8 +206,12 @@ def test_no_acknowledged_write_is_lost_when_pods_die(browser: requests.Session) 
         for name in (*SERVICES, "gateway", "calendar-reader", "redis"):
             pod = kubectl(f"get pods --selector {NAME}={name} --output name").split()[0]
             kubectl(f"delete --force --grace-period 0 {pod}")
-            known = len(visitor.stored)
-            eventually(lambda known=known: len(visitor.stored) > known + 5, f"new users without a {name}", seconds=300)
+            stored_count = len(visitor.stored)
+            eventually(
+                lambda stored_count=stored_count: len(visitor.stored) > stored_count + 5,
+                f"new users without a {name}",
+                seconds=300,
+            )
         wait_for_pods()
 
     assert [email for email in visitor.stored if not browser.get(f"https://{HOST}/users/{email}", timeout=60).ok] == []

@@ -28,7 +28,7 @@ def test_allowed_connections(cluster: Cluster) -> None:
         if cluster.may_connect(peers[source], cluster.peers[target], port)
     }
 
-    to_redis = {(one, REDIS, 6379) for one in ("user-service", READER)} if REDIS in cluster.pods else set()
+    to_redis = {(item, REDIS, 6379) for item in ("user-service", READER)} if REDIS in cluster.pods else set()
     assert connections == to_redis | {
         ("suggestion-service", "availability-service", 8000),
         ("availability-service", "user-service", 8000),
@@ -55,7 +55,7 @@ def test_allowed_connections_to_a_redis_outside() -> None:
     assert connections == {(name, port) for name in ("user-service", READER) for port in (6379, 26379)}
 
 
-def test_only_user_service_and_the_reader_reach_public_addresses(cluster: Cluster) -> None:
+def test_only_user_service_and_the_worker_reach_public_addresses(cluster: Cluster) -> None:
     for address in ("93.184.216.34", "2606:2800:220:1:248:1893:25c8:1946"):
         connections = {
             (name, port)

@@ -22,7 +22,7 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture(scope="module")
 def crowd(system: System, tmp_path_factory: pytest.TempPathFactory) -> list[str]:
-    """Store ten thousand people who are free on Mondays from 12:00 to 14:00 Berlin time, half of them until 13:00."""
+    """Store ten thousand users who are free on Mondays from 12:00 to 14:00 Berlin time, half of them until 13:00."""
     file: Path = tmp_path_factory.mktemp("crowd") / "users.jsonl"
     emails = [f"crowd{number:05}@many.example" for number in range(COUNT)]
     file.write_text("\n".join(json.dumps(person(email, number)) for number, email in enumerate(emails)))
@@ -38,18 +38,18 @@ def person(email: str, number: int) -> dict[str, object]:
     return {"email": email, "name": f"P{number}", "timezone": zone, "availability": {"intervals": [interval]}}
 
 
-def ask(system: System, crowd: list[str], **parameters: object) -> Any:
-    question = {"attendees": crowd, "start": "2030-01-07", "timezone": "Europe/Berlin", **parameters}
-    answer = requests.post(f"{system.suggestions}/suggestions", json=question, timeout=30)
-    assert answer.status_code == 200, answer.text[:500]
-    return answer.json()
+def send_request(system: System, crowd: list[str], **parameters: object) -> Any:
+    query = {"attendees": crowd, "start": "2030-01-07", "timezone": "Europe/Berlin", **parameters}
+    response = requests.post(f"{system.suggestions}/suggestions", json=query, timeout=30)
+    assert response.status_code == 200, response.text[:500]
+    return response.json()
 
 
-def test_ten_thousand_people_get_a_meeting(system: System, crowd: list[str]) -> None:
-    answer = ask(system, crowd)
+def test_ten_thousand_attendees_get_a_meeting(system: System, crowd: list[str]) -> None:
+    response = send_request(system, crowd)
 
-    assert answer["attendees"] == crowd
-    assert answer["suggestions"] == [
+    assert response["attendees"] == crowd
+    assert response["suggestions"] == [
         {
             "start": "2030-01-07T12:00:00+01:00",
             "end": "2030-01-07T13:00:00+01:00",
@@ -60,8 +60,8 @@ def test_ten_thousand_people_get_a_meeting(system: System, crowd: list[str]) -> 
 
 
 def test_quorum_of_half_counts_those_who_can_stay(system: System, crowd: list[str]) -> None:
-    answer = ask(system, crowd, min_attendees=COUNT // 2, duration=90, prefer="best", limit=1)
+    response = send_request(system, crowd, min_attendees=COUNT // 2, duration=90, prefer="best", limit=1)
 
-    (best,) = answer["suggestions"]
+    (best,) = response["suggestions"]
     assert best["start"] == "2030-01-07T12:00:00+01:00"
     assert best["available_count"] == COUNT - len(crowd[3::6])

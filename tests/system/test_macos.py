@@ -1,4 +1,4 @@
-"""The system without what macOS lacks, as far as another system can imitate that."""
+"""The system with the limitations of macOS, as far as they can be emulated."""
 
 from pathlib import Path
 
@@ -14,11 +14,11 @@ from tests.support.worker import HOUR, NINE, WEEKLY_MEETING_ICS, CalendarOwner
 
 pytestmark = pytest.mark.long
 
-# An empty no_proxy is none: our programs would ask macOS for the proxies.
+# An empty no_proxy counts as unset: our programs would query macOS for the proxies.
 MACOS = {"PYTHONPATH": str(ROOT / "tests" / "macos"), "no_proxy": "", "LOG_LEVEL": "DEBUG"}
 
 
-def test_calendars_are_read_and_parts_restart(tmp_path: Path) -> None:
+def test_calendars_are_synced_and_programs_restart(tmp_path: Path) -> None:
     with Google() as google:
         google.busy["primary"] = [(NINE, NINE + HOUR)]
         env = {"GOOGLE_URL": google.url} | {f"GOOGLE_{name.upper()}": value for name, value in CLIENT.items()}
@@ -31,7 +31,7 @@ def test_calendars_are_read_and_parts_restart(tmp_path: Path) -> None:
             assert requests.put(f"{calendars}/work", WEEKLY_MEETING_ICS, headers=kind, timeout=30).status_code == 202
 
             def states() -> list[str]:
-                return [each["state"] for each in requests.get(calendars, timeout=30).json()["calendars"]]
+                return [calendar["state"] for calendar in requests.get(calendars, timeout=30).json()["calendars"]]
 
             eventually(lambda: states() == ["ok", "ok"], "both calendars")
             kill_program(system, "user-service")

@@ -1,4 +1,4 @@
-"""Calendars that the previous release has stored, and its readers beside those of this one, as during an upgrade."""
+"""Calendars that the previous release has stored, and its workers beside those of this one, as during an upgrade."""
 
 import os
 import subprocess
@@ -25,13 +25,13 @@ ACCOUNTS = ("caldav", "google", "microsoft")
 
 
 def run_worker_once(folder: Path, env: dict[str, str]) -> None:
-    """Read all calendars that are due, with the reader of a release."""
+    """Read all calendars that are due, with the worker of a release."""
     command = [sys.executable, "user_service/manage.py", "read_calendars", "--once"]
     settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings"}
     subprocess.run(command, cwd=folder, env=os.environ | settings | env, check=True, capture_output=True, timeout=120)
 
 
-def test_readers_of_neighboring_releases_share_calendars(tmp_path: Path) -> None:
+def test_workers_of_mixed_releases_share_calendars(tmp_path: Path) -> None:
     release = unpack_release(WITH_EVENTS, tmp_path / "release")
     with ExitStack() as running, Google() as google, Microsoft() as microsoft, Nextcloud() as nextcloud:
         google.busy["primary"] = [
@@ -40,7 +40,7 @@ def test_readers_of_neighboring_releases_share_calendars(tmp_path: Path) -> None
         ]
         microsoft.add(NINE + 2 * HOUR, NINE + 3 * HOUR)
         event = EVENT.replace("20270302T09", f"{NINE:%Y%m%dT}13").replace("20270302T10", f"{NINE:%Y%m%dT}14")
-        report = next(asked for asked in nextcloud.routes if asked.startswith("REPORT"))
+        report = next(params for params in nextcloud.routes if params.startswith("REPORT"))
         nextcloud.routes[report] = multistatus(
             response("/1.ics", f"<C:calendar-data><![CDATA[{event}]]></C:calendar-data>")
         )
@@ -66,9 +66,9 @@ def test_readers_of_neighboring_releases_share_calendars(tmp_path: Path) -> None
             run_worker_once(folder, env)
 
             for service in (old, new):
-                known = requests.get(f"{service}/users/{ann.email}/busy", timeout=30).json()
-                assert known["busy"] == expected, (number, service)
-                assert [each["state"] for each in known["calendars"]] == ["ok"] * 3, (number, known)
+                busy_time = requests.get(f"{service}/users/{ann.email}/busy", timeout=30).json()
+                assert busy_time["busy"] == expected, (number, service)
+                assert [calendar["state"] for calendar in busy_time["calendars"]] == ["ok"] * 3, (number, busy_time)
 
         # The first read after an upgrade may be a bad one.
         run_worker_once(release, env)

@@ -49,23 +49,23 @@ def with_series(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.mark.parametrize("is_new", MIXTURES, ids=lambda mixture: "-".join("new" if new else "old" for new in mixture))
-def test_services_of_neighboring_releases_work_together(
+def test_services_of_mixed_releases_work_together(
     release: Path, is_new: tuple[bool, bool, bool], tmp_path: Path
 ) -> None:
     with ExitStack() as running:
         users, availability, suggestions = start(running, release, is_new, tmp_path)
         group = [create_user(users, name, "monday 09-12", "tuesday 09:30-11") for name in ("ann", "bob")]
         assert requests.put(f"{users}/users/{group[0]}/calendars/work", json=BUSY, timeout=30).status_code == 201
-        question = {"attendees": group, "start": "2030-01-07", "end": "2030-01-09"}
+        query = {"attendees": group, "start": "2030-01-07", "end": "2030-01-09"}
 
-        common = requests.get(f"{availability}/availability/common", question, timeout=30).json()
-        hours = requests.get(f"{availability}/availability/heatmap", question, timeout=30).json()["days"][0]["hours"]
-        found = requests.get(f"{suggestions}/suggestions", question | {"limit": 9, "duration": 90}, timeout=30).json()
+        common = requests.get(f"{availability}/availability/common", query, timeout=30).json()
+        hours = requests.get(f"{availability}/availability/heatmap", query, timeout=30).json()["days"][0]["hours"]
+        body = requests.get(f"{suggestions}/suggestions", query | {"limit": 9, "duration": 90}, timeout=30).json()
 
     assert [interval["start"][:16] for interval in common["common"]] == ["2030-01-07T10:00", "2030-01-08T09:30"]
     assert [hour["available_count"] for hour in hours[8:13]] == [0, 1, 2, 2, 0]
-    assert [meeting["start"][:16] for meeting in found["suggestions"]] == ["2030-01-07T10:00", "2030-01-08T09:30"]
-    assert found["calendars"]["stale"] == []
+    assert [meeting["start"][:16] for meeting in body["suggestions"]] == ["2030-01-07T10:00", "2030-01-08T09:30"]
+    assert body["calendars"]["stale"] == []
 
 
 LUNCH = {
@@ -78,10 +78,8 @@ LUNCH = {
 
 
 @pytest.mark.parametrize("is_new", MIXTURES, ids=lambda mixture: "-".join("new" if new else "old" for new in mixture))
-def test_events_work_in_services_of_neighboring_releases(
-    with_events: Path, is_new: tuple[bool, bool, bool], tmp_path: Path
-) -> None:
-    """Ann answers with her week, and is busy on Monday until 11:00. Ben would rather not come before 13:00."""
+def test_events_work_with_mixed_releases(with_events: Path, is_new: tuple[bool, bool, bool], tmp_path: Path) -> None:
+    """Ann responds as a user, and is busy on Monday until 11:00. Ben prefers times after 13:00."""
     with ExitStack() as running:
         users, availability, suggestions = start(running, with_events, is_new, tmp_path)
         ann = create_user(users, "ann", "monday 09-12", timezone="Europe/Berlin")
@@ -90,29 +88,27 @@ def test_events_work_in_services_of_neighboring_releases(
         hours = {"date": "2030-01-07", "end": "14:00"}
         intervals = [hours | {"start": "11:30", "if_needed": True}, hours | {"start": "13:00"}]
         for name, body in (("Nick", {"email": ann}), ("Ben", {"intervals": intervals})):
-            answer = requests.put(f"{users}/events/{event}/people/{name}", json=body, timeout=30)
-            assert answer.status_code == 201, answer.text
-        question = {"event": event, "min_attendees": 1}
+            response = requests.put(f"{users}/events/{event}/people/{name}", json=body, timeout=30)
+            assert response.status_code == 201, response.text
+        query = {"event": event, "min_attendees": 1}
 
-        common = requests.get(f"{availability}/availability/common", question, timeout=30).json()
-        heat = requests.get(f"{availability}/availability/heatmap", question, timeout=30).json()["days"][0]["hours"]
-        best = {**question, "prefer": "best", "limit": 9, "duration": 30}
-        found = requests.get(f"{suggestions}/suggestions", best, timeout=30).json()
+        common = requests.get(f"{availability}/availability/common", query, timeout=30).json()
+        heat = requests.get(f"{availability}/availability/heatmap", query, timeout=30).json()["days"][0]["hours"]
+        best = {**query, "prefer": "best", "limit": 9, "duration": 30}
+        suggested = requests.get(f"{suggestions}/suggestions", best, timeout=30).json()
 
-    assert [(each["start"][11:16], each["end"][11:16], each["available"]) for each in common["common"]] == [
+    assert [(item["start"][11:16], item["end"][11:16], item["available"]) for item in common["common"]] == [
         ("11:00", "11:30", ["Nick"]),
         ("11:30", "12:00", ["Ben", "Nick"]),
         ("12:00", "14:00", ["Ben"]),
     ]
     assert [hour["available_count"] for hour in heat] == [0, 1, 1, 1]
-    assert found["suggestions"][0]["start"][11:16] == "11:30"
-    assert found["suggestions"][0]["available"] == ["Ben", "Nick"]
+    assert suggested["suggestions"][0]["start"][11:16] == "11:30"
+    assert suggested["suggestions"][0]["available"] == ["Ben", "Nick"]
 
 
 @pytest.mark.parametrize("is_new", MIXTURES, ids=lambda mixture: "-".join("new" if new else "old" for new in mixture))
-def test_series_work_in_services_of_neighboring_releases(
-    with_series: Path, is_new: tuple[bool, bool, bool], tmp_path: Path
-) -> None:
+def test_series_work_with_mixed_releases(with_series: Path, is_new: tuple[bool, bool, bool], tmp_path: Path) -> None:
     """Ann has to come to the event, where Ben and Cleo are free when she is not."""
     lunch = {"title": "Lunch", "timezone": "Europe/Berlin", "weekdays": ["tuesday"], "start": "10:00", "end": "14:00"}
     window = {"start": "2030-01-07", "end": "2030-02-04", "repeat": "weekly", "limit": 9}
@@ -128,16 +124,16 @@ def test_series_work_in_services_of_neighboring_releases(
         key = {"Authorization": f"Bearer {event['key']}"}
         assert requests.patch(address, json=change, headers=key, timeout=30).status_code == 200
 
-        asked = [{"attendees": group, "min_attendees": 2, "timezone": "UTC"}, {"event": event["id"]}]
-        found = [requests.get(f"{suggestions}/suggestions", each | window, timeout=30).json() for each in asked]
+        params = [{"attendees": group, "min_attendees": 2, "timezone": "UTC"}, {"event": event["id"]}]
+        results = [requests.get(f"{suggestions}/suggestions", query | window, timeout=30).json() for query in params]
 
     assert [
-        [(series["start"], series["meetings_count"], series["absences_count"]) for series in answer["suggestions"]]
-        for answer in found
+        [(series["start"], series["meetings_count"], series["absences_count"]) for series in response["suggestions"]]
+        for response in results
     ] == [[("2030-01-08T10:00:00+00:00", 4, 0)], [("2030-01-08T10:00:00+01:00", 4, 8)]]
 
 
-def test_user_services_of_neighboring_releases_share_events(with_events: Path, tmp_path: Path) -> None:
+def test_user_services_of_mixed_releases_share_events(with_events: Path, tmp_path: Path) -> None:
     """An upgrade replaces one worker after the other: each reads and changes what the other has stored."""
     with ExitStack() as running:
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
@@ -147,15 +143,15 @@ def test_user_services_of_neighboring_releases_share_events(with_events: Path, t
         created = requests.post(f"{new}/events", json=LUNCH, timeout=30).json()
         path, key = f"/events/{created['id']}", {"Authorization": f"Bearer {created['key']}"}
         for url, email in people.items():
-            answer = requests.put(f"{url}{path}/people/{email[:3]}", json={"email": email}, timeout=30)
-            assert answer.status_code == 201, answer.text
+            response = requests.put(f"{url}{path}/people/{email[:3]}", json={"email": email}, timeout=30)
+            assert response.status_code == 201, response.text
 
         renewed = requests.post(f"{old}{path}/people/ann/key", headers=key, timeout=30)
         assert renewed.status_code == 200, renewed.text
         for url in (new, old):
             body = requests.get(f"{url}{path}/people/ann", headers=key, timeout=30).json()
             assert body["email"] == people[new]
-            assert [each["name"] for each in requests.get(url + path, timeout=30).json()["people"]] == ["ann", "bob"]
+            assert [email["name"] for email in requests.get(url + path, timeout=30).json()["people"]] == ["ann", "bob"]
 
         for url, end in ((old, "15:00"), (new, "16:00"), (old, "17:00")):
             changed = requests.patch(url + path, json={"end": end}, headers=key, timeout=30)
@@ -163,16 +159,16 @@ def test_user_services_of_neighboring_releases_share_events(with_events: Path, t
         shown = requests.get(new + path, timeout=30).json()["people"]
         group = requests.post(f"{new}/events/query", json={"event": created["id"]}, timeout=30).json()
 
-    assert [(each["name"], each["unconfirmed"]) for each in shown] == [("ann", True), ("bob", True)]
+    assert [(item["name"], item["unconfirmed"]) for item in shown] == [("ann", True), ("bob", True)]
     monday = group["hours"][0]
-    assert {name: [busy for busy in each if busy[0] < monday[1]] for name, each in group["busy"].items()} == {
-        "ann": [[monday[0] + 240, monday[1]]],  # asked until 14:00
-        "bob": [[monday[0] + 300, monday[1]]],  # asked by the earlier release, and kept since the change of this one
+    assert {name: [busy for busy in interval if busy[0] < monday[1]] for name, interval in group["busy"].items()} == {
+        "ann": [[monday[0] + 240, monday[1]]],  # responded until 14:00
+        "bob": [[monday[0] + 300, monday[1]]],  # recorded by the earlier release, and kept since the change of this one
     }
 
 
-def test_people_are_busy_as_agreed_in_services_of_neighboring_releases(with_events: Path, tmp_path: Path) -> None:
-    """One release agrees on a time, and the other one drops it, removes a person, or deletes the event."""
+def test_reservations_follow_the_schedule_with_mixed_releases(with_events: Path, tmp_path: Path) -> None:
+    """One release schedules the event, and the other cancels it, removes a participant, or deletes the event."""
     slot = {"start": "2030-01-07T12:00:00+01:00", "end": "2030-01-07T13:00:00+01:00"}
     with ExitStack() as running:
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
@@ -206,7 +202,7 @@ SERIES = {"start": "2030-01-07T19:00:00Z", "end": "2030-01-07T20:00:00Z", "repea
     ("method", "change", "stale", "left"),
     [("DELETE", "/slot", 4, 0), ("DELETE", "/people/ann", 4, 0), ("DELETE", "", 4, 0), ("PATCH", "", 5, 1)],
 )
-def test_later_meetings_that_the_earlier_release_forgets_keep_nobody_busy(
+def test_occurrences_that_the_earlier_release_drops_leave_no_reservations(
     with_events: Path, tmp_path: Path, method: str, change: str, stale: int, left: int
 ) -> None:
     with ExitStack() as running:
@@ -219,8 +215,8 @@ def test_later_meetings_that_the_earlier_release_forgets_keep_nobody_busy(
         requests.put(f"{new}{path}/people/ann", json={"email": ann}, timeout=30)
 
         def count_busy() -> int:
-            found = requests.get(f"{new}/users/{ann}/busy?start=2030-01-01&end=2030-03-01", timeout=30).json()
-            return len(found["busy"])
+            suggested = requests.get(f"{new}/users/{ann}/busy?start=2030-01-01&end=2030-03-01", timeout=30).json()
+            return len(suggested["busy"])
 
         assert requests.put(f"{new}{path}/slot", json=SERIES, headers=key, timeout=30).status_code == 200
         assert count_busy() == 5

@@ -39,20 +39,20 @@ class Prometheus(Server):
         options = [f"--config.file={file}", f"--storage.tsdb.path={folder}/data", f"--web.listen-address={address}"]
         super().__init__([str(programs / "prometheus"), *options])
 
-    def ask(self, path: str, **query: str) -> Any:
-        """Return the data of an answer."""
+    def call_api(self, path: str, **query: str) -> Any:
+        """Return the data of a query to its API."""
         return requests.get(f"{self.url}/api/v1/{path}", query, timeout=TIMEOUT_SECONDS).json()["data"]
 
     def ready(self) -> bool:
         """Return whether it has scraped the service."""
         try:
-            return bool(self.ask("query", query="w2meet_info")["result"])
+            return bool(self.call_api("query", query="w2meet_info")["result"])
         except requests.RequestException:
             return False
 
     def alerts(self) -> set[str]:
         """Return the names of the alerts whose condition holds, also those that wait for its duration."""
-        return {alert["labels"]["alertname"] for alert in self.ask("alerts")["alerts"]}
+        return {alert["labels"]["alertname"] for alert in self.call_api("alerts")["alerts"]}
 
 
 @pytest.fixture
@@ -61,7 +61,7 @@ def redis(tmp_path: Path) -> Iterator[Redis]:
         yield running
 
 
-def test_alerts_tell_what_is_wrong(redis: Redis, programs: Path, tmp_path: Path) -> None:
+def test_alerts_report_what_is_wrong(redis: Redis, programs: Path, tmp_path: Path) -> None:
     with Service("user-service", REDIS_URL=redis.url) as users, Prometheus(programs, tmp_path, users) as prometheus:
         eventually(lambda: not prometheus.alerts(), "an end of alerts from before the first look at the service")
         with redis.client() as client:
@@ -77,7 +77,7 @@ def test_alerts_tell_what_is_wrong(redis: Redis, programs: Path, tmp_path: Path)
         eventually(lambda: "Down" in prometheus.alerts(), "an alert about a lost service")
 
 
-# Each with the samples of a minute each, at which minute, and the alert.
+# Each case has one sample per minute, the minute of the evaluation, and the alert.
 CASES = {
     "first bug": ({'w2meet_request_seconds_count{status="500"}': "_x20 1x9"}, 22, "Bug"),
     "few requests": (
@@ -100,20 +100,20 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_alerts_fire_on_small_systems(programs: Path, case: str, tmp_path: Path) -> None:
     series, minute, alert = CASES[case]
-    wanted = {"alertname": alert, "eval_time": f"{minute}m", "exp_alerts": [{}]}
+    expected = {"alertname": alert, "eval_time": f"{minute}m", "exp_alerts": [{}]}
     if alert == "Bug":
-        wanted["exp_alerts"] = [{"exp_labels": {"status": "500"}}]
+        expected["exp_alerts"] = [{"exp_labels": {"status": "500"}}]
     test = {
         "interval": "1m",
         "input_series": [{"series": name, "values": values} for name, values in series.items()],
-        "alert_rule_test": [wanted, wanted | {"eval_time": "10m", "exp_alerts": []}],
+        "alert_rule_test": [expected, expected | {"eval_time": "10m", "exp_alerts": []}],
     }
     file = tmp_path / "test.yml"
     file.write_text(yaml.safe_dump({"rule_files": [str(FOLDER / "alerts.yml")], "tests": [test]}))
 
-    done = subprocess.run([programs / "promtool", "test", "rules", file], capture_output=True, text=True, check=False)
+    result = subprocess.run([programs / "promtool", "test", "rules", file], capture_output=True, text=True, check=False)
 
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def test_manual_explains_every_alert() -> None:

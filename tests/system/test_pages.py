@@ -35,9 +35,9 @@ def test_pages_load_only_files_of_their_service(service: str, path: str, status:
     loaded = re.findall(r"<(?:link|script|img)\b[^>]*?(?:href|src)=\"([^\"]+)\"", page.text)
     assert loaded
     for reference in loaded:
-        found = urljoin(url, reference)
-        assert found.startswith((f"{system.urls[service]}/static/", f"{system.urls[service]}/docs?script"))
-        assert requests.get(found, timeout=30).status_code == 200, found
+        absolute_url = urljoin(url, reference)
+        assert absolute_url.startswith((f"{system.urls[service]}/static/", f"{system.urls[service]}/docs?script"))
+        assert requests.get(absolute_url, timeout=30).status_code == 200, absolute_url
 
 
 def test_a_page_shows_the_content_type_of_a_problem(system: System) -> None:

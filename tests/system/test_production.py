@@ -22,7 +22,7 @@ UNSAFE = {
 }
 
 
-def refusal(**settings: str) -> list[str]:
+def capture_startup_error(**settings: str) -> list[str]:
     """Return the lines that user-service prints instead of starting."""
     service = Service("user-service", None, **SAFE | settings).start()
     assert service.process
@@ -38,7 +38,9 @@ def test_safe_settings_start() -> None:
 
 @pytest.mark.long
 def test_every_unsafe_setting_is_named_at_once() -> None:
-    first, *lines = refusal(OIDC_AUDIENCE="w2meet", **{name: value for name, (value, _) in UNSAFE.items()})
+    first, *lines = capture_startup_error(
+        OIDC_AUDIENCE="w2meet", **{name: value for name, (value, _) in UNSAFE.items()}
+    )
 
     assert first == "This service does not start:"
     assert len(lines) == len(UNSAFE)
@@ -49,7 +51,7 @@ def test_every_unsafe_setting_is_named_at_once() -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("url", ["redis://redis:6379/0", "redis://:development@redis:6379/0"])
 def test_unset_access_and_password_are_unsafe(url: str) -> None:
-    _, *lines = refusal(ACCESS="", REDIS_PASSWORD="", REDIS_URL=url)
+    _, *lines = capture_startup_error(ACCESS="", REDIS_PASSWORD="", REDIS_URL=url)
 
     assert len(lines) == 2
     assert "Set ACCESS=token" in lines[0]
@@ -57,5 +59,5 @@ def test_unset_access_and_password_are_unsafe(url: str) -> None:
 
 
 @pytest.mark.long
-def test_client_without_a_provider_is_refused_outside_production_too() -> None:
-    assert "Set OIDC_ISSUER" in "\n".join(refusal(PRODUCTION="false", OIDC_CLIENT_ID="w2meet"))
+def test_client_without_a_provider_is_rejected_outside_production_too() -> None:
+    assert "Set OIDC_ISSUER" in "\n".join(capture_startup_error(PRODUCTION="false", OIDC_CLIENT_ID="w2meet"))

@@ -1,7 +1,7 @@
-"""The main jobs on days that differ from others: ends of months, clock changes, New Year's Eve.
+"""The core flows on special dates: ends of months, DST changes, New Year's Eve.
 
-The clock of the whole system is ahead, except that of Redis. Use moments of the future only: Redis deletes at once what
-expires in its past.
+The clock of the whole system is ahead, except that of Redis. Use only future times: Redis deletes keys with a past
+expiry immediately.
 """
 
 import html
@@ -40,7 +40,7 @@ NAME = EXAMPLES["name"]  # of a calendar
 IS_CALENDAR = {"Content-Type": "text/calendar"}
 CHOICES = [
     *(("prefer", prefer) for prefer in ("first", "last", "random", "best")),
-    *(("repeat", each) for each in FREQUENCIES),
+    *(("repeat", item) for item in FREQUENCIES),
 ]
 
 
@@ -73,13 +73,13 @@ def day(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 
 def send(method: str, url: str, visitor: Any = requests, **sent: Any) -> requests.Response:
     """Return the response. Fail unless it is a success or a redirect."""
-    answer: requests.Response = visitor.request(method, url, allow_redirects=False, timeout=30, **sent)
-    assert answer.status_code < 400, f"{method} {url}: {answer.status_code} {answer.text[:2000]}"
-    return answer
+    response: requests.Response = visitor.request(method, url, allow_redirects=False, timeout=30, **sent)
+    assert response.status_code < 400, f"{method} {url}: {response.status_code} {response.text[:2000]}"
+    return response
 
 
-def read_events(answer: requests.Response) -> list[Event]:
-    return Calendar.from_ical(answer.content).events
+def read_events(response: requests.Response) -> list[Event]:
+    return Calendar.from_ical(response.content).events
 
 
 def create_event(day: Day, organizer: requests.Session, **days: Any) -> str:
@@ -91,15 +91,15 @@ def create_event(day: Day, organizer: requests.Session, **days: Any) -> str:
 
 def test_every_preference_and_repetition_finds_a_meeting(day: Day) -> None:
     for name, value in CHOICES:
-        question = f"attendees={ANN}&attendees={CYD}&timezone=Europe/Berlin&{name}={value}"
-        (meeting,) = send("GET", f"{day.system.suggestions}/suggestions?{question}").json()["suggestions"]
+        query = f"attendees={ANN}&attendees={CYD}&timezone=Europe/Berlin&{name}={value}"
+        (meeting,) = send("GET", f"{day.system.suggestions}/suggestions?{query}").json()["suggestions"]
         assert datetime.fromisoformat(meeting["start"]) >= day.now
-        assert read_events(send("GET", f"{day.system.suggestions}/suggestions?{question}&format=ics"))
-        assert 'class="meetings"' in send("GET", f"{day.system.suggestions}/find?{question}&duration=60").text
+        assert read_events(send("GET", f"{day.system.suggestions}/suggestions?{query}&format=ics"))
+        assert 'class="meetings"' in send("GET", f"{day.system.suggestions}/find?{query}&duration=60").text
 
 
 @pytest.mark.parametrize("repeat", ["", *FREQUENCIES])
-def test_group_answers_an_event_and_agrees(day: Day, repeat: str) -> None:
+def test_group_responds_to_an_event_and_schedules_it(day: Day, repeat: str) -> None:
     """A series needs an event on weekdays. The other one is on the first two dates that the page offers."""
     organizer, guest = requests.Session(), requests.Session()
     guest.cookies["w2meet_zone"] = "America/New_York"
@@ -114,10 +114,10 @@ def test_group_answers_an_event_and_agrees(day: Day, repeat: str) -> None:
     send("POST", event, organizer, data=FormReader(page).fields | {"name": "Ann", "week": ANN})
     page = send("GET", event, organizer).text
     heatmap, best = (send("GET", html.unescape(url)).json() for url in re.findall(r'data-source="(http[^"]+)"', page))
-    assert any(hour["available_count"] == 2 for each in heatmap["days"] for hour in each["hours"])
+    assert any(hour["available_count"] == 2 for item in heatmap["days"] for hour in item["hours"])
     if repeat:
-        question = f"event={event.rpartition('/')[2]}&repeat={repeat}"
-        best = send("GET", f"{day.system.suggestions}/suggestions?{question}").json()
+        query = f"event={event.rpartition('/')[2]}&repeat={repeat}"
+        best = send("GET", f"{day.system.suggestions}/suggestions?{query}").json()
 
     meeting = best["suggestions"][0]
     assert meeting["available"] == ["Ann", "Cyd"]
@@ -190,8 +190,8 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
     group = (ANN, CYD, "--timezone", "Europe/Berlin")
     assert "\t2" in day.run("availability_service", ("common", *group))
     suggesting = [("suggest", *group, f"--{name}", value) for name, value in CHOICES]
-    found = re.findall(r"^\w+day\t|Everyone can come", day.run("suggestion_service", *suggesting), re.MULTILINE)
-    assert len(found) == len(CHOICES)
+    match = re.findall(r"^\w+day\t|Everyone can come", day.run("suggestion_service", *suggesting), re.MULTILINE)
+    assert len(match) == len(CHOICES)
     used = {line[0] for line in [*making, *others, *suggesting]} | {"common"}
     files = (ROOT.glob(f"{folder}/**/management/commands/[a-z]*.py") for folder in ("common", "*_service"))
     assert used == {file.stem for file in chain(*files)}

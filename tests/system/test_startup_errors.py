@@ -24,7 +24,7 @@ CORRUPT = {
 }
 
 
-def refusal(**env: str) -> str:
+def capture_startup_error(**env: str) -> str:
     """Return the output of a system that does not start."""
     with closing(System(**env).start()) as system:
         assert system.wait() != 0
@@ -35,9 +35,11 @@ def refusal(**env: str) -> str:
 def test_all_ports_in_use_are_reported(tmp_path: Path) -> None:
     with create_server((HOST, 0)) as one, create_server((HOST, 0)) as other:
         user_service, redis = (server.getsockname()[1] for server in (one, other))
-        printed = refusal(DATA_DIR=str(tmp_path), USER_SERVICE_PORT=str(user_service), REDIS_PORT=str(redis))
+        output = capture_startup_error(
+            DATA_DIR=str(tmp_path), USER_SERVICE_PORT=str(user_service), REDIS_PORT=str(redis)
+        )
 
-    assert printed.splitlines() == [
+    assert output.splitlines() == [
         f"user-service cannot use port {user_service} of {HOST}: Address already in use.",
         f"redis cannot use port {redis} of {HOST}: Address already in use.",
         "Is W2Meet running already? To use other ports, set USER_SERVICE_PORT, REDIS_PORT.",
@@ -50,9 +52,9 @@ def test_publish_address_of_another_machine() -> None:
 
 
 def test_port_that_is_not_a_number(tmp_path: Path) -> None:
-    printed = refusal(DATA_DIR=str(tmp_path), USER_SERVICE_PORT="http")
+    output = capture_startup_error(DATA_DIR=str(tmp_path), USER_SERVICE_PORT="http")
 
-    assert printed == "USER_SERVICE_PORT must be a port number, not 'http'.\n"
+    assert output == "USER_SERVICE_PORT must be a port number, not 'http'.\n"
 
 
 @pytest.mark.parametrize("value", ["0.0.0.0", "::", "my-laptop", "192.168.1"])
@@ -66,11 +68,11 @@ def test_unusable_publish_address(value: str, monkeypatch: pytest.MonkeyPatch) -
 def test_redis_url_without_a_redis(tmp_path: Path) -> None:
     port = free_port()
 
-    printed = refusal(DATA_DIR=str(tmp_path), REDIS_URL=f"redis://:correct-horse@{HOST}:{port}/0")
+    output = capture_startup_error(DATA_DIR=str(tmp_path), REDIS_URL=f"redis://:correct-horse@{HOST}:{port}/0")
 
-    assert printed.startswith(f"REDIS_URL: the Redis at {HOST}:{port} cannot be used: ")
-    assert len(printed.splitlines()) == 1
-    assert "correct-horse" not in printed
+    assert output.startswith(f"REDIS_URL: the Redis at {HOST}:{port} cannot be used: ")
+    assert len(output.splitlines()) == 1
+    assert "correct-horse" not in output
 
 
 def test_redis_is_checked_with_the_configured_password(tmp_path: Path) -> None:
@@ -99,11 +101,11 @@ def test_redis_is_checked_with_the_configured_password(tmp_path: Path) -> None:
         "redis://",
     ],
 )
-def test_malformed_redis_url_is_refused_without_showing_the_password(url: str) -> None:
-    with pytest.raises(SystemExit) as refused:
+def test_malformed_redis_url_is_rejected_without_showing_the_password(url: str) -> None:
+    with pytest.raises(SystemExit) as rejected:
         check_redis(url, "")
 
-    message = str(refused.value.code)
+    message = str(rejected.value.code)
     assert message.startswith("REDIS_URL is not the address of a Redis: ")
     assert "horse" not in message
 
@@ -113,19 +115,19 @@ def test_several_unreachable_redis_hosts(kind: str) -> None:
     hosts = [f"{HOST}:{free_port()}" for _ in range(2)]
     name = "/name" if kind == "sentinel" else ""
 
-    with pytest.raises(SystemExit) as refused:
+    with pytest.raises(SystemExit) as rejected:
         check_redis(f"redis+{kind}://:correct-horse@{','.join(hosts)}{name}", "")
 
-    assert refused.value.code == f"REDIS_URL: none of {', '.join(hosts)} can be reached."
+    assert rejected.value.code == f"REDIS_URL: none of {', '.join(hosts)} can be reached."
 
 
 def test_data_folder_that_cannot_be_created(tmp_path: Path) -> None:
     folder = tmp_path / "file" / "data"
     folder.parent.touch()
 
-    printed = refusal(DATA_DIR=str(folder))
+    output = capture_startup_error(DATA_DIR=str(folder))
 
-    assert printed == f"Cannot store data in {folder}: Not a directory. Set DATA_DIR to use another folder.\n"
+    assert output == f"Cannot store data in {folder}: Not a directory. Set DATA_DIR to use another folder.\n"
 
 
 def test_data_that_redis_cannot_read(tmp_path: Path) -> None:
@@ -134,10 +136,10 @@ def test_data_that_redis_cannot_read(tmp_path: Path) -> None:
     for name, content in CORRUPT.items():
         (folder / name).write_text(content)
 
-    printed = refusal(DATA_DIR=str(tmp_path))
+    output = capture_startup_error(DATA_DIR=str(tmp_path))
 
-    assert "Bad file format reading the append only file appendonly.aof.1.incr.aof" in printed
-    assert re.search(r"^W2Meet has stopped: redis \(127.0.0.1:\d+\) ended during the start", printed, re.MULTILINE)
+    assert "Bad file format reading the append only file appendonly.aof.1.incr.aof" in output
+    assert re.search(r"^W2Meet has stopped: redis \(127.0.0.1:\d+\) ended during the start", output, re.MULTILINE)
 
 
 @pytest.mark.parametrize(
@@ -149,11 +151,11 @@ def test_data_that_redis_cannot_read(tmp_path: Path) -> None:
     ],
 )
 def test_malformed_setting(variable: str, value: str, expected: str, tmp_path: Path) -> None:
-    printed = refusal(DATA_DIR=str(tmp_path), **{variable: value})
+    output = capture_startup_error(DATA_DIR=str(tmp_path), **{variable: value})
 
-    assert f"{variable} must be {expected}, not '{value}'." in printed
-    assert "Traceback" not in printed
-    assert "redis  " not in printed  # its log would bury the reason
+    assert f"{variable} must be {expected}, not '{value}'." in output
+    assert "Traceback" not in output
+    assert "redis  " not in output  # its log would bury the reason
 
 
 def make_run_in(folder: Path, python: Path) -> "subprocess.CompletedProcess[str]":
@@ -188,26 +190,26 @@ def test_python_that_is_too_old_too_new_or_without_venv(
     minor: int, platform: str, is_supported: bool, tmp_path: Path
 ) -> None:
     pretend = f"import sys; sys.version_info, sys.platform = (3, {minor}), '{platform}'; sys.modules['venv'] = None"
-    answers = f'test "$1" = --version && exec echo Python 3.{minor}.0\nexec {sys.executable} -c "{pretend}; $2"'
-    made = make_run_in(tmp_path, script(tmp_path, f"#!/bin/sh\n{answers}\n"))
+    body = f'test "$1" = --version && exec echo Python 3.{minor}.0\nexec {sys.executable} -c "{pretend}; $2"'
+    result = make_run_in(tmp_path, script(tmp_path, f"#!/bin/sh\n{body}\n"))
 
-    assert made.returncode != 0
+    assert result.returncode != 0
     supported = f"3.{OLDEST_PYTHON} to 3.{NEWEST_PYTHON}, on a Mac 3.{OLDEST_PYTHON + 1} to "
     needed = f"This is Python 3.{minor}.0. W2Meet needs Python {supported}"
     no_venv = "This Python cannot make virtual environments. On Debian and Ubuntu, install python3-venv."
-    assert made.stderr.startswith(no_venv if is_supported else needed)
+    assert result.stderr.startswith(no_venv if is_supported else needed)
     assert not (tmp_path / ".venv").exists()
 
 
 def test_missing_python(tmp_path: Path) -> None:
-    made = make_run_in(tmp_path, tmp_path / "nope")
+    result = make_run_in(tmp_path, tmp_path / "nope")
 
-    assert made.returncode != 0
-    assert made.stderr.splitlines()[0].startswith(f"{tmp_path / 'nope'} was not found. W2Meet needs Python 3.")
+    assert result.returncode != 0
+    assert result.stderr.splitlines()[0].startswith(f"{tmp_path / 'nope'} was not found. W2Meet needs Python 3.")
 
 
 def test_first_start_announces_the_installation(tmp_path: Path) -> None:
-    made = make_run_in(tmp_path, script(tmp_path, PYTHON_WITHOUT_PIP))
+    result = make_run_in(tmp_path, script(tmp_path, PYTHON_WITHOUT_PIP))
 
-    assert made.returncode != 0
-    assert re.match(r"Installing the \d\d packages of run.lock into .venv", made.stdout)
+    assert result.returncode != 0
+    assert re.match(r"Installing the \d\d packages of run.lock into .venv", result.stdout)

@@ -1,4 +1,4 @@
-"""Several calendar readers share the work, and killing one loses nothing."""
+"""Several workers share the queue, and killing one loses nothing."""
 
 import random
 import signal
@@ -24,7 +24,7 @@ def store(tmp_path: Path) -> Iterator[Redis]:
         yield running
 
 
-def test_killed_readers_neither_lose_nor_duplicate_calendars(store: Redis) -> None:
+def test_killed_workers_neither_lose_nor_duplicate_calendars(store: Redis) -> None:
     emails = [f"p{number}@example.org" for number in range(COUNT)]
     with Service("user-service", REDIS_URL=store.url) as users, requests.Session() as session:
         for email in emails:
@@ -34,10 +34,10 @@ def test_killed_readers_neither_lose_nor_duplicate_calendars(store: Redis) -> No
             assert session.put(path, data=WEEKLY_MEETING_ICS, headers=headers, timeout=30).status_code == 202
         gone = f"{users.url}/users/{emails[0]}"
         readers = [Worker(store.url).start() for _ in range(3)]
-        chance = random.Random(1)
+        rng = random.Random(1)
         try:
             for number in range(KILLS):
-                time.sleep(chance.uniform(0.05, 0.5))  # kill it at any time, even during its start
+                time.sleep(rng.uniform(0.05, 0.5))  # kill it at any time, even during its start
                 readers[number % 3].stop(signal.SIGKILL)
                 readers[number % 3].close()
                 readers[number % 3] = Worker(store.url).start()
@@ -66,18 +66,18 @@ def test_killed_readers_neither_lose_nor_duplicate_calendars(store: Redis) -> No
 
 def fetch_sync_state(session: requests.Session, users: Service, email: str) -> str:
     """Return the state of the user's calendar."""
-    answer = session.get(f"{users.url}/users/{email}/calendars/work", timeout=30).json()
-    return str(answer["state"])
+    response = session.get(f"{users.url}/users/{email}/calendars/work", timeout=30).json()
+    return str(response["state"])
 
 
-def test_idle_reader_stops_at_once(store: Redis) -> None:
+def test_idle_worker_stops_immediately(store: Redis) -> None:
     with Worker(store.url) as reader, store.client() as client:
         eventually(lambda: count_searches(client) > 0, "the first search of the reader")
 
         assert reader.stop() == 0
 
 
-def test_reader_logs_when_redis_is_lost_and_back(store: Redis) -> None:
+def test_worker_logs_a_redis_outage_and_its_end(store: Redis) -> None:
     with Worker(store.url) as reader, store.client() as client:
         eventually(lambda: count_searches(client) > 0, "the first search of the reader")
         store.stop()
@@ -89,5 +89,5 @@ def test_reader_logs_when_redis_is_lost_and_back(store: Redis) -> None:
 
 
 def count_searches(client: redis.Redis) -> int:
-    """Return how often the reader has searched for due calendars."""
+    """Return how often the worker has searched for due calendars."""
     return int(client.info("commandstats").get("cmdstat_zrange", {}).get("calls", 0))

@@ -1,1 +1,1 @@
-"""Redis clusters and Redis behind Sentinels, with faults between their nodes."""
+"""Redis clusters and Redis behind Sentinels, with failures between their nodes."""

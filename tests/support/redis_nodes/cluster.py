@@ -15,7 +15,7 @@ from tests.support.servers import HOST, eventually, free_port
 
 SLOTS = 16384
 MASTERS = 3
-KEYS_AT_ONCE = 10
+KEYS_PER_BATCH = 10
 MOVE_MILLISECONDS = 5000
 
 
@@ -33,15 +33,15 @@ class ClusterNode(DataNode):
 
     def __init__(self, network: Network, folder: Path, tls: ssl.SSLContext | None = None) -> None:
         super().__init__(network, folder, tls)
-        own_bus_port = free_port()
-        self.bus_port = network.open_port(Destination(self.address, own_bus_port))
+        listen_bus_port = free_port()
+        self.bus_port = network.open_port(Destination(self.address, listen_bus_port))
         self.configure(
             "cluster-enabled yes",
             f"cluster-node-timeout {DEAD_AFTER_MILLISECONDS}",
             # The loss of a node only affects the users on it.
             "cluster-require-full-coverage no",
             "cluster-allow-replica-migration no",
-            f"cluster-port {own_bus_port}",
+            f"cluster-port {listen_bus_port}",
             f"cluster-announce-ip {HOST}",
             f"cluster-announce-port {self.port}",
             f"cluster-announce-bus-port {self.bus_port}",
@@ -49,22 +49,22 @@ class ClusterNode(DataNode):
 
     def id(self) -> str:
         """Return the id by which the others know it."""
-        return str(self.ask("CLUSTER", "MYID").decode())
+        return str(self.execute("CLUSTER", "MYID").decode())
 
     def members(self) -> list[Member]:
         """Return the nodes that it knows."""
-        lines = self.ask("CLUSTER", "NODES").decode().splitlines()
+        lines = self.execute("CLUSTER", "NODES").decode().splitlines()
         return [_read_member(line) for line in lines]
 
     def sees_all(self, count: int) -> bool:
         """Return whether it knows so many nodes, and all of them are alive."""
-        faults = {"fail", "fail?", "handshake", "noaddr"}
+        errors = {"fail", "fail?", "handshake", "noaddr"}
         members = self.members()
-        return len(members) == count and not any(member.flags & faults for member in members)
+        return len(members) == count and not any(member.flags & errors for member in members)
 
-    def sees_cover(self) -> bool:
+    def sees_all_slots(self) -> bool:
         """Return whether it knows a master for every slot."""
-        info = self.ask("CLUSTER", "INFO").decode()
+        info = self.execute("CLUSTER", "INFO").decode()
         return "cluster_state:ok" in info and f"cluster_slots_ok:{SLOTS}" in info
 
 
@@ -77,7 +77,7 @@ class Cluster(Nodes):
         super().__init__(is_secure=is_secure, network=network)
         self.size = MASTERS * (1 + replicas)
 
-    def entrances(self) -> Sequence[ClusterNode]:
+    def seed_nodes(self) -> Sequence[ClusterNode]:
         """All nodes."""
         return self.nodes
 
@@ -91,25 +91,25 @@ class Cluster(Nodes):
         first, *others = self.nodes
         bounds = [SLOTS * number // MASTERS for number in range(MASTERS + 1)]
         for number, (master, start, end) in enumerate(zip(self.nodes, bounds, bounds[1:], strict=False), start=1):
-            master.ask("CLUSTER", "SET-CONFIG-EPOCH", number)
-            master.ask("CLUSTER", "ADDSLOTSRANGE", start, end - 1)
+            master.execute("CLUSTER", "SET-CONFIG-EPOCH", number)
+            master.execute("CLUSTER", "ADDSLOTSRANGE", start, end - 1)
         for node in others:
-            node.ask("CLUSTER", "MEET", HOST, first.port, first.bus_port)
+            node.execute("CLUSTER", "MEET", HOST, first.port, first.bus_port)
         eventually(lambda: all(node.sees_all(self.size) for node in self.nodes), "a meeting of all nodes")
         for number, replica in enumerate(self.nodes[MASTERS:]):
-            replica.ask("CLUSTER", "REPLICATE", self.nodes[number % MASTERS].id())
+            replica.execute("CLUSTER", "REPLICATE", self.nodes[number % MASTERS].id())
 
     def is_healthy(self) -> bool:
         """Return whether all nodes know each other and a master for each slot, and all replicas are up to date."""
         try:
             return len(self.masters()) == MASTERS and all(
-                node.sees_all(self.size) and node.sees_cover() and node.is_in_step() for node in self.nodes
+                node.sees_all(self.size) and node.sees_all_slots() and node.is_in_sync() for node in self.nodes
             )
         except redis.RedisError:
             return False
 
     def master_of(self, key: str) -> ClusterNode:
-        """Return the node that serves the slot of a key, according to the first node that answers."""
+        """Return the node that serves the slot of a key, according to the first reachable node."""
         return self._master_as_seen_by(next(filter(ClusterNode.ready, self.nodes)), key)
 
     def masters(self) -> list[ClusterNode]:
@@ -118,7 +118,7 @@ class Cluster(Nodes):
 
     def replicas_of(self, master: DataNode) -> list[ClusterNode]:
         """Return the replicas of a master."""
-        return [node for node in self.nodes if node.ask("ROLE")[:3] == [b"slave", HOST.encode(), master.port]]
+        return [node for node in self.nodes if node.execute("ROLE")[:3] == [b"slave", HOST.encode(), master.port]]
 
     def wait_for_another_master(self, key: str, than: DataNode) -> None:
         """Wait until all other nodes know a new master for the slot of a key."""
@@ -128,19 +128,19 @@ class Cluster(Nodes):
     def move_keys(self, key: str, to: ClusterNode) -> None:
         """Move the slot of a key to another master, a few keys at a time."""
         source, slot = self.master_of(key), key_slot(key.encode())
-        to.ask("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id())
-        source.ask("CLUSTER", "SETSLOT", slot, "MIGRATING", to.id())
+        to.execute("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id())
+        source.execute("CLUSTER", "SETSLOT", slot, "MIGRATING", to.id())
         access = ("AUTH2", USER, PASSWORD) if self.is_secure else ()
-        while keys := source.ask("CLUSTER", "GETKEYSINSLOT", slot, KEYS_AT_ONCE):
-            source.ask("MIGRATE", to.address, to.own_port, "", 0, MOVE_MILLISECONDS, *access, "KEYS", *keys)
+        while keys := source.execute("CLUSTER", "GETKEYSINSLOT", slot, KEYS_PER_BATCH):
+            source.execute("MIGRATE", to.address, to.listen_port, "", 0, MOVE_MILLISECONDS, *access, "KEYS", *keys)
         for node in (to, source, *(node for node in self.masters() if node not in (to, source))):
-            node.ask("CLUSTER", "SETSLOT", slot, "NODE", to.id())
+            node.execute("CLUSTER", "SETSLOT", slot, "NODE", to.id())
         self._wait_for_master(key, to)
 
     def move_slot(self, key: str, to: ClusterNode) -> None:
         """Move the whole slot of a key to another master at once, as Valkey 9 can."""
         slot = key_slot(key.encode())
-        self.master_of(key).ask("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", to.id())
+        self.master_of(key).execute("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", to.id())
         self._wait_for_master(key, to)
 
     def _wait_for_master(self, key: str, master: ClusterNode) -> None:

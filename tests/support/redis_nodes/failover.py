@@ -12,7 +12,7 @@ FAILING_BUCKET = "{07}"  # the bucket whose node fails or moves
 
 
 class FailureResult(NamedTuple):
-    """The effect of a fault."""
+    """The effect of a failure."""
 
     fault: str
     engine: str

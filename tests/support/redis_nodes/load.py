@@ -1,4 +1,4 @@
-"""Clients that write and read users, and record each answer with its time."""
+"""Clients that write and read users, and record each response with its time."""
 
 import random
 import secrets
@@ -30,7 +30,7 @@ class Request(NamedTuple):
 
 
 class Write(NamedTuple):
-    """A change of a name, with its answer and the time on the monotonic clock. Each name is a higher number."""
+    """A change of a name, with its response and the time on the monotonic clock. Each name is a higher number."""
 
     email: str
     name: int
@@ -39,7 +39,7 @@ class Write(NamedTuple):
 
 
 class Read(NamedTuple):
-    """The status of an answer, and how long it took."""
+    """The status of a response, and how long it took."""
 
     status: int
     seconds: float
@@ -48,20 +48,20 @@ class Read(NamedTuple):
 class Load:
     """Four writers that create and change users, and readers that repeat their requests.
 
-    `is_chosen` selects the emails to write. `refusals` counts the details of all 503s, and `unannounced` those without
-    a Retry-After.
+    `is_chosen` selects the emails to write. `error_details` counts the details of all 503s, and `missing_retry_after`
+    those without a Retry-After.
     """
 
     def __init__(
-        self, url: str, *questions: Iterable[Request], is_chosen: Callable[[str], bool] = lambda email: True
+        self, url: str, *queries: Iterable[Request], is_chosen: Callable[[str], bool] = lambda email: True
     ) -> None:
         self.url = url
         self.is_chosen = is_chosen
-        self.questions = [list(each) for each in questions]
+        self.questions = [list(batch) for batch in queries]
         self.reads: list[list[Read]] = [[] for _ in self.questions]
         self.writes: list[Write] = []
-        self.refusals: Counter[str] = Counter()
-        self.unannounced = 0
+        self.error_details: Counter[str] = Counter()
+        self.missing_retry_after = 0
         self._over = threading.Event()
 
     @contextmanager
@@ -74,7 +74,7 @@ class Load:
 
     @property
     def acknowledged(self) -> list[Write]:
-        """The successful writes, in the order of their answers."""
+        """The successful writes, in the order of their responses."""
         return [write for write in list(self.writes) if write.status < 300]
 
     @property
@@ -82,24 +82,24 @@ class Load:
         """The number of writes by status."""
         return Counter(write.status for write in list(self.writes))
 
-    def count_since(self, moment: float, is_concerned: Callable[[str], bool]) -> int:
-        """Return how many writes of these emails were acknowledged after a moment."""
-        return sum(write.at > moment and is_concerned(write.email) for write in self.acknowledged)
+    def count_since(self, since: float, is_concerned: Callable[[str], bool]) -> int:
+        """Return how many writes of these emails were acknowledged after `since`."""
+        return sum(write.at > since and is_concerned(write.email) for write in self.acknowledged)
 
     def seconds_without_writes(self, since: float, is_concerned: Callable[[str], bool]) -> float:
-        """Return the longest time after a moment without an acknowledged write of these emails."""
-        moments = [write.at for write in self.acknowledged if write.at > since and is_concerned(write.email)]
-        return max(after - before for before, after in pairwise([since, *moments, time.monotonic()]))
+        """Return the longest time after `since` without an acknowledged write of these emails."""
+        instants = [write.at for write in self.acknowledged if write.at > since and is_concerned(write.email)]
+        return max(after - before for before, after in pairwise([since, *instants, time.monotonic()]))
 
     def lost(self) -> list[str]:
         """Return the emails whose stored name is older than the last acknowledged one."""
         acknowledged = {write.email: write.name for write in self.acknowledged}
-        found = dict(self._list())
-        return [email for email, name in acknowledged.items() if found.get(email, -1) < name]
+        stored = dict(self._list())
+        return [email for email, name in acknowledged.items() if stored.get(email, -1) < name]
 
     def _write(self, writer: int) -> None:
         """Create a user and change an earlier one, in turn."""
-        chance = random.Random(writer)
+        rng = random.Random(writer)
         created: list[str] = []
         own = secrets.token_hex(4)
         emails = filter(self.is_chosen, (f"{own}-{number}@example.org" for number in count()))
@@ -108,37 +108,37 @@ class Load:
                 if self._over.wait(PAUSE_SECONDS):
                     return
                 if name % 2 and created:
-                    email = chance.choice(created)
-                    answer = self._ask(session, Request("PATCH", f"/users/{email}", {"name": f"{name}"}))
+                    email = rng.choice(created)
+                    response = self._send(session, Request("PATCH", f"/users/{email}", {"name": f"{name}"}))
                 else:
                     email = next(emails)
-                    answer = self._ask(session, Request("POST", "/users", {"email": email, "name": f"{name}"}))
-                    created += [email] if answer.status_code == 201 else []
-                self.writes.append(Write(email, name, answer.status_code, time.monotonic()))
-                if answer.status_code == 503:
-                    self.refusals[answer.json()["detail"]] += 1
-                    self.unannounced += "Retry-After" not in answer.headers
+                    response = self._send(session, Request("POST", "/users", {"email": email, "name": f"{name}"}))
+                    created += [email] if response.status_code == 201 else []
+                self.writes.append(Write(email, name, response.status_code, time.monotonic()))
+                if response.status_code == 503:
+                    self.error_details[response.json()["detail"]] += 1
+                    self.missing_retry_after += "Retry-After" not in response.headers
 
-    def _read(self, questions: list[Request], reads: list[Read]) -> None:
+    def _read(self, queries: list[Request], reads: list[Read]) -> None:
         with requests.Session() as session:
-            for question in cycle(questions):
+            for query in cycle(queries):
                 if self._over.wait(PAUSE_SECONDS):
                     return
-                answer = self._ask(session, question)
-                reads.append(Read(answer.status_code, answer.elapsed.total_seconds()))
+                response = self._send(session, query)
+                reads.append(Read(response.status_code, response.elapsed.total_seconds()))
 
     def _list(self) -> Iterator[tuple[str, int]]:
         """Yield email and name of all users with a number as their name."""
         path: str | None = f"/users?limit={PAGE}"
         with requests.Session() as session:
             while path:
-                answer = self._ask(session, Request("GET", path))
-                assert answer.status_code == 200, answer.text
-                page = answer.json()
+                response = self._send(session, Request("GET", path))
+                assert response.status_code == 200, response.text
+                page = response.json()
                 yield from ((user["email"], int(user["name"])) for user in page["results"] if user["name"].isdecimal())
                 path = page["next"] and page["next"].removeprefix(self.url)
 
-    def _ask(self, session: requests.Session, question: Request) -> requests.Response:
-        method, path, body = question
+    def _send(self, session: requests.Session, query: Request) -> requests.Response:
+        method, path, body = query
         options: dict[str, Any] = {} if body is None else {"json": body}
         return session.request(method, self.url + path, timeout=TIMEOUT_SECONDS, **options)

@@ -36,7 +36,7 @@ class Network:
         self._servers: list[asyncio.Server] = []
         self._connections: set[asyncio.Task[Any]] = set()
         self._cut_off: set[str] = set()
-        self._mended = asyncio.Condition()
+        self._reconnected = asyncio.Condition()
 
     def open_port(self, destination: Destination) -> int:
         """Return a port of this machine that leads to a node."""
@@ -48,7 +48,7 @@ class Network:
         """Cut the node with this address off from all other nodes."""
         self._cut_off.add(address)
 
-    def mend(self) -> None:
+    def reconnect(self) -> None:
         """Connect all nodes again."""
         self._run(self._mend())
 
@@ -56,7 +56,7 @@ class Network:
         self._thread.start()
         return self
 
-    def __exit__(self, *fault: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self._run(self._close())
         self._loop.call_soon_threadsafe(self._loop.stop)
         self._thread.join()
@@ -69,9 +69,9 @@ class Network:
         self._servers.append(await asyncio.start_server(partial(self._accept, destination), HOST, port))
 
     async def _mend(self) -> None:
-        async with self._mended:
+        async with self._reconnected:
             self._cut_off.clear()
-            self._mended.notify_all()
+            self._reconnected.notify_all()
 
     async def _close(self) -> None:
         for server in self._servers:
@@ -91,9 +91,9 @@ class Network:
             held.callback(writer.close)
             # A node that does not listen or closes the connection is unreachable.
             held.enter_context(suppress(OSError))
-            await self._carry(destination, reader, writer, held)
+            await self._forward(destination, reader, writer, held)
 
-    async def _carry(
+    async def _forward(
         self,
         destination: Destination,
         reader: asyncio.StreamReader,
@@ -106,7 +106,7 @@ class Network:
         if destination.tls and not ends:
             # Start TLS first: data that arrives earlier would be treated as plain text.
             await writer.start_tls(destination.tls)
-        await self._wait_until_mended(ends)
+        await self._wait_until_reconnected(ends)
         answers, node = await asyncio.open_connection(destination.address, destination.port)
         held.callback(node.close)
         async with asyncio.TaskGroup() as both:
@@ -118,14 +118,14 @@ class Network:
     async def _pump(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, ends: set[str]) -> None:
         with suppress(OSError):
             while content := await reader.read(CHUNK_BYTES):
-                await self._wait_until_mended(ends)
+                await self._wait_until_reconnected(ends)
                 writer.write(content)
                 await writer.drain()
 
-    async def _wait_until_mended(self, ends: set[str]) -> None:
+    async def _wait_until_reconnected(self, ends: set[str]) -> None:
         if ends & self._cut_off:
-            async with self._mended:
-                await self._mended.wait_for(lambda: not ends & self._cut_off)
+            async with self._reconnected:
+                await self._reconnected.wait_for(lambda: not ends & self._cut_off)
 
 
 class DirectNetwork(Network):

@@ -1,4 +1,4 @@
-"""The base of a cluster and of a Redis behind Sentinels: starting the nodes, and causing faults."""
+"""The base of a cluster and of a Redis behind Sentinels: starting the nodes, and injecting failures."""
 
 import signal
 import ssl
@@ -14,7 +14,7 @@ from tests.support.redis_nodes.network import Network
 from tests.support.redis_nodes.node import PASSWORD, USER, DataNode, Node
 from tests.support.servers import HOST, eventually
 
-# A node that does not answer for so long counts as dead.
+# A node that is unresponsive for this long is considered dead.
 DEAD_AFTER_MILLISECONDS = 2000
 
 
@@ -33,7 +33,7 @@ class Nodes:
         """The value of REDIS_URL for these nodes."""
         scheme = self.scheme.replace("redis", "rediss") if self.is_secure else self.scheme
         who = f"{USER}:{quote(PASSWORD, safe='')}@" if self.is_secure else ""
-        return f"{scheme}://{who}{','.join(f'{HOST}:{node.port}' for node in self.entrances())}"
+        return f"{scheme}://{who}{','.join(f'{HOST}:{node.port}' for node in self.seed_nodes())}"
 
     @property
     def env(self) -> dict[str, str]:
@@ -41,7 +41,7 @@ class Nodes:
         tls = {"SSL_CERT_FILE": str(self.authority)} if self.authority else {}
         return {"REDIS_URL": self.url, **tls}
 
-    def entrances(self) -> Sequence[Node]:
+    def seed_nodes(self) -> Sequence[Node]:
         """Return the nodes that are in REDIS_URL."""
         raise NotImplementedError
 
@@ -69,7 +69,7 @@ class Nodes:
         raise NotImplementedError
 
     def wait_until_healthy(self) -> None:
-        """Wait until the nodes have recovered from all faults."""
+        """Wait until the nodes have recovered from all failures."""
         eventually(self.is_healthy, "health of all nodes", 60, 0.1)
 
     @contextmanager
@@ -98,7 +98,7 @@ class Nodes:
         try:
             yield
         finally:
-            self.network.mend()
+            self.network.reconnect()
 
     def __enter__(self) -> Self:
         with ExitStack() as started:
@@ -118,5 +118,5 @@ class Nodes:
             self._started = started.pop_all()
         return self
 
-    def __exit__(self, *fault: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self._started.close()

@@ -45,12 +45,12 @@ class Sentinel(Node):
 
     def master_port(self) -> int:
         """Return the port of the master, according to this Sentinel."""
-        return int(self.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", SERVICE)[1])
+        return int(self.execute("SENTINEL", "GET-MASTER-ADDR-BY-NAME", SERVICE)[1])
 
     def sees_all(self) -> bool:
         """Return whether it knows all others, and all are alive."""
-        master = self.ask("SENTINEL", "MASTER", SERVICE)
-        replicas = self.ask("SENTINEL", "REPLICAS", SERVICE)
+        master = self.execute("SENTINEL", "MASTER", SERVICE)
+        replicas = self.execute("SENTINEL", "REPLICAS", SERVICE)
         return (
             master[b"flags"] == b"master"
             and int(master[b"num-other-sentinels"]) == SENTINELS - 1
@@ -73,7 +73,7 @@ class RedisWithSentinels(Nodes):
         """The settings with which a service uses these nodes."""
         return super().env | ({"REDIS_SENTINEL_PASSWORD": SENTINEL_PASSWORD} if self.is_secure else {})
 
-    def entrances(self) -> Sequence[Sentinel]:
+    def seed_nodes(self) -> Sequence[Sentinel]:
         """Return the Sentinels, which know the master."""
         return self.sentinels
 
@@ -93,7 +93,7 @@ class RedisWithSentinels(Nodes):
         """Return whether all know each other, and the replicas are up to date."""
         try:
             return (
-                all(node.is_in_step() for node in self.nodes)
+                all(node.is_in_sync() for node in self.nodes)
                 and [node.is_master() for node in self.nodes].count(True) == 1
                 and all(sentinel.sees_all() for sentinel in self.sentinels)
             )

@@ -1,1 +1,1 @@
-"""The system on Redis clusters and behind Sentinels, with faults between the nodes."""
+"""The system on Redis clusters and behind Sentinels, with failures between the nodes."""

@@ -1,4 +1,4 @@
-"""A cluster and a Redis behind Sentinels, a user-service on each, and the table of faults."""
+"""A cluster and a Redis behind Sentinels, a user-service on each, and the table of failures."""
 
 from collections.abc import Callable, Iterator
 
@@ -50,14 +50,14 @@ def nodes(engine: str) -> Iterator[Nodes]:
 
 @pytest.fixture(scope="package")
 def users(nodes: Nodes) -> Iterator[Service]:
-    """user-service on these nodes with REDIS_REPLICAS=1. It runs through all faults."""
+    """user-service on these nodes with REDIS_REPLICAS=1. It runs through all failures."""
     with Service("user-service", None, **nodes.env, REDIS_REPLICAS="1") as running:
         yield running
 
 
 @pytest.fixture(scope="package")
 def stored(users: Service) -> list[str]:
-    """Store people in all buckets, and return their emails."""
+    """Store users in all buckets, and return their emails."""
     return [factories.create_user(users.url, email.partition("@")[0]) for email in factories.emails(150)]
 
 

@@ -1,4 +1,4 @@
-"""Calendars are read while a master fails."""
+"""Calendars are synced while a master fails."""
 
 from functools import partial
 
@@ -64,9 +64,9 @@ def test_a_service_that_starts_with_unreachable_buckets_serves_others(cluster: C
         Worker(cluster.url),
         requests.Session() as session,
     ):
-        # Each process first has to find the nodes that answer.
-        nobody = f"{users.url}/users/{factories.email(elsewhere[0])}"
-        eventually(lambda: session.get(nobody, timeout=TIMEOUT_SECONDS).status_code == 404, "an answer")
+        # Each process first has to find the reachable nodes.
+        no_user = f"{users.url}/users/{factories.email(elsewhere[0])}"
+        eventually(lambda: session.get(no_user, timeout=TIMEOUT_SECONDS).status_code == 404, "an answer")
         paths = [
             f"{users.url}/users/{factories.create_user(users.url, name)}/calendars/work" for name in elsewhere[:FEW]
         ]

@@ -1,4 +1,4 @@
-"""People get a suggestion, and a calendar is read, with every kind of REDIS_URL."""
+"""Users get a suggestion, and a calendar is read, with every kind of REDIS_URL."""
 
 from collections.abc import Callable
 from urllib.parse import quote
@@ -26,7 +26,7 @@ ALL: dict[str, Callable[[], Nodes]] = {
 
 
 @pytest.mark.parametrize("kind", ALL)
-def test_people_get_a_suggestion(kind: str) -> None:
+def test_users_get_a_suggestion(kind: str) -> None:
     with ALL[kind]() as nodes, System(**nodes.env) as system:
         group = create_group(system)
         path = f"{system.users}/users/{group[0]}/calendars/work"

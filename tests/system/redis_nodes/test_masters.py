@@ -21,12 +21,12 @@ pytestmark = pytest.mark.nodes
 Fault = Callable[[Nodes, DataNode], AbstractContextManager[None]]
 
 REDIS_SECONDS = 2.0
-# The number of writes to wait for before, during and after a fault.
+# The number of writes to wait for before, during and after a failure.
 WRITES = 20
-FAULTS: dict[str, Fault] = {"killed": Nodes.killed, "frozen": Nodes.frozen, "cut off": Nodes.cut_off}
+FAILURES: dict[str, Fault] = {"killed": Nodes.killed, "frozen": Nodes.frozen, "cut off": Nodes.cut_off}
 
 
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("fault", FAILURES)
 def test_the_loss_of_a_master_loses_no_acknowledged_write(
     nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult], fault: str
 ) -> None:
@@ -35,21 +35,21 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
     elsewhere = [Request("GET", f"/users/{email}") for email in stored if not is_concerned(email)]
     with Load(users.url, there, *[elsewhere] if elsewhere else []).running() as load:
         eventually(lambda: load.count_since(0, is_concerned) > WRITES, "writes")
-        with FAULTS[fault](nodes, master):
-            began = time.monotonic()
+        with FAILURES[fault](nodes, master):
+            started = time.monotonic()
             nodes.wait_for_another_master(FAILING_BUCKET, master)
             changed = time.monotonic()
             eventually(lambda: load.count_since(changed, is_concerned) > WRITES, "writes on another master")
         nodes.wait_until_healthy()
         healed = time.monotonic()
         eventually(lambda: load.count_since(healed, is_concerned) > WRITES, "writes after the recovery")
-        seconds = load.seconds_without_writes(began, is_concerned)
+        seconds = load.seconds_without_writes(started, is_concerned)
     lost = load.lost()
     table.append(FailureResult(fault, engine, len(load.acknowledged), len(lost), seconds))
 
     assert lost == []
     assert set(load.statuses) <= {200, 201, 503}
-    assert load.unannounced == 0
+    assert load.missing_retry_after == 0
     on_that_node, *on_others = load.reads
     assert {read.status for read in on_that_node} <= {200, 503}
     for reads in on_others:
@@ -57,7 +57,7 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
         assert max(read.seconds for read in reads) < REDIS_SECONDS  # no request waited for the failed node
 
 
-def test_people_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> None:
+def test_users_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> None:
     cluster.wait_until_healthy()
     master = cluster.master_of(FAILING_BUCKET)
     emails = [email for email in factories.emails(150) if cluster.master_of(get_hash_tag(email)) is not master]
@@ -85,11 +85,11 @@ def test_without_redis_replicas_the_loss_of_a_master_loses_writes(table: list[Fa
         eventually(lambda: len(load.acknowledged) > WRITES, "writes")
         master = nodes.master_of(FAILING_BUCKET)
         with nodes.cut_off(master):
-            began = time.monotonic()
+            started = time.monotonic()
             nodes.wait_for_another_master(FAILING_BUCKET, master)
-            eventually(lambda: load.count_since(began, bool) > WRITES, "writes that no replica has")
+            eventually(lambda: load.count_since(started, bool) > WRITES, "writes that no replica has")
         nodes.wait_until_healthy()
-        seconds = load.seconds_without_writes(began, bool)
+        seconds = load.seconds_without_writes(started, bool)
         lost = load.lost()
     table.append(FailureResult("cut off, REDIS_REPLICAS=0", "sentinel", len(load.acknowledged), len(lost), seconds))
 

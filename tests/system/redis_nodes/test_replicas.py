@@ -22,20 +22,20 @@ def test_a_master_without_replicas_acknowledges_nothing(
     with Load(users.url).running() as load:
         eventually(lambda: load.count_since(0, is_concerned) > 20, "writes")
         with nodes.cut_off(*nodes.replicas_of(master)):
-            began = time.monotonic()
+            started = time.monotonic()
             eventually(lambda: load.statuses[503] > 0, "a refusal")
-            refused = time.monotonic()  # writes that the replicas already had are answered by now
+            rejected = time.monotonic()  # writes that the replicas already had are acknowledged by now
             eventually(lambda: load.statuses[503] > 10, "refusals")
-            assert load.count_since(refused, is_concerned) == 0
+            assert load.count_since(rejected, is_concerned) == 0
         healed = time.monotonic()
         eventually(lambda: load.count_since(healed, is_concerned) > 20, "writes after the recovery")
-        seconds = load.seconds_without_writes(began, is_concerned)
+        seconds = load.seconds_without_writes(started, is_concerned)
     lost = load.lost()
     table.append(FailureResult("replicas cut off", engine, len(load.acknowledged), len(lost), seconds))
 
     assert lost == []
     assert set(load.statuses) <= {200, 201, 503}
-    assert load.unannounced == 0
+    assert load.missing_retry_after == 0
 
 
 def test_retrying_an_unconfirmed_write_does_not_acknowledge_it(nodes: Nodes, users: Service, stored: list[str]) -> None:
@@ -46,16 +46,16 @@ def test_retrying_an_unconfirmed_write_does_not_acknowledge_it(nodes: Nodes, use
     with nodes.cut_off(*nodes.replicas_of(nodes.master_of(get_hash_tag(stored[0])))):
         for method, url, body in writes:
             for _ in range(2):
-                answer = requests.request(method, url, json=body, timeout=30)
-                assert_problem(answer, 503, "Too few replicas of Redis")
-                assert answer.headers["Retry-After"]
+                response = requests.request(method, url, json=body, timeout=30)
+                assert_problem(response, 503, "Too few replicas of Redis")
+                assert response.headers["Retry-After"]
     nodes.wait_until_healthy()
 
     for method, url, body in writes:
         assert requests.request(method, url, json=body, timeout=30).ok
 
 
-def test_a_new_master_refuses_writes_until_it_has_a_replica(cluster: Cluster, table: list[FailureResult]) -> None:
+def test_a_new_master_rejects_writes_until_it_has_a_replica(cluster: Cluster, table: list[FailureResult]) -> None:
     cluster.wait_until_healthy()
     master = cluster.master_of(FAILING_BUCKET)
     with (
@@ -64,13 +64,13 @@ def test_a_new_master_refuses_writes_until_it_has_a_replica(cluster: Cluster, ta
     ):
         eventually(lambda: len(load.acknowledged) > 20, "writes")
         with cluster.killed(master):
-            began = time.monotonic()
+            started = time.monotonic()
             cluster.wait_for_another_master(FAILING_BUCKET, master)
-            changed, refused = time.monotonic(), load.statuses[503]
-            eventually(lambda: load.statuses[503] > refused + 10, "refusals")
+            changed, rejected = time.monotonic(), load.statuses[503]
+            eventually(lambda: load.statuses[503] > rejected + 10, "refusals")
             assert load.count_since(changed, bool) == 0
-        eventually(lambda: load.count_since(began, bool) > 20, "writes")
-        seconds = load.seconds_without_writes(began, bool)
+        eventually(lambda: load.count_since(started, bool) > 20, "writes")
+        seconds = load.seconds_without_writes(started, bool)
         lost = load.lost()
     table.append(
         FailureResult("killed, without another replica", "cluster", len(load.acknowledged), len(lost), seconds)

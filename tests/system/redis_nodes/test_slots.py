@@ -29,10 +29,10 @@ def test_no_request_fails_while_a_slot_moves(cluster: Cluster, how: str) -> None
     names = (f"{how}-{number}" for number in range(4000))
     with Service("user-service", None, **cluster.env, REDIS_REPLICAS="1") as users:
         emails = [factories.create_user(users.url, name) for name in names if is_in_the_slot(factories.email(name))]
-        one_by_one = [Request("GET", f"/users/{email}") for email in emails]
+        run_sequentially = [Request("GET", f"/users/{email}") for email in emails]
         at_once = [Request("POST", "/users/availability/query", {"emails": emails})]
         pages = [Request("GET", "/users?limit=100")]
-        with Load(users.url, one_by_one, at_once, pages, is_chosen=is_in_the_slot).running() as load:
+        with Load(users.url, run_sequentially, at_once, pages, is_chosen=is_in_the_slot).running() as load:
             for _ in range(COUNT):
                 wait_for_writes(load)
                 source = cluster.master_of(FAILING_BUCKET)
@@ -40,6 +40,6 @@ def test_no_request_fails_while_a_slot_moves(cluster: Cluster, how: str) -> None
             wait_for_writes(load)
 
         assert load.lost() == []
-    assert not load.refusals
+    assert not load.error_details
     assert set(load.statuses) == {200, 201}
     assert [{read.status for read in reads} for reads in load.reads] == [{200}] * 3

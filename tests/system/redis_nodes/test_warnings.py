@@ -13,7 +13,7 @@ pytestmark = pytest.mark.nodes
 def test_one_full_node_is_a_warning() -> None:
     with Cluster(replicas=0) as cluster, Service("user-service", None, **cluster.env) as users:
         assert requests.get(f"{users.url}/health", timeout=30).json()["warnings"] == []
-        cluster.entrances()[-1].ask("CONFIG", "SET", "maxmemory", "1")
+        cluster.seed_nodes()[-1].execute("CONFIG", "SET", "maxmemory", "1")
 
         (warning,) = requests.get(f"{users.url}/health", timeout=30).json()["warnings"]
 
