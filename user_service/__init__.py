@@ -1,1 +1,1 @@
-"""Keeps users and their weeks, in Redis."""
+"""user-service: stores users and their availability in Redis."""

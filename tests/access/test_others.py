@@ -7,7 +7,7 @@ import pytest
 
 from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue
 from tests.support.problems import assert_problem
-from user_service.access.callers import SCOPES
+from user_service.access.services import SCOPE_DESCRIPTIONS
 
 WEEK = {"intervals": [{"day": "tuesday", "start": "09:00", "end": "12:00"}]}
 CALLS: dict[str, tuple[str, str, Any]] = {
@@ -40,7 +40,7 @@ SPELLINGS = [
 
 
 @pytest.mark.usefixtures("ann", "bob")
-@pytest.mark.parametrize("scope", SCOPES)
+@pytest.mark.parametrize("scope", SCOPE_DESCRIPTIONS)
 @pytest.mark.parametrize("what", CALLS)
 def test_each_scope_allows_only_its_own_calls(what: str, scope: str, issue: Issue, ask: Ask) -> None:
     method, path, body = CALLS[what]

@@ -7,7 +7,7 @@ import pytest
 from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue, get
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Service
-from user_service.access.callers import FREEBUSY_ALL, READ_USERS, SELF
+from user_service.access.models import FREEBUSY_ALL, READ_USERS, SELF
 
 NOB = "nob@example.org"  # not stored
 LOOK_UP = f"/users/availability?email={BOB}"

@@ -136,7 +136,10 @@ class Bench:
 
     def _are_read(self) -> bool:
         now = time.time()
-        waiting = (self.redis.zcount(keys.due(tag), 0, now) + self.redis.hlen(keys.claims(tag)) for tag in keys.TAGS)
+        waiting = (
+            self.redis.zcount(keys.sync_queue(tag), 0, now) + self.redis.hlen(keys.sync_claims(tag))
+            for tag in keys.TAGS
+        )
         return not any(waiting)
 
     def measure(self) -> Iterator[tuple[str, float]]:

@@ -49,7 +49,7 @@ def copy_users(client: Client, count: int) -> None:
             for number in range(first, first + BATCH):
                 email = population.email(number)
                 pipeline.set(keys.user(email), records[number % len(records)])
-                pipeline.zadd(keys.users(keys.find_tag(email)), {email: 0})
+                pipeline.zadd(keys.user_index(keys.bucket_tag(email)), {email: 0})
             pipeline.execute()
 
 

@@ -16,7 +16,7 @@ from tests.support.commands import run
 from tests.support.metrics import labels, samples
 from tests.support.problems import assert_problem
 from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, Service, eventually
-from user_service.store.connection import REASONS
+from user_service.store.errors import RedisWarning
 
 NEW_USER = {"email": "eve@example.org", "name": "Eve"}
 LOST = re.compile(r"WARNING \[\S+\] outages: (.*)")
@@ -55,7 +55,7 @@ def find_codes(service: Service) -> set[str]:
     """Return the codes of all warnings in /health. The metric has the same."""
     codes = {warning["code"] for warning in report(service)["warnings"]}
     metrics = samples(service.url)
-    assert codes == {code for code in REASONS if metrics["w2meet_warning", labels(code=code)]}
+    assert codes == {code for code in RedisWarning if metrics["w2meet_warning", labels(code=code)]}
     return codes
 
 
@@ -108,7 +108,7 @@ def test_redis_that_may_delete_data(tmp_path: Path) -> None:
             assert find_codes(users) == {"redis-evicts"}
             (warning,) = report(users)["warnings"]
             assert "its maxmemory-policy is volatile-lru. Set it to noeviction." in warning["message"]
-            assert f"ERROR [-] user_service.monitoring: {warning['message']}" in users.log
+            assert f"ERROR [-] user_service.health: {warning['message']}" in users.log
             assert requests.post(f"{users.url}/users", json=NEW_USER, timeout=TIMEOUT_SECONDS).status_code == 201
 
         with Service("user-service", REDIS_URL=redis.url, **PRODUCTION) as running:
@@ -131,7 +131,7 @@ def test_redis_that_denies_a_command(command: str, tmp_path: Path) -> None:
         with Service("user-service", REDIS_URL=url, WEB_CONCURRENCY="1", **env) as users:
             assert find_codes(users) == {"redis-rights"}
             assert report(users)["warnings"] == [{"code": "redis-rights", "message": text}]
-            assert f"ERROR [-] user_service.monitoring: {text}" in users.log
+            assert f"ERROR [-] user_service.health: {text}" in users.log
             created = requests.post(f"{users.url}/users", json=NEW_USER, timeout=TIMEOUT_SECONDS)
 
     if command == "info":

@@ -1,1 +1,1 @@
-"""Callers: their tokens, and what they may do."""
+"""Authentication and authorization: callers, their tokens, and their scopes."""

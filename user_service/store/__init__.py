@@ -1,1 +1,1 @@
-"""Everything that is stored in Redis. No other package talks to it."""
+"""Storage in Redis. No other package imports the Redis client."""

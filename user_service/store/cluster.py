@@ -1,13 +1,13 @@
-"""Redis Cluster: find the node of each key, and send commands to several nodes at once.
+"""A Redis Cluster client that routes each command to its node, and sends to all nodes in parallel.
 
-redis-py knows the nodes and provides a plain client for each. Its own cluster pipeline is not used: it repeats failed
-commands on other connections, so a write may happen twice, and WAIT does not cover it.
+redis-py tracks the topology and provides a plain client for each node. Its own cluster pipeline is not used, because it
+retries failed commands on other connections: a write could be applied twice, and WAIT would not cover it.
 """
 
 import threading
 import time
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, NamedTuple
 
@@ -19,19 +19,19 @@ from redis.retry import Retry
 
 from user_service.store.connection import Command
 
-# While a slot moves, the keys of one command may be on two nodes. They are soon together again.
-MOVING_SECONDS = 0.05
-REFRESH_SECONDS = 0.2  # the least time between two look-ups of the nodes
+# While a hash slot migrates, the keys of one command can briefly be on two nodes.
+TRY_AGAIN_SECONDS = 0.05
+MIN_REFRESH_INTERVAL_SECONDS = 0.2
+
+# Receives the client of a node, its commands, and `Route.is_asking`. Returns the replies.
+NodeExecutor = Callable[[redis.Redis, Sequence[Command], bool], list[Any]]
 
 
-class Place(NamedTuple):
-    """A node. `is_asking` if the slot is still moving there, so that each command needs an ASKING."""
+class Route(NamedTuple):
+    """The node for a command. `is_asking` if the hash slot is still migrating there, so that ASKING is required."""
 
     node: ClusterNode
     is_asking: bool = False
-
-
-Run = Callable[[redis.Redis, Sequence[Command], bool], list[Any]]
 
 
 class Cluster(RedisCluster):
@@ -39,87 +39,87 @@ class Cluster(RedisCluster):
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
-        self._refreshing = threading.Lock()
+        self._refresh_lock = threading.Lock()
 
-    def run_all(self, commands: Sequence[Command], run: Run, until: float) -> list[Any]:
-        """Return the answers in order. Errors of a node, and its silence, are returned as exceptions.
+    def run_all(self, commands: Sequence[Command], execute: NodeExecutor, deadline: float) -> list[Any]:
+        """Return the replies in order. Errors and timeouts of a node are returned as exceptions.
 
-        `run` is called for all nodes at once, with the client of the node, its commands, and `is_asking`. Commands are
-        redirected to where their slot has moved, until `until` on the monotonic clock.
+        Redirections are followed until `time.monotonic()` passes `deadline`.
         """
-        answers: list[Any] = [None] * len(commands)
-        places = {index: Place(self.get_node_from_key(each.key)) for index, each in enumerate(commands)}
-        while places:
-            by_place: dict[Place, list[int]] = defaultdict(list)
-            for index, place in places.items():
-                by_place[place].append(index)
-            work = [(place, [commands[index] for index in indices]) for place, indices in by_place.items()]
-            for indices, found in zip(by_place.values(), self._run_at_once(work, run), strict=True):
-                for index, answer in zip(indices, found, strict=True):
-                    answers[index] = answer
-            if time.monotonic() > until:
+        replies: list[Any] = [None] * len(commands)
+        routes = {index: Route(self.get_node_from_key(cmd.key)) for index, cmd in enumerate(commands)}
+        while routes:
+            indexes_by_route: dict[Route, list[int]] = defaultdict(list)
+            for index, route in routes.items():
+                indexes_by_route[route].append(index)
+            batches = {route: [commands[index] for index in indexes] for route, indexes in indexes_by_route.items()}
+            results = self._execute_in_parallel(batches, execute)
+            for indexes, node_replies in zip(indexes_by_route.values(), results, strict=True):
+                for index, reply in zip(indexes, node_replies, strict=True):
+                    replies[index] = reply
+            if time.monotonic() > deadline:
                 break
-            places = self._redirect({index: answers[index] for index in places}, commands)
-        return answers
+            routes = self._follow_redirections({index: replies[index] for index in routes}, commands)
+        return replies
 
-    def ask_nodes(self, words: Sequence[str]) -> list[Any]:
-        """Run a command without a key on every node with slots. Raise redis.RedisError if one has no answer."""
-        work = [(Place(node), [Command("", tuple(words))]) for node in self.get_primaries()]
-        answers = [answer for (answer,) in self._run_at_once(work, lambda node, *_: [node.execute_command(*words)])]
-        for answer in answers:
-            if isinstance(answer, redis.RedisError):
-                raise answer
-        return answers
+    def run_on_primaries(self, arguments: Sequence[str]) -> list[Any]:
+        """Run a command without a key on every primary. Raise redis.RedisError if it fails on any of them."""
+        batches = {Route(node): [Command("", tuple(arguments))] for node in self.get_primaries()}
+        results = self._execute_in_parallel(batches, lambda node, *_: [node.execute_command(*arguments)])
+        replies = [reply for (reply,) in results]
+        for reply in replies:
+            if isinstance(reply, redis.RedisError):
+                raise reply
+        return replies
 
     def refresh(self) -> None:
-        """Look up the nodes in a thread, because a frozen node would delay the request."""
-        if self._refreshing.acquire(blocking=False):
+        """Reload the topology in a background thread, because a frozen node would delay the request."""
+        if self._refresh_lock.acquire(blocking=False):
             threading.Thread(target=self._refresh, daemon=True).start()
 
     def _refresh(self) -> None:
         try:
             self.nodes_manager.initialize()
         except (redis.RedisError, RedisClusterException):
-            pass  # the next fault starts another attempt
+            pass  # the next failed command triggers another attempt
         finally:
-            time.sleep(REFRESH_SECONDS)
-            self._refreshing.release()
+            time.sleep(MIN_REFRESH_INTERVAL_SECONDS)
+            self._refresh_lock.release()
 
-    def _run_at_once(self, work: list[tuple[Place, list[Command]]], run: Run) -> list[list[Any]]:
-        def run_one(part: tuple[Place, list[Command]]) -> list[Any]:
-            place, commands = part
+    def _execute_in_parallel(self, batches: Mapping[Route, list[Command]], execute: NodeExecutor) -> list[list[Any]]:
+        def execute_batch(route: Route) -> list[Any]:
             try:
-                return run(self.get_redis_connection(place.node), commands, place.is_asking)
-            except redis.RedisError as fault:
+                return execute(self.get_redis_connection(route.node), batches[route], route.is_asking)
+            except redis.RedisError as exc:
                 self.refresh()
-                return [fault] * len(commands)
+                return [exc] * len(batches[route])
 
-        if len(work) == 1:
-            return [run_one(work[0])]
-        with ThreadPoolExecutor(len(work)) as pool:
-            return list(pool.map(run_one, work))
+        if len(batches) == 1:
+            return [execute_batch(route) for route in batches]
+        with ThreadPoolExecutor(len(batches)) as pool:
+            return list(pool.map(execute_batch, batches))
 
-    def _redirect(self, answers: dict[int, Any], commands: Sequence[Command]) -> dict[int, Place]:
-        """Return the right places of commands that a node redirected."""
-        places = {}
-        if any(isinstance(answer, TryAgainError) for answer in answers.values()):
-            time.sleep(MOVING_SECONDS)
-        for index, answer in answers.items():
-            if isinstance(answer, MovedError):
-                self.nodes_manager.move_slot(answer)
-                places[index] = Place(self.get_node_from_key(commands[index].key))
-            elif isinstance(answer, AskError):
-                node = self.get_node(answer.host, answer.port) or ClusterNode(answer.host, answer.port)
-                places[index] = Place(node, is_asking=True)
-            elif isinstance(answer, TryAgainError):
-                places[index] = Place(self.get_node_from_key(commands[index].key))
-            elif isinstance(answer, ClusterDownError):
+    def _follow_redirections(self, replies: dict[int, Any], commands: Sequence[Command]) -> dict[int, Route]:
+        """Return a new route for each command that must be sent again, by its index."""
+        if any(isinstance(reply, TryAgainError) for reply in replies.values()):
+            time.sleep(TRY_AGAIN_SECONDS)
+        routes = {}
+        for index, reply in replies.items():
+            if isinstance(reply, MovedError):
+                self.nodes_manager.move_slot(reply)
+                routes[index] = Route(self.get_node_from_key(commands[index].key))
+            elif isinstance(reply, AskError):
+                node = self.get_node(reply.host, reply.port) or ClusterNode(reply.host, reply.port)
+                routes[index] = Route(node, is_asking=True)
+            elif isinstance(reply, TryAgainError):
+                routes[index] = Route(self.get_node_from_key(commands[index].key))
+            elif isinstance(reply, ClusterDownError):
                 self.refresh()
-        return places
+        return routes
 
 
 class ClusterConnectionFactory:
-    """Create one cluster client for the whole process (django-redis, CONNECTION_FACTORY)."""
+    """A CONNECTION_FACTORY for django-redis that shares one cluster client in the whole process."""
 
     _clusters: dict[str, "Future[Cluster]"] = {}
     _lock = threading.Lock()
@@ -128,35 +128,35 @@ class ClusterConnectionFactory:
         self.options = options
 
     def connect(self, url: str) -> Cluster:
-        """Return the client. Raise redis.TimeoutError, or redis.ConnectionError if no node answers."""
+        """Return the client. Raise redis.TimeoutError, or redis.ConnectionError if no node is reachable."""
         with self._lock:
             future = self._clusters.get(url)
             if future is None or (future.done() and future.exception()):
                 future = self._clusters[url] = Future()
-                threading.Thread(target=self._find_nodes, args=(future,), daemon=True).start()
+                threading.Thread(target=self._discover_nodes, args=(future,), daemon=True).start()
         try:
             return future.result(self.options["CONNECTION"]["socket_timeout"])
         except TimeoutError:
             raise redis.TimeoutError from None
-        except RedisClusterException as fault:
-            raise redis.ConnectionError(str(fault)) from None
+        except RedisClusterException as exc:
+            raise redis.ConnectionError(str(exc)) from None
 
     def disconnect(self, connection: Cluster) -> None:
-        """Do nothing: the whole process shares the client."""
+        """Do nothing, because the client is shared."""
 
-    def _find_nodes(self, future: "Future[Cluster]") -> None:
+    def _discover_nodes(self, future: "Future[Cluster]") -> None:
         try:
             cluster = Cluster(
                 startup_nodes=[ClusterNode(host, port) for host, port in self.options["NODES"]],
                 require_full_coverage=False,
-                # `refresh` does this. After a refresh of its own, redis-py would ask the same frozen node again.
+                # `Cluster.refresh` does this. After its own refresh, redis-py would contact the same frozen node again.
                 topology_refresh_min_interval=3600,
-                # Retries of the commands that look up the nodes: each goes to another node.
+                # This applies to the commands that discover the nodes. Each retry goes to another node.
                 retry=Retry(NoBackoff(), 2),
                 max_connections=self.options["CONNECTION_POOL_KWARGS"]["max_connections"],
                 **self.options["CONNECTION"],
             )
-        except (redis.RedisError, RedisClusterException) as fault:
-            future.set_exception(fault)
+        except (redis.RedisError, RedisClusterException) as exc:
+            future.set_exception(exc)
         else:
             future.set_result(cluster)

@@ -14,7 +14,7 @@ from tests.support.redis_nodes.node import DataNode
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import RedisWithSentinels
 from tests.support.servers import Service, eventually
-from user_service.store.connection import UPGRADE_SECONDS
+from user_service.store.connection import UPGRADE_INTERVAL_SECONDS
 
 pytestmark = pytest.mark.nodes
 
@@ -68,7 +68,7 @@ def test_users_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> No
         for node in (master, *cluster.replicas_of(master)):
             frozen.enter_context(cluster.frozen(node))
         with Load(users.url, elsewhere).running() as load:
-            until = time.monotonic() + UPGRADE_SECONDS + REDIS_SECONDS
+            until = time.monotonic() + UPGRADE_INTERVAL_SECONDS + REDIS_SECONDS
             eventually(lambda: time.monotonic() > until, "all that is done from time to time", 30)
     (reads,) = load.reads
 

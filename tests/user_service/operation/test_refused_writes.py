@@ -8,7 +8,7 @@ from redis import ResponseError
 
 from common.web.views import format_exception
 from tests.support.servers import Redis, Service
-from user_service.store.connection import translate
+from user_service.store.errors import translate_error
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ from user_service.store.connection import translate
     ],
 )
 def test_errors_of_all_redis_versions_are_explained(text: str, detail: str) -> None:
-    assert str(translate(ResponseError(text)).detail).startswith(detail)
+    assert str(translate_error(ResponseError(text)).detail).startswith(detail)
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_errors_of_all_redis_versions_are_explained(text: str, detail: str) -> N
     ],
 )
 def test_pages_say_what_people_can_do(text: str, advice: str) -> None:
-    assert format_exception(translate(ResponseError(text))).startswith(advice)
+    assert format_exception(translate_error(ResponseError(text))).startswith(advice)
 
 
 @pytest.mark.long

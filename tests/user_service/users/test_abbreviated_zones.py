@@ -31,7 +31,7 @@ END:VCALENDAR
 @pytest.fixture
 def stored(ann: dict[str, Any]) -> dict[str, Any]:
     """Ann, whose time zone an earlier release has stored."""
-    users.edit("ann@example.org", lambda user: {"timezone": "EST"})
+    users.update("ann@example.org", lambda user: {"timezone": "EST"})
     return ann | {"timezone": "EST"}
 
 

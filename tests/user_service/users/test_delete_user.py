@@ -25,7 +25,7 @@ def test_deleted_users_return_404(client: APIClient, ann: dict[str, Any]) -> Non
 
 def test_nothing_of_a_deleted_user_stays_in_redis(client: APIClient, ann: dict[str, Any]) -> None:
     redis, email = django_redis.get_redis_connection(), "ann@example.org"
-    for key in (keys.calendars(email), keys.kept(email)):  # also while the additions that stored this are off
+    for key in (keys.calendars(email), keys.sync_cache(email)):  # also while the additions that stored this are off
         redis.hset(key, "work", "{}")
 
     assert client.delete(ANN).status_code == 204

@@ -9,7 +9,9 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
-from user_service.access.authentication import digest_token, identify, issue_token
+from user_service.access.authentication import authenticate_token
+from user_service.access.crypto import hash_secret
+from user_service.access.services import issue_token
 from user_service.store import keys
 
 ANN = "ann@example.org"
@@ -55,10 +57,10 @@ def test_changing_a_user_keeps_unknown_fields(client: APIClient, redis: Any, cha
 
 def test_using_a_token_keeps_unknown_fields(redis: Any) -> None:
     secret = issue_token(ANN, name="A token", scopes=["self"], days=1).secret
-    key = keys.token(digest_token(secret))
+    key = keys.token(hash_secret(secret))
     redis.hset(key, "later", "s3cret")
 
-    identify(secret)
+    authenticate_token(secret)
 
     assert redis.hget(key, "used_at") != b"0"
     assert redis.hget(key, "later") == b"s3cret"

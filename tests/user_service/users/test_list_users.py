@@ -159,7 +159,7 @@ def test_all_errors_of_a_query_are_reported(client: APIClient) -> None:
 
 def emails_in_one_bucket(prefix: str, number: int) -> list[str]:
     candidates = (f"{prefix}{index:05}@example.org" for index in count())
-    return list(islice((email for email in candidates if keys.find_tag(email) == keys.TAGS[0]), number))
+    return list(islice((email for email in candidates if keys.bucket_tag(email) == keys.TAGS[0]), number))
 
 
 @pytest.mark.parametrize("crowd", [7, 8, 9, 16, 17])

@@ -5,17 +5,8 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from user_service.models.user import (
-    Sharing,
-    User,
-    availability_version,
-    calendar_version,
-    decode,
-    overrides_version,
-    sharing_version,
-    user_version,
-)
-from user_service.store.tokens import Token
+from user_service.etags import availability_etag, ical_etag, overrides_etag, sharing_etag, user_etag
+from user_service.models import Sharing, Token, User, decode_user
 
 NOW = datetime(2030, 1, 7, 9, 30, tzinfo=UTC)
 MINIMAL_USER = User(email="ann@example.org", name="Ann", created_at=NOW, updated_at=NOW)
@@ -35,7 +26,7 @@ FULL_USER = replace(
     calendars={"as_of": 1},
     accounts=("x",),
     feed="s",
-    unknown={"later": 1},
+    unknown_fields={"later": 1},
 )
 FULL_RECORD = (
     b'{"name":"Ann","created_at":"2030-01-07T09:30:00Z","updated_at":"2030-01-07T09:30:00Z",'
@@ -51,17 +42,17 @@ FULL_RECORD = (
 )
 def test_user_record_is_stable(user: User, record: bytes) -> None:
     assert user.encode() == record
-    assert decode(user.email, record) == user
+    assert decode_user(user.email, record) == user
 
 
 def test_etags_are_stable() -> None:
-    assert user_version(FULL_USER) == '"69a2f26b0ceedea3"'
-    assert availability_version(FULL_USER) == '"5b2e7d3168e06ec9"'
-    assert calendar_version(FULL_USER) == '"2c0343bdd208d9e0"'
-    assert overrides_version(FULL_USER) == '"b4d9973f79a0537a"'
-    assert sharing_version(FULL_USER) == '"d9a09feb6fd7018a"'
-    assert sharing_version(MINIMAL_USER) == '"536fd5a56c585c00"'
-    assert sharing_version(replace(MINIMAL_USER, sharing=Sharing("nobody", ()))) == '"49a349e734c69b02"'
+    assert user_etag(FULL_USER) == '"69a2f26b0ceedea3"'
+    assert availability_etag(FULL_USER) == '"5b2e7d3168e06ec9"'
+    assert ical_etag(FULL_USER) == '"2c0343bdd208d9e0"'
+    assert overrides_etag(FULL_USER) == '"b4d9973f79a0537a"'
+    assert sharing_etag(FULL_USER) == '"d9a09feb6fd7018a"'
+    assert sharing_etag(MINIMAL_USER) == '"536fd5a56c585c00"'
+    assert sharing_etag(replace(MINIMAL_USER, sharing=Sharing("nobody", ()))) == '"49a349e734c69b02"'
 
 
 def test_token_hash_is_stable() -> None:
@@ -74,7 +65,7 @@ def test_token_hash_is_stable() -> None:
         created_at=NOW,
         expires_at=NOW + timedelta(days=1),
         hint="0aZ9",
-        is_vouched_for=True,
+        is_provider_verified=True,
         account="x",
     )
     stored = {

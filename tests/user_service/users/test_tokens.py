@@ -9,8 +9,8 @@ import pytest
 
 from common.api.exceptions import ServiceUnavailable
 from tests.support.redis_data import unwritable
+from user_service.models import Token
 from user_service.store import tokens, users
-from user_service.store.tokens import Token
 
 ANN = "ann@example.org"
 DIGEST = "0" * 64
@@ -30,7 +30,7 @@ def test_a_session_ends_with_its_user_even_if_it_cannot_be_deleted(add: Add, *, 
         created_at=now,
         expires_at=now + timedelta(hours=1),
         is_session=True,
-        is_vouched_for=is_vouched_for,
+        is_provider_verified=is_vouched_for,
     )
     tokens.create(session, DIGEST)
     assert tokens.look_up(DIGEST, 600)

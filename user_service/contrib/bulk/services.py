@@ -12,18 +12,20 @@ from rest_framework.exceptions import ErrorDetail
 from common.api.fields import BooleanField, ParsedField, TextField, TimeZoneField
 from common.api.serializers import Errors
 from common.domain import week, window
+from user_service import models
 from user_service.contrib.calendars import services
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.contrib.calendars.models import BUSY, RESERVATIONS_CALENDAR, Calendar, PushedCalendar
 from user_service.contrib.calendars.serializers import PushedCalendarsField
 from user_service.contrib.calendars.store import exceeds_calendar_limit
-from user_service.models import user as models
-from user_service.models.user import User
+from user_service.exceptions import UnknownUser
+from user_service.fields import OverridesField
+from user_service.models import User
+from user_service.serializers.users import NAME_MAX_LENGTH, SharingSerializer, UserCreateSerializer
+from user_service.services.sharing import sharing_of
 from user_service.store import users
-from user_service.store.users import Edit, Outcome, UnknownUser
-from user_service.users import NAME_MAX_LENGTH, NewUserSerializer, SharingSerializer, sharing_of
-from user_service.weeks.overrides import OverridesField
+from user_service.store.users import Upsert, UpsertOutcome
 
 _BREAKS = re.compile(r"[\t\n\r]+")
 _HEX_LENGTH = week.SLOTS // 4
@@ -68,7 +70,7 @@ def _parse_time(text: Any) -> datetime:
     return moment.astimezone(UTC)
 
 
-class LineSerializer(NewUserSerializer):
+class LineSerializer(UserCreateSerializer):
     """A user as POST /users accepts it, with the further fields of an export."""
 
     timezone = TimeZoneField(required=False, allow_legacy_names=True)
@@ -98,7 +100,7 @@ class MemberSerializer(LineSerializer):
     name = TextField(min_length=1, max_length=NAME_MAX_LENGTH, required=False)
 
 
-def edit(values: dict[str, Any], now: datetime) -> Edit:
+def edit(values: dict[str, Any], now: datetime) -> Upsert:
     """Return the edit for the validated values of a LineSerializer. It keeps what they do not mention.
 
     Calendars are stored separately.
@@ -114,9 +116,14 @@ def edit(values: dict[str, Any], now: datetime) -> Edit:
     def edited(user: User | None) -> User:
         if user is None:
             created = fields.get("created_at", now)
-            new = {"created_at": created, "updated_at": created, "id": models.new_id(), "has_week": "week" in fields}
+            new = {
+                "created_at": created,
+                "updated_at": created,
+                "id": models.generate_user_id(),
+                "has_week": "week" in fields,
+            }
             return User(**{"name": fields["email"].partition("@")[0]} | new | fields)
-        return models.change(user, now, **fields)
+        return models.apply_changes(user, now, **fields)
 
     return edited
 
@@ -125,7 +132,7 @@ class Line(NamedTuple):
     """The changes to store for the line with this number."""
 
     number: int
-    edit: Edit
+    edit: Upsert
     calendars: Mapping[str, PushedCalendar]
 
 
@@ -139,7 +146,7 @@ class Preview:
 
 def upsert_lines(
     lines: Mapping[str, Line], preview: Preview | None = None
-) -> tuple[dict[str, Outcome], dict[str, TooManyCalendars], dict[str, set[str]]]:
+) -> tuple[dict[str, UpsertOutcome], dict[str, TooManyCalendars], dict[str, set[str]]]:
     """Store the line of each email. With a preview, only find out what that would do.
 
     Return the outcomes, the errors, and the names of the fields that known users lose or get, each by email.

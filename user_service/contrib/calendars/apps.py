@@ -15,14 +15,14 @@ class CalendarsConfig(AppConfig):
     name = "user_service.contrib.calendars"
 
     def ready(self) -> None:
+        from user_service import signals  # noqa: PLC0415
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
-        from user_service.store import users  # noqa: PLC0415
-        from user_service.users import UserView  # noqa: PLC0415
+        from user_service.views.users import UserDetailView  # noqa: PLC0415
 
         register(check_settings)
-        users.deleted.connect(on_user_deleted)
+        signals.user_deleted.connect(on_user_deleted)
         worker.repair_due.connect(on_repair_due)
-        UserView.related = {**UserView.related, "Calendars": "calendars"}
+        UserDetailView.related = {**UserDetailView.related, "Calendars": "calendars"}
 
 
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.

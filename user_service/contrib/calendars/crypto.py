@@ -11,7 +11,7 @@ from common.api.exceptions import APIProblem
 from common.env import KEYGEN_COMMAND
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
-from user_service.models.user import User
+from user_service.models import User
 
 DECRYPTION_FAILED = "Its address can no longer be decrypted. Add this calendar again."
 

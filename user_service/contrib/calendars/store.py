@@ -21,10 +21,20 @@ from user_service.contrib.calendars.models import (
     is_reservations_calendar,
     summarize_sync_status,
 )
-from user_service.models.user import User, decode
+from user_service.exceptions import TooManyChanges, UnknownUser
+from user_service.models import User, decode_user
 from user_service.store import keys
-from user_service.store.connection import Command, change_if, command, find_due, run, run_all, write, write_all
-from user_service.store.users import ATTEMPTS, TooManyChanges, UnknownUser
+from user_service.store.connection import (
+    Command,
+    command,
+    compare_and_set,
+    get_due_entries,
+    run,
+    run_all,
+    write,
+    write_all,
+)
+from user_service.store.users import MAX_ATTEMPTS
 
 Edit = Callable[[User, Calendar | None], Calendar | None]
 CalendarsByName = dict[str, Calendar]  # all calendars of a user, by name
@@ -63,7 +73,7 @@ def iter_user_calendars(emails: Sequence[str], name: str) -> Iterator[tuple[byte
         (
             command("GET", keys.user(email)),
             command("HGETALL", keys.calendars(email)),
-            command("HGET", keys.kept(email), name),
+            command("HGET", keys.sync_cache(email), name),
         )
         for email in emails
     )
@@ -74,7 +84,7 @@ def iter_user_calendars(emails: Sequence[str], name: str) -> Iterator[tuple[byte
     ) -> tuple[bytes, User, CalendarsByName]:
         stored = {each.decode(): text for each, text in sorted(texts.items())}
         found = {each: Calendar.decode(text, kept if each == name else None) for each, text in stored.items()}
-        return record, decode(email, record), found
+        return record, decode_user(email, record), found
 
     return (read(*each) for each in zip(emails, answers, answers, answers, strict=True) if each[1] is not None)
 
@@ -91,7 +101,7 @@ def get_calendar(
 
 def get_reservations_calendars(emails: Sequence[str]) -> dict[str, Calendar]:
     """Return the calendar of agreed times of those users who have one, with all of its fields."""
-    places = (key(email) for email in emails for key in (keys.calendars, keys.kept))
+    places = (key(email) for email in emails for key in (keys.calendars, keys.sync_cache))
     found = iter(run_all([command("HGET", place, RESERVATIONS_CALENDAR) for place in places]))
     pairs = zip(emails, found, found, strict=True)
     return {email: Calendar.decode(text, kept) for email, text, kept in pairs if text}
@@ -129,7 +139,7 @@ def change_calendars(
     change that was decided on before fails. `check` runs between reading and writing, and may raise.
     """
     held = _hold(claim) if claim else {}
-    for _ in range(ATTEMPTS):
+    for _ in range(MAX_ATTEMPTS):
         writes = {}
         for record, user, calendars in yield_often(iter_user_calendars(emails, name)):
             before, new = calendars.get(name), edit(user, calendars)
@@ -144,18 +154,18 @@ def change_calendars(
             summary = summarize_sync_status(after.values()) | {"change": (user.calendars.get("change") or 0) + 1}
             changed = replace(user, busy=busy, calendars=summary)
             changes = [command("SET", keys.user(user.email), changed.encode())]
-            own = keys.calendars(user.email), keys.kept(user.email)
+            own = keys.calendars(user.email), keys.sync_cache(user.email)
             if new:
                 texts = new.encode(), new.encode_for_reading()
                 changes += [command("HSET", key, name, text) for key, text in zip(own, texts, strict=True)]
             else:  # delete first: then a full Redis accepts the SET
                 changes[:0] = [command("HDEL", key, name) for key in own]
             changes += _queue(user.email, name, None if new is None or new.next_read is None else new.next_read * 60)
-            writes[user.email] = change_if({command("GET", keys.user(user.email)): record, **held}, changes)
+            writes[user.email] = compare_and_set({command("GET", keys.user(user.email)): record, **held}, changes)
         check()
         done = write_all(list(writes.values()))
         emails = [email for email, is_done in zip(writes, done, strict=True) if not is_done]
-        if not emails or (held and not run(change_if(held, []))):
+        if not emails or (held and not run(compare_and_set(held, []))):
             return bool(writes)
     raise TooManyChanges
 
@@ -175,12 +185,14 @@ def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:
     If the reader dies, another can claim the calendar after the lease. Buckets take turns, so a user with many slow
     calendars only delays the users of the same bucket.
     """
-    waiting = [(_claimed_at.get(tag, 0.0), due, member, tag) for due, member, tag in find_due(keys.due, now)]
+    waiting = [
+        (_claimed_at.get(tag, 0.0), due, member, tag) for due, member, tag in get_due_entries(keys.sync_queue, now)
+    ]
     for _, due, member, tag in sorted(waiting):
-        claimed = [command("ZADD", keys.due(tag), now + lease_seconds, member)]
-        claimed.append(command("HSET", keys.claims(tag), member, token))
+        claimed = [command("ZADD", keys.sync_queue(tag), now + lease_seconds, member)]
+        claimed.append(command("HSET", keys.sync_claims(tag), member, token))
         # Another reader may claim it before us.
-        if write(change_if({command("ZSCORE", keys.due(tag), member): int(due)}, claimed)):
+        if write(compare_and_set({command("ZSCORE", keys.sync_queue(tag), member): int(due)}, claimed)):
             _claimed_at[tag] = time.monotonic()
             email, _, name = member.partition("\n")
             return Claim(email, name, token)
@@ -189,16 +201,22 @@ def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:
 
 def dequeue(claim: Claim) -> None:
     """Remove a claimed calendar that no longer exists from the queue."""
-    write(change_if(_hold(claim), _queue(claim.email, claim.name, None)))
+    write(compare_and_set(_hold(claim), _queue(claim.email, claim.name, None)))
 
 
 def _hold(claim: Claim) -> dict[Command, str]:
     """Return the condition that a reader still has its claim: one that was too slow must not overwrite the next one."""
-    return {command("HGET", keys.claims(keys.find_tag(claim.email)), f"{claim.email}\n{claim.name}"): claim.token}
+    return {
+        command("HGET", keys.sync_claims(keys.bucket_tag(claim.email)), f"{claim.email}\n{claim.name}"): claim.token
+    }
 
 
 def _queue(email: str, name: str, due: int | None) -> list[Command]:
     """Return what makes a calendar due at this second, or never, and ends its claim."""
-    tag, member = keys.find_tag(email), f"{email}\n{name}"
-    queue = command("ZREM", keys.due(tag), member) if due is None else command("ZADD", keys.due(tag), due, member)
-    return [queue, command("HDEL", keys.claims(tag), member)]
+    tag, member = keys.bucket_tag(email), f"{email}\n{name}"
+    queue = (
+        command("ZREM", keys.sync_queue(tag), member)
+        if due is None
+        else command("ZADD", keys.sync_queue(tag), due, member)
+    )
+    return [queue, command("HDEL", keys.sync_claims(tag), member)]

@@ -36,7 +36,7 @@ from user_service.contrib.calendars.sandbox.files import MAX_BYTES, parse_calend
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
 from user_service.contrib.calendars.sandbox.runner import run_in_sandbox
 from user_service.contrib.calendars.services import current_minute
-from user_service.models.user import User
+from user_service.models import User
 
 DAYS_BACK, DAYS_AHEAD = 1, 400
 MAX_PAUSE = 6 * 60  # minutes

@@ -10,13 +10,13 @@ from functools import partial
 
 from django.conf import settings
 
+from user_service import exceptions
 from user_service.contrib.calendars import store, sync
 from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import CalendarKind, SyncStatus
 from user_service.contrib.calendars.services import refresh_calendar
 from user_service.contrib.lib.worker import Job
-from user_service.models.user import User
-from user_service.store import users
+from user_service.models import User
 
 logger = logging.getLogger(__name__)
 
@@ -33,7 +33,7 @@ def sync_calendar(claim: store.Claim) -> None:
     try:
         user, calendars = store.get_user_calendars(claim.email, claim.name)
         calendar = calendars.get(claim.name)
-    except users.UnknownUser:
+    except exceptions.UnknownUser:
         calendar = None
     if calendar is None or calendar.kind == CalendarKind.BUSY:
         store.dequeue(claim)
@@ -42,14 +42,14 @@ def sync_calendar(claim: store.Claim) -> None:
         return
     synced = sync.sync(calendar, user)
     logger.info("Synced a %s calendar: %s", calendar.kind, synced.state)
-    with suppress(users.UnknownUser):  # deleted in the meantime
+    with suppress(exceptions.UnknownUser):  # deleted in the meantime
         store.update_calendar(claim.email, claim.name, synced.generation, lambda _: synced, claim)
 
 
 def resume_abandoned_calendars(page: Iterable[User]) -> None:
     """Reschedule calendars that releases up to 1.2 stopped syncing after a single bad response."""
     for email in [user.email for user in page if user.calendars.get("is_stale")]:
-        with suppress(users.UnknownUser, UnknownCalendar):  # deleted in the meantime
+        with suppress(exceptions.UnknownUser, UnknownCalendar):  # deleted in the meantime
             _, calendars = store.get_user_calendars(email)
             for name, calendar in calendars.items():
                 is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)

@@ -18,8 +18,10 @@ from common.api import authentication
 from common.api.fields import EVENT_ID_PATTERN
 from common.api.schema import path_parameter
 from common.api.views import ServiceView, check_preconditions
-from user_service.access.authentication import check_rate, identify
-from user_service.access.callers import ADMINISTRATOR, SELF, WRITE_USERS, Caller
+from user_service import exceptions
+from user_service.access.authentication import authenticate_token
+from user_service.access.models import ADMINISTRATOR, SELF, WRITE_USERS, Caller
+from user_service.access.services import enforce_rate_limit
 from user_service.contrib.events.identifiers import NO_KEY, hash_key, is_key
 from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.store import tokens, users
@@ -59,7 +61,9 @@ class Credentials(NamedTuple):
 
     def is_organizer(self, event: Event) -> bool:
         creator = self.creator
-        if event.buffer is not None and self.caller and self.caller.may(SELF):  # on all devices, and on pages, too
+        if (
+            event.buffer is not None and self.caller and self.caller.has_scope(SELF)
+        ):  # on all devices, and on pages, too
             creator = self.caller.user_id or None
         return self._holds(event.key) or (creator is not None and creator == event.creator)
 
@@ -89,7 +93,7 @@ class Credentials(NamedTuple):
     def limit(self, what: str) -> None:
         """Count what a visitor is about to do. Raise Throttled above the limit in PER_MINUTE."""
         if self.address and (self.caller is None or what == "mail"):  # else, users are counted by their token
-            check_rate(tokens.count_call(f"{what}:{self.address}", REQUESTS_PER_MINUTE[what]))
+            enforce_rate_limit(tokens.count_request(f"{what}:{self.address}", REQUESTS_PER_MINUTE[what]))
 
     def _holds(self, digest: str) -> bool:
         return self.key is not None and compare_digest(hash_key(self.key), digest)
@@ -99,7 +103,7 @@ def owns_email(answer: Participant) -> bool:
     """Return whether the email of an answer still belongs to the user who gave it."""
     try:
         return users.get(answer.email).id == answer.user_id
-    except users.UnknownUser:
+    except exceptions.UnknownUser:
         return False
 
 
@@ -113,7 +117,7 @@ class EventAuthentication(authentication.BearerAuthentication):
                 return None
             if settings.IS_OPEN:
                 return ADMINISTRATOR, token
-            return (None if is_key(token) else identify(token)), token
+            return (None if is_key(token) else authenticate_token(token)), token
         except (AuthenticationFailed, PermissionDenied):
             if authentication.AUTH_HEADER in request.headers:
                 raise

@@ -21,8 +21,8 @@ from common.api.exceptions import Conflict, ServiceUnavailable, UnknownEvent
 from common.domain.group import name_sort_key
 from user_service.contrib.events.models import RETENTION, Event, EventAggregate, Participant, compute_expiry
 from user_service.store import keys, users
-from user_service.store.connection import Command, change_if, command, find_due, run, run_all, write
-from user_service.store.users import ATTEMPTS
+from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, run_all, write
+from user_service.store.users import MAX_ATTEMPTS
 
 MAX_PARTICIPANTS = 250  # of an event
 _LAST_PLACES = 50
@@ -95,7 +95,7 @@ def update(
     TooManyEventChanges, what `edit` raises, and LeaseLost unless `lease` is the token of the current one.
     """
     key = keys.event(event_id)
-    for _ in range(ATTEMPTS):
+    for _ in range(MAX_ATTEMPTS):
         [fields] = _fetch(key)
         before = _decode(event_id, fields, new)
         after = edit(_forget_deleted(before)).remember(before, int(time.time()) // 60)
@@ -119,47 +119,49 @@ def update(
         changes += [command("HINCRBY", key, _REVISION, int(not is_same)), command("HSET", key, _CHANGED_AT, now)]
         changes.append(command("EXPIREAT", key, compute_expiry(after.event, now)))
         if before.invited or after.invited or after.event.waiting:
-            changes.append(command("ZADD", keys.unmailed(keys.find_tag(event_id)), now, event_id))
+            changes.append(command("ZADD", keys.outbox(keys.bucket_tag(event_id)), now, event_id))
         changes += _queue(event_id, {email for email, *_ in before.busy ^ after.busy})
-        if write(change_if(conditions | (_hold(event_id, lease) if lease else {}), changes)):
+        if write(compare_and_set(conditions | (_hold(event_id, lease) if lease else {}), changes)):
             gone = {answer.notification_email for name, answer in before.answers.items() if name not in after.answers}
             if after.event.uid is None and (left := before.invited.keys() - after.invited.keys() - gone):
-                write(command("HDEL", keys.told(event_id), *left))  # they hear no more, not even of the end
+                write(command("HDEL", keys.delivery_log(event_id), *left))  # they hear no more, not even of the end
             answers = {name: after.answers[name] for name in sorted(after.answers, key=name_sort_key)}
             return after._replace(answers=answers, revision=before.revision + (not is_same), changed_at=now)
-        if lease and not run(change_if(_hold(event_id, lease), [])):
+        if lease and not run(compare_and_set(_hold(event_id, lease), [])):
             raise LeaseLost
     raise TooManyEventChanges
 
 
 def delete(event_id: str, check: Callable[[EventAggregate], object]) -> None:
     """Remove an event with all answers, unless `check` raises. Raise UnknownEvent, and TooManyEventChanges."""
-    for _ in range(ATTEMPTS):
+    for _ in range(MAX_ATTEMPTS):
         record = get(event_id)
         check(record)
         changes = [command("DEL", keys.event(event_id)), *_queue(event_id, {email for email, *_ in record.busy})]
         if record.invited:
-            changes.append(command("ZADD", keys.unmailed(keys.find_tag(event_id)), 0, event_id))
-        if write(change_if(_keep(event_id, record.revision), changes)):
+            changes.append(command("ZADD", keys.outbox(keys.bucket_tag(event_id)), 0, event_id))
+        if write(compare_and_set(_keep(event_id, record.revision), changes)):
             return
     raise TooManyEventChanges
 
 
 def _queue(event_id: str, emails: Collection[str]) -> list[Command]:
     """Return what remembers the users whose busy time has to follow the event, and queues it."""
-    key = keys.settling(event_id)
+    key = keys.pending_reservations(event_id)
     entries = [part for email in emails for part in (email, "")]
     remember = [command("HSET", key, *entries), command("EXPIRE", key, int(RETENTION.total_seconds()))]
     return [*remember, _postpone(event_id)] if emails else []
 
 
 def _postpone(event_id: str) -> Command:
-    return command("ZADD", keys.unsettled(keys.find_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id)
+    return command(
+        "ZADD", keys.reservation_queue(keys.bucket_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id
+    )
 
 
 def _hold(event_id: str, token: str | bytes) -> dict[Command, Any]:
     """Return the condition that this lease is the latest one."""
-    return {command("HGET", keys.settling(event_id), _LEASE): token}
+    return {command("HGET", keys.pending_reservations(event_id), _LEASE): token}
 
 
 def _keep(event_id: str, revision: int | str) -> dict[Command, Any]:
@@ -197,7 +199,7 @@ def _decode(event_id: str, fields: Mapping[str, bytes], new: EventAggregate | No
 def _forget_deleted(record: EventAggregate) -> EventAggregate:
     """Leave out the answers of users who were deleted. The next change of the event removes them."""
     emails = {answer.email for answer in record.answers.values() if answer.email}
-    ids = users.fetch_ids(sorted(emails)) if emails else {}
+    ids = users.get_ids(sorted(emails)) if emails else {}
     left = {
         name: each for name, each in record.answers.items() if not each.email or ids.get(each.email) == each.user_id
     }
@@ -225,33 +227,36 @@ def acquire_lease(event_id: str, more: Collection[str] = ()) -> Lease:
 
     The calendar reader takes over if this process does not finish in time. Raise TooManyEventChanges.
     """
-    token, key = secrets.token_hex(8), keys.settling(event_id)
-    for _ in range(ATTEMPTS):
+    token, key = secrets.token_hex(8), keys.pending_reservations(event_id)
+    for _ in range(MAX_ATTEMPTS):
         fields, stored = _fetch(keys.event(event_id), key)
         record = _forget_deleted(_decode(event_id, fields, None)) if fields else None
         revision, previous = fields.get(_REVISION, b"").decode(), stored.pop(_LEASE, b"")
         emails = sorted({*more, *stored})
         changes = [*_queue(event_id, emails), command("HSET", key, _LEASE, token)] if emails else _forget(event_id)
-        if write(change_if(_keep(event_id, revision) | _hold(event_id, previous), changes)):
+        if write(compare_and_set(_keep(event_id, revision) | _hold(event_id, previous), changes)):
             return Lease(event_id, token, revision, record, emails)
     raise TooManyEventChanges
 
 
 def _forget(event_id: str) -> list[Command]:
     """Return what takes an event from the queue."""
-    return [command("DEL", keys.settling(event_id)), command("ZREM", keys.unsettled(keys.find_tag(event_id)), event_id)]
+    return [
+        command("DEL", keys.pending_reservations(event_id)),
+        command("ZREM", keys.reservation_queue(keys.bucket_tag(event_id)), event_id),
+    ]
 
 
 def extend_lease(lease: Lease) -> None:
     """Extend the lease, so that nobody takes over while there is progress. Raise LeaseLost if another process has."""
-    if not run(change_if(_hold(lease.event_id, lease.token), [_postpone(lease.event_id)])):
+    if not run(compare_and_set(_hold(lease.event_id, lease.token), [_postpone(lease.event_id)])):
         raise LeaseLost
 
 
 def release_lease(lease: Lease) -> bool:
     """Note that the records of all users have followed. Return False if the event has changed. Raise LeaseLost."""
     is_current = _keep(lease.event_id, lease.revision) | _hold(lease.event_id, lease.token)
-    if write(change_if(is_current, _forget(lease.event_id))):
+    if write(compare_and_set(is_current, _forget(lease.event_id))):
         return True
     extend_lease(lease)
     return False
@@ -259,4 +264,4 @@ def release_lease(lease: Lease) -> bool:
 
 def get_stalled_event_ids() -> list[str]:
     """Return events whose lease makes no progress, at most one of each bucket."""
-    return [event_id for _, event_id, _ in find_due(keys.unsettled, int(time.time()))]
+    return [event_id for _, event_id, _ in get_due_entries(keys.reservation_queue, int(time.time()))]

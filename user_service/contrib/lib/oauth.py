@@ -83,12 +83,12 @@ def consume_oauth_callback(request: HttpRequest) -> OAuthCallback | None:
 
 def save_oauth_state(state: str, payload: str, ttl_seconds: int) -> None:
     """Store the context of an OAuth flow under its `state`, with a TTL."""
-    write(command("SET", keys.login(state), payload, "EX", ttl_seconds))
+    write(command("SET", keys.oauth_state(state), payload, "EX", ttl_seconds))
 
 
 def pop_oauth_state(state: str) -> str | None:
     """Return and delete the payload stored under `state`, or None if there is none."""
-    payload: bytes | None = write(command("GETDEL", keys.login(state)))
+    payload: bytes | None = write(command("GETDEL", keys.oauth_state(state)))
     return None if payload is None else payload.decode()
 
 

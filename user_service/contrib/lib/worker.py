@@ -119,7 +119,7 @@ class Worker:
         periodic_tasks_due.send(Worker)
 
     def _repair_users(self) -> None:
-        for page in users.fetch_pages(REPAIR_PAGE_SIZE):
+        for page in users.iter_pages(REPAIR_PAGE_SIZE):
             if self._stop.is_set():
                 return
             repair_due.send(Worker, page=page)

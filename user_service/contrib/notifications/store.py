@@ -68,19 +68,19 @@ redis.call('ZADD', KEYS[2], ARGV[5], ARGV[1])
 
 def get_due_event_ids() -> list[str]:
     """Return events that people may have to hear of, at most one of each bucket. The first has waited longest."""
-    return [event_id for _, event_id, _ in sorted(connection.find_due(keys.unmailed, time.time()))]
+    return [event_id for _, event_id, _ in sorted(connection.get_due_entries(keys.outbox, time.time()))]
 
 
 def claim(event_id: str) -> str | None:
     """Return the token of a lease, unless another process has one or the event is not due any more."""
     token, now = secrets.token_hex(8), time.time()
     values = (event_id, token, now, now + LEASE_SECONDS, _KEPT_SECONDS)
-    return token if write(connection.change(_CLAIM, _list_keys(event_id), *values)) else None
+    return token if write(connection.bucket_script(_CLAIM, _list_keys(event_id), *values)) else None
 
 
 def fetch_told(event_id: str) -> dict[str, Notice]:
     """Return what each person was last told, and the questions to send, by the name that `note` stored them under."""
-    stored = run(connection.command("HGETALL", keys.told(event_id)))
+    stored = run(connection.command("HGETALL", keys.delivery_log(event_id)))
     return {name.decode(): Notice.decode(text) for name, text in stored.items() if name.decode() not in _OTHERS}
 
 
@@ -92,27 +92,29 @@ def note(event_id: str, token: str, name: str, notice: Notice, *, is_next: bool 
     now, text = time.time(), b"" if notice.is_canceled and notice.is_sent else orjson.dumps(notice._asdict())
     kept = notice.until * 60 - int(now) + _KEPT_SECONDS
     values = (event_id, token, now + LEASE_SECONDS, name, text, kept, int(is_next))
-    if write(connection.change(_NOTE, _list_keys(event_id), *values)) < 1:
+    if write(connection.bucket_script(_NOTE, _list_keys(event_id), *values)) < 1:
         raise LeaseLost
 
 
 def release(event_id: str, token: str, due: float | None = None) -> None:
     """End a lease. With `due`, the event is due again then; at once if it has changed meanwhile."""
-    write(connection.change(_RELEASE, _list_keys(event_id), event_id, token, "" if due is None else due))
+    write(connection.bucket_script(_RELEASE, _list_keys(event_id), event_id, token, "" if due is None else due))
 
 
 def ask(event_id: str, email: str, name: str, question: Notice, wish: str = "") -> None:
     """Queue a question to a mailbox, unless this `wish` was sent today, or five others about any events."""
-    if write(connection.script(_ASK, [keys.asked(hashlib.sha256(email.encode()).hexdigest())], f"{event_id}{wish}")):
+    if write(
+        connection.script(_ASK, [keys.opt_in_requests(hashlib.sha256(email.encode()).hexdigest())], f"{event_id}{wish}")
+    ):
         values = (event_id, name, orjson.dumps(question._asdict()), _KEPT_SECONDS, time.time())
-        write(connection.change(_QUEUE, _list_keys(event_id), *values))
+        write(connection.bucket_script(_QUEUE, _list_keys(event_id), *values))
 
 
 def count_queued_events() -> int:
     """Return how many events people still have to hear of."""
-    counts: list[int] = run_all([connection.command("ZCARD", keys.unmailed(tag)) for tag in keys.TAGS])
+    counts: list[int] = run_all([connection.command("ZCARD", keys.outbox(tag)) for tag in keys.TAGS])
     return sum(counts)
 
 
 def _list_keys(event_id: str) -> list[str]:
-    return [keys.told(event_id), keys.unmailed(keys.find_tag(event_id))]
+    return [keys.delivery_log(event_id), keys.outbox(keys.bucket_tag(event_id))]

@@ -14,15 +14,15 @@ class OpenIDConfig(AppConfig):
     name = "user_service.contrib.openid"
 
     def ready(self) -> None:
+        from user_service import signals  # noqa: PLC0415
         from user_service.access import authentication  # noqa: PLC0415  needs the settings
-        from user_service.access.callers import signed_up  # noqa: PLC0415
         from user_service.contrib.openid import backends, store  # noqa: PLC0415
-        from user_service.store import users  # noqa: PLC0415
+        from user_service.signals import user_signed_up  # noqa: PLC0415
 
         register(check_settings)
         authentication.identify_other = backends.identify
-        signed_up.connect(backends.keep_account)
-        users.deleted.connect(store.forget)
+        user_signed_up.connect(backends.keep_account)
+        signals.user_deleted.connect(store.forget)
 
 
 def check_settings(**kwargs: Any) -> list[CheckMessage]:

@@ -21,14 +21,15 @@ from jwt import PyJWKSet
 from rest_framework.exceptions import AuthenticationFailed, ValidationError
 
 from common import downstream
-from common.api import authentication as api_authentication
+from common.api import authentication
 from common.api.emails import parse_email
 from common.api.exceptions import ServiceUnavailable
-from user_service.access import authentication
-from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller
+from user_service.access import services
+from user_service.access.models import DEFAULT_SCOPES, SELF, Caller
+from user_service.access.services import SCOPE_DESCRIPTIONS
 from user_service.contrib.lib.http import fetch_json_object, is_outage
 from user_service.contrib.openid import store
-from user_service.models.user import User
+from user_service.models import User
 from user_service.store import tokens
 
 NAME = "openid-provider"
@@ -161,20 +162,20 @@ def make_caller(claims: Claims) -> Caller:
 
     If the token of a person names none of our scopes, it gets the default ones. A program gets only what it names.
     """
-    api_authentication.audit_token_id.set(claims.token_id)
+    authentication.audit_token_id.set(claims.token_id)
     try:
         user = store.recognize(claims.account, claims.email) if claims.email else None
     except store.OtherAccount:
         _refusals.warning("The refused account %s is %r at the OpenID provider.", claims.account, claims.subject)
         raise
     email = user.email if user else claims.email
-    authentication.check_rate(tokens.count_call(email or f"program:{claims.subject}", settings.RATE_PER_MINUTE))
-    named = claims.scopes & SCOPES.keys()
+    services.enforce_rate_limit(tokens.count_request(email or f"program:{claims.subject}", settings.RATE_PER_MINUTE))
+    named = claims.scopes & SCOPE_DESCRIPTIONS.keys()
     return Caller(
         email=email,
         scopes=(named or frozenset(DEFAULT_SCOPES)) if email else named - {SELF},
         token_id=claims.token_id,
-        is_vouched_for=email is not None,
+        is_provider_verified=email is not None,
         user_id=user.id if user else "",
         account=claims.account,
     )
@@ -274,7 +275,7 @@ def find_verified_email(claims: Mapping[str, Any]) -> str | None:
 
 
 def _decode(token: str) -> dict[str, Any]:
-    if len(token) > api_authentication.MAX_TOKEN_LENGTH or not (settings.OIDC_ISSUER and settings.OIDC_AUDIENCE):
+    if len(token) > authentication.MAX_TOKEN_LENGTH or not (settings.OIDC_ISSUER and settings.OIDC_AUDIENCE):
         raise jwt.InvalidTokenError
     header, claims = jwt.get_unverified_header(token), jwt.decode(token, options={"verify_signature": False})
     # Reject what can never be valid before the provider is asked for its key.

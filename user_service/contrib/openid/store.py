@@ -13,9 +13,9 @@ from typing import Any
 from django.utils.translation import gettext
 
 from common.api.exceptions import APIProblem
-from user_service.models.user import User, decode
+from user_service.models import User, decode_user
 from user_service.store import keys, users
-from user_service.store.connection import change_if, command, run, write, write_all
+from user_service.store.connection import command, compare_and_set, run, write, write_all
 
 ID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{24}")
 
@@ -42,8 +42,8 @@ def recognize(account: str, email: str) -> User | None:
     entries = run(command("ZRANGE", _index(account), f"[{account} ", f"({account}!", "BYLEX"))
     # The provider may have another email for this person now.
     emails = [email, *(entry.decode().partition(" ")[2] for entry in entries)]
-    records = zip(emails, users.fetch_records(emails), strict=True)
-    found = {each: decode(each, record) for each, record in records if record}
+    records = zip(emails, users.get_records(emails), strict=True)
+    found = {each: decode_user(each, record) for each, record in records if record}
     known = next((user for user in found.values() if account in user.accounts), None)
     return known or (add(account, email) if email in found else None)
 
@@ -61,10 +61,10 @@ def add(account: str, email: str, *, is_allowed: bool = False) -> User:
         if not is_allowed and any(each.startswith(kind) for each in user.accounts):
             raise OtherAccount(account, email)
         # Before the user: an entry alone means nothing.
-        write(change_if({}, [command("ZADD", _index(account), 0, f"{account} {email}")]))
+        write(compare_and_set({}, [command("ZADD", _index(account), 0, f"{account} {email}")]))
         return replace(user, accounts=(*user.accounts, account))
 
-    return users.replace(email, edit)
+    return users.transform(email, edit)
 
 
 def forget(user: User, **_: Any) -> None:
@@ -72,4 +72,4 @@ def forget(user: User, **_: Any) -> None:
 
 
 def _index(account: str) -> str:
-    return keys.accounts(keys.find_tag(account))
+    return keys.account_index(keys.bucket_tag(account))

@@ -16,8 +16,8 @@ from common.contrib.people.cookies import get_visitor_email
 from common.middleware import set_security_headers
 from common.web.links import get_public_origins
 from common.web.views import PageView
-from user_service.access.authentication import find_caller
-from user_service.access.callers import ADMINISTRATOR, Caller
+from user_service.access.authentication import get_optional_caller
+from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events import store as events
 from user_service.contrib.events.identifiers import ID_LENGTH, KEY_LENGTH, generate_key, is_key
 from user_service.contrib.events.models import Event, EventAggregate
@@ -111,7 +111,7 @@ def set_cookie(
 
 def read_caller(request: HttpRequest) -> Caller | None:
     """Return the logged-in user. With ACCESS=open, all callers are administrators."""
-    return ADMINISTRATOR if settings.IS_OPEN else find_caller(request)
+    return ADMINISTRATOR if settings.IS_OPEN else get_optional_caller(request)
 
 
 class EventPageView(PageView):

@@ -2,17 +2,26 @@
 
 from typing import Any
 
-from common.management.base import ServiceCommand
+from django.core.management.base import CommandParser
+
+from common.management.base import ServiceCommand, add_email_argument
 from user_service.store import tokens
 
 
 class Command(ServiceCommand):
-    """Do what DELETE /tokens/{id} does, for any user."""
+    """Like DELETE /tokens/{id}, for any user."""
 
-    help = "Revoke a token, or the session of a browser, at once. list_tokens shows the ids."
-    takes_email = True
-    arguments = {"id": {"metavar": "ID"}}
+    help = "Revoke a token or a browser session immediately. list_tokens shows the ids."
 
-    def answer(self, values: dict[str, Any]) -> dict[str, Any]:
-        tokens.revoke(values["email"], values["id"])
-        return {"revoked": values["id"]}
+    def add_arguments(self, parser: CommandParser) -> None:
+        super().add_arguments(parser)
+        add_email_argument(parser)
+        parser.add_argument("id", metavar="ID")
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        tokens.revoke(options["email"], options["id"])
+        result = {"revoked": options["id"]}
+        if options["json"]:
+            self.write_json(result)
+        else:
+            self.write_summary(result)

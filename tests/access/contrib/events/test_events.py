@@ -11,7 +11,7 @@ from tests.access.conftest import ANN, BOB
 from tests.support.pages import read_form
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
-from user_service.access.callers import FREEBUSY, SELF
+from user_service.access.models import FREEBUSY, SELF
 from user_service.contrib.events import permissions
 from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE
 from user_service.contrib.events.store import MAX_PARTICIPANTS

@@ -6,12 +6,12 @@ import django_redis
 import pytest
 import requests
 
-from common.api import authentication as api_authentication
+from common.api import authentication
 from tests.access.conftest import ANN, BOB, Ask, Issue, bear
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
-from user_service.access import authentication
-from user_service.access.authentication import identify
+from user_service.access import services
+from user_service.access.authentication import authenticate_token
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.permissions import Credentials
@@ -37,8 +37,8 @@ def lunch(ask: Ask, ann: str) -> str:
 def ended(ann: str, issue: Issue, ask: Ask) -> str:
     """The cookie of a session whose token has been revoked."""
     token = issue(ANN)
-    caller = identify(token)
-    session = authentication.begin_session(caller, token).secret
+    caller = authenticate_token(token)
+    session = services.start_session(caller, token).secret
     assert ask("DELETE", f"/tokens/{caller.token_id}", ann).status_code == 204
     assert ask("GET", "/me", session).status_code == 401
     return session
@@ -48,7 +48,7 @@ def ended(ann: str, issue: Issue, ask: Ask) -> str:
 def test_ended_session_does_not_close_a_public_link(
     service: str, lunch: str, ended: str, system: dict[str, Service]
 ) -> None:
-    url, cookies = system[service].url, {api_authentication.SESSION_COOKIE: ended}
+    url, cookies = system[service].url, {authentication.SESSION_COOKIE: ended}
     posted, read = QUESTIONS[service]
 
     for path in read or (f"/events/{lunch}", f"/event/{lunch}"):
@@ -87,22 +87,22 @@ def test_key_of_an_event_does_not_turn_a_wrong_path_into_a_401(lunch: str, ask: 
 
 def test_ended_session_spends_no_requests_of_its_user(ended: str, ask: Ask) -> None:
     redis = django_redis.get_redis_connection()
-    redis.delete(keys.rate(ANN))
+    redis.delete(keys.rate_limit(ANN))
 
     assert_problem(ask("GET", "/me", ended), 401)
 
-    assert not redis.exists(keys.rate(ANN))
+    assert not redis.exists(keys.rate_limit(ANN))
 
 
 def test_revoked_token_spends_no_requests_of_its_user(ann: str, issue: Issue, ask: Ask) -> None:
     """Also if revoking it was interrupted, so that its record is still there."""
     redis, token = django_redis.get_redis_connection(), issue(ANN)
-    redis.hdel(keys.tokens(ANN), identify(token).token_id)
-    redis.delete(keys.rate(ANN))
+    redis.hdel(keys.token_index(ANN), authenticate_token(token).token_id)
+    redis.delete(keys.rate_limit(ANN))
 
     assert_problem(ask("GET", "/me", token), 401)
 
-    assert not redis.exists(keys.rate(ANN))
+    assert not redis.exists(keys.rate_limit(ANN))
 
 
 def test_answers_belong_to_the_user_and_not_to_the_address(
@@ -127,11 +127,11 @@ def test_next_owner_of_an_email_is_not_the_participant_in_an_event_that_was_alre
     """The store hides deleted users, but an email can change hands between loading an event and checking access."""
     aggregate = event_store.get(lunch)
     [participant] = aggregate.answers.values()
-    assert Credentials(caller=identify(ann)).is_participant(participant)
+    assert Credentials(caller=authenticate_token(ann)).is_participant(participant)
 
     assert ask("DELETE", f"/users/{ANN}", root).status_code == 204
     add(ANN, name="Another Ann")
-    next_owner = Credentials(caller=identify(issue(ANN)))
+    next_owner = Credentials(caller=authenticate_token(issue(ANN)))
 
     assert not next_owner.is_participant(participant)
     assert next_owner.get_own_participant(aggregate) is None

@@ -12,8 +12,9 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from tests.access.conftest import ANN, BOB, Ask
 from tests.support import commands
-from user_service.access.authentication import begin_session, identify
-from user_service.access.callers import Caller
+from user_service.access.authentication import authenticate_token
+from user_service.access.models import Caller
+from user_service.access.services import start_session
 from user_service.contrib.openid.backends import Claims, make_caller
 from user_service.contrib.openid.store import OtherAccount
 from user_service.store import keys, users
@@ -99,7 +100,7 @@ def test_each_kind_of_token_sets_its_own_account(add: Callable[..., None]) -> No
 
 
 def test_the_user_who_signs_up_keeps_the_account(ask: Ask) -> None:
-    session = begin_session(log_in(A, ANN)).secret
+    session = start_session(log_in(A, ANN)).secret
     assert ask("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
 
     assert log_in(A, NEW).email == ANN
@@ -110,14 +111,14 @@ def test_the_user_who_signs_up_keeps_the_account(ask: Ask) -> None:
 def test_a_session_of_no_account_ends_with_the_next_login(add: Callable[..., None]) -> None:
     """Releases up to 1.4 let every account with the email log in, and did not store which one it was."""
     add(ANN)
-    earlier = begin_session(replace(log_in(A, BOB), email=ANN, account="")).secret
-    assert identify(earlier).email == ANN
+    earlier = start_session(replace(log_in(A, BOB), email=ANN, account="")).secret
+    assert authenticate_token(earlier).email == ANN
 
-    session = begin_session(log_in(A, ANN)).secret
+    session = start_session(log_in(A, ANN)).secret
 
     with pytest.raises(AuthenticationFailed):
-        identify(earlier)
-    assert identify(session).email == ANN
+        authenticate_token(earlier)
+    assert authenticate_token(session).email == ANN
 
 
 def test_a_deleted_user_leaves_no_account(add: Callable[..., None]) -> None:

@@ -20,7 +20,7 @@ from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
 from tests.support.servers import HOST, Service, free_port
 from tests.support.stub_server import closed_port
-from user_service.access.authentication import begin_session, issue_token
+from user_service.access.services import issue_token, start_session
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import Claims, make_caller
 
@@ -339,7 +339,7 @@ def test_the_browsable_api_works_under_a_session(ann: str, browser: Browser) -> 
 
 def at_provider(email: str) -> str:
     """Log in at an OpenID provider that has verified this email, and return the session."""
-    return begin_session(make_caller(Claims("anyone", "1-anyone", email, frozenset(), "-"))).secret
+    return start_session(make_caller(Claims("anyone", "1-anyone", email, frozenset(), "-"))).secret
 
 
 @pytest.mark.parametrize("page", [None, "/week"])

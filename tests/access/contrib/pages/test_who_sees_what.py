@@ -14,8 +14,9 @@ from tests.access.conftest import ANN, BOB, Ask, Issue, bear
 from tests.support.routes import EXAMPLES, get_routes
 from tests.support.servers import ROOT as SOURCE
 from tests.support.servers import Service
-from user_service.access.authentication import begin_session, identify
-from user_service.access.callers import FREEBUSY, READ_USERS, SELF, WRITE_USERS
+from user_service.access.authentication import authenticate_token
+from user_service.access.models import FREEBUSY, READ_USERS, SELF, WRITE_USERS
+from user_service.access.services import start_session
 from user_service.contrib.bookings.lists import renew_feed_secret
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import keys, users
@@ -84,7 +85,7 @@ def callers(ask: Ask, ann: str, issue: Issue, others: dict[str, str]) -> list[Ca
     guest = ask("PUT", f"{event}/Ben", None, {"intervals": []}).json()["key"]
     slot = {"start": "2030-01-07T10:00:00Z", "end": "2030-01-07T11:00:00Z"}
     assert ask("PUT", f"/events/{others['event']}/slot", others["key"], slot).status_code == 200
-    own = others | {"email": ANN, "name": ANN, "token": identify(ann).token_id, "secret": users.get(ANN).feed}
+    own = others | {"email": ANN, "name": ANN, "token": authenticate_token(ann).token_id, "secret": users.get(ANN).feed}
     found = [
         Caller("nobody", {}, others),
         Caller("an old session", {"cookies": {authentication.SESSION_COOKIE: f"w2m_{'0' * 36}"}}, others),
@@ -93,7 +94,7 @@ def callers(ask: Ask, ann: str, issue: Issue, others: dict[str, str]) -> list[Ca
         Caller(ORGANIZER, {"headers": bear(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
     ]
     tokens = {scope: issue(ANN, scope) for scope in SCOPES}
-    session = begin_session(identify(tokens[SELF]), tokens[SELF]).secret
+    session = start_session(authenticate_token(tokens[SELF]), tokens[SELF]).secret
     found += [Caller(scope, {"headers": bear(token)}, own) for scope, token in tokens.items()]
     return [*found, Caller(SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own)]
 
@@ -131,7 +132,7 @@ def test_every_caller_sees_what_the_table_says(
     redis, wrong = django_redis.get_redis_connection(), []
     with requests.Session() as session:
         for caller, row in product(callers, TABLE):
-            redis.delete(keys.rate(ANN))  # so many requests in a minute are too many
+            redis.delete(keys.rate_limit(ANN))  # so many requests in a minute are too many
             if EVERYONE in row.callers and caller.sent:
                 continue  # test_every_route.py shows that these ignore credentials
             is_personal = re.search("{(email|name|token)}|[?](attendees|email)", row.call)

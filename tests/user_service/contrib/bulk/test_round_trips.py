@@ -16,7 +16,7 @@ from user_service.store import keys, users
 def test_an_export_brings_an_abbreviated_time_zone_back_but_a_table_does_not(
     client: APIClient, ann: dict[str, Any], tmp_path: Path
 ) -> None:
-    users.edit(ANN, lambda user: {"timezone": "EST"})
+    users.update(ANN, lambda user: {"timezone": "EST"})
     exported = tmp_path / "users.jsonl"
     exported.write_text(call("export_users").out)
     assert client.delete(PATH).status_code == 204

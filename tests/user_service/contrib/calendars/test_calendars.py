@@ -257,7 +257,7 @@ def test_uploaded_calendar_is_read_and_no_title_is_kept(client: APIClient, ann: 
     assert work["covers"]["start"] < moment(0) < work["covers"]["end"]
     assert busy(client) == [interval(0, 1), interval(4, 5)]
     redis = django_redis.get_redis_connection()
-    for_reading = json.loads(redis.hget(keys.kept("ann@example.org"), "work"))
+    for_reading = json.loads(redis.hget(keys.sync_cache("ann@example.org"), "work"))
     assert b"Secret" not in zlib.decompress(base64.b64decode(for_reading["kept"]))
     assert b"kept" not in redis.hget(keys.calendars("ann@example.org"), "work")
 

@@ -18,7 +18,7 @@ def test_changing_a_calendar_keeps_unknown_fields(client: APIClient, ann: dict[s
     redis = store_later()
     client.generic("PUT", WORK, calendar(event()).decode(), "text/calendar")
     client.put(f"{PATH}/calendars/pushed", BUSY, format="json")
-    for key in (keys.calendars(ANN), keys.kept(ANN)):
+    for key in (keys.calendars(ANN), keys.sync_cache(ANN)):
         for name, text in redis.hgetall(key).items():
             redis.hset(key, name, json.dumps(json.loads(text) | {f"{key}'s": "s3cret"}))
 
@@ -29,5 +29,7 @@ def test_changing_a_calendar_keeps_unknown_fields(client: APIClient, ann: dict[s
     assert read_later(redis.get(keys.user(ANN))) == LATER
 
     for text in redis.hvals(keys.calendars(ANN)):
-        assert json.loads(text).items() >= {f"{key(ANN)}'s": "s3cret" for key in (keys.calendars, keys.kept)}.items()
+        assert (
+            json.loads(text).items() >= {f"{key(ANN)}'s": "s3cret" for key in (keys.calendars, keys.sync_cache)}.items()
+        )
     assert "s3cret" not in json.dumps(client.get(f"{PATH}/calendars").json())

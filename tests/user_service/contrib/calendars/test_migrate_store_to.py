@@ -13,15 +13,15 @@ from tests.support.commands import command
 from tests.support.servers import ROOT, Redis, eventually
 from tests.support.user_data import user_path
 from tests.user_service.operation.test_migrate_store_to import content
-from user_service.store import copying, keys
+from user_service.store import keys, transfer
 
 
 @pytest.mark.long
 def test_large_calendars_take_little_memory(tmp_path: Path, client: APIClient) -> None:
     store = django_redis.get_redis_connection()
     emails = [f"user{number}@example.org" for number in range(3000)]
-    tag = keys.find_tag(emails[0])
-    neighbours = [email for email in emails if keys.find_tag(email) == tag]
+    tag = keys.bucket_tag(emails[0])
+    neighbours = [email for email in emails if keys.bucket_tag(email) == tag]
     file = b"\r\n".join(
         [b"BEGIN:VCALENDAR", *(os.urandom(1 << 10).hex().encode() for _ in range(900)), b"END:VCALENDAR"]
     )
@@ -41,7 +41,7 @@ def test_large_calendars_take_little_memory(tmp_path: Path, client: APIClient) -
                 return process.poll() is not None
 
             eventually(has_ended, "the end")
-        copying.reopen()
+        transfer.reopen()
 
         assert process.returncode == 0
         assert content(target) == content(store)

@@ -14,7 +14,7 @@ from common import concurrency
 from tests.support.commands import call
 from tests.support.problems import assert_problem
 from tests.user_service.weeks.test_query_availability import Add, query
-from user_service.store import group_availability, keys
+from user_service.store import availability, keys
 
 MONDAY = 31_566_240  # 7 January 2030, in minutes since 1970
 
@@ -37,7 +37,7 @@ def test_memory_is_bounded_by_the_window(client: APIClient, tmp_path: Path) -> N
         answer = query(client, *people, start=30_000_000, end=30_000_060)
         _, peak = tracemalloc.get_traced_memory()
         tracemalloc.reset_peak()
-        found, _ = group_availability.fetch_many(people, 30_000_000, 30_050_000)
+        found, _ = availability.get_availabilities(people, 30_000_000, 30_050_000)
         _, peak_of_all = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()
@@ -57,13 +57,13 @@ def test_busy_time_is_read_in_parts_and_refused_above_the_limit(
         add(email)
         assert client.put(f"/users/{email}/calendars/work", pushed, format="json").status_code == 201
     window = {"start": MONDAY, "end": MONDAY + 24 * 60}
-    monkeypatch.setattr(group_availability, "FEW_USERS", 1)
-    monkeypatch.setattr(group_availability, "PART_BYTES", 1000)
-    monkeypatch.setattr(group_availability, "MAX_BUSY_INTERVALS", 12 * len(emails))
+    monkeypatch.setattr(availability, "SMALL_GROUP_SIZE", 1)
+    monkeypatch.setattr(availability, "MAX_CHUNK_BYTES", 1000)
+    monkeypatch.setattr(availability, "MAX_BUSY_INTERVALS", 12 * len(emails))
 
     assert list(query(client, *emails, **window).json()["busy"]) == emails
 
-    monkeypatch.setattr(group_availability, "MAX_BUSY_INTERVALS", 12 * len(emails) - 1)
+    monkeypatch.setattr(availability, "MAX_BUSY_INTERVALS", 12 * len(emails) - 1)
     refused = query(client, *emails, **window)
     assert_problem(refused, 413, "These people have more than", code="too-much-busy-time")
     assert query(client, *emails, **window | {"end": MONDAY + 12 * 60}).status_code == 200
@@ -74,7 +74,7 @@ def test_questions_with_much_busy_time_take_turns(client: APIClient, add: Add, m
     add(email)
     pushed = {"kind": "busy", "intervals": [meeting(hour) for hour in range(0, 24, 2)]}
     assert client.put(f"/users/{email}/calendars/work", pushed, format="json").status_code == 201
-    monkeypatch.setattr(group_availability, "SMALL_BUSY_INTERVALS", 6)
+    monkeypatch.setattr(availability, "HEAVY_BUSY_INTERVALS", 6)
     monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 0)
 
     for _ in range(concurrency.MAX_HEAVY_REQUESTS):

@@ -10,7 +10,7 @@ import pytest
 from common.api.exceptions import ServiceUnavailable
 from tests.support.commands import call
 from user_service.contrib.lib import worker
-from user_service.models.user import User
+from user_service.models import User
 
 
 @pytest.fixture

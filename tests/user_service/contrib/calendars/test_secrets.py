@@ -15,7 +15,7 @@ from tests.support.calendar_reader import USER
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
-from user_service.models.user import User
+from user_service.models import User
 
 SECRET = {"url": "https://calendar.example.org/private-7c1d", "password": "sésame"}
 WORK = Calendar(name="work", kind="feed")

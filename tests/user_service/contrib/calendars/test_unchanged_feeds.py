@@ -182,7 +182,7 @@ def test_feed_that_an_earlier_release_has_read_is_read_as_a_whole(feed: Feed, pa
 
     for before in (stored, {name: value for name, value in stored.items() if name != "digest"}):
         redis.hset(keys.calendars(ann), "work", json.dumps(before))
-        redis.hset(keys.kept(ann), "work", json.dumps({"kept": kept, "progress": ""}))
+        redis.hset(keys.sync_cache(ann), "work", json.dumps({"kept": kept, "progress": ""}))
         count = len(parsed)
         assert feed.read()[0] == feed.read()[0] == interval(0, 1)
         assert len(parsed) == count + 1

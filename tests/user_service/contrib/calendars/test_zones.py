@@ -4,7 +4,7 @@ import pytest
 from icalendar.timezone.windows_to_olson import WINDOWS_TO_OLSON
 
 from common.domain import timezones
-from user_service.weeks.ical.components import Component, find_zone, name_zones, parse, write
+from user_service.ical.components import Component, normalize_timezones, parse, resolve_timezone, serialize
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,7 @@ from user_service.weeks.ical.components import Component, find_zone, name_zones,
     ],
 )
 def test_name_of_another_program_gives_its_iana_zone(name, zone):
-    assert find_zone(name) == zone
+    assert resolve_timezone(name) == zone
 
 
 @pytest.mark.parametrize(
@@ -66,17 +66,17 @@ def test_name_of_another_program_gives_its_iana_zone(name, zone):
 )
 def test_unknown_name_raises_an_error(name):
     with pytest.raises(ValueError, match="is not an IANA time zone"):
-        find_zone(name)
+        resolve_timezone(name)
 
 
 def test_every_windows_name_gives_an_iana_zone():
-    assert {find_zone(name) for name in WINDOWS_TO_OLSON} <= timezones.get_timezone_names()
+    assert {resolve_timezone(name) for name in WINDOWS_TO_OLSON} <= timezones.get_timezone_names()
 
 
 def zones(*lines: str) -> Component:
     """Return a calendar with these lines, after its zones got their IANA names."""
     [calendar] = parse("\n".join(["BEGIN:VCALENDAR", *lines, "END:VCALENDAR"]).encode()).components
-    name_zones(calendar)
+    normalize_timezones(calendar)
     return calendar
 
 
@@ -109,7 +109,7 @@ def event(name: str) -> list[str]:
                 *definition("Mountain Standard Time (Mexico)", *always("-0700")),
                 *event("Mountain Standard Time (Mexico)"),
             ],
-            find_zone("Mountain Standard Time (Mexico)"),
+            resolve_timezone("Mountain Standard Time (Mexico)"),
             False,
         ),
         (event("Romance"), "Europe/Paris", False),
@@ -138,7 +138,7 @@ def test_zones_are_renamed_in_the_calendar_and_in_its_components():
 
     calendar = zones("X-WR-TIMEZONE:Tokyo Standard Time", *part)
 
-    assert write(calendar).decode().splitlines() == [
+    assert serialize(calendar).decode().splitlines() == [
         "BEGIN:VCALENDAR",
         "X-WR-TIMEZONE:Asia/Tokyo",
         "BEGIN:VAVAILABILITY",

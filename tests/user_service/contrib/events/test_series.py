@@ -134,7 +134,7 @@ def test_reader_frees_times_that_an_earlier_release_has_left_behind(choir, call,
     redis = django_redis.get_redis_connection()
     [event] = redis.scan_iter(f"event:*{choir.path.rpartition('/')[2]}")
     redis.delete(event)
-    release_orphaned_reservations(users.fetch_page("", 100))
+    release_orphaned_reservations(users.get_page("", 100))
 
     assert busy_starts(call) == kept
 
@@ -144,7 +144,7 @@ def test_reader_leaves_a_booking_under_way_alone(choir, call):
     seen = []
 
     def agree(lease):
-        release_orphaned_reservations(users.fetch_page("", 100))
+        release_orphaned_reservations(users.get_page("", 100))
         seen.extend(busy_starts(call))
         return events.update(event_id, lambda record: record, lease)
 

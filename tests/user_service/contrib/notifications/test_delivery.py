@@ -60,7 +60,7 @@ def test_slow_server_gets_a_mail_once(book: Any, mail_server: Any, monkeypatch: 
     mail_server.is_responsive.clear()
 
     def find_end() -> float:
-        return float(run(connection.command("HGET", keys.told(event_id), "until")) or 0)
+        return float(run(connection.command("HGET", keys.delivery_log(event_id), "until")) or 0)
 
     with run_in_threads([lambda: tasks.send_due(threading.Event())], threading.Event()):
         eventually(lambda: mail_server.mails, "the mail")

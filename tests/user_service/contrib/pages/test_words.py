@@ -9,15 +9,15 @@ from hypothesis import strategies as st
 from common.api.serializers import validate
 from common.domain.week import QUARTERS_PER_DAY
 from user_service.contrib.events.formatting import format_day_hours
-from user_service.weeks.fields import parse_times
-from user_service.weeks.overrides import NewOverrideSerializer
+from user_service.serializers.overrides import OverrideInputSerializer
+from user_service.timeparse import parse_times
 
 
 @given(st.integers(0, 2**QUARTERS_PER_DAY - 1))
 def test_described_times_can_be_read_again(free: int) -> None:
     intervals = parse_times(format_day_hours(free))
 
-    assert validate(NewOverrideSerializer, {"intervals": intervals})["free"] == free
+    assert validate(OverrideInputSerializer, {"intervals": intervals})["free"] == free
 
 
 @pytest.mark.parametrize("text", ["", " ", ",;\n,", "and"])

@@ -22,9 +22,9 @@ from common.api.serializers import validate
 from common.api.validators import validate_new_timezone
 from user_service.contrib.bulk.readers.vcard import find_email, parse_card, read_cards, tidy
 from user_service.contrib.bulk.services import LineSerializer, MemberSerializer
-from user_service.users import PLAIN_FIELDS
-from user_service.weeks.fields import parse_ranges
-from user_service.weeks.ical.components import find_zone
+from user_service.ical.components import resolve_timezone
+from user_service.serializers.users import PROFILE_FIELDS
+from user_service.timeparse import parse_ranges
 
 MAX_DOCUMENT = 32 * 1024 * 1024  # characters of JSON that is not one object a line
 INTERVALS_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
@@ -44,7 +44,7 @@ _SPELLINGS = f"""
     timezone timezone zeitzone fuseauhoraire zonahoraria
     intervals intervals
 """
-COLUMNS = {name: [name.replace("_", "")] for name in PLAIN_FIELDS} | {
+COLUMNS = {name: [name.replace("_", "")] for name in PROFILE_FIELDS} | {
     column: names for column, *names in map(str.split, _SPELLINGS.strip().splitlines())
 }
 _KNOWN = {spelling for names in COLUMNS.values() for spelling in names}
@@ -347,7 +347,7 @@ def parse_row(table: Table, cells: Sequence[str]) -> dict[str, Any]:
     name = _take_name(values, table.columns)
     if " " in values.get("timezone", ""):  # a name of Windows
         with suppress(ValueError):
-            values["timezone"] = find_zone(values["timezone"])
+            values["timezone"] = resolve_timezone(values["timezone"])
     validate_new_timezone(values)
     intervals = values.pop("intervals", "")
     body: dict[str, Any] = values | ({"email": email} if email else {})

@@ -9,7 +9,7 @@ from itertools import chain
 
 from common.api.emails import INVISIBLE_CHARACTERS
 from common.domain import timezones
-from user_service.weeks.ical.components import unfold
+from user_service.ical.components import unfold
 
 Card = list[tuple[str, str, str]]  # name, parameters and text of the properties that are read
 

@@ -19,8 +19,8 @@ from common.domain import timezones
 from common.domain.intervals import Intervals
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from user_service.contrib.calendars.sandbox.recurrence import TRAVEL, compute_busy_times
-from user_service.weeks.ical import components as ical
-from user_service.weeks.ical.components import CalendarError, Component, Property, build, unfold, write
+from user_service.ical import components as ical
+from user_service.ical.components import CalendarError, Component, Property, build, serialize, unfold
 
 MAX_BYTES = 10 << 20
 MAX_REDUCED_BYTES = 1 << 20
@@ -41,10 +41,13 @@ _RECURRENCE = ("RRULE", "RDATE", "EXDATE", "EXRULE", "RECURRENCE-ID")
 _EVENT = ("DTSTART", "DTEND", "DURATION", *_RECURRENCE, "SEQUENCE", "UID", TRAVEL)
 # The properties that are kept of a component, and the components that are kept inside it.
 _KEPT: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
-    "VCALENDAR": (("PRODID", ical.DISPLAY_ZONE, ical.USED_ZONES), (ical.DEFINITION, "VEVENT", "VFREEBUSY")),
+    "VCALENDAR": (
+        ("PRODID", ical.DEFAULT_TIMEZONE_PROPERTY, ical.USED_TIMEZONES_PROPERTY),
+        (ical.VTIMEZONE, "VEVENT", "VFREEBUSY"),
+    ),
     "VEVENT": ((*_EVENT, "STATUS", "TRANSP"), ()),
     "VFREEBUSY": (("FREEBUSY",), ()),
-    ical.DEFINITION: (("TZID",), ("STANDARD", "DAYLIGHT")),
+    ical.VTIMEZONE: (("TZID",), ("STANDARD", "DAYLIGHT")),
     "STANDARD": (_OBSERVANCE, ()),
     "DAYLIGHT": (_OBSERVANCE, ()),
 }
@@ -109,7 +112,7 @@ def _read_one(
     if faults and len(faults) == len(contents):
         raise faults[0]
     busy, unread = compute_busy_times(calendars, home, start, end, tentative_is_busy=tentative_is_busy)
-    kept = zlib.compress(write(*calendars))
+    kept = zlib.compress(serialize(*calendars))
     if len(kept) > MAX_REDUCED_BYTES:
         raise CalendarError("It has too many times and rules to be stored.")
     return ("", busy, unread, min(find_last_published(calendars, start) or end, end)), kept
@@ -177,7 +180,7 @@ def extract_calendars(content: bytes, addresses: Iterable[str], start: int) -> l
         calendar.components = [
             inner for inner in calendar.components if "TRANSP" not in inner.properties or uids[inner.text("UID")] > 1
         ]
-        ical.name_zones(calendar)
+        ical.normalize_timezones(calendar)
         _reduce(calendar)
     return calendars
 

@@ -15,7 +15,7 @@ from zoneinfo import ZoneInfo
 from common.domain.intervals import Interval, Intervals, clip, merge
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local
 from user_service.contrib.calendars.sandbox.times import LAST_YEAR, Clocks, Moment, Nominal, Rule, read_rule, to_utc
-from user_service.weeks.ical.components import CalendarError, Component, Property, read_duration
+from user_service.ical.components import CalendarError, Component, Property, parse_duration
 
 MAX_BUSY_TIMES = 20_000
 _MERGED_AT_ONCE = 50_000
@@ -112,7 +112,7 @@ def read_event(event: Component, clocks: Clocks, *, tentative_is_busy: bool) -> 
     travel = timedelta()
     for found in properties.get(TRAVEL, [])[:1]:
         try:
-            travel = max(read_duration(found.value), travel)
+            travel = max(parse_duration(found.value), travel)
         except UNREADABLE:
             clocks.faults += 1
     return Event(
@@ -197,7 +197,7 @@ def _read_end(clocks: Clocks, start: Moment, end: Property) -> timedelta:
 
 
 def _read_duration(start: Moment, text: str) -> timedelta:
-    length = read_duration(text)
+    length = parse_duration(text)
     # P1D is a day of the calendar, PT24H is not (RFC 5545, section 3.3.6).
     is_nominal = isinstance(start, datetime) and length.days > 0 and not re.search(r"PT\d+[HMS]", text.upper())
     return Nominal(length.days, length.seconds) if is_nominal else length

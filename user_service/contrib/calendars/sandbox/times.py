@@ -15,7 +15,14 @@ from icalendar import Timezone
 
 from common.domain import timezones
 from common.domain.timezones import DAY
-from user_service.weeks.ical.components import DEFINITION, DISPLAY_ZONE, USED_ZONES, Component, find_zone, write
+from user_service.ical.components import (
+    DEFAULT_TIMEZONE_PROPERTY,
+    USED_TIMEZONES_PROPERTY,
+    VTIMEZONE,
+    Component,
+    resolve_timezone,
+    serialize,
+)
 
 # A day of the user's, or a time with its zone.
 Moment = date | datetime
@@ -88,10 +95,10 @@ class Clocks:
     def __init__(self, calendar: Component, home: ZoneInfo) -> None:
         self.home = home
         self.faults = 0
-        defined = [each for each in calendar.components if each.name == DEFINITION and "TZID" in each.properties]
+        defined = [each for each in calendar.components if each.name == VTIMEZONE and "TZID" in each.properties]
         self._definitions = {each.text("TZID"): each for each in defined}
-        self._display = calendar.text(DISPLAY_ZONE)
-        self._used = calendar.text(USED_ZONES).split(",")
+        self._display = calendar.text(DEFAULT_TIMEZONE_PROPERTY)
+        self._used = calendar.text(USED_TIMEZONES_PROPERTY).split(",")
         self._zones: dict[str, tuple[tzinfo, bool]] = {"": (home, True)}
 
     def read(self, text: str, tzid: str | None, floating: tzinfo | None = None) -> Moment:
@@ -143,10 +150,10 @@ class Clocks:
     def _define(self, name: str) -> tuple[tzinfo, bool] | None:
         if defined := self._definitions.get(name):
             try:
-                return _read_definition(write(defined)), True
+                return _read_definition(serialize(defined)), True
             except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
                 with suppress(ValueError):  # icalendar raises any of these. The name still says something
-                    name = find_zone(name)
+                    name = resolve_timezone(name)
         if name in timezones.get_timezone_names() - timezones.FIXED_OFFSET_NAMES.keys():
             return timezones.get_timezone(name), True
         try:

@@ -27,7 +27,7 @@ from common.domain.timezones import EPOCH, MINUTE
 from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import Event, hours_to_intervals
 from user_service.contrib.events.store import MAX_PARTICIPANTS
-from user_service.weeks.fields import DateField, EndField, StartField
+from user_service.fields import DateField, EndTimeField, StartTimeField
 
 TITLE_MAX_LENGTH = 200
 NAME_MAX_LENGTH = 100
@@ -69,7 +69,7 @@ class NewNameField(NameField):
         return name
 
 
-class FirstTimeField(StartField):
+class FirstTimeField(StartTimeField):
     """The first time of a day."""
 
     default_error_messages = {"midnight": gettext_lazy("Write 00:00 and the next day: 24:00 can only be an end.")}
@@ -88,7 +88,7 @@ class DayHoursSerializer(StrictSerializer):
     date = DateField(required=False)
     day = ChoiceField(choices=week.DAYS, required=False)
     start = FirstTimeField()
-    end = EndField(help_text="If it is not later than `start`, it is on the next day.")
+    end = EndTimeField(help_text="If it is not later than `start`, it is on the next day.")
 
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
         if len({"date", "day"} & (values.keys() | errors.keys())) != 1:
@@ -148,7 +148,7 @@ class EventFieldsSerializer(StrictSerializer, PlainFieldsSerializer):
         help_text="Instead of dates: on which days of any week.",
     )
     start = FirstTimeField(help_text="The first time of each day, in quarters of an hour.")
-    end = EndField(help_text="The end of each day. If it is not later than `start`, it is on the next day.")
+    end = EndTimeField(help_text="The end of each day. If it is not later than `start`, it is on the next day.")
     other_hours = ListField(
         child=DayHoursSerializer(),
         default=list,

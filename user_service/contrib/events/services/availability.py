@@ -42,9 +42,9 @@ from user_service.contrib.events import store as events
 from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot, hours_to_intervals
 from user_service.contrib.events.permissions import EventBaseView
 from user_service.contrib.events.services.reservations import get_other_busy_intervals
-from user_service.store import group_availability
-from user_service.store.group_availability import Availability
-from user_service.weeks.views import AvailabilityBatchSerializer
+from user_service.models import Availability
+from user_service.serializers.availability import AvailabilityBatchSerializer
+from user_service.store import availability
 
 _ALWAYS = week.to_hex((1 << week.QUARTERS_PER_WEEK) - 1)
 # Reports an incomplete calendar without naming its owner, in the same fields as represent_batch.
@@ -97,7 +97,7 @@ def get_unavailable_intervals(
 
 def get_user_availability(event: Event, emails: Sequence[str], start: int, end: int) -> list[Availability]:
     """Return the users with their availability between two minutes. Omit unknown emails."""
-    return group_availability.fetch_many(emails, *_reach(event, start, end))[0]
+    return availability.get_availabilities(emails, *_reach(event, start, end))[0]
 
 
 def _reach(event: Event, start: int, end: int) -> tuple[int, int]:

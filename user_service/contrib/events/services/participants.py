@@ -12,7 +12,7 @@ from rest_framework.exceptions import ErrorDetail, PermissionDenied, ValidationE
 from common.api import authentication
 from common.api.exceptions import APIProblem, Conflict
 from common.domain import week
-from user_service.access.callers import WRITE_USERS, sharing_rule
+from user_service.access.models import WRITE_USERS
 from user_service.contrib.events import store as events
 from user_service.contrib.events.ical import represent_slot
 from user_service.contrib.events.identifiers import derive_key, generate_key, hash_key
@@ -21,7 +21,8 @@ from user_service.contrib.events.permissions import Credentials, KeyRequired
 from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.contrib.events.services.schedule import update_if_free
 from user_service.contrib.events.store import MAX_PARTICIPANTS, TooManyParticipants
-from user_service.models.user import NOBODY, User
+from user_service.models import NOBODY, User
+from user_service.services.sharing import get_effective_sharing
 from user_service.store import users
 
 
@@ -259,13 +260,13 @@ def _find(record: EventAggregate, name: str, credentials: Credentials) -> Partic
 def get_responding_user(email: str, credentials: Credentials) -> User:
     """Return the user who answers with the stored week. Raise UnknownUser, or PermissionDenied for another one."""
     caller = credentials.caller
-    if caller is None or not (caller.may(WRITE_USERS) or caller.is_self(email)):  # an event key does not allow it
+    if caller is None or not (caller.has_scope(WRITE_USERS) or caller.is_self(email)):  # an event key does not allow it
         raise PermissionDenied(
             gettext("Log in as %(email)s to answer with that week, or send intervals.") % {"email": email}
         )
     user = users.get_with_id(email)
     if not (caller.sees_all or caller.is_self(email)):
-        if sharing_rule(user).rule == NOBODY:  # everyone with the link would see when they are free
+        if get_effective_sharing(user).rule == NOBODY:  # everyone with the link would see when they are free
             raise PermissionDenied(
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )

@@ -31,7 +31,7 @@ from user_service.contrib.events import store as events
 from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.events.models import RETENTION, EventAggregate, Slot
 from user_service.contrib.events.store import Lease, LeaseLost
-from user_service.models.user import User
+from user_service.models import User
 
 _LOOKS, _PAUSE_SECONDS = 40, 0.05  # until others have given way
 # After the id of an event: an hour that is held until the event has it, and one in which the user was busy before.

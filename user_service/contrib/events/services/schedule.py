@@ -25,7 +25,8 @@ from common.domain import timezones, week
 from common.domain.recurrence import FREQUENCIES, MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
 from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.domain.window import MAX_SERIES_DAYS
-from user_service.access.callers import FREEBUSY, SELF, WRITE_USERS, Caller, HiddenUsers, check_scopes, fetch_shared
+from user_service.access.models import FREEBUSY, SELF, WRITE_USERS, Caller
+from user_service.access.services import require_any_scope
 from user_service.contrib.events import store as events
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.ical import EVENT, SLOT, EventSerializer, respond
@@ -41,8 +42,10 @@ from user_service.contrib.events.serializers.events import NameField, SlotSerial
 from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.services.reservations import ReservationConflict, hold_reservations, sync_reservations
 from user_service.contrib.events.store import MAX_PARTICIPANTS, LeaseLost, TooManyEventChanges
-from user_service.store.group_availability import Availability
-from user_service.weeks.fields import DateField
+from user_service.exceptions import HiddenUsers
+from user_service.fields import DateField
+from user_service.models import Availability
+from user_service.services.availability import get_visible_availability
 
 _MAY_MISS_DATES = "Leave this out: people may miss dates of a series."
 ATTEMPTS = 20
@@ -229,9 +232,9 @@ def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[
     if caller is None:
         raise KeyRequired("Log in to book people.")
     for scope in (SELF, FREEBUSY):
-        check_scopes(caller, (scope, WRITE_USERS))
+        require_any_scope(caller, (scope, WRITE_USERS))
     authentication.acts_on_other_user.set(True)  # for the audit log
-    return fetch_shared(caller, sorted(emails))
+    return get_visible_availability(caller, sorted(emails))
 
 
 def validate_series(event: Event) -> None:

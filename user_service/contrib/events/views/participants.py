@@ -20,7 +20,8 @@ from user_service.contrib.events.models import Event, Participant, format_utc
 from user_service.contrib.events.permissions import EVENT_ID_PARAMETER, EventBaseView, get_credentials, owns_email
 from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, NameField, NewNameField
 from user_service.contrib.events.services import participants
-from user_service.weeks.fields import FOR_A_NIGHT, MIDNIGHT, DateField, EndField, StartField
+from user_service.fields import OVERNIGHT_HINT, DateField, EndTimeField, StartTimeField
+from user_service.timeparse import MIDNIGHT
 
 _NAME = path_parameter("name", "[^/]+", "Of the person, in any case.", maxLength=NAME_MAX_LENGTH)
 MAX_ANSWER_INTERVALS = 1000  # of an answer
@@ -33,14 +34,14 @@ class AnswerIntervalSerializer(StrictSerializer):
 
     date = DateField(required=False, help_text="For an event with dates.")
     day = ChoiceField(choices=week.DAYS, required=False, help_text="For an event on weekdays.")
-    start = StartField(help_text="In quarters of an hour, by the clock of `timezone`.")
-    end = EndField(help_text=f"Later than `start`. {MIDNIGHT} ends a day.")
+    start = StartTimeField(help_text="In quarters of an hour, by the clock of `timezone`.")
+    end = EndTimeField(help_text=f"Later than `start`. {MIDNIGHT} ends a day.")
     if_needed = BooleanField(default=False, help_text="True for times that are possible but not good.")
 
     def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
         if len({"date", "day"} & (values.keys() | errors.keys())) != 1:
             return {"date": [ErrorDetail("Give either a date or a day.", code="one_of")]}
-        return get_order_errors(values, hint=FOR_A_NIGHT)
+        return get_order_errors(values, hint=OVERNIGHT_HINT)
 
 
 @with_examples({"After noon": {"intervals": INTERVALS}, "A user's week": {"email": "ben@example.org"}})

@@ -35,7 +35,7 @@ from user_service.contrib.events.ical import build_event_url, find_notice, write
 from user_service.contrib.events.models import OPEN, EventAggregate, compute_expiry, move_slot
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.services.availability import get_conflicts, get_unconfirmed_names
-from user_service.models.user import decode
+from user_service.models import decode_user
 from user_service.store import users
 
 MOST_REFUSALS = 55  # the last attempt is after four days (RFC 5321, section 4.5.4.1)
@@ -76,8 +76,8 @@ def _find_invitations(told: Mapping[str, Notice], record: EventAggregate) -> Ite
     coming = [meeting for meeting in event.meetings if EPOCH + meeting[1] * MINUTE > timezone.now()]
     find_absent = cache(partial(get_conflicts, record, record.answers, coming))
     emails = [*record.invited, *(each.email for each in record.answers.values() if each.email)]
-    found = zip(emails, users.fetch_records(emails), strict=True)
-    zones = {email: decode(email, stored).timezone for email, stored in found if stored}
+    found = zip(emails, users.get_records(emails), strict=True)
+    zones = {email: decode_user(email, stored).timezone for email, stored in found if stored}
     # A booking may have no time zone: then it is that of the first user with one.
     usual = [event.timezone, *(zones.values() if event.uid else ())]
     default = next((zone for zone in usual if zone != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)

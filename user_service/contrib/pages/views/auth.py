@@ -19,8 +19,11 @@ from common.contrib.people.views import render_cross_service_form
 from common.web.links import LOGIN_PATH, START_PATH, get_next_url
 from common.web.views import PageView, format_exception
 from user_service.access import authentication
-from user_service.access.callers import DEFAULT_SCOPES, SCOPES, SELF, Caller, caller_of, check_grant, check_scopes
-from user_service.access.views import DEFAULT_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, NewTokenSerializer
+from user_service.access import services as access_services
+from user_service.access.models import DEFAULT_SCOPES, SELF, Caller
+from user_service.access.permissions import get_caller
+from user_service.access.serializers import DEFAULT_TOKEN_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, TokenCreateSerializer
+from user_service.access.services import SCOPE_DESCRIPTIONS, require_any_scope, validate_grant
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import make_caller
 from user_service.contrib.pages.cookies import forget_events
@@ -48,7 +51,7 @@ class TokenForm(SerializerForm):
         """Check that the token belongs to a person. Raise Throttled and Unavailable: then the token may be fine."""
         token: str = self.cleaned_data["token"]
         try:
-            self.caller = authentication.identify(token)
+            self.caller = authentication.authenticate_token(token)
         except AuthenticationFailed as fault:
             raise ValidationError(str(fault.detail)) from None
         if self.caller.email is None:
@@ -68,15 +71,15 @@ class LoginView(PageView):
         form = TokenForm(request.POST)
         if not form.is_valid():
             return show_login(request, form, status=HTTPStatus.UNAUTHORIZED)
-        session = authentication.begin_session(form.caller, form.cleaned_data["token"])
+        session = access_services.start_session(form.caller, form.cleaned_data["token"])
         response = HttpResponseRedirect(get_next_url(request) or START_PATH)
-        authentication.keep_session(request, response, session)
+        authentication.set_session_cookie(request, response, session)
         return response
 
 
 def show_login(request: HttpRequest, form: TokenForm, *, fault: str = "", status: int = HTTPStatus.OK) -> HttpResponse:
     """Return the login page, with an error of the form or of the provider."""
-    caller = authentication.find_caller(request)
+    caller = authentication.get_optional_caller(request)
     has_left = services.ASKS in request.COOKIES and not (caller or fault or form.is_bound)
     context = {
         "form": form,
@@ -125,11 +128,11 @@ class CallbackView(PageView):
             claims, wanted = services.complete(request)
             if claims.email is None:
                 raise PermissionDenied(UNVERIFIED)
-            session = authentication.begin_session(make_caller(claims))
+            session = access_services.start_session(make_caller(claims))
         except APIException as fault:
             return show_fault(request, fault)
         response = HttpResponseRedirect(wanted)
-        authentication.keep_session(request, response, session)
+        authentication.set_session_cookie(request, response, session)
         response.delete_cookie(services.ASKS, path=LOGIN_PATH)
         return response
 
@@ -147,10 +150,10 @@ class LogoutView(PageView):
 
     def post(self, request: HttpRequest) -> HttpResponse:
         response = HttpResponseRedirect(LOGIN_PATH)
-        caller = authentication.find_caller(request)
+        caller = authentication.get_optional_caller(request)
         if caller is not None:
             authentication.end_session(caller, response)
-            if caller.is_vouched_for:
+            if caller.is_provider_verified:
                 services.ask_next_time(request, response)
         if "forget" in request.POST:
             forget_events(request, response)
@@ -160,25 +163,27 @@ class LogoutView(PageView):
 class NewTokenForm(SerializerForm):
     """A new token, with scopes that the caller has."""
 
-    serializer = NewTokenSerializer
+    serializer = TokenCreateSerializer
     name = forms.CharField(
         label=gettext_lazy("What is it for?"),
         max_length=NAME_MAX_LENGTH,
         widget=forms.TextInput({"autocomplete": "off"}),
     )
     days = forms.IntegerField(
-        label=gettext_lazy("For how many days?"), min_value=1, max_value=MAX_TOKEN_DAYS, initial=DEFAULT_DAYS
+        label=gettext_lazy("For how many days?"), min_value=1, max_value=MAX_TOKEN_DAYS, initial=DEFAULT_TOKEN_DAYS
     )
     scopes = forms.MultipleChoiceField(
         label=gettext_lazy("What may it see and change?"),
-        choices=list(SCOPES.items()),
+        choices=list(SCOPE_DESCRIPTIONS.items()),
         initial=DEFAULT_SCOPES,
         widget=forms.CheckboxSelectMultiple,
     )
 
     def __init__(self, caller: Caller, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["scopes"].widget.choices = [(scope, gettext(SCOPES[scope])) for scope in filter(caller.may, SCOPES)]
+        self.fields["scopes"].widget.choices = [
+            (scope, gettext(SCOPE_DESCRIPTIONS[scope])) for scope in filter(caller.has_scope, SCOPE_DESCRIPTIONS)
+        ]
 
 
 class TokensPageView(PageView):
@@ -187,10 +192,10 @@ class TokensPageView(PageView):
     template_name = "user_service/tokens.html"
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        return self._show(NewTokenForm(caller_of(request)))
+        return self._show(NewTokenForm(get_caller(request)))
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        caller = caller_of(request)
+        caller = get_caller(request)
         email = _find_email(caller)
         if revoked := request.POST.get("revoke"):
             if revoked != caller.token_id:
@@ -201,13 +206,13 @@ class TokensPageView(PageView):
             return response
         form = NewTokenForm(caller, request.POST)
         if form.is_valid():
-            check_grant(caller, form.cleaned_data["scopes"])
-        issued = form.save(lambda: authentication.issue_token(email, **form.cleaned_data))
+            validate_grant(caller, form.cleaned_data["scopes"])
+        issued = form.save(lambda: access_services.issue_token(email, **form.cleaned_data))
         return self._show(NewTokenForm(caller), issued.secret) if issued else self._show(form)
 
     def _show(self, form: NewTokenForm, secret: str = "") -> HttpResponse:
-        caller = caller_of(self.request)
-        found = sorted(tokens.fetch_all(_find_email(caller)), key=lambda token: token.id != caller.token_id)
+        caller = get_caller(self.request)
+        found = sorted(tokens.get_all(_find_email(caller)), key=lambda token: token.id != caller.token_id)
         context = {
             "form": form,
             "secret": secret,
@@ -222,5 +227,5 @@ def _find_email(caller: Caller) -> str:
     """Return the email of the caller. Raise PermissionDenied if they cannot have tokens."""
     if caller.email is None:
         raise PermissionDenied(gettext("You don’t need tokens here."))
-    check_scopes(caller, (SELF,), caller.email)
+    require_any_scope(caller, (SELF,), caller.email)
     return caller.email

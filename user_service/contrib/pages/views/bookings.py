@@ -26,7 +26,9 @@ from common.web.formatting import join_words
 from common.web.i18n import get_page_language
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView
-from user_service.access.callers import Caller, caller_of
+from user_service import exceptions
+from user_service.access.models import Caller
+from user_service.access.permissions import get_caller
 from user_service.contrib.bookings.views import BookingInputSerializer
 from user_service.contrib.events import store as events
 from user_service.contrib.events.formatting import format_schedule, format_truncated_list
@@ -70,7 +72,7 @@ class BookView(PageView):
         if not is_key(key):
             raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
         planned = plan(request, key)
-        Credentials(address=caller_of(request).email or get_client_address(request)).limit(
+        Credentials(address=get_caller(request).email or get_client_address(request)).limit(
             "mail"
         )  # a company has one address
         try:
@@ -128,7 +130,7 @@ def plan(request: HttpRequest, key: str) -> EventAggregate:
 
     Raise ValidationError, PermissionDenied, and what `find_people` raises.
     """
-    caller, sent, language, now = caller_of(request), request.GET.copy(), get_page_language(request), timezone.now()
+    caller, sent, language, now = get_caller(request), request.GET.copy(), get_page_language(request), timezone.now()
     check_can_create(caller)
     form = request.POST or request.GET  # a link may fill it in
     typed = form.get("title", "").strip()
@@ -169,7 +171,7 @@ def find_people(
     """
     found, unknown = slots.get_bookable_users(caller, emails)
     if unknown:
-        raise users.UnknownUser(", ".join(unknown))
+        raise exceptions.UnknownUser(", ".join(unknown))
     people: dict[str, Participant] = {}
     for user in found:
         user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without one

@@ -17,7 +17,7 @@ from common.domain import timezones
 from common.domain.timezones import to_local
 from common.middleware import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
-from user_service.access.callers import is_owner
+from user_service.access.permissions import is_owner
 from user_service.contrib.bookings.lists import build_feed_url, renew_feed_secret
 from user_service.contrib.calendars import exceptions, models, services
 from user_service.contrib.calendars import store as calendars

@@ -41,7 +41,7 @@ from user_service.contrib.events.serializers.events import (
 from user_service.contrib.events.views.events import create_event, delete_event, update_event
 from user_service.contrib.pages.cookies import keep_key, list_opened, read_caller
 from user_service.contrib.pages.views.schedule import AskingView
-from user_service.weeks.fields import MIDNIGHT
+from user_service.timeparse import MIDNIGHT
 
 DEFAULT_TITLE = gettext_lazy("Meeting")
 DURATIONS = (15, 30, 45, 60, 90, 120, 180, 240, 360, 480, 1440)

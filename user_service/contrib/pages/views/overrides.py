@@ -20,18 +20,12 @@ from common.web.i18n import get_page_language
 from common.web.views import PageView
 from user_service.contrib.events.formatting import format_day_hours
 from user_service.contrib.pages.views.week import find_owner, link_week, week_path
-from user_service.models.user import User, overrides_version
+from user_service.etags import overrides_etag
+from user_service.models import Overrides, User, group_consecutive_dates
+from user_service.serializers.overrides import DateRangeSerializer, OverrideRangeInputSerializer
+from user_service.services.overrides import remove_dates, replace_dates, update_overrides
 from user_service.store import users
-from user_service.weeks.fields import parse_times
-from user_service.weeks.overrides import (
-    NewOverridesSerializer,
-    Overrides,
-    RangeSerializer,
-    edit_overrides,
-    group_dates,
-    remove_dates,
-    replace_dates,
-)
+from user_service.timeparse import parse_times
 
 AWAY, TIMES, WEEK = "away", "times", "week"
 CHOICES = {
@@ -50,7 +44,7 @@ class DateForm(SerializerForm):
 
     def check_version(self, stored: User) -> None:
         """Raise PreconditionFailed if the overrides have changed since, unless to the same dates."""
-        is_current = self.cleaned_data["version"] == overrides_version(stored)
+        is_current = self.cleaned_data["version"] == overrides_etag(stored)
         if not is_current and self.edit(stored.overrides) != stored.overrides:
             text = gettext(
                 "Your exceptions were changed after you opened this page. Check the list below, then send your change "
@@ -66,7 +60,7 @@ class RemovalForm(DateForm):
 
     def clean(self) -> None:
         first, _, last = self.cleaned_data.get("remove", "").partition("/")
-        if dates := self.validate_with(RangeSerializer, {"from": first, "to": last}):
+        if dates := self.validate_with(DateRangeSerializer, {"from": first, "to": last}):
             self.edit = remove_dates(dates["from"], dates["to"])
 
 
@@ -103,7 +97,7 @@ class NewDatesForm(DateForm):
         if choice == TIMES and not intervals:
             self.add_error("times", gettext("Enter when you’re free, such as 09:00 to 12:00."))
         dates = {"from": sent["first"], "to": sent["last"] or sent["first"], "intervals": intervals}
-        if values := self.validate_with(NewOverridesSerializer, dates):
+        if values := self.validate_with(OverrideRangeInputSerializer, dates):
             first, last = values["from"], values["to"]
             self.edit = remove_dates(first, last) if choice == WEEK else replace_dates(first, last, values["free"])
 
@@ -118,7 +112,7 @@ class OverridesPageView(PageView):
         """Change overrides, unless they have changed since the page was shown."""
         email = find_owner(request, email)
         form: DateForm = (RemovalForm if "remove" in request.POST else NewDatesForm)(request.POST)
-        if form.save(lambda: edit_overrides(email, form.edit, form.check_version)):
+        if form.save(lambda: update_overrides(email, form.edit, form.check_version)):
             return HttpResponseRedirect(f"{week_path(email)}/dates#saved")
         return show_overrides(request, email, form)
 
@@ -134,7 +128,7 @@ def show_overrides(request: HttpRequest, email: str, sent: DateForm) -> HttpResp
         runs = list(find_runs(user.overrides, get_page_language(request)))
         context |= {
             "timezone": user.timezone,
-            "version": overrides_version(user),
+            "version": overrides_etag(user),
             "runs": [run for run in runs if run["last"] >= today],
             "past": [run for run in runs if run["last"] < today],
         }
@@ -143,7 +137,7 @@ def show_overrides(request: HttpRequest, email: str, sent: DateForm) -> HttpResp
 
 def find_runs(overrides: Overrides, language: str) -> Iterator[dict[str, Any]]:
     """Yield the overrides in order, as the fewest runs: consecutive dates with the same free time."""
-    for dates in group_dates(overrides):
+    for dates in group_consecutive_dates(overrides):
         for free, group in itertools.groupby(dates, overrides.__getitem__):
             days = list(group)
             words = [f"{format_day(day, language)} {day.year}" for day in sorted({days[0], days[-1]})]

@@ -24,19 +24,18 @@ from common.contrib.people.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.web import links, views
 from common.web.formatting import format_weekday
-from user_service.access.callers import SELF, WRITE_USERS, caller_of, check_scopes, create_user
+from user_service import exceptions
+from user_service.access.models import SELF, WRITE_USERS
+from user_service.access.permissions import get_caller
+from user_service.access.services import require_any_scope
 from user_service.contrib.events.formatting import format_day_hours
-from user_service.models.user import EVERYONE, LIST, NOBODY, Sharing, User, change, user_version
+from user_service.etags import user_etag
+from user_service.exceptions import EmailTaken
+from user_service.models import EVERYONE, LIST, NOBODY, Sharing, User, apply_changes
+from user_service.serializers.users import PROFILE_FIELDS, SharingSerializer, UserCreateSerializer, UserUpdateSerializer
+from user_service.services.sharing import get_current_sharing, sharing_of
+from user_service.services.users import create_user
 from user_service.store import users
-from user_service.store.users import EmailTaken
-from user_service.users import (
-    PLAIN_FIELDS,
-    NewUserSerializer,
-    SharingSerializer,
-    UserChangesSerializer,
-    find_sharing,
-    sharing_of,
-)
 
 # The browser's own email field refuses some valid addresses and rewrites others.
 _EMAIL = forms.TextInput(
@@ -46,9 +45,9 @@ _EMAIL = forms.TextInput(
 
 def find_owner(request: HttpRequest, email: str) -> str:
     """Return the normal spelling of a path's email. Raise PermissionDenied if the caller may not change the week."""
-    owner, caller = normalize_email(email), caller_of(request)
+    owner, caller = normalize_email(email), get_caller(request)
     try:
-        check_scopes(caller, (SELF, WRITE_USERS), owner)
+        require_any_scope(caller, (SELF, WRITE_USERS), owner)
     except PermissionDenied:
         if caller.email == owner:
             raise
@@ -89,7 +88,7 @@ class EmailForm(SerializerForm):
 class NewUserForm(SerializerForm):
     """A new user, without a week."""
 
-    serializer = NewUserSerializer
+    serializer = UserCreateSerializer
     taken = {EmailTaken: "email"}
 
     email = forms.CharField(label=gettext_lazy("Email"), widget=_EMAIL)
@@ -115,12 +114,12 @@ class JoinView(views.PageView):
     """
 
     def get(self, request: HttpRequest) -> HttpResponse:
-        own = caller_of(request).email or get_visitor_email(request)
+        own = get_caller(request).email or get_visitor_email(request)
         if "switch" in request.GET:
             response = show_join(request, NewUserForm(), EmailForm())
             delete_visitor_email(response)
             return response
-        if "email" not in request.GET or (own and not caller_of(request).may(WRITE_USERS)):
+        if "email" not in request.GET or (own and not get_caller(request).has_scope(WRITE_USERS)):
             return lead_to_week(request, own) if own else show_join(request, NewUserForm(), EmailForm())
         form = EmailForm(request.GET)
         if form.is_valid():
@@ -129,7 +128,7 @@ class JoinView(views.PageView):
 
     def post(self, request: HttpRequest) -> HttpResponse:
         form = NewUserForm(request.POST)
-        if user := form.save(lambda: create_user(caller_of(request), **form.cleaned_data)):
+        if user := form.save(lambda: create_user(get_caller(request), **form.cleaned_data)):
             return lead_to_week(request, user.email)
         return show_join(request, form, EmailForm(initial={"email": form["email"].value()}))
 
@@ -143,7 +142,7 @@ def lead_to_week(request: HttpRequest, email: str) -> HttpResponse:
 
 def show_join(request: HttpRequest, new: NewUserForm, known: EmailForm, notice: str = "") -> HttpResponse:
     """Return the page. Only administrators can choose a week. Without a login, all visitors are administrators."""
-    chooses = caller_of(request).may(WRITE_USERS)
+    chooses = get_caller(request).has_scope(WRITE_USERS)
     context = {"new": new, "known": known if chooses else None, "notice": notice, "next": links.get_next_url(request)}
     return render(request, "user_service/join.html", context, status=max(new.status, known.status))
 
@@ -211,7 +210,7 @@ class WeekForm(SerializerForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        for name, field in PLAIN_FIELDS.items():
+        for name, field in PROFILE_FIELDS.items():
             self.fields.setdefault(name, forms.CharField(help_text=field.help_text or "", required=False))
         if settings.IS_OPEN:
             for name in ("rule", "people", "is_default"):
@@ -224,12 +223,12 @@ class WeekForm(SerializerForm):
             for day in range(7)
             for hour in range(week.HOURS_PER_DAY)
         }
-        rule, people, _ = find_sharing(user)
+        rule, people, _ = get_current_sharing(user)
         form = cls(
             initial={
-                **{name: getattr(user, name) for name in PLAIN_FIELDS},
+                **{name: getattr(user, name) for name in PROFILE_FIELDS},
                 "hours": [format_cell(f"{day}.{hour}", free) for (day, hour), free in cells.items() if free],
-                "version": user_version(user),
+                "version": user_etag(user),
                 "rule": rule,
                 "people": "\n".join(people),
                 "is_default": user.sharing is None,
@@ -242,14 +241,14 @@ class WeekForm(SerializerForm):
 
     def clean(self) -> None:
         sent = self.cleaned_data
-        self.cleaned_data |= self.validate_with(UserChangesSerializer, {k: sent[k] for k in PLAIN_FIELDS if k in sent})
+        self.cleaned_data |= self.validate_with(UserUpdateSerializer, {k: sent[k] for k in PROFILE_FIELDS if k in sent})
         if sent.get("rule") and "people" in sent:
             sharing = self.validate_with(SharingSerializer, {"rule": sent["rule"], "people": sent["people"]})
             self.cleaned_data["sharing"] = sharing_of(sharing) if sharing else None
 
     @property
     def plain(self) -> list[forms.BoundField]:
-        return [self[name] for name in PLAIN_FIELDS if name in self.fields]
+        return [self[name] for name in PROFILE_FIELDS if name in self.fields]
 
     def find_changes(self, stored: User) -> dict[str, Any]:
         """Return the changes. Raise PreconditionFailed for a `stale` form, unless it says the same.
@@ -262,14 +261,14 @@ class WeekForm(SerializerForm):
             hours.append((int(day), int(hour), free))
         sharing = self.cleaned_data.get("sharing")
         is_untouched = self.cleaned_data.get("is_default") and sharing == Sharing(settings.SHARING, ())
-        changes = {name: value for name, value in self.cleaned_data.items() if name in PLAIN_FIELDS}
+        changes = {name: value for name, value in self.cleaned_data.items() if name in PROFILE_FIELDS}
         if sharing is not None and not is_untouched:
             changes["sharing"] = sharing
         painted = week.from_hours(hours)
         if stored.has_week or painted:  # a new name alone does not mean "never free"
             changes["week"] = painted
-        sent = change(stored, stored.updated_at, **changes)
-        if self.cleaned_data["version"] != user_version(stored) and sent != stored:
+        sent = apply_changes(stored, stored.updated_at, **changes)
+        if self.cleaned_data["version"] != user_etag(stored) and sent != stored:
             self.stale = stored, sent
             raise PreconditionFailed
         names = {"before": stored.name, "name": sent.name}
@@ -285,7 +284,7 @@ class WeekView(views.PageView):
         email = find_owner(request, email)
         try:
             form = WeekForm.of(users.get(email))
-        except users.UnknownUser as fault:
+        except exceptions.UnknownUser as fault:
             notice = gettext("There is no week for %(email)s yet. Create it here.") % {"email": email}
             new = NewUserForm(initial={"email": email})
             new.status = fault.status_code
@@ -296,11 +295,11 @@ class WeekView(views.PageView):
         """Save the week, unless it has changed since the form was shown."""
         email = find_owner(request, email)
         form = WeekForm(request.POST)
-        saved = form.save(lambda: users.edit(email, form.find_changes))
+        saved = form.save(lambda: users.update(email, form.find_changes))
         if saved is None:
             return show_both(request, *form.stale) if form.stale else show_week(request, email, form)
         response = HttpResponseRedirect(links.get_next_url(request) or f"{week_path(email)}#saved")
-        response.headers["ETag"] = user_version(saved)  # for a page that stays open
+        response.headers["ETag"] = user_etag(saved)  # for a page that stays open
         set_visitor_email(request, response, email)
         return response
 
@@ -315,7 +314,7 @@ def show_week(request: HttpRequest, email: str, form: WeekForm) -> HttpResponse:
         "next": links.get_next_url(request),
         **link_week(email),
     }
-    context |= {"title": gettext("My week"), "viewer": caller_of(request).email}
+    context |= {"title": gettext("My week"), "viewer": get_caller(request).email}
     return render_cross_service_form(request, "user_service/week.html", context, form.status)
 
 
@@ -325,7 +324,7 @@ def show_both(request: HttpRequest, stored: User, sent: User) -> HttpResponse:
         [format_day_hours(free) or gettext("not free") for free in week.to_days(user.week)] for user in (stored, sent)
     )
     mine = request.POST.copy()
-    mine["version"] = user_version(stored)
+    mine["version"] = user_etag(stored)
     form = WeekForm(mine)
     rows = [
         *((str(each.label), getattr(stored, each.name), getattr(sent, each.name)) for each in form.plain),
@@ -340,5 +339,5 @@ def show_both(request: HttpRequest, stored: User, sent: User) -> HttpResponse:
 
 
 def _describe_sharing(user: User) -> str:
-    rule, people, _ = find_sharing(user)
+    rule, people, _ = get_current_sharing(user)
     return f"{RULES[rule]}: {', '.join(people)}" if people else str(RULES[rule])

@@ -5,8 +5,8 @@ from typing import Any
 
 from common.management.base import ServiceCommand
 from user_service.contrib.bulk.services import represent_lines
+from user_service.pagination import MAX_PAGE_SIZE
 from user_service.store import users
-from user_service.users import MAX_PAGE
 
 
 class Command(ServiceCommand):
@@ -23,7 +23,7 @@ class Command(ServiceCommand):
     def work(self, options: dict[str, Any]) -> None:
         with self.progress() as progress:
             task = progress.add_task("Users", total=users.count())
-            for page in users.fetch_pages(MAX_PAGE):
+            for page in users.iter_pages(MAX_PAGE_SIZE):
                 for line in represent_lines(page):
                     # Without blanks, the longest possible line is within the limit of import_users.
                     self.stdout.write(json.dumps(line, separators=(",", ":")))

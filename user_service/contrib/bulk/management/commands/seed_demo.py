@@ -10,9 +10,9 @@ from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.week import day_to_hex
 from common.management.base import ServiceCommand
 from user_service.contrib.bulk.services import Line, LineSerializer, edit, upsert_lines
-from user_service.models.user import decode
+from user_service.models import decode_user
 from user_service.store import users
-from user_service.weeks.fields import parse_ranges
+from user_service.timeparse import parse_ranges
 
 BUSY_DAYS = 21
 _AWAY = day_to_hex(0)
@@ -60,8 +60,8 @@ class Command(ServiceCommand):
         now = timezone.now()
         people = [validate(LineSerializer, person) for person in list_people(now.date())]
         outcomes: dict[str, str] = {person["email"]: "kept" for person in people}
-        records = zip(outcomes, users.fetch_records(list(outcomes)), strict=True)
-        names = {email: decode(email, record).name for email, record in records if record}
+        records = zip(outcomes, users.get_records(list(outcomes)), strict=True)
+        names = {email: decode_user(email, record).name for email, record in records if record}
         lines = {
             person["email"]: Line(number, edit(person, now), person.get("calendars", {}))
             for number, person in enumerate(people, 1)

@@ -29,7 +29,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     parse_retry_after,
 )
 from user_service.contrib.lib.http import limit_session
-from user_service.weeks.ical.components import find_zone
+from user_service.ical.components import resolve_timezone
 
 PROVIDER_NAMES = {GOOGLE: "Google Calendar", MICROSOFT: "Microsoft 365"}
 PRIMARY_CALENDAR = "primary"  # the id of the main calendar
@@ -328,7 +328,7 @@ def _weigh(event: dict[str, Any], window: SyncWindow) -> list[tuple[int, int]]:
         zone = ZoneInfo(window.timezone)
         return [(from_local(first, zone), from_local(last, zone))]
     # Microsoft may answer in another zone than the one that was asked for.
-    zones = [ZoneInfo(find_zone(event[name].get("timeZone") or "UTC")) for name in ("start", "end")]
+    zones = [ZoneInfo(resolve_timezone(event[name].get("timeZone") or "UTC")) for name in ("start", "end")]
     return [_to_interval(first.replace(tzinfo=zones[0]), last.replace(tzinfo=zones[1]))]
 
 

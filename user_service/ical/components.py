@@ -42,9 +42,9 @@ _ENCODINGS: dict[str, bytes | tuple[bytes, ...]] = {
     "utf-16-be": b"\0B\0E",
 }
 
-DISPLAY_ZONE = "X-WR-TIMEZONE"  # the zone of times without one, as Apple and Google write it
-USED_ZONES = "X-W2MEET-ZONES"  # the IANA names of the definitions that name_zones removes
-DEFINITION = "VTIMEZONE"
+DEFAULT_TIMEZONE_PROPERTY = "X-WR-TIMEZONE"  # the zone of times without one, as Apple and Google write it
+USED_TIMEZONES_PROPERTY = "X-W2MEET-ZONES"  # the IANA names of the definitions that name_zones removes
+VTIMEZONE = "VTIMEZONE"
 # The IANA name of a definition, as libical writes it.
 _LOCATION = "X-LIC-LOCATION"
 _OFFSET = re.compile(r"(?:UTC|GMT)([+-])(\d\d?)(?::?00)?", re.ASCII)
@@ -82,7 +82,7 @@ class Component:
         return found[0].value if found else ""
 
 
-def read_duration(text: str) -> timedelta:
+def parse_duration(text: str) -> timedelta:
     """Return the length of a duration such as PT1H30M. Raise ValueError or OverflowError."""
     # Some programs write a week as PT1W.
     return _read_duration(re.sub(r"PT(?=\d+[WD])", "P", text.upper()))
@@ -138,7 +138,7 @@ def build(lines: Iterable[str], is_wanted: Callable[[Component], bool] = lambda 
     return path[0]
 
 
-def write(*components: Component) -> bytes:
+def serialize(*components: Component) -> bytes:
     """Return the components as a file. A property with a fault is written so that it has one again."""
     return "\n".join(line for component in components for line in _write_lines(component)).encode()
 
@@ -170,13 +170,13 @@ def _read_line(line: str) -> tuple[str, Property]:
     return name, Property(params, value, "" if len(params) == len(pairs) else "A parameter is named twice.")
 
 
-def name_zones(calendar: Component) -> None:
+def normalize_timezones(calendar: Component) -> None:
     """Replace the names of time zones in a VCALENDAR by IANA names.
 
     A definition (VTIMEZONE) is removed if its name, or its X-LIC-LOCATION, says which place it is for. If that could
     only be guessed, or if the name is an abbreviation, the definition and its name stay. Unknown names stay, too.
     """
-    definitions = {_text(inner, "TZID"): inner for inner in calendar.components if inner.name == DEFINITION}
+    definitions = {_text(inner, "TZID"): inner for inner in calendar.components if inner.name == VTIMEZONE}
     located = {tzid: _recognize(_text(definition, _LOCATION)) for tzid, definition in definitions.items()}
     steady = {tzid for tzid, definition in definitions.items() if _has_lost_summer_time(tzid, definition)}
 
@@ -188,9 +188,9 @@ def name_zones(calendar: Component) -> None:
         guess = None if text in definitions else _guess(text)
         return _recognize(text) or located.get(text) or guess or text
 
-    if displays := calendar.properties.get(DISPLAY_ZONE):
-        calendar.properties[DISPLAY_ZONE] = [each._replace(value=rename(each.value)) for each in displays]
-    others = [inner for inner in calendar.components if inner.name != DEFINITION]
+    if displays := calendar.properties.get(DEFAULT_TIMEZONE_PROPERTY):
+        calendar.properties[DEFAULT_TIMEZONE_PROPERTY] = [each._replace(value=rename(each.value)) for each in displays]
+    others = [inner for inner in calendar.components if inner.name != VTIMEZONE]
     for inner in others:
         _rename_within(inner, rename)
     for tzid, inner in definitions.items():
@@ -201,7 +201,7 @@ def name_zones(calendar: Component) -> None:
         if rename(tzid) not in timezones.get_timezone_names() or (_NO_PLACE.fullmatch(tzid) and not located[tzid])
     ]
     if used := {rename(tzid) for tzid in definitions} & timezones.get_timezone_names():
-        calendar.properties[USED_ZONES] = [Property({}, ",".join(sorted(used)))]
+        calendar.properties[USED_TIMEZONES_PROPERTY] = [Property({}, ",".join(sorted(used)))]
     calendar.components = kept + others
 
 
@@ -215,7 +215,7 @@ def _has_lost_summer_time(tzid: str, definition: Component) -> bool:
     return usual is not None and len(offsets) == 1 and len({*_list_offsets(usual)}) > 1
 
 
-def find_zone(text: str) -> str:
+def resolve_timezone(text: str) -> str:
     """Return the IANA name of a time zone. Raise ValueError.
 
     Understands the names of Windows, and names with a prefix, such as /freeassociation.sourceforge.net/Europe/Berlin

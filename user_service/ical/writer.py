@@ -16,27 +16,26 @@ from common.api.exceptions import Conflict
 from common.domain import timezones, week
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.window import LAST_YEAR
-from user_service.models.user import User
-from user_service.weeks.ical.components import DISPLAY_ZONE
-from user_service.weeks.overrides import group_dates
+from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY
+from user_service.models import User, group_consecutive_dates
 
 # The start of a week without a clock change anywhere. A test asks the time zone database.
 FIRST_MONDAY = datetime(2024, 1, 1)  # noqa: DTZ001
 _LAST_MINUTE = (datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
 _QUARTER = timedelta(minutes=week.QUARTER_MINUTES)
 # In all overrides together. Writing more would make other requests wait.
-MAX_DATE_INTERVALS = 1500
+MAX_OVERRIDE_INTERVALS = 1500
 
 
-def check_length(overrides: Mapping[date, int]) -> None:
-    if sum(len(week.to_runs(free)) for free in overrides.values()) > MAX_DATE_INTERVALS:
-        detail = f"The overrides have more than {MAX_DATE_INTERVALS} intervals, too many for a calendar file. "
+def validate_size(overrides: Mapping[date, int]) -> None:
+    if sum(len(week.to_runs(free)) for free in overrides.values()) > MAX_OVERRIDE_INTERVALS:
+        detail = f"The overrides have more than {MAX_OVERRIDE_INTERVALS} intervals, too many for a calendar file. "
         raise Conflict(f"{detail}Get them as JSON, from .../overrides.", "too-many-intervals")
 
 
-def availability(user: User) -> Calendar:
-    """Return the week and the overrides of a user, with their time zone. Raise what `check_length` raises."""
-    check_length(user.overrides)
+def build_calendar(user: User) -> Calendar:
+    """Return the week and the overrides of a user, with their time zone. Raise what `validate_size` raises."""
+    validate_size(user.overrides)
     zone = timezones.get_timezone(user.timezone)
     component = _availability(user, zone, FIRST_MONDAY)
     component.add("ORGANIZER", vCalAddress(ical.mailto(user.email)), parameters={"CN": user.name})
@@ -47,12 +46,12 @@ def availability(user: User) -> Calendar:
         available = _available(user, zone, FIRST_MONDAY.date() + days[0] * DAY, start, end)
         available.add("RRULE", vRecur(FREQ="WEEKLY", BYDAY=[ical.WEEKDAYS[day] for day in days]))
         component.add_component(available)
-    runs = [_exception(user, zone, dates) for dates in group_dates(user.overrides)]
+    runs = [_exception(user, zone, dates) for dates in group_consecutive_dates(user.overrides)]
     is_past = any(day < FIRST_MONDAY.date() for day in user.overrides)
     first = 0 if is_past else (FIRST_MONDAY.replace(tzinfo=UTC) - DAY - EPOCH) // MINUTE
     calendar = ical.build_calendar(*ical.build_vtimezones(zone, first, _LAST_MINUTE), component, *runs)
     # Times in UTC do not say that the user's time zone is UTC.
-    calendar.add(DISPLAY_ZONE, zone.key)
+    calendar.add(DEFAULT_TIMEZONE_PROPERTY, zone.key)
     return calendar
 
 

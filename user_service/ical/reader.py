@@ -7,30 +7,24 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime, time, timedelta
 from functools import reduce
 from types import MappingProxyType
-from typing import IO, Any, NamedTuple, TypeVar
+from typing import NamedTuple, TypeVar
 
 from rest_framework.exceptions import ErrorDetail, ParseError, ValidationError
-from rest_framework.parsers import BaseParser
 
-from common import ical
-from common.api.parsers import read_limited
 from common.api.serializers import Errors
 from common.domain import timezones, week
 from common.domain.timezones import DAY
 from common.domain.window import FIRST_YEAR, LAST_YEAR
 from common.ical import WEEKDAYS
-from user_service.weeks.fields import MAX_WEEK_INTERVALS
-from user_service.weeks.ical import components
-from user_service.weeks.ical.components import Component, Property
-from user_service.weeks.ical.writer import MAX_DATE_INTERVALS
-from user_service.weeks.overrides import MAX_OVERRIDES
+from user_service.ical import components
+from user_service.ical.components import Component, Property
+from user_service.ical.writer import MAX_OVERRIDE_INTERVALS
+from user_service.models import MAX_OVERRIDES, MAX_WEEK_INTERVALS
 
-# As long as the longest calendar that W2Meet writes. Reading more would make other requests wait.
-MAX_BYTES = 768 * 1024
 CODE = "invalid_calendar"
 _TIMES_IN_UTC = (
     "Times that end with Z are in UTC. Write local times with their zone, such as TZID=Europe/Berlin. "
-    f"If the user's time zone is UTC, add {components.DISPLAY_ZONE}:UTC to the VCALENDAR."
+    f"If the user's time zone is UTC, add {components.DEFAULT_TIMEZONE_PROPERTY}:UTC to the VCALENDAR."
 )
 UTC_TIME = "Z"
 _TIME = re.compile(r"(\d{8})(?:T(\d{6}))?(Z?)", re.ASCII)
@@ -42,7 +36,7 @@ _YEARS = f"Dates must lie between the years {FIRST_YEAR} and {LAST_YEAR}."
 T = TypeVar("T")
 
 
-class CalendarWeek(NamedTuple):
+class ParsedAvailability(NamedTuple):
     """A week and its time zone, if the calendar names one. `overrides` has the available quarters by date."""
 
     week: int
@@ -50,16 +44,7 @@ class CalendarWeek(NamedTuple):
     overrides: Mapping[date, int] = MappingProxyType({})
 
 
-class CalendarParser(BaseParser):
-    """Parses a calendar file with a week."""
-
-    media_type = ical.MEDIA_TYPE
-
-    def parse(self, stream: IO[Any], *args: Any, **kwargs: Any) -> Any:
-        return read(read_limited(stream, "calendar", MAX_BYTES))
-
-
-def read(body: bytes) -> CalendarWeek:
+def parse_availability(body: bytes) -> ParsedAvailability:
     """Return the week of a calendar. Raise ParseError, or ValidationError with an error for each bad component."""
     try:
         root = components.parse(body)
@@ -67,7 +52,7 @@ def read(body: bytes) -> CalendarWeek:
         raise ParseError(f"This is not a calendar: {bad}") from None
     faults: Errors = {}
     for calendar in root.components:
-        components.name_zones(calendar)
+        components.normalize_timezones(calendar)
     availabilities = _find_availabilities(root)
     weeks, exceptions = _rank(availabilities, faults)
     times = [each for availability in availabilities for each in availability.components]
@@ -79,7 +64,7 @@ def read(body: bytes) -> CalendarWeek:
     overrides = _read_overrides(exceptions, places, zones, faults)
     if faults:
         raise ValidationError(faults)
-    return CalendarWeek(free, _find_zone(zones, root.components[0], weeks), overrides)
+    return ParsedAvailability(free, _find_zone(zones, root.components[0], weeks), overrides)
 
 
 def _read(read: Callable[..., T], component: Component, place: str, faults: Errors, *names: str) -> T | None:
@@ -99,7 +84,7 @@ def _find_availabilities(root: Component) -> list[Component]:
         raise _invalid("VCALENDAR", "Send one VCALENDAR that contains only VAVAILABILITY components.")
     if {component.name for availability in inside for component in availability.components} - {"AVAILABLE"}:
         raise _invalid("VAVAILABILITY", "A VAVAILABILITY can contain only AVAILABLE components.")
-    limits = (MAX_WEEK_INTERVALS, "A week can", False), (MAX_DATE_INTERVALS, "Overrides can", True)
+    limits = (MAX_WEEK_INTERVALS, "A week can", False), (MAX_OVERRIDE_INTERVALS, "Overrides can", True)
     for limit, what, are_dates in limits:
         if sum(len(each.components) for each in inside if has_end(each) is are_dates) > limit:
             raise _invalid("VAVAILABILITY", f"{what} have at most {limit} AVAILABLE components.")
@@ -150,7 +135,7 @@ def _read_overrides(
     ranks: dict[date, int] = {}
     for priority, period, free_times in periods:
         zones |= {zone for zone in (period.zone, *(each.zone for each in free_times)) if zone}
-        for day, free in lay_out(period, free_times).items():
+        for day, free in expand_free_times(period, free_times).items():
             if ranks.setdefault(day, priority) == priority:
                 overrides[day] = overrides.get(day, 0) | free
     return overrides
@@ -167,7 +152,7 @@ def _find_zone(zones: set[str], calendar: Component, availabilities: list[Compon
     faults: Errors = {}
     around = [_read(read_zone, each, "VAVAILABILITY", faults, "DTSTART") for each in availabilities]
     zone = next(filter(None, around), None)
-    zone = zone or _read(read_zone, calendar, "VCALENDAR", faults, components.DISPLAY_ZONE)
+    zone = zone or _read(read_zone, calendar, "VCALENDAR", faults, components.DEFAULT_TIMEZONE_PROPERTY)
     if faults:
         raise ValidationError(faults)
     if zones and zone != timezones.DEFAULT_TIMEZONE:
@@ -259,9 +244,9 @@ def read_zone(component: Component, name: str) -> str | None:
     if name not in component.properties:
         return None
     params, value, _ = read_one(component, name)
-    text = value if name == components.DISPLAY_ZONE else params.get("TZID") or None
+    text = value if name == components.DEFAULT_TIMEZONE_PROPERTY else params.get("TZID") or None
     try:
-        return None if text is None else components.find_zone(text)
+        return None if text is None else components.resolve_timezone(text)
     except ValueError as unknown:
         raise PropertyError(name, str(unknown)) from None
 
@@ -272,7 +257,7 @@ def read_length(component: Component, start: LocalTime) -> tuple[str, timedelta]
         if "DTEND" in component.properties:
             raise PropertyError("DTEND", "Give a DTEND or a DURATION, not both.")
         try:
-            return "DURATION", components.read_duration(read_one(component, "DURATION").value)
+            return "DURATION", components.parse_duration(read_one(component, "DURATION").value)
         except (ValueError, OverflowError):
             raise PropertyError("DURATION", "Give a DTEND, or a DURATION such as PT3H.") from None
     if start.is_day and "DTEND" not in component.properties:
@@ -355,7 +340,7 @@ def read_free_time(available: Component) -> FreeTime:
     return FreeTime(start.shown.date(), frozenset(days), rows, start.zone)
 
 
-def lay_out(period: Period, free_times: Iterable[FreeTime]) -> dict[date, int]:
+def expand_free_times(period: Period, free_times: Iterable[FreeTime]) -> dict[date, int]:
     """Return the available quarters of each date of the period: these times, cut to its dates."""
     free = {period.first + number * DAY: 0 for number in range(period.days)}
 

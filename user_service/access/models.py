@@ -1,0 +1,90 @@
+"""Callers and their scopes."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import ClassVar, NamedTuple
+
+from user_service.models import Token
+
+
+class Scope(StrEnum):
+    """A permission that a token grants. `services.SCOPE_DESCRIPTIONS` explains each of them."""
+
+    SELF = "self"
+    FREEBUSY = "freebusy:read"
+    FREEBUSY_ALL = "freebusy:read:all"
+    READ_USERS = "users:read"
+    WRITE_USERS = "users:write"
+
+
+SELF = Scope.SELF.value  # BRIDGE: Scope.SELF
+FREEBUSY = Scope.FREEBUSY.value  # BRIDGE: Scope.FREEBUSY
+FREEBUSY_ALL = Scope.FREEBUSY_ALL.value  # BRIDGE: Scope.FREEBUSY_ALL
+READ_USERS = Scope.READ_USERS.value  # BRIDGE: Scope.READ_USERS
+WRITE_USERS = Scope.WRITE_USERS.value  # BRIDGE: Scope.WRITE_USERS
+
+ALL_SCOPES = tuple(scope.value for scope in Scope)
+DEFAULT_SCOPES = (Scope.SELF.value, Scope.FREEBUSY.value)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Caller:
+    """The authenticated sender of a request, which is `request.user`.
+
+    Attributes:
+        email: None for a program, which has no user of its own.
+        token_id: Identifies the credentials in the audit log.
+        token: The W2Meet token or session. None for an access token of an OpenID provider.
+        is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
+        sees_all: Whether the caller bypasses all sharing settings.
+        user_id: Empty if no user has this email.
+
+    """
+
+    is_authenticated: ClassVar[bool] = True
+
+    email: str | None
+    scopes: frozenset[str]
+    token_id: str
+    token: Token | None = None
+    is_provider_verified: bool = False
+    sees_all: bool = False
+    user_id: str = ""
+    account: str = ""
+
+    @property
+    def known_scopes(self) -> tuple[str, ...]:
+        """The caller's scopes in their standard order, without those that only a later release knows."""
+        return tuple(scope for scope in ALL_SCOPES if scope in self.scopes)
+
+    def has_scope(self, scope: str) -> bool:
+        return scope in self.scopes
+
+    def is_self(self, email: str) -> bool:
+        """Return whether the caller may act as the user with this normalized email."""
+        return self.email == email and Scope.SELF in self.scopes
+
+
+# With ACCESS=open, this is the caller of every request.
+ADMINISTRATOR = Caller(email=None, scopes=frozenset(ALL_SCOPES), token_id="-", sees_all=True)  # noqa: S106
+
+
+def get_administrator() -> Caller:
+    """REST framework's UNAUTHENTICATED_USER with ACCESS=open. That setting needs a callable."""
+    return ADMINISTRATOR
+
+
+class IssuedToken(NamedTuple):
+    """A new token and its secret, which can be shown only once."""
+
+    secret: str
+    token: Token
+
+
+class CallerProfile(NamedTuple):
+    """A caller and their name. `is_stored` is whether a user with their email exists."""
+
+    email: str | None
+    name: str | None
+    is_stored: bool
+    scopes: tuple[str, ...]

@@ -1,0 +1,159 @@
+"""Check scopes, and issue and verify tokens. A browser session is a token in a cookie."""
+
+import secrets
+from collections.abc import Collection
+from contextlib import suppress
+from datetime import datetime, timedelta
+from typing import Any
+
+from django.conf import settings
+from django.utils import timezone
+from django.utils.translation import gettext_lazy, gettext_noop
+from rest_framework.exceptions import AuthenticationFailed, PermissionDenied, Throttled
+
+from common.api import authentication
+from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
+from user_service.access.models import Caller, CallerProfile, IssuedToken, Scope
+from user_service.exceptions import UnknownUser
+from user_service.models import Token, User
+from user_service.store import tokens, users
+
+SESSION_DAYS = 7
+SCOPE_DESCRIPTIONS: dict[str, str] = {
+    Scope.SELF.value: gettext_noop("Your own record, week, overrides, calendars, sharing and tokens."),
+    Scope.FREEBUSY.value: gettext_noop("The names and the availability of people who share with you."),
+    Scope.FREEBUSY_ALL.value: gettext_noop("The same for programs: all users except those who share with `nobody`."),
+    Scope.READ_USERS.value: gettext_noop("The list of all users."),
+    Scope.WRITE_USERS.value: gettext_noop("The records of all users."),
+}
+
+# Using one of these on another user is recorded in the audit log.
+_ADMIN_SCOPES = (Scope.READ_USERS, Scope.WRITE_USERS)
+_HINT_LENGTH = 4
+_TIMESTAMP_PRECISION = timedelta(seconds=1)  # of stored tokens
+_INVALID_TOKEN = gettext_lazy("This token is not valid. It may be misspelled, expired or revoked.")
+
+
+def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None = None) -> None:
+    """Raise PermissionDenied unless the caller has one of `scopes`. An empty collection admits every caller.
+
+    `owner` is the email of the user that the request is about. The scope `self` counts only if that is the caller, or
+    if there is no owner.
+    """
+    if not scopes:
+        return
+    if Scope.SELF in scopes and caller.is_self((caller.email or "") if owner is None else owner):
+        return
+
+    granted = [scope for scope in scopes if scope != Scope.SELF and caller.has_scope(scope)]
+    if not granted:
+        names = [f"{scope} (for your own record)" if scope == Scope.SELF else scope for scope in scopes]
+        raise PermissionDenied(f"This needs a token with the scope {' or '.join(names)}.")
+
+    is_about_others = Scope.SELF not in scopes if owner is None else owner != caller.email
+    if is_about_others and any(scope in _ADMIN_SCOPES for scope in granted):
+        authentication.acts_on_other_user.set(True)
+
+
+def validate_grant(caller: Caller, scopes: Collection[str]) -> None:
+    """Raise PermissionDenied unless the caller has all the scopes that they want to give a new token."""
+    missing = [scope for scope in scopes if not caller.has_scope(scope)]
+    if missing:
+        raise PermissionDenied(f"You cannot grant scopes you do not have: {', '.join(missing)}.")
+
+
+def get_caller_profile(caller: Caller) -> CallerProfile:
+    name = None
+    if caller.email:
+        with suppress(UnknownUser):
+            name = users.get(caller.email).name
+    return CallerProfile(email=caller.email, name=name, is_stored=name is not None, scopes=caller.known_scopes)
+
+
+def issue_token(email: str, *, name: str, scopes: Collection[str], days: int) -> IssuedToken:
+    """Create a token for a user.
+
+    Raises:
+        UnknownUser: There is no user with this email.
+        TooManyTokens: The user already has the maximum number of tokens and sessions.
+
+    """
+    user = users.get_with_id(email)
+    return _create_token(days=days, email=email, user_id=user.id, name=name, scopes=tuple(scopes))
+
+
+def start_session(caller: Caller, secret: str = "") -> IssuedToken:
+    """Create a session with the email and the scopes of a caller, or raise TooManyTokens.
+
+    If the caller logged in with a W2Meet token, pass its secret. The session then ends with that token at the latest.
+    """
+    assert caller.email is not None, "a program cannot log in"
+    parent = caller.token
+    return _create_token(
+        days=SESSION_DAYS,
+        max_expiry=parent.expires_at if parent else None,
+        email=caller.email,
+        user_id=parent.user_id if parent else "",
+        scopes=caller.known_scopes,
+        name="A browser",
+        parent=hash_secret(secret) if parent else "",
+        is_session=True,
+        is_provider_verified=caller.is_provider_verified,
+        account=caller.account,
+    )
+
+
+def _create_token(*, days: int, max_expiry: datetime | None = None, **fields: Any) -> IssuedToken:
+    now = timezone.now().replace(microsecond=0)
+    expires_at = now + timedelta(days=days)
+    if max_expiry:
+        expires_at = min(expires_at, max_expiry)
+    secret = generate_secret()
+    token = Token(id=secrets.token_hex(8), hint=secret[-_HINT_LENGTH:], created_at=now, expires_at=expires_at, **fields)
+    tokens.create(token, hash_secret(secret))
+    return IssuedToken(secret, token)
+
+
+def verify_token(secret: str) -> Caller:
+    """Return the caller with this W2Meet token or session, and count the request towards their rate limit.
+
+    Raises:
+        AuthenticationFailed: The token is malformed, unknown, expired or revoked.
+        Throttled: The caller has exceeded the rate limit.
+
+    """
+    lookup = tokens.look_up(hash_secret(secret), settings.RATE_PER_MINUTE) if is_well_formed(secret) else None
+    if lookup is None:
+        raise AuthenticationFailed(_INVALID_TOKEN)
+    token, user, wait_milliseconds = lookup
+    authentication.audit_token_id.set(token.id)
+    if not _is_valid_for(token, user):
+        raise AuthenticationFailed(_INVALID_TOKEN)
+    enforce_rate_limit(wait_milliseconds)
+    return Caller(
+        email=token.email,
+        scopes=frozenset(token.scopes),
+        token_id=token.id,
+        token=token,
+        is_provider_verified=token.is_provider_verified,
+        user_id=user.id if user else "",
+        account=token.account,
+    )
+
+
+def _is_valid_for(token: Token, user: User | None) -> bool:
+    """Return whether a token may act as the user who has its email now. None means that there is no such user."""
+    if not token.is_provider_verified:
+        return user is not None and user.id == token.user_id
+    if user is None:
+        return True  # the caller has yet to sign up
+    if user.accounts and not token.account:
+        return False  # the session is from release 1.4 or earlier, which admitted any account with this email
+    # The provider verified the email when the session started. A user who was created later may be another person.
+    return user.id == token.user_id or user.created_at < token.created_at + _TIMESTAMP_PRECISION
+
+
+def enforce_rate_limit(wait_milliseconds: int) -> None:
+    """Raise Throttled if the store has reported that the caller must wait."""
+    if wait_milliseconds:
+        raise Throttled(wait_milliseconds / 1000)

@@ -1,0 +1,36 @@
+"""The ETags of the resources that belong to a user. Clients keep them, so the hashed bytes must not change."""
+
+import hashlib
+from dataclasses import replace
+
+from common.domain import week
+from user_service.models import User
+
+
+def user_etag(user: User) -> str:
+    """Return the ETag of a user. Syncing their calendars and logging in do not change it."""
+    return _hash(replace(user, busy="", calendars={}, accounts=(), feed="", unknown_fields={}).encode())
+
+
+def availability_etag(user: User) -> str:
+    return _hash(f"{week.to_hex(user.week)}{user.timezone}".encode())
+
+
+def ical_etag(user: User) -> str:
+    """Return the ETag of the availability as an iCalendar file, which also contains the name and `updated_at`."""
+    return _hash(b"ics" + user_etag(replace(user, sharing=None)).encode())
+
+
+def sharing_etag(user: User) -> str:
+    if user.sharing is None:
+        return _hash(b"None")
+    rule, emails, user_ids = user.sharing
+    return _hash(f"Sharing(rule={str(rule)!r}, people={emails!r}, ids={user_ids!r})".encode())
+
+
+def overrides_etag(user: User) -> str:
+    return _hash(repr((sorted(user.overrides.items()), user.timezone)).encode())
+
+
+def _hash(content: bytes) -> str:
+    return f'"{hashlib.blake2b(content, digest_size=8).hexdigest()}"'

@@ -1,0 +1,118 @@
+"""The expected errors of user-service. Each is rendered as a problem document."""
+
+from http import HTTPStatus
+
+from django.utils.translation import gettext
+
+from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
+from user_service.models import MAX_OVERRIDES
+
+
+class UnknownUser(APIProblem):
+    """No user has this email."""
+
+    status_code = HTTPStatus.NOT_FOUND
+    default_code = "unknown-user"
+
+    def __init__(self, email: str) -> None:
+        super().__init__(gettext("There is no user with the email %(email)s.") % {"email": email})
+
+
+class EmailTaken(Conflict):
+    """Another user has this email."""
+
+    default_code = "email-taken"
+
+    def __init__(self, email: str) -> None:
+        super().__init__(f"There is already a user with the email {email}.")
+
+
+class HiddenUsers(APIProblem):
+    """Some users do not share their availability with the caller. `hidden_attendees` lists them."""
+
+    status_code = HTTPStatus.FORBIDDEN
+    default_code = "hidden-attendees"
+
+    def __init__(self, emails: list[str]) -> None:
+        message = f"These people do not share their availability with you: {format_names(emails)}."
+        super().__init__(message, hidden_attendees=emails)
+
+
+class TooManyChanges(ServiceUnavailable):
+    """Concurrent requests changed the same user during every attempt to save it."""
+
+    default_detail = "Too many changes of this user at once."
+
+
+class TooManyOverrides(Conflict):
+    """The change would leave the user with more than MAX_OVERRIDES."""
+
+    default_code = "too-many-overrides"
+    default_detail = f"A user can have at most {MAX_OVERRIDES} overrides. Delete some first."
+
+
+class TooManyIntervals(Conflict):
+    """A user's overrides are too detailed to be exported as an iCalendar file."""
+
+    default_code = "too-many-intervals"
+
+    def __init__(self, limit: int) -> None:
+        super().__init__(
+            f"The overrides have more than {limit} intervals, too many for a calendar file. "
+            "Get them as JSON, from .../overrides."
+        )
+
+
+class TooMuchBusyTime(APIProblem):
+    """The busy times that a query covers would not fit into memory."""
+
+    status_code = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
+    default_code = "too-much-busy-time"
+
+    def __init__(self, limit: int) -> None:
+        super().__init__(
+            f"These attendees have more than {limit:,} busy intervals in this window. Query a shorter window, or "
+            "fewer attendees at a time."
+        )
+
+
+class UnknownToken(APIProblem):
+    """The user has no token with this id."""
+
+    status_code = HTTPStatus.NOT_FOUND
+    default_code = "unknown-token"
+
+    def __init__(self, email: str, token_id: str) -> None:
+        super().__init__(f"There is no token {token_id} of {email}.")
+
+
+class TooManyTokens(Conflict):
+    """The user has reached the maximum number of tokens and sessions."""
+
+    default_code = "too-many-tokens"
+
+    def __init__(self) -> None:
+        super().__init__(gettext("You have too many tokens and sessions. Revoke one that is not needed."))
+
+
+class RedisRejected(ServiceUnavailable):
+    """Redis is reachable, but rejects a command. `reason` is the code of a warning in /health."""
+
+    is_outage = False
+
+    def __init__(self, reason: str, detail: str, advice: str) -> None:
+        super().__init__(detail)
+        self.reason = reason
+        self.advice = advice
+
+
+class LegacyServiceRunning(ServiceUnavailable):
+    """A user-service of the first release is still connected to this Redis."""
+
+    default_code = "old-service-running"
+
+
+class InvalidTransferTarget(Conflict):
+    """The data cannot be transferred to this Redis."""
+
+    default_code = "bad-target"

@@ -1,0 +1,114 @@
+"""The status of Redis, for /health, the metrics, and the log at startup."""
+
+import logging
+import sys
+from math import inf
+from typing import Any, NamedTuple
+
+from django.conf import settings
+
+from common.api.exceptions import ServiceUnavailable
+from common.redis_url import CLUSTER
+from user_service.exceptions import RedisRejected
+from user_service.store import keys, legacy
+from user_service.store.connection import (
+    DOWNSTREAM_NAME,
+    HEALTH_ALIAS,
+    LegacyUpgrade,
+    command,
+    compare_and_set,
+    run_on_primaries,
+    scan,
+    write_all,
+)
+from user_service.store.errors import RedisWarning
+
+logger = logging.getLogger(__name__)
+
+_NO_EVICTION = "noeviction"
+
+
+class RedisStatus(NamedTuple):
+    """The status of Redis. In a cluster, the memory figures are those of the fullest node.
+
+    Attributes:
+        used_memory: In bytes, or None if Redis does not report it.
+        max_memory: Likewise. 0 means that there is no limit.
+        warnings: Messages by the value of their `RedisWarning`.
+
+    """
+
+    used_memory: int | None
+    max_memory: int | None
+    warnings: dict[str, str]
+
+
+def get_redis_status() -> RedisStatus:
+    """Inspect Redis and try a write. Raise ServiceUnavailable if it does not respond."""
+    warnings = {}
+    # Managed services omit some fields of INFO, or forbid the command.
+    try:
+        nodes = run_on_primaries("INFO", "memory")
+    except RedisRejected as exc:
+        nodes = []
+        warnings[exc.reason] = str(exc.detail)
+    for node in nodes:
+        policy = node.get("maxmemory_policy", _NO_EVICTION)
+        if policy != _NO_EVICTION:
+            warnings[RedisWarning.EVICTS.value] = (
+                f"Redis may delete data to make room: its maxmemory-policy is {policy}. Set it to {_NO_EVICTION}."
+            )
+
+    try:
+        _probe_writes()
+    except RedisRejected as exc:
+        warnings[exc.reason] = str(exc.detail)
+
+    fullest: dict[str, Any] = max(nodes, key=_memory_utilization, default={})
+    return RedisStatus(fullest.get("used_memory"), fullest.get("maxmemory"), warnings)
+
+
+def _memory_utilization(info: dict[str, Any]) -> float:
+    return float(info.get("used_memory", 0) / (info.get("maxmemory") or inf))
+
+
+def _probe_writes() -> None:
+    """Send each node a write that can fail like any other, but changes nothing: `SET XX` of a missing key."""
+    tags = keys.TAGS if settings.REDIS.kind == CLUSTER else keys.TAGS[:1]
+    write_all([compare_and_set({}, [command("SET", keys.closed(tag), 1, "XX")]) for tag in tags], HEALTH_ALIAS)
+
+
+class RedisCheck:
+    """Reports Redis in /health. The other services have the client of their downstream service in this role."""
+
+    name = DOWNSTREAM_NAME
+
+    def check_health(self) -> dict[str, Any]:
+        """Return the storage layout and any warnings. Raise ServiceUnavailable if Redis does not respond."""
+        details: dict[str, Any] = {}
+        if warnings := get_redis_status().warnings:
+            details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]
+        if legacy.count_legacy_users(HEALTH_ALIAS):
+            LegacyUpgrade.due_at = 0.0  # an old backup was restored
+            details["layout"] = "old, to be moved by migrate_store"
+        else:
+            details["layout"] = "buckets"
+        return details
+
+
+redis_check = RedisCheck()
+
+
+def check_redis_at_startup() -> None:
+    """Log the warnings about Redis.
+
+    In production, exit if Redis may evict data and is still empty. Once it has data, exiting would cause an outage.
+    """
+    try:
+        warnings = get_redis_status().warnings
+        if settings.PRODUCTION and RedisWarning.EVICTS in warnings and not any(scan("*")):
+            sys.exit(f"This service does not start: {warnings[RedisWarning.EVICTS]}")
+    except ServiceUnavailable:
+        return  # the service starts without Redis
+    for message in warnings.values():
+        logger.error("%s", message)

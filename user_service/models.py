@@ -1,0 +1,343 @@
+"""Users, their tokens and their availability, and the form in which Redis stores them.
+
+The stored names are spelled out in the `encode` methods and the decoding functions. Other releases read the same
+records, so these names must not change when an attribute is renamed.
+"""
+
+import secrets
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, date, datetime, timedelta
+from enum import StrEnum
+from typing import Any, NamedTuple, Self
+
+import orjson
+
+from common.domain import timezones, week
+from common.domain.intervals import CompactIntervals, Intervals
+from common.domain.sync_status import CalendarSyncStatus
+from common.domain.timezones import DAY, EPOCH
+from common.domain.week import NEVER
+
+MAX_WEEK_INTERVALS = 1000  # in one request
+MAX_OVERRIDES = 1000  # per user
+
+# For each date, a bitmask of the quarters of an hour in which the user is available.
+Overrides = Mapping[date, int]
+
+_LEGACY_WEEK_BYTES = week.SLOTS // 8
+_EMPTY: dict[str, Any] = {}  # shared by all records, and never changed
+
+
+class SharingRule(StrEnum):
+    """Who may see a user's availability."""
+
+    EVERYONE = "everyone"
+    LIST = "list"
+    NOBODY = "nobody"
+
+
+EVERYONE, LIST, NOBODY = "everyone", "list", "nobody"  # BRIDGE: SharingRule.EVERYONE, .LIST, .NOBODY
+RULES = (EVERYONE, LIST, NOBODY)  # BRIDGE: SharingRule
+
+
+class Sharing(NamedTuple):
+    """A user's sharing settings.
+
+    Attributes:
+        rule: The value of a `SharingRule`.
+        emails: Who has access under the rule `list`. The other rules keep the list, but ignore it.
+        user_ids: The id of each listed user at the time of saving, by email. It denies access to a later owner of the
+            same email.
+
+    """
+
+    rule: str
+    emails: tuple[str, ...]
+    user_ids: Mapping[str, str] = _EMPTY
+
+    def to_json(self) -> dict[str, Any]:
+        return {"rule": self.rule, "people": list(self.emails)}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class User:
+    """A user and their availability. All of it is one record in Redis.
+
+    Attributes:
+        week: The weekly availability in `timezone`, as a bitmask of quarters of an hour.
+        has_week: Whether the user has ever entered their weekly availability.
+        id: Never reused, unlike the email. Empty in records of early releases.
+        sharing: None if the default applies, which is the setting SHARING.
+        overrides: The dates on which the weekly availability does not apply.
+        busy: The busy times of all calendars, packed.
+        calendars: The combined sync status of these calendars.
+        accounts: The accounts at OpenID providers that can log in as this user.
+        feed: The secret in the URL of the user's bookings feed.
+        unknown_fields: Fields that a later release has stored. They are written back, but never shown.
+
+    """
+
+    email: str
+    name: str
+    created_at: datetime
+    updated_at: datetime
+    timezone: str = timezones.DEFAULT_TIMEZONE
+    week: int = NEVER
+    has_week: bool = False
+    id: str = ""
+    sharing: Sharing | None = None
+    overrides: Overrides = field(default_factory=dict)
+    busy: str = ""
+    calendars: Mapping[str, Any] = field(default_factory=dict)
+    accounts: tuple[str, ...] = ()
+    feed: str = ""
+    unknown_fields: Mapping[str, Any] = field(default_factory=dict)
+
+    def to_json(self) -> dict[str, Any]:
+        """Return the fields that an export contains. Times are RFC 3339 in UTC."""
+        data: dict[str, Any] = {
+            "email": self.email,
+            "name": self.name,
+            "created_at": _format_time(self.created_at),
+            "updated_at": _format_time(self.updated_at),
+            "timezone": self.timezone,
+        }
+        if self.has_week:
+            digits = week.to_hex(self.week)
+            # In an export, 42 digits mean one bit per hour. Any other week needs the long form.
+            data["week"] = digits if len(digits) == week.SLOTS // 4 else week.to_digits(self.week)
+        if self.sharing:
+            data["sharing"] = self.sharing.to_json()
+        if self.overrides:
+            data["overrides"] = {day.isoformat(): week.day_to_hex(free) for day, free in sorted(self.overrides.items())}
+        return data
+
+    def encode(self) -> bytes:
+        """Return the stored record."""
+        data = self.to_json()
+        del data["email"]  # it is part of the key
+        data["id"] = self.id
+        data["week"] = week.to_hex(self.week)
+        data["has_week"] = self.has_week
+        if self.sharing and self.sharing.user_ids:
+            data["sharing"]["ids"] = dict(self.sharing.user_ids)
+        if self.calendars:
+            data["busy"] = self.busy
+            data["calendars"] = self.calendars
+        if self.accounts:
+            data["accounts"] = self.accounts
+        if self.feed:
+            data["feed"] = self.feed
+        data.update(self.unknown_fields)
+        return orjson.dumps(data)
+
+
+def generate_user_id() -> str:
+    return secrets.token_urlsafe(6)
+
+
+def apply_changes(user: User, now: datetime, **changes: Any) -> User:
+    """Return a changed copy of a user. If anything differs, `updated_at` becomes `now`, unless `changes` sets it.
+
+    Changing only the sharing settings keeps `updated_at`: other users can see that time, but not these settings.
+    """
+    if "week" in changes:
+        changes["has_week"] = True
+    changed = replace(user, **changes)
+    is_unchanged = changed == replace(user, sharing=changed.sharing)
+    if is_unchanged or "updated_at" in changes:
+        return changed
+    return replace(changed, updated_at=now)
+
+
+def decode_user(email: str, record: bytes) -> User:
+    """Return the user of a stored record."""
+    data = parse_user_record(record)
+    overrides = {date.fromisoformat(day): week.day_from_hex(free) for day, free in data.pop("overrides").items()}
+    return User(
+        email=email,
+        name=data.pop("name"),
+        created_at=datetime.fromisoformat(data.pop("created_at")),
+        updated_at=datetime.fromisoformat(data.pop("updated_at")),
+        timezone=data.pop("timezone"),
+        week=week.from_hex(data.pop("week")),
+        has_week=data.pop("has_week"),
+        id=data.pop("id", ""),
+        sharing=data.pop("sharing"),
+        overrides=overrides,
+        busy=data.pop("busy", ""),
+        calendars=data.pop("calendars", {}),
+        accounts=tuple(data.pop("accounts", ())),
+        feed=data.pop("feed", ""),
+        unknown_fields=data,
+    )
+
+
+def parse_user_record(record: bytes) -> dict[str, Any]:
+    """Return the fields of a record by their stored names, with defaults for those that earlier releases lack.
+
+    This is faster than `decode_user`, because weeks and days stay hexadecimal, and times stay strings.
+
+    Raises:
+        ValueError: The record has an unknown format.
+
+    """
+    if record.startswith(b"{"):
+        data: dict[str, Any] = orjson.loads(record)
+    elif record.startswith(b"1"):
+        data = _parse_legacy_record(record)
+    else:
+        raise ValueError(f"a record that begins with {record[:1]!r}, which this version does not know")
+
+    # The first release accepted placeholders of the tz database, such as "Factory". Their offset is that of UTC.
+    if "timezone" not in data or data["timezone"] in timezones.NON_TIMEZONE_NAMES:
+        data["timezone"] = timezones.DEFAULT_TIMEZONE
+    if "has_week" not in data:
+        data["has_week"] = bool(data["week"].strip("0"))
+    sharing = data.get("sharing")
+    data["sharing"] = sharing and Sharing(sharing["rule"], tuple(sharing["people"]), sharing.get("ids", _EMPTY))
+    data.setdefault("overrides", _EMPTY)
+    return data
+
+
+def _parse_legacy_record(record: bytes) -> dict[str, Any]:
+    """Parse a record of the first release: the digit 1, the week as bytes, and four lines of text.
+
+    The lines are the times of creation and of the last update in hexadecimal microseconds, the time zone, and the name.
+    """
+    week_end = 1 + _LEGACY_WEEK_BYTES
+    created, updated, timezone, name = record[week_end:].decode().split("\n", 3)
+    return {
+        "name": name,
+        "timezone": timezone,
+        "week": record[1:week_end].hex(),
+        "created_at": _format_time(EPOCH + timedelta(microseconds=int(created, 16))),
+        "updated_at": _format_time(EPOCH + timedelta(microseconds=int(updated, 16))),
+    }
+
+
+def _format_time(value: datetime) -> str:
+    return value.astimezone(UTC).isoformat().replace("+00:00", "Z")
+
+
+class Availability(NamedTuple):
+    """The parts of a user's record that an availability query needs. It is much cheaper to build than a `User`.
+
+    Attributes:
+        week: The weekly availability in `timezone`, in hexadecimal.
+        overrides: Those within the window of the query, in hexadecimal, by ISO date.
+        busy: The busy times within the window, in minutes since the Unix epoch.
+        calendars: The combined sync status of the user's calendars, or None if there are none.
+
+    """
+
+    email: str
+    timezone: str
+    week: str
+    has_week: bool
+    sharing: Sharing | None
+    name: str
+    overrides: Mapping[str, str]
+    busy: CompactIntervals | Intervals
+    calendars: CalendarSyncStatus | None
+    id: str
+
+
+class AvailabilityBatch(NamedTuple):
+    """The result of looking up many users. `unknown` has the emails of unknown and of hidden users."""
+
+    availabilities: Sequence[Availability]
+    unknown: Sequence[str]
+
+
+class Override(NamedTuple):
+    """The availability on one date. `free` is a bitmask of quarters of an hour."""
+
+    date: date
+    free: int
+
+
+class UserOverrides(NamedTuple):
+    """Some overrides of a user, sorted by date."""
+
+    email: str
+    timezone: str
+    overrides: list[Override]
+
+
+def group_consecutive_dates(dates: Iterable[date]) -> list[list[date]]:
+    """Sort dates, and split them wherever there is a gap."""
+    groups: list[list[date]] = []
+    for day in sorted(dates):
+        if groups and day - groups[-1][-1] == DAY:
+            groups[-1].append(day)
+        else:
+            groups.append([day])
+    return groups
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Token:
+    """An API token or a browser session. Its secret is never stored.
+
+    Attributes:
+        user_id: Empty in a session whose user has not signed up yet.
+        hint: The last characters of the secret.
+        parent: For a session that was started with a token, the digest of that token. The session ends with it.
+        is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
+
+    """
+
+    id: str
+    email: str
+    user_id: str
+    scopes: tuple[str, ...]
+    name: str
+    created_at: datetime
+    expires_at: datetime
+    used_at: datetime | None = None
+    hint: str = ""
+    parent: str = ""
+    is_session: bool = False
+    is_provider_verified: bool = False
+    account: str = ""
+
+    def encode(self) -> dict[str, str]:
+        """Return the fields of the stored hash."""
+        return {
+            "id": self.id,
+            "email": self.email,
+            "user_id": self.user_id,
+            "scopes": " ".join(self.scopes),
+            "name": self.name,
+            "created_at": f"{self.created_at.timestamp():.0f}",
+            "expires_at": f"{self.expires_at.timestamp():.0f}",
+            "used_at": f"{self.used_at.timestamp():.0f}" if self.used_at else "0",
+            "hint": self.hint,
+            "parent": self.parent,
+            "is_session": str(int(self.is_session)),
+            "is_vouched_for": str(int(self.is_provider_verified)),
+            "account": self.account,
+        }
+
+    @classmethod
+    def decode(cls, stored: Mapping[bytes, bytes]) -> Self:
+        """Return the token of a stored hash. Fields of later releases are ignored."""
+        data = {name.decode(): value.decode() for name, value in stored.items()}
+        used_at = int(data["used_at"])
+        return cls(
+            id=data["id"],
+            email=data["email"],
+            user_id=data["user_id"],
+            scopes=tuple(data["scopes"].split()),
+            name=data["name"],
+            created_at=datetime.fromtimestamp(int(data["created_at"]), UTC),
+            expires_at=datetime.fromtimestamp(int(data["expires_at"]), UTC),
+            used_at=datetime.fromtimestamp(used_at, UTC) if used_at else None,
+            hint=data.get("hint", ""),
+            parent=data.get("parent", ""),
+            is_session=data["is_session"] == "1",
+            is_provider_verified=data["is_vouched_for"] == "1",
+            account=data.get("account", ""),
+        )

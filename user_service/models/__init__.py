@@ -1,1 +1,0 @@
-"""The records that user-service stores."""

@@ -1,0 +1,232 @@
+"""Serializers for the weekly availability of one user, and of many."""
+
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any
+
+from drf_spectacular.utils import extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.exceptions import ErrorDetail
+
+from common.api.fields import ChoiceField, EmailListField, IntegerField, ListField
+from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.api.validators import get_order_errors
+from common.domain import week
+from common.domain.sync_status import encode_sync_statuses
+from common.scheduling.models import NAMED_BY_DEFAULT
+from user_service.fields import (
+    FIRST_MINUTE,
+    GRID_HELP,
+    LAST_MINUTE,
+    OVERNIGHT_HINT,
+    EndTimeField,
+    GridField,
+    HexDayField,
+    HexWeekField,
+    StartTimeField,
+)
+from user_service.models import MAX_WEEK_INTERVALS, Availability, AvailabilityBatch, User
+
+MAX_EMAILS_IN_BODY = 10_000
+MAX_EMAILS_IN_QUERY = 50
+PLAIN_ENCODING = "plain"
+COMPACT_ENCODING = "compact"
+
+WEEK_EXAMPLE = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
+
+
+class IntervalSerializer(StrictSerializer):
+    """Available from `start` to `end` on one day of each week."""
+
+    day = ChoiceField(choices=week.DAYS)
+    start = StartTimeField(help_text="Local time, in quarters of an hour.")
+    end = EndTimeField(help_text="Exclusive, and later than `start`. 24:00 is the end of the day.")
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        return get_order_errors(attrs, hint=OVERNIGHT_HINT)
+
+
+class WeekIntervalsField(ListField):
+    """The intervals of a week. They can overlap, and be in any order. The internal value is the week's bitmask."""
+
+    child = IntervalSerializer()
+
+    def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
+        return week.from_intervals(
+            week.DayInterval(week.DAYS.index(interval["day"]), interval["start"], interval["end"])
+            for interval in super().to_internal_value(data)
+        )
+
+
+class FreeTimeSerializer(StrictSerializer):
+    """Available time in exactly one of the formats in `alternatives`. `validated_data["free"]` is its bitmask."""
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        new_errors = super().validate_partial(attrs, errors)
+        submitted = [name for name in self.alternatives if name in attrs or name in errors]
+        if len(submitted) != 1:
+            choices = " or ".join(self.alternatives)
+            message = f"Give either {choices}, not both." if submitted else f"Give either {choices}."
+            new_errors["non_field_errors"] = [ErrorDetail(message, code="one_of")]
+        return new_errors
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        [name] = attrs.keys() & self.alternatives
+        attrs["free"] = attrs[name]
+        return attrs
+
+
+@extend_schema_serializer(component_name="NewAvailability")
+class AvailabilityInputSerializer(FreeTimeSerializer):
+    """Weekly availability, as a grid or as intervals."""
+
+    alternatives = ("grid", "intervals")
+
+    grid = GridField(required=False, help_text=GRID_HELP)
+    intervals = WeekIntervalsField(
+        required=False, max_length=MAX_WEEK_INTERVALS, help_text="Overlapping and adjacent intervals are merged."
+    )
+
+
+class AvailabilitySerializer(ServiceSerializer):
+    """A user's weekly availability, in local time."""
+
+    email = serializers.CharField()
+    timezone = serializers.CharField()
+    grid = GridField(help_text=GRID_HELP)
+    intervals = IntervalSerializer(many=True)
+
+    def to_representation(self, instance: User | Availability) -> dict[str, Any]:
+        """The lists in the result are cached, and must not be changed."""
+        bitmask = instance.week if isinstance(instance, User) else week.from_hex(instance.week)
+        return {"email": instance.email, "timezone": instance.timezone, **_serialize_week(bitmask)}
+
+
+@lru_cache(maxsize=1024)
+def _serialize_week(bitmask: int) -> dict[str, Any]:
+    intervals = [
+        {"day": week.DAYS[day], "start": week.format_time(start), "end": week.format_time(end)}
+        for day, start, end in week.to_intervals(bitmask)
+    ]
+    return {"grid": week.to_grid(bitmask), "intervals": intervals}
+
+
+class AvailabilityListQuerySerializer(StrictSerializer):
+    """The users to look up."""
+
+    email = EmailListField(
+        allow_empty=False,
+        max_length=MAX_EMAILS_IN_QUERY,
+        help_text=f"Repeat it for each user. At most {MAX_EMAILS_IN_QUERY}, not counting duplicates.",
+    )
+
+
+@extend_schema_serializer(component_name="Availabilities")
+class AvailabilityListSerializer(ServiceSerializer):
+    """The weekly availability of several users."""
+
+    results = AvailabilitySerializer(many=True, source="availabilities")
+    unknown = serializers.ListField(child=serializers.CharField(), help_text="Emails that belong to no user.")
+
+
+class BatchQuerySerializer(StrictSerializer):
+    """The users to look up, and the window for their overrides and busy times."""
+
+    emails = EmailListField(
+        allow_empty=False,
+        max_length=MAX_EMAILS_IN_BODY,
+        help_text=f"At most {MAX_EMAILS_IN_BODY}, not counting duplicates.",
+    )
+    start = IntegerField(
+        default=0,
+        min_value=FIRST_MINUTE,
+        max_value=LAST_MINUTE,
+        help_text="Start of the window, in minutes since the Unix epoch.",
+    )
+    end = IntegerField(
+        default=0,
+        min_value=FIRST_MINUTE,
+        max_value=LAST_MINUTE,
+        help_text="End of the window, exclusive. Without a window, only the weekly availability is returned.",
+    )
+    encoding = ChoiceField(
+        choices=(PLAIN_ENCODING, COMPACT_ENCODING),
+        required=False,
+        help_text="`plain` adds `results`, as for GET. Default: `compact` with a window, else `plain`.",
+    )
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        # Earlier releases of availability-service send a window but no encoding, and do not expect `results`.
+        has_window = attrs["start"] < attrs["end"]
+        attrs.setdefault("encoding", COMPACT_ENCODING if has_window else PLAIN_ENCODING)
+        return attrs
+
+
+class AvailabilityBatchSerializer(ServiceSerializer):
+    """The availability of many users in a compact form: hexadecimal digits, with Monday 00:00 as the highest bit.
+
+    A week has 42 digits if its bits are hours, or 168 if they are quarters of an hour. A day has 6 or 24.
+    """
+
+    results = AvailabilitySerializer(many=True, required=False, help_text="Only with `encoding=plain`.")
+    timezones = serializers.DictField(
+        child=serializers.DictField(child=HexWeekField()), help_text="The weekly availability, by time zone and email."
+    )
+    overrides = serializers.DictField(
+        child=serializers.DictField(child=HexDayField()),
+        required=False,
+        help_text="Overrides in the window, by email and date. Omitted if there are none.",
+    )
+    busy = serializers.DictField(
+        child=serializers.ListField(child=serializers.ListField(child=serializers.IntegerField())),
+        required=False,
+        help_text="Busy times in the window by email, as pairs of minutes since the Unix epoch. Only for users with "
+        "calendars.",
+    )
+    calendars = serializers.DictField(
+        child=serializers.ListField(child=serializers.JSONField()),
+        required=False,
+        help_text="The sync status of calendars by email: the minute of the oldest sync, whether a sync has failed "
+        "recently, whether a calendar was never synced, and the minute at which the coverage of the first one ends.",
+    )
+    partial = serializers.ListField(  # type: ignore[assignment]  # the metaclass keeps it apart from the attribute
+        child=serializers.CharField(),
+        required=False,
+        help_text="Users with an account or calendar that was only partly synced. Omitted if there are none.",
+    )
+    names = serializers.DictField(
+        child=serializers.CharField(),
+        required=False,
+        help_text="With a window, the names of up to 100 users, by email.",
+    )
+    unset = serializers.ListField(
+        child=serializers.CharField(),
+        required=False,
+        help_text="Users who never entered their weekly availability. Omitted if there are none.",
+    )
+    unknown = serializers.ListField(child=serializers.CharField(), help_text="Emails that belong to no user.")
+
+    def to_representation(self, instance: AvailabilityBatch) -> dict[str, Any]:
+        """Build the response by hand, for speed. `context["query"]` is the validated `BatchQuerySerializer` data."""
+        query = self.context["query"]
+        has_window = query["start"] < query["end"]
+        users = instance.availabilities
+
+        weeks_by_timezone: dict[str, dict[str, str]] = {}
+        for user in users:
+            weeks_by_timezone.setdefault(user.timezone, {})[user.email] = user.week
+        data: dict[str, Any] = {"timezones": weeks_by_timezone, "unknown": instance.unknown}
+
+        if query["encoding"] == PLAIN_ENCODING:
+            data["results"] = self.fields["results"].to_representation(users)
+        if overrides := {user.email: user.overrides for user in users if user.overrides}:
+            data["overrides"] = overrides
+        if unset := [user.email for user in users if not user.has_week]:
+            data["unset"] = unset
+        if has_window and len(users) <= NAMED_BY_DEFAULT:
+            data["names"] = {user.email: user.name for user in users if user.name}
+        sync_statuses = {user.email: user.calendars for user in users if user.calendars}
+        if has_window and sync_statuses:
+            data["busy"] = {user.email: user.busy for user in users if user.calendars}
+            data.update(encode_sync_statuses(sync_statuses))
+        return data

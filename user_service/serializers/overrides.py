@@ -1,0 +1,125 @@
+"""Serializers for overrides, which replace the weekly availability on single dates."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from drf_spectacular.utils import extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.exceptions import ErrorDetail
+
+from common.api.fields import ChoiceField, ListField
+from common.api.schema import with_examples
+from common.api.serializers import Errors, ServiceSerializer, StrictSerializer, make_optional
+from common.domain import week
+from user_service.fields import DateField, RowField
+from user_service.models import Override
+from user_service.serializers.availability import FreeTimeSerializer, IntervalSerializer
+
+MAX_DAYS_PER_REQUEST = 366
+
+MORNING_EXAMPLE: dict[str, Any] = {"intervals": [{"start": "09:00", "end": "12:00"}]}
+_OVERRIDES_EXAMPLE = {
+    "email": "ann@example.org",
+    "timezone": "Europe/Berlin",
+    "overrides": [{"date": "2026-12-24", "row": [int(9 <= hour < 12) for hour in range(24)], **MORNING_EXAMPLE}],
+}
+
+
+class DateRangeSerializer(StrictSerializer):
+    """A range of dates. Both ends are inclusive."""
+
+    def get_fields(self) -> dict[str, Any]:
+        # `from` is a Python keyword, so it cannot be declared as an attribute.
+        return {
+            "from": DateField(help_text="The first date."),
+            "to": DateField(help_text="The last date, inclusive."),
+            **super().get_fields(),
+        }
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        if "from" in attrs and "to" in attrs and attrs["to"] < attrs["from"]:
+            return {"to": [ErrorDetail("The last date must not be before the first.", code="invalid_range")]}
+        return {}
+
+
+class OptionalDateRangeSerializer(DateRangeSerializer):
+    """A range of dates that can be open at either end."""
+
+    def get_fields(self) -> dict[str, Any]:
+        return make_optional(super().get_fields())
+
+
+class DayIntervalSerializer(IntervalSerializer):
+    """Available from `start` to `end` on that date."""
+
+    day = None  # type: ignore[assignment]  # this is how REST framework removes a field
+
+
+class DayIntervalsField(ListField):
+    """The intervals of a day. They can overlap, and be in any order. The internal value is the day's bitmask."""
+
+    child = DayIntervalSerializer()
+
+    def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
+        free = 0
+        for interval in super().to_internal_value(data):
+            free |= week.from_run(interval["start"], interval["end"])
+        return free
+
+
+@extend_schema_serializer(component_name="NewOverride")
+@with_examples({"Mornings only": MORNING_EXAMPLE})
+class OverrideInputSerializer(FreeTimeSerializer):
+    """The availability on one date, as intervals or as a row of hours."""
+
+    alternatives = ("intervals", "row")
+
+    intervals = DayIntervalsField(
+        required=False, max_length=week.QUARTERS_PER_DAY, help_text="An empty list means unavailable all day."
+    )
+    row = RowField(required=False, help_text="24 hours: 1 if the whole hour is available, else 0.")
+
+
+@extend_schema_serializer(component_name="NewOverrides")
+@with_examples({"Away": {"from": "2026-08-01", "to": "2026-08-21", "intervals": []}})
+class OverrideRangeInputSerializer(OverrideInputSerializer, DateRangeSerializer):
+    """The availability on every date in a range, or on some weekdays in it."""
+
+    days = ListField(
+        child=ChoiceField(choices=week.DAYS),
+        required=False,
+        min_length=1,
+        max_length=len(week.DAYS),
+        help_text="Only these weekdays. Default: all of them.",
+    )
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        new_errors = super().validate_partial(attrs, errors)
+        if "from" in attrs and "to" in attrs and (attrs["to"] - attrs["from"]).days >= MAX_DAYS_PER_REQUEST:
+            new_errors["to"] = [ErrorDetail(f"At most {MAX_DAYS_PER_REQUEST} days at once.", code="too_many")]
+        return new_errors
+
+
+class OverrideSerializer(ServiceSerializer):
+    """The availability that replaces the weekly one on a date."""
+
+    date = serializers.DateField()
+    row = RowField()
+    intervals = DayIntervalSerializer(many=True)
+
+    def to_representation(self, instance: Override) -> dict[str, Any]:
+        intervals = [
+            {"start": week.format_time(start), "end": week.format_time(end)}
+            for start, end in week.to_runs(instance.free)
+        ]
+        return {"date": instance.date.isoformat(), "row": week.to_row(instance.free), "intervals": intervals}
+
+
+@extend_schema_serializer(component_name="Overrides")
+@with_examples({"Christmas Eve": _OVERRIDES_EXAMPLE})
+class OverrideListSerializer(ServiceSerializer):
+    """The overrides of a user, sorted by date, in the user's time zone."""
+
+    email = serializers.CharField()
+    timezone = serializers.CharField()
+    overrides = OverrideSerializer(many=True)

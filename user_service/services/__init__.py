@@ -1,0 +1,1 @@
+"""The use cases of user-service. Views, commands and optional apps call them."""

@@ -1,0 +1,61 @@
+"""A user's actual availability by date: the weekly availability, with overrides and busy times applied."""
+
+from datetime import date, datetime, time
+from typing import NamedTuple
+
+from common.domain import timezones, week
+from common.domain.intervals import Intervals, get_utc_offsets, subtract, to_utc_intervals, unpack
+from common.domain.timezones import DAY, EPOCH, from_local
+from user_service.models import User
+
+_HOUR_BITMASKS = [week.from_run(4 * hour, 4 * (hour + 1)) for hour in range(week.HOURS_PER_DAY)]
+
+
+class AgendaDay(NamedTuple):
+    """A date in the user's time zone. All intervals are in minutes since the Unix epoch.
+
+    Attributes:
+        hours: When each of the 24 local hours takes place. A DST change skips or repeats some.
+        available: The weekly availability on this date, or its override.
+        busy: The busy times from calendars.
+        free: `available` minus `busy`.
+
+    """
+
+    date: date
+    is_override: bool
+    hours: list[Intervals]
+    available: Intervals
+    busy: Intervals
+    free: Intervals
+
+
+def build_agenda(user: User, first: date, count: int) -> list[AgendaDay]:
+    """Return `count` consecutive days, starting at `first`."""
+    tz = timezones.get_timezone(user.timezone)
+    weekdays = week.to_days(user.week)
+    all_busy = unpack(user.busy)
+    # Add a day on either side: a DST change at midnight can return to the previous date.
+    start = from_local(datetime.combine(first - DAY, time()), tz)
+    end = from_local(datetime.combine(first + (count + 1) * DAY, time()), tz)
+    utc_offsets = get_utc_offsets(tz, start, end)
+
+    def to_intervals(day: date, bitmask: int) -> Intervals:
+        return to_utc_intervals(utc_offsets, {(day - EPOCH.date()).days: bitmask})
+
+    agenda = []
+    for day in (first + offset * DAY for offset in range(count)):
+        whole_day = to_intervals(day, week.ALL_DAY)
+        busy = subtract(whole_day, subtract(whole_day, all_busy))  # their intersection
+        available = to_intervals(day, user.overrides.get(day, weekdays[day.weekday()]))
+        agenda.append(
+            AgendaDay(
+                date=day,
+                is_override=day in user.overrides,
+                hours=[to_intervals(day, bitmask) for bitmask in _HOUR_BITMASKS],
+                available=available,
+                busy=busy,
+                free=subtract(available, busy),
+            )
+        )
+    return agenda

@@ -1,0 +1,59 @@
+"""Create and update users."""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from django.conf import settings
+
+from common.api.validators import validate_new_timezone
+from user_service.access.models import Caller, Scope
+from user_service.access.services import require_any_scope
+from user_service.models import User
+from user_service.signals import user_signed_up
+from user_service.store import tokens, users
+
+# Receives the stored user just before a write, and raises an exception to prevent it. Views check ETags this way.
+Precondition = Callable[[User], object]
+
+
+def create_user(caller: Caller, *, email: str, week: int | None = None, **profile: Any) -> User:
+    """Create a user. `profile` has the name and the time zone. Without `week`, the user is never available.
+
+    A caller whose email an OpenID provider has verified may sign up. All others need the scope `users:write`.
+
+    Raises:
+        PermissionDenied: The caller may not create a user with this email.
+        EmailTaken: A user with this email already exists.
+
+    """
+    is_sign_up = caller.is_provider_verified and caller.email == email
+    if not (is_sign_up and settings.SIGN_UP):
+        require_any_scope(caller, [Scope.WRITE_USERS], owner=email)
+
+    if week is None:
+        user = users.create(email=email, **profile)
+    else:
+        user = users.create(email=email, week=week, has_week=True, **profile)
+
+    if is_sign_up:
+        if caller.token:
+            tokens.bind_to_user(caller.token, user.id)
+        user_signed_up.send(Caller, caller=caller, user=user)
+    return user
+
+
+def update_user(email: str, changes: Mapping[str, Any], *, precondition: Precondition) -> User:
+    """Change fields of a user, and return the updated user.
+
+    Raises:
+        UnknownUser: There is no user with this email.
+        ValidationError: The new time zone has a deprecated name, such as EST.
+
+    """
+
+    def get_changes(user: User) -> dict[str, Any]:
+        precondition(user)
+        validate_new_timezone(changes, user.timezone)
+        return dict(changes)
+
+    return users.update(email, get_changes)

@@ -1,0 +1,74 @@
+"""Translate the exceptions of redis-py into API errors that name the cause."""
+
+import re
+from enum import StrEnum
+
+import redis
+from django.utils.translation import gettext, gettext_lazy
+
+from common.api.exceptions import ServiceUnavailable
+from user_service.exceptions import RedisRejected
+
+TIMEOUT_MESSAGE = gettext_lazy("Redis does not answer in time.")
+MAYBE_SAVED_MESSAGE = gettext_lazy("It may have been saved. Reload the page to see.")
+
+
+class RedisWarning(StrEnum):
+    """The code of a warning in /health and /metrics."""
+
+    CLOSED = "redis-closed"
+    DISK = "redis-disk"
+    EVICTS = "redis-evicts"
+    FULL = "redis-full"
+    READ_ONLY = "redis-read-only"
+    REPLICAS = "redis-replicas"
+    RIGHTS = "redis-rights"
+
+
+class TooFewReplicas(redis.RedisError):
+    """A write succeeded, but fewer than REDIS_REPLICAS replicas have acknowledged it."""
+
+
+# By the error code of Redis.
+_REJECTIONS = {
+    "CLOSED": (RedisWarning.CLOSED, "The data has moved to another Redis and cannot be changed here."),
+    "MISCONF": (RedisWarning.DISK, "Redis cannot write to its disk, so nothing can be changed."),
+    "OOM": (RedisWarning.FULL, "Redis is full: nothing more can be stored."),
+    "READONLY": (RedisWarning.READ_ONLY, "This Redis is a replica: nothing can be changed here."),
+    "NOREPLICAS": (
+        RedisWarning.REPLICAS,
+        "Too few replicas of Redis have confirmed the change, so it may be lost. Try again.",
+    ),
+}
+# Redis 7 starts its message with the code. For a script, Redis 6.2 puts it after ": -" in a longer message.
+_ERROR_CODE = re.compile(rf"(?:^|: -)({'|'.join(_REJECTIONS)})\b")
+# The ACL forbids the command, or the hosting provider has removed it.
+_PERMISSION_ERROR = re.compile(r"permission|unknown command|ACL failure|can't run this command", re.IGNORECASE)
+_DENIED_COMMAND = re.compile(r"(?:permissions to run the|unknown command) ['`](\w+)", re.IGNORECASE)
+
+
+def translate_error(exc: Exception) -> ServiceUnavailable:
+    """Return the API error for an exception of redis-py."""
+    if isinstance(exc, TooFewReplicas):
+        return _build_rejection(*_REJECTIONS["NOREPLICAS"])
+    if isinstance(exc, redis.TimeoutError):
+        return ServiceUnavailable(str(TIMEOUT_MESSAGE))
+    if isinstance(exc, redis.AuthenticationError):
+        return ServiceUnavailable("Redis rejects the user or the password of user-service.")
+    if isinstance(exc, redis.ResponseError):
+        # redis-py moves the codes that it knows from the message to `status_code`.
+        if match := _ERROR_CODE.search(exc.status_code or "") or _ERROR_CODE.search(str(exc)):
+            return _build_rejection(*_REJECTIONS[match[1]])
+        if _PERMISSION_ERROR.search(str(exc)):
+            match = _DENIED_COMMAND.search(str(exc))
+            action = f"run {match[1].upper()}" if match else "do all that is needed"
+            return _build_rejection(RedisWarning.RIGHTS, f"Redis does not let its user {action}.")
+    return ServiceUnavailable(gettext("Redis cannot be reached."))
+
+
+def _build_rejection(reason: RedisWarning, detail: str) -> RedisRejected:
+    if reason == RedisWarning.REPLICAS:
+        advice = str(MAYBE_SAVED_MESSAGE)
+    else:
+        advice = gettext("Nothing can be saved at the moment. Please tell the people who run this site.")
+    return RedisRejected(reason.value, detail, advice)

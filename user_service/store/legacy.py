@@ -1,0 +1,150 @@
+"""Upgrade the data of the first release, so that no other module has to know its layout.
+
+That release stored each record under `user:EMAIL`, and all emails under `users`. The users are moved to their buckets
+before anything else is read. A user-service of that release would not find moved users and would create them again, so
+nothing is moved while one is connected.
+
+It also stored emails as they were entered. `bob@xn--bcher-kva.example` and `bob@bücher.example` are the same address,
+and requests are normalized to the second form. Users who are stored under the first are renamed, once per Redis.
+"""
+
+from collections.abc import Iterator
+
+from django.conf import settings
+
+from common.api.emails import normalize_email
+from common.api.exceptions import ServiceUnavailable
+from common.redis_url import CLUSTER
+from user_service.exceptions import LegacyServiceRunning
+from user_service.store import keys
+from user_service.store.connection import (
+    DEFAULT_ALIAS,
+    Command,
+    bucket_script,
+    command,
+    compare_and_set,
+    run,
+    run_all,
+    run_reachable,
+    write,
+    write_all,
+)
+
+LEGACY_INDEX = "users"
+BATCH_SIZE = 500  # users that are moved in one round trip
+SCAN_COUNT = 10_000
+# Only an internationalized domain has several spellings.
+IDN_PATTERNS = ("*@*[^ -~]*", "*@*xn--*")
+
+# An idle connection of the first release has one of these as its last command.
+_LEGACY_COMMANDS = {"evalsha", "get", "mget", "ping", "script|load", "zcard"}
+
+# If the user exists in both layouts, the record in the bucket is the newer one.
+_MOVE_SCRIPT = """
+local old = 'user:' .. ARGV[1]
+if redis.call('EXISTS', KEYS[1]) == 1 then
+    redis.call('DEL', old)
+elseif redis.call('EXISTS', old) == 1 then
+    redis.call('RENAME', old, KEYS[1])
+    redis.call('ZADD', KEYS[2], 0, ARGV[1])
+end
+return redis.call('ZREM', 'users', ARGV[1])
+"""
+
+
+def upgrade() -> bool:
+    """Move and rename all users of the first release. Return True if this never has to run again.
+
+    That is the case in a cluster, which the first release did not support. Checking there again would block all
+    requests whenever a single node is frozen.
+
+    Raises:
+        LegacyServiceRunning: A user-service of the first release is connected.
+
+    """
+    for _ in move_legacy_users():
+        pass
+    try:
+        normalize_emails()
+    except ServiceUnavailable:  # a Redis that currently rejects writes can still serve reads
+        return False
+    return settings.REDIS.kind == CLUSTER
+
+
+def count_legacy_users(alias: str = DEFAULT_ALIAS) -> int:
+    if settings.REDIS.kind == CLUSTER:
+        return 0
+    return int(run(command("ZCARD", LEGACY_INDEX), alias))
+
+
+def move_legacy_users(*, force: bool = False) -> Iterator[int]:
+    """Move all users to their buckets, and yield the size of each batch.
+
+    Raises:
+        LegacyServiceRunning: A user-service of the first release is connected. `force` skips this check.
+
+    """
+    if not count_legacy_users():
+        return
+    if not force:
+        _check_no_legacy_service()
+    while emails := [email.decode() for email in run(command("ZRANGE", LEGACY_INDEX, 0, BATCH_SIZE - 1))]:
+        write_all([bucket_script(_MOVE_SCRIPT, [keys.user(email), _index_key(email)], email) for email in emails])
+        yield len(emails)
+
+
+def _check_no_legacy_service() -> None:
+    this_client, clients = run_reachable([Command("", ("CLIENT INFO",)), Command("", ("CLIENT LIST",))])
+    if not this_client or not clients:  # this Redis does not allow listing clients
+        return
+    hosts = {
+        client["addr"].rpartition(":")[0]
+        for client in clients
+        if int(client["db"]) == int(this_client["db"]) and not client["name"] and client["cmd"] in _LEGACY_COMMANDS
+    }
+    if hosts:
+        raise LegacyServiceRunning(
+            f"A user-service of an earlier version is connected to Redis, from {', '.join(sorted(hosts))}. Stop it "
+            "first: it would not find the users that this version moves."
+        )
+
+
+def normalize_emails() -> None:
+    """Rename users to their normalized email, unless that was done before or another user already has it."""
+    if run(command("EXISTS", keys.EMAILS_NORMALIZED)):
+        return
+    for pattern in IDN_PATTERNS:
+        for email in _scan_emails(pattern):
+            if normalize_email(email) != email:
+                _rename_user(email, normalize_email(email))
+    write(command("SET", keys.EMAILS_NORMALIZED, 1))
+
+
+def _scan_emails(pattern: str) -> Iterator[str]:
+    """Yield the emails that match a pattern. Each round trip scans one page of every index."""
+    cursors = {keys.user_index(tag): 0 for tag in keys.TAGS}
+    while cursors:
+        replies = run_all(
+            [command("ZSCAN", key, cursor, "MATCH", pattern, "COUNT", SCAN_COUNT) for key, cursor in cursors.items()]
+        )
+        cursors = {key: cursor for key, (cursor, _) in zip(cursors, replies, strict=True) if cursor}
+        for _cursor, members in replies:
+            for member, _score in members:
+                yield member.decode()
+
+
+def _rename_user(old_email: str, new_email: str) -> None:
+    """Move a record to another email. The keys may be on different nodes, so the old one is deleted last."""
+    old_key = keys.user(old_email)
+    new_key = keys.user(new_email)
+    record = run(command("GET", old_key))
+    if record is None:
+        return
+    create = [command("SET", new_key, record), command("ZADD", _index_key(new_email), 0, new_email)]
+    # The new key must be unused, or already have this record from an interrupted attempt.
+    if any(write(compare_and_set({command("GET", new_key): expected}, create)) for expected in ("", record)):
+        write(compare_and_set({}, [command("DEL", old_key), command("ZREM", _index_key(old_email), old_email)]))
+
+
+def _index_key(email: str) -> str:
+    return keys.user_index(keys.bucket_tag(email))

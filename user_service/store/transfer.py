@@ -1,0 +1,234 @@
+"""Transfer all data to another Redis (the target) while the services keep using this one (the source).
+
+A transfer calls `begin`, `copy_all`, `close`, `copy_all` again for the latest changes, and `finish`. Short-lived data
+is not copied: rate limits, and OAuth flows in progress.
+"""
+
+import secrets
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import chain
+from typing import Any
+
+import orjson
+from django.conf import settings
+
+from user_service.exceptions import InvalidTransferTarget
+from user_service.store import keys
+from user_service.store.connection import (
+    DEFAULT_ALIAS,
+    Command,
+    command,
+    compare_and_set,
+    run,
+    run_all,
+    scan,
+    write_all,
+)
+
+TARGET_ALIAS = "target"
+BATCH_SIZE = 500  # users per round trip
+
+_USER_PREFIXES = {"user", "users", "calendars", "kept", "due", "claims"}  # handled together with each user
+_SKIPPED_PREFIXES = {"rate", "login", "closed", "mover"}
+_OTHER_PREFIXES = keys.PREFIXES - _USER_PREFIXES - _SKIPPED_PREFIXES  # copied key by key
+_COPIED_TYPES = {"hash", "set", "zset"}
+
+_SUPERSEDED = "Another migrate_store has taken over, and this one has stopped."
+
+
+def begin() -> str:
+    """Mark the target as being filled, and return the id of this migration. It supersedes any earlier one.
+
+    Raises:
+        InvalidTransferTarget: The target is in use, or the source was already transferred.
+
+    """
+    is_resumed = any(run_all([command("EXISTS", keys.migration_id(tag)) for tag in keys.TAGS], TARGET_ALIAS))
+    if is_closed() and not is_resumed:
+        raise InvalidTransferTarget("All has been moved to another Redis already.")
+    if not is_resumed and any(run_all([command("ZCARD", keys.user_index(tag)) for tag in keys.TAGS], TARGET_ALIAS)):
+        raise InvalidTransferTarget("The other Redis already has users.")
+    migration_id = secrets.token_hex(8)
+    write_all([command("SET", keys.migration_id(tag), migration_id) for tag in keys.TAGS], TARGET_ALIAS)
+    if _has_migration_id(DEFAULT_ALIAS, migration_id):
+        finish(migration_id)
+        raise InvalidTransferTarget("The other Redis is the one that is in use.")
+    return migration_id
+
+
+def copy_all(migration_id: str) -> Iterator[int]:
+    """Make the target equal to the source. Yield the number of users in each compared batch.
+
+    Raises:
+        InvalidTransferTarget: Another migration has begun, so the target may be in use by now.
+
+    """
+    for tag in keys.TAGS:
+        for emails in _iter_email_batches(tag, DEFAULT_ALIAS):
+            _copy_changed_users(migration_id, emails)
+            yield len(emails)
+        for emails in _iter_email_batches(tag, TARGET_ALIAS):
+            _remove_deleted_users(migration_id, emails)
+    _copy_other_keys(migration_id)
+    _remove_deleted_keys(migration_id)
+
+
+def close() -> None:
+    """Make the source read-only."""
+    write_all([command("SET", keys.closed(tag), 1) for tag in keys.TAGS])
+    # Let requests finish that take several writes and have already made the first.
+    time.sleep(settings.REDIS_SECONDS)
+
+
+def is_closed() -> bool:
+    return all(run_all([command("EXISTS", keys.closed(tag)) for tag in keys.TAGS]))
+
+
+def reopen() -> None:
+    """Make the source writable again."""
+    write_all([command("DEL", keys.closed(tag)) for tag in keys.TAGS])
+
+
+def finish(migration_id: str) -> None:
+    """Mark the target as complete. Raise InvalidTransferTarget if another migration has begun."""
+    _write_to_target(migration_id, [[command("DEL", keys.migration_id(tag))] for tag in keys.TAGS])
+
+
+def _iter_email_batches(tag: str, alias: str) -> Iterator[list[str]]:
+    index = keys.user_index(tag)
+    lower_bound = "-"
+    while members := run(command("ZRANGE", index, lower_bound, "+", "BYLEX", "LIMIT", 0, BATCH_SIZE), alias):
+        emails = [member.decode() for member in members]
+        yield emails
+        lower_bound = f"({emails[-1]}"
+
+
+def _copy_changed_users(migration_id: str, emails: Sequence[str]) -> None:
+    get_records = command("MGET", *map(keys.user, emails))
+    source_records = run(get_records)
+    target_records = run(get_records, TARGET_ALIAS)
+    # Every change of a calendar also changes the user's record, so comparing records is enough.
+    changed = {
+        email: record
+        for email, record, target_record in zip(emails, source_records, target_records, strict=True)
+        if record is not None and record != target_record
+    }
+    calendar_counts = run_all([command("HLEN", keys.calendars(email)) for email in changed])
+    with_calendars = [email for email, count in zip(changed, calendar_counts, strict=True) if count]
+    _replace_users(
+        migration_id,
+        {email: _user_commands(email, record) for email, record in changed.items() if email not in with_calendars},
+    )
+    # One at a time, because the calendars of a single user can have many megabytes.
+    for email in with_calendars:
+        _replace_users(migration_id, {email: [*_user_commands(email, changed[email]), *_calendar_commands(email)]})
+
+
+def _remove_deleted_users(migration_id: str, emails: Sequence[str]) -> None:
+    """Remove users from the target who were copied earlier, and have since been deleted in the source."""
+    records = run(command("MGET", *map(keys.user, emails)))
+    deleted = [email for email, record in zip(emails, records, strict=True) if record is None]
+    _replace_users(migration_id, dict.fromkeys(deleted, ()))
+
+
+def _replace_users(migration_id: str, commands_by_email: Mapping[str, Sequence[Command]]) -> None:
+    """For each user, atomically delete their data in the target and run their commands there."""
+    calendar_names = run_all([command("HKEYS", keys.calendars(email)) for email in commands_by_email], TARGET_ALIAS)
+    transactions = []
+    for (email, commands), names in zip(commands_by_email.items(), calendar_names, strict=True):
+        tag = keys.bucket_tag(email)
+        transactions.append(
+            [
+                command("DEL", keys.user(email)),
+                command("DEL", keys.calendars(email)),
+                command("DEL", keys.sync_cache(email)),
+                *(command("ZREM", keys.sync_queue(tag), f"{email}\n{name.decode()}") for name in names),
+                command("ZREM", keys.user_index(tag), email),
+                *commands,
+            ]
+        )
+    _write_to_target(migration_id, transactions)
+
+
+def _user_commands(email: str, record: bytes) -> list[Command]:
+    index = keys.user_index(keys.bucket_tag(email))
+    return [command("SET", keys.user(email), record), command("ZADD", index, 0, email)]
+
+
+def _calendar_commands(email: str) -> Iterator[Command]:
+    """Yield the commands that recreate a user's calendars, their entries in the sync queue, and their sync cache."""
+    queue = keys.sync_queue(keys.bucket_tag(email))
+    for name, record in run(command("HGETALL", keys.calendars(email))).items():
+        yield command("HSET", keys.calendars(email), name, record)
+        due_minute = orjson.loads(record).get("next_read")
+        if due_minute is not None:
+            yield command("ZADD", queue, due_minute * 60, f"{email}\n{name.decode()}")
+    for name, content in run(command("HGETALL", keys.sync_cache(email))).items():
+        yield command("HSET", keys.sync_cache(email), name, content)
+
+
+def _copy_other_keys(migration_id: str) -> None:
+    """Copy the keys that are not handled with a user, such as tokens, events and their queues."""
+    for page in _scan_other_keys(DEFAULT_ALIAS):
+        types = [reply.decode() for reply in run_all([command("TYPE", key) for key in page])]
+        key_types = {key: key_type for key, key_type in zip(page, types, strict=True) if key_type in _COPIED_TYPES}
+        values = run_all([_read_command(key, key_type) for key, key_type in key_types.items()])
+        ttls = run_all([command("PTTL", key) for key in key_types])
+        commands = []
+        for (key, key_type), value, ttl in zip(key_types.items(), values, ttls, strict=True):
+            if value:
+                commands += [command("DEL", key), _write_command(key, key_type, value)]
+                if ttl > 0:
+                    commands.append(command("PEXPIRE", key, ttl))
+        _check_not_superseded(migration_id)
+        write_all(commands, TARGET_ALIAS)
+
+
+def _read_command(key: str, key_type: str) -> Command:
+    if key_type == "hash":
+        return command("HGETALL", key)
+    if key_type == "set":
+        return command("SMEMBERS", key)
+    return command("ZRANGE", key, 0, -1, "WITHSCORES")
+
+
+def _write_command(key: str, key_type: str, value: Any) -> Command:
+    if key_type == "hash":
+        return command("HSET", key, *chain.from_iterable(value.items()))
+    if key_type == "set":
+        return command("SADD", key, *value)
+    return command("ZADD", key, *chain.from_iterable((score, member) for member, score in value))
+
+
+def _remove_deleted_keys(migration_id: str) -> None:
+    for page in _scan_other_keys(TARGET_ALIAS):
+        in_source = run_all([command("EXISTS", key) for key in page])
+        deletions = [command("DEL", key) for key, exists in zip(page, in_source, strict=True) if not exists]
+        _check_not_superseded(migration_id)
+        write_all(deletions, TARGET_ALIAS)
+
+
+def _scan_other_keys(alias: str) -> Iterator[list[str]]:
+    for page in scan("*:*", alias):
+        yield [key for key in page if key.partition(":")[0] in _OTHER_PREFIXES]
+
+
+def _write_to_target(migration_id: str, transactions: Iterable[Sequence[Command]]) -> None:
+    """Run each list of commands atomically, unless superseded: a stalled migration must not overwrite newer data."""
+    commands = []
+    for changes in transactions:
+        id_key = keys.migration_id(keys.parse_tag(changes[0].key))
+        commands.append(compare_and_set({command("GET", id_key): migration_id}, changes))
+    if not all(write_all(commands, TARGET_ALIAS)):
+        raise InvalidTransferTarget(_SUPERSEDED)
+
+
+def _check_not_superseded(migration_id: str) -> None:
+    """Make the check of `_write_to_target` separately, for keys that are in no bucket, such as tokens."""
+    if not _has_migration_id(TARGET_ALIAS, migration_id):
+        raise InvalidTransferTarget(_SUPERSEDED)
+
+
+def _has_migration_id(alias: str, migration_id: str) -> bool:
+    return bool(run(command("GET", keys.migration_id(keys.TAGS[0])), alias) == migration_id.encode())

@@ -1,0 +1,125 @@
+"""Parse times and ranges as users type them, such as `9am` and `Mon-Fri 9-17`."""
+
+import re
+from collections.abc import Sequence
+
+from common.domain import week
+from common.domain.week import DAYS
+
+MIDNIGHT = week.format_time(week.QUARTERS_PER_DAY)  # 24:00
+
+# Three groups: the hour, the minute, and the "a" or "p" of am and pm.
+_TIME_PATTERN = r"(\d{1,2})(?:(?:[:.]|\s*(?:h|uhr)\s*)(\d\d)(?::00)?)?(?:\s*(?:h|uhr)\b)?\s*(?:([ap])\.?m\.?)?"
+# Two groups: the first and the last day.
+_DAYS_PATTERN = r"([a-z]+)\.?(?:-([a-z]+)\.?)?:?"
+_TIME = re.compile(_TIME_PATTERN, re.ASCII | re.IGNORECASE)
+_PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})?", re.ASCII)
+# The words are English, German, French and Spanish.
+_DASH = re.compile(r"\s*(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
+_SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
+
+
+def normalize_time(text: str) -> str:
+    """Return `9:00`, `9.00` and `9am` as `09:00`, and any other text unchanged."""
+    match = _TIME.fullmatch(text.strip())
+    if match is None:
+        return text
+    hour, minute, meridiem = match.groups()
+    if not minute and not meridiem:  # a bare 9 could mean minutes
+        return text
+    return _format_time(hour, minute, meridiem) or text
+
+
+def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
+    """Parse a text such as `Mon-Fri 9-12, 13:00-17:00; sat 9am-12pm` into input for `IntervalSerializer`.
+
+    `days` applies to the ranges before the first day in the text. The serializer checks that the times are quarters of
+    an hour.
+
+    Raises:
+        ValueError: With a message for the user.
+
+    """
+    ranges = []
+    current_days = list(days)
+    days_lack_times = False
+    part = ""
+    for part in _split(text):
+        match = _PART.fullmatch(part)
+        if match is None:
+            raise _syntax_error(part)
+        first_day, last_day, start_hour = match.group(1, 2, 3)
+        if first_day:
+            if not days_lack_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
+                current_days = []
+            current_days += _expand_days(first_day, last_day or first_day)
+            days_lack_times = True
+        if start_hour:
+            if not current_days:
+                raise _syntax_error(part)
+            start, end = _parse_start_and_end(match)
+            ranges += [{"day": day, "start": start, "end": end} for day in current_days]
+            days_lack_times = False
+    if days_lack_times:
+        raise ValueError(f"{part!r} has no times.")
+    return ranges
+
+
+def parse_times(text: str) -> list[dict[str, str]]:
+    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
+    ranges = parse_ranges(text, days=[""])
+    if any(time_range["day"] for time_range in ranges):
+        raise ValueError("These times are for the dates above, so leave out the days of the week.")
+    return [{"start": time_range["start"], "end": time_range["end"]} for time_range in ranges]
+
+
+def _split(text: str) -> list[str]:
+    parts = _SEPARATOR.split(_DASH.sub("-", text.lower()))
+    return [part.strip() for part in parts if part.strip()]
+
+
+def _parse_start_and_end(match: re.Match[str]) -> tuple[str, str]:
+    """Return the times in a match of `_PART`, as HH:MM."""
+    part = match[0]
+    start_hour, start_minute, start_meridiem, end_hour, end_minute, end_meridiem = match.groups()[2:]
+    start = _format_time(start_hour, start_minute, start_meridiem)
+    end = _format_time(end_hour, end_minute, end_meridiem)
+    is_ambiguous = bool(start_meridiem) != bool(end_meridiem)  # 8-10pm could start in the morning
+    if start is None or end is None or is_ambiguous:
+        raise _syntax_error(part)
+    if end == "00:00":
+        end = MIDNIGHT
+    if end <= start:  # 9-5 could be a day or a night
+        raise ValueError(f"{part!r} ends before it starts. Write 17:00 or 5pm, and a night as two ranges.")
+    return start, end
+
+
+def _syntax_error(part: str) -> ValueError:
+    return ValueError(f"Cannot read {part!r}. Write a range such as 09:00 to 12:00.")
+
+
+def _format_time(hour: str, minute: str | None, meridiem: str | None) -> str | None:
+    """Return a time as HH:MM, or None if the hour is not valid with am or pm."""
+    hours = int(hour)
+    if meridiem:
+        if not 1 <= hours <= 12:
+            return None
+        hours %= 12
+        if meridiem.lower() == "p":
+            hours += 12
+    return f"{hours:02d}:{minute or '00'}"
+
+
+def _expand_days(first: str, last: str) -> list[str]:
+    """Return the days from `first` through `last`. The range can wrap around, as in Fri-Mon."""
+    start = _parse_day(first)
+    length = (_parse_day(last) - start) % len(DAYS) + 1
+    return [DAYS[(start + offset) % len(DAYS)] for offset in range(length)]
+
+
+def _parse_day(word: str) -> int:
+    """Return the index of a weekday. It can be plural, or abbreviated to two letters or more."""
+    matches = [index for index, day in enumerate(DAYS) if day.startswith(word.removesuffix("s"))]
+    if len(word) < 2 or len(matches) != 1:
+        raise ValueError(f"{word!r} is no day.")
+    return matches[0]

@@ -1,0 +1,165 @@
+"""Endpoints for the weekly availability of one user, and of many."""
+
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from drf_spectacular.utils import OpenApiExample, extend_schema
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from common import ical
+from common.api.emails import normalize_email
+from common.api.parsers import JSONParser
+from common.api.schema import EMAIL_PARAMETER, with_etag
+from common.api.views import ServiceView, check_preconditions
+from user_service.access.models import Scope
+from user_service.access.permissions import get_caller
+from user_service.etags import availability_etag, ical_etag
+from user_service.ical import writer
+from user_service.ical.reader import ParsedAvailability
+from user_service.models import Availability, AvailabilityBatch, User
+from user_service.parsers import ICalendarParser
+from user_service.serializers.availability import (
+    WEEK_EXAMPLE,
+    AvailabilityBatchSerializer,
+    AvailabilityInputSerializer,
+    AvailabilityListQuerySerializer,
+    AvailabilityListSerializer,
+    AvailabilitySerializer,
+    BatchQuerySerializer,
+)
+from user_service.services.availability import get_visible_availability, get_visible_user, replace_availability
+
+_AVAILABILITY_EXAMPLE = {
+    "email": "ann@example.org",
+    "timezone": "Europe/Berlin",
+    "grid": [[int(day == 0 and 9 <= hour < 12) for hour in range(24)] for day in range(7)],
+    **WEEK_EXAMPLE,
+}
+_BATCH_EXAMPLE = {
+    "timezones": {"Europe/Berlin": {"ann@example.org": "007".ljust(42, "0")}},
+    "unknown": ["bob@example.org"],
+}
+
+
+@with_etag(EMAIL_PARAMETER)
+class AvailabilityView(ServiceView):
+    """Retrieve or replace the weekly availability of a user."""
+
+    renderer_classes = [*ServiceView.renderer_classes, ical.CalendarRenderer]
+    parser_classes = [JSONParser, ICalendarParser]  # HTML forms have no control for a week
+    serializer_class = AvailabilityInputSerializer
+    example = WEEK_EXAMPLE
+    scopes = {
+        "GET": (Scope.SELF, Scope.FREEBUSY, Scope.FREEBUSY_ALL, Scope.WRITE_USERS),
+        "PUT": (Scope.SELF, Scope.WRITE_USERS),
+    }
+
+    @extend_schema(
+        operation_id="read_availability",
+        responses=AvailabilitySerializer,
+        examples=[OpenApiExample("A week", _AVAILABILITY_EXAMPLE)],
+    )
+    def get(self, request: Request, email: str) -> Response:
+        """Return a user's weekly availability, as a grid and as intervals.
+
+        `format=ics` returns a VAVAILABILITY (RFC 7953), and another one with a higher priority for each range of
+        consecutive overrides.
+        """
+        user = get_visible_user(get_caller(request), normalize_email(email))
+        return self._render(user)
+
+    @extend_schema(
+        operation_id="replace_availability",
+        responses=AvailabilitySerializer,
+        examples=[OpenApiExample("Monday mornings", WEEK_EXAMPLE, request_only=True)],
+    )
+    def put(self, request: Request, email: str) -> Response:
+        """Replace a user's weekly availability.
+
+        A `text/calendar` body needs a VAVAILABILITY with AVAILABLE components that repeat weekly. If it names a time
+        zone, that becomes the user's. Further VAVAILABILITY components, with a higher priority and an end, become the
+        overrides of their dates. Overrides of other dates do not change.
+        """
+        ical.validate_calendar_body(request)
+        if isinstance(request.data, ParsedAvailability):
+            submitted = request.data
+        else:
+            serializer = AvailabilityInputSerializer(data=request.data)
+            serializer.is_valid(raise_exception=True)
+            submitted = ParsedAvailability(week=serializer.validated_data["free"])
+        user = replace_availability(
+            normalize_email(email),
+            week=submitted.week,
+            timezone=submitted.timezone,
+            overrides=submitted.overrides,
+            precondition=lambda stored: check_preconditions(request, availability_etag(stored), ical_etag(stored)),
+            must_fit_ical=self._wants_ical(),
+        )
+        return self._render(user)
+
+    def _wants_ical(self) -> bool:
+        return self.request.accepted_renderer.format == ical.FORMAT
+
+    def _render(self, user: User) -> Response:
+        if self._wants_ical():
+            response = ical.calendar_response(writer.build_calendar(user), user.email)
+            response["ETag"] = ical_etag(user)
+            return response
+        return Response(AvailabilitySerializer(user).data, headers={"ETag": availability_etag(user)})
+
+
+class AvailabilityListView(ServiceView):
+    """Look up the weekly availability of several users."""
+
+    name = "Look Up"
+    query_serializer_class = AvailabilityListQuerySerializer
+    scopes = {"GET": (Scope.FREEBUSY, Scope.FREEBUSY_ALL)}
+
+    @extend_schema(operation_id="look_up_availability", responses=AvailabilityListSerializer)
+    def get(self, request: Request) -> Response:
+        """Return the weekly availability of up to 50 users.
+
+        Emails that belong to no user are not an error: `unknown` lists them.
+        """
+        query = AvailabilityListQuerySerializer(data=request.query_params)
+        query.is_valid(raise_exception=True)
+        availabilities, unknown = get_visible_availability(get_caller(request), query.validated_data["email"])
+        return Response(AvailabilityListSerializer(AvailabilityBatch(availabilities, unknown)).data)
+
+
+class AvailabilityBatchView(ServiceView):
+    """Look up the availability of many users. availability-service calls this for every query."""
+
+    name = "Query"
+    serializer_class: ClassVar[type[BatchQuerySerializer]] = BatchQuerySerializer
+    scopes = {"POST": (Scope.FREEBUSY, Scope.FREEBUSY_ALL)}
+
+    @extend_schema(
+        operation_id="query_availability",
+        responses=AvailabilityBatchSerializer,
+        examples=[
+            OpenApiExample("Two people", {"emails": ["ann@example.org", "bob@example.org"]}, request_only=True),
+            OpenApiExample("One is unknown", _BATCH_EXAMPLE, response_only=True),
+        ],
+    )
+    def post(self, request: Request) -> Response:
+        """Return the availability of up to 10,000 users in a compact form.
+
+        This takes one round trip to Redis. Emails that belong to no user are not an error: `unknown` lists them.
+        """
+        serializer = self.serializer_class(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        query = serializer.validated_data
+        batch = AvailabilityBatch(*self.get_availabilities(query))
+        return Response(AvailabilityBatchSerializer(batch, context={"query": query}).data)
+
+    def get_availabilities(self, query: Mapping[str, Any]) -> tuple[list[Availability], list[str]]:
+        """Return the availability of the users, and the unknown emails. A subclass can handle further fields here."""
+        if type(self).fetch is not AvailabilityBatchView.fetch:  # BRIDGE: override get_availabilities
+            return self.fetch(**{name: value for name, value in query.items() if name != "encoding"})
+        return get_visible_availability(get_caller(self.request), query["emails"], query["start"], query["end"])
+
+    # BRIDGE: override get_availabilities
+    def fetch(self, **body: Any) -> tuple[list[Availability], list[str]]:
+        return get_visible_availability(get_caller(self.request), **body)

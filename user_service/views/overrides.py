@@ -1,0 +1,128 @@
+"""Endpoints for overrides. All overrides of a user share one ETag."""
+
+import datetime as dt
+from functools import partial
+
+from drf_spectacular.types import OpenApiTypes
+from drf_spectacular.utils import OpenApiParameter, extend_schema
+from rest_framework import status
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from common.api.emails import normalize_email
+from common.api.schema import EMAIL_PARAMETER, no_content, with_etag
+from common.api.serializers import StrictSerializer
+from common.api.validators import validate_path_param
+from common.api.views import ServiceView, check_preconditions
+from common.domain import week
+from user_service.access.models import Scope
+from user_service.etags import overrides_etag
+from user_service.fields import DateField
+from user_service.models import User
+from user_service.serializers.overrides import (
+    MORNING_EXAMPLE,
+    DateRangeSerializer,
+    OptionalDateRangeSerializer,
+    OverrideInputSerializer,
+    OverrideListSerializer,
+    OverrideRangeInputSerializer,
+)
+from user_service.services.overrides import (
+    delete_override,
+    remove_dates,
+    replace_dates,
+    select_overrides,
+    set_override,
+    update_overrides,
+)
+from user_service.store import users
+
+_OWNER_SCOPES = (Scope.SELF, Scope.WRITE_USERS)
+_DATE_PARAMETER = OpenApiParameter(
+    "date", OpenApiTypes.DATE, OpenApiParameter.PATH, description="In the user's time zone."
+)
+_DELETED_RESPONSE = no_content("The week applies again.")
+
+
+@with_etag(EMAIL_PARAMETER)
+class OverrideListView(ServiceView):
+    """List, set or delete the overrides of a user in a range of dates."""
+
+    name = "Overrides"
+    query_serializer_class = OptionalDateRangeSerializer
+    serializer_class = OverrideRangeInputSerializer
+    example = {"from": "2030-08-05", "to": "2030-08-23", "intervals": []}
+    scopes = {"GET": _OWNER_SCOPES, "POST": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
+
+    def get_query_serializer_class(self) -> type[StrictSerializer] | None:
+        if self.request.method == "DELETE":
+            return DateRangeSerializer
+        return super().get_query_serializer_class()
+
+    @extend_schema(operation_id="list_overrides", responses=OverrideListSerializer)
+    def get(self, request: Request, email: str) -> Response:
+        """List a user's overrides, sorted by date."""
+        query = OptionalDateRangeSerializer(data=request.query_params)
+        query.is_valid(raise_exception=True)
+        first = query.validated_data.get("from", dt.date.min)
+        last = query.validated_data.get("to", dt.date.max)
+        return _render_overrides(users.get(normalize_email(email)), first, last)
+
+    @extend_schema(operation_id="replace_overrides", responses=OverrideListSerializer)
+    def post(self, request: Request, email: str) -> Response:
+        """Set the override of every date in a range, or of some weekdays in it."""
+        serializer = OverrideRangeInputSerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        data = serializer.validated_data
+        edit = replace_dates(data["from"], data["to"], data["free"], data.get("days", week.DAYS))
+        user = update_overrides(normalize_email(email), edit, self._check_etag)
+        return _render_overrides(user, data["from"], data["to"])
+
+    @extend_schema(operation_id="delete_overrides", responses=_DELETED_RESPONSE)
+    def delete(self, request: Request, email: str) -> Response:
+        """Delete the overrides in a range of dates."""
+        query = DateRangeSerializer(data=request.query_params)
+        query.is_valid(raise_exception=True)
+        edit = remove_dates(query.validated_data["from"], query.validated_data["to"])
+        update_overrides(normalize_email(email), edit, self._check_etag)
+        return Response(status=status.HTTP_204_NO_CONTENT)
+
+    def _check_etag(self, user: User) -> None:
+        check_preconditions(self.request, overrides_etag(user))
+
+
+@with_etag(EMAIL_PARAMETER, _DATE_PARAMETER)
+class OverrideDetailView(ServiceView):
+    """Set or delete the override of one date."""
+
+    name = "Override"
+    serializer_class = OverrideInputSerializer
+    example = MORNING_EXAMPLE
+    scopes = {"PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
+
+    @extend_schema(
+        operation_id="replace_override", responses={200: OverrideListSerializer, 201: OverrideListSerializer}
+    )
+    def put(self, request: Request, email: str, date: str) -> Response:
+        """Set the override of a date."""
+        day = validate_path_param("date", DateField(), date)
+        serializer = OverrideInputSerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        free = serializer.validated_data["free"]
+        user, created = set_override(normalize_email(email), day, free, partial(self._check_etag, day))
+        return _render_overrides(user, day, day, status.HTTP_201_CREATED if created else status.HTTP_200_OK)
+
+    @extend_schema(operation_id="delete_override", responses=_DELETED_RESPONSE)
+    def delete(self, request: Request, email: str, date: str) -> Response:
+        """Delete the override of a date."""
+        day = validate_path_param("date", DateField(), date)
+        delete_override(normalize_email(email), day, partial(self._check_etag, day))
+        return Response(status=status.HTTP_204_NO_CONTENT)
+
+    def _check_etag(self, day: dt.date, user: User) -> None:
+        check_preconditions(self.request, overrides_etag(user), exists=day in user.overrides)
+
+
+def _render_overrides(user: User, first: dt.date, last: dt.date, status_code: int = status.HTTP_200_OK) -> Response:
+    serializer = OverrideListSerializer(select_overrides(user, first, last))
+    return Response(serializer.data, status=status_code, headers={"ETag": overrides_etag(user)})

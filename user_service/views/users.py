@@ -1,0 +1,141 @@
+"""Endpoints for users and their sharing settings."""
+
+from urllib.parse import quote
+
+from drf_spectacular.utils import OpenApiParameter, extend_schema
+from rest_framework import status
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from common.api.emails import normalize_email
+from common.api.schema import EMAIL_PARAMETER, ETAG_HEADER, no_content, with_etag
+from common.api.views import ServiceView, check_preconditions
+from user_service.access.models import Scope
+from user_service.access.permissions import get_caller
+from user_service.etags import sharing_etag, user_etag
+from user_service.pagination import PageQuerySerializer, UserPagination
+from user_service.serializers.availability import WEEK_EXAMPLE
+from user_service.serializers.users import (
+    USER_EXAMPLE,
+    SharingSerializer,
+    UserCreateSerializer,
+    UserPageSerializer,
+    UserSerializer,
+    UserUpdateSerializer,
+)
+from user_service.services.sharing import build_sharing, get_current_sharing
+from user_service.services.users import create_user, update_user
+from user_service.store import users
+
+_LOCATION_HEADER = OpenApiParameter(
+    "Location", location=OpenApiParameter.HEADER, response=[201], description="The path of the user."
+)
+
+
+class UserListView(ServiceView):
+    """List and create users."""
+
+    name = "Users"
+    query_serializer_class = PageQuerySerializer
+    serializer_class = UserCreateSerializer
+    example = {**USER_EXAMPLE, "availability": WEEK_EXAMPLE}
+    scopes = {"GET": (Scope.READ_USERS,), "POST": ()}  # `create_user` checks the caller itself
+
+    @extend_schema(operation_id="list_users", responses=UserPageSerializer)
+    def get(self, request: Request) -> Response:
+        """List users, ordered by email."""
+        query = PageQuerySerializer(data=request.query_params)
+        query.is_valid(raise_exception=True)
+        paginator = UserPagination(**query.validated_data)
+        page = paginator.paginate_queryset(users.get_page, request)
+        return paginator.get_paginated_response(page)
+
+    @extend_schema(
+        operation_id="create_user", responses={201: UserSerializer}, parameters=[ETAG_HEADER, _LOCATION_HEADER]
+    )
+    def post(self, request: Request) -> Response:
+        """Create a user."""
+        serializer = UserCreateSerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        fields = serializer.validated_data
+        availability = fields.pop("availability", {})
+        user = create_user(get_caller(request), week=availability.get("free"), **fields)
+        headers = {"Location": f"/users/{quote(user.email, safe='@')}", "ETag": user_etag(user)}
+        return Response(UserSerializer(user).data, status=status.HTTP_201_CREATED, headers=headers)
+
+
+@with_etag(EMAIL_PARAMETER)
+class UserDetailView(ServiceView):
+    """Retrieve, update or delete a user."""
+
+    name = "User"
+    serializer_class = UserUpdateSerializer
+    related = {"Week": "availability", "Overrides": "overrides", "Sharing": "sharing"}
+    scopes = {
+        "GET": (Scope.SELF, Scope.READ_USERS, Scope.WRITE_USERS),
+        "PATCH": (Scope.SELF, Scope.WRITE_USERS),
+        "DELETE": (Scope.SELF, Scope.WRITE_USERS),
+    }
+
+    @extend_schema(operation_id="read_user", responses=UserSerializer)
+    def get(self, request: Request, email: str) -> Response:
+        """Return a user."""
+        user = users.get(normalize_email(email))
+        return Response(UserSerializer(user).data, headers={"ETag": user_etag(user)})
+
+    @extend_schema(operation_id="update_user", responses=UserSerializer)
+    def patch(self, request: Request, email: str) -> Response:
+        """Change the name or the time zone.
+
+        The email cannot be changed.
+        """
+        serializer = UserUpdateSerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        user = update_user(
+            normalize_email(email),
+            serializer.validated_data,
+            precondition=lambda stored: check_preconditions(request, user_etag(stored)),
+        )
+        return Response(UserSerializer(user).data, headers={"ETag": user_etag(user)})
+
+    @extend_schema(operation_id="delete_user", responses=no_content("The user is deleted."))
+    def delete(self, request: Request, email: str) -> Response:
+        """Delete a user.
+
+        This also deletes the user's availability, overrides, calendars, tokens and sessions, and revokes W2Meet's
+        access to their Google calendars.
+        """
+        users.delete(
+            normalize_email(email), precondition=lambda stored: check_preconditions(request, user_etag(stored))
+        )
+        return Response(status=status.HTTP_204_NO_CONTENT)
+
+
+@with_etag(EMAIL_PARAMETER)
+class SharingView(ServiceView):
+    """Retrieve or replace the sharing settings of a user."""
+
+    serializer_class = SharingSerializer
+    scopes = {"GET": (Scope.SELF, Scope.WRITE_USERS), "PUT": (Scope.SELF, Scope.WRITE_USERS)}
+
+    @extend_schema(operation_id="read_sharing", responses=SharingSerializer)
+    def get(self, request: Request, email: str) -> Response:
+        """Return who may see a user's availability."""
+        user = users.get(normalize_email(email))
+        return Response(SharingSerializer(get_current_sharing(user)).data, headers={"ETag": sharing_etag(user)})
+
+    @extend_schema(operation_id="replace_sharing", responses=SharingSerializer)
+    def put(self, request: Request, email: str) -> Response:
+        """Set who may see a user's availability.
+
+        For all other callers, the user appears not to exist.
+        """
+        serializer = SharingSerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        sharing = build_sharing(serializer.validated_data["rule"], serializer.validated_data["people"])
+        user = update_user(
+            normalize_email(email),
+            {"sharing": sharing},
+            precondition=lambda stored: check_preconditions(request, sharing_etag(stored)),
+        )
+        return Response(SharingSerializer(get_current_sharing(user)).data, headers={"ETag": sharing_etag(user)})

@@ -1,1 +1,0 @@
-"""When users are available: weeks, overrides of single dates, and both as calendar files."""
