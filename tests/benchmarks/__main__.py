@@ -128,14 +128,14 @@ def main() -> None:
             if users == POPULATIONS[1]:
                 endpoints, groups = list(bench.endpoints(calls)), list(bench.groups(calls))
         calendars = bench.calendars()
-        bytes_per_answer, responded = events.measure(system, 100 if options.quick else 1_000, bench.seconds)
+        bytes_per_response, responded = events.measure(system, 100 if options.quick else 1_000, bench.seconds)
     console.print(endpoints_table(endpoints), groups_table(groups), calendars_table(calendars))
     console.print(look_ups_table(look_ups), events_table(responded))
     console.print(nodes_table(nodes.measure(0.5 if options.quick else 2)))
     for line in chain(growth.measure(), reading.measure(), bookings.measure()):
         console.print(line)
     console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in sizes))
-    console.print(f"Bytes in Redis for each answer to an event: {bytes_per_answer:.0f}")
+    console.print(f"Bytes in Redis for each response to an event: {bytes_per_response:.0f}")
     if options.picture:
         chart.draw(groups, look_ups, options.picture)
 
@@ -147,63 +147,63 @@ def milliseconds(seconds: float) -> str:
 
 def table(title: str, *columns: str) -> Table:
     """Return a table with text in the first column and numbers in the others."""
-    made = Table(title=title, title_justify="left")
+    result = Table(title=title, title_justify="left")
     for index, column in enumerate(columns):
-        made.add_column(column, justify="right" if index else "left")
-    return made
+        result.add_column(column, justify="right" if index else "left")
+    return result
 
 
 def endpoints_table(rows: list[Row]) -> Table:
     """Show requests per second, and milliseconds per request."""
-    made = table("Each call", "call", "req/s", "median ms", "99 % ms", "MGET ms")
+    result = table("Each call", "call", "req/s", "median ms", "99 % ms", "MGET ms")
     for row in rows:
         figures = map(milliseconds, (row.times.median, row.times.late, row.mget.median))
-        made.add_row(row.name, f"{row.per_second or 0:.0f}", *figures)
-    return made
+        result.add_row(row.name, f"{row.per_second or 0:.0f}", *figures)
+    return result
 
 
 def groups_table(rows: list[Row]) -> Table:
     """Show milliseconds per group, and microseconds per attendee."""
-    made = table("Groups", "question", "attendees", "median ms", "µs each", "MGET µs each")
+    result = table("Groups", "query", "attendees", "median ms", "µs each", "MGET µs each")
     for row in rows:
         each = (f"{times.median / row.size * 1e6:.3g}" for times in (row.times, row.mget))
-        made.add_row(row.name, f"{row.size:,}", milliseconds(row.times.median), *each)
-    return made
+        result.add_row(row.name, f"{row.size:,}", milliseconds(row.times.median), *each)
+    return result
 
 
 def calendars_table(rows: dict[str, tuple[Times, Times]]) -> Table:
     """Show milliseconds for the first suggestion, without and with busy time."""
     busy = f"{meetings.MEETINGS} meetings in {meetings.DAYS} days"
     title = f"First hour in 7 days for {GROUPS[-1]:,} attendees, without and with {busy} for each"
-    made = table(title, "required", "median ms", "with meetings", "aim")
+    result = table(title, "required", "median ms", "with meetings", "aim")
     for name, (before, after) in rows.items():
-        made.add_row(name, *map(milliseconds, (before.median, after.median)), f"< {AIM_SECONDS * 1000:,}")
-    return made
+        result.add_row(name, *map(milliseconds, (before.median, after.median)), f"< {AIM_SECONDS * 1000:,}")
+    return result
 
 
 def events_table(rows: dict[str, Times]) -> Table:
     """Show milliseconds for calls about events."""
-    made = table(f"Events with {events.EMAILS} people", "call", "median ms", "99 % ms")
+    result = table(f"Events with {events.PARTICIPANTS} participants", "call", "median ms", "99 % ms")
     for name, times in rows.items():
-        made.add_row(name, milliseconds(times.median), milliseconds(times.late))
-    return made
+        result.add_row(name, milliseconds(times.median), milliseconds(times.late))
+    return result
 
 
 def nodes_table(engines: dict[str, dict[str, Times]]) -> Table:
     """Show milliseconds per call, on each kind of Redis."""
-    made = table("Kinds of Redis", "call", *(f"{name}, median ms" for name in engines))
+    result = table("Kinds of Redis", "call", *(f"{name}, median ms" for name in engines))
     for call in engines[nodes.ONE]:
-        made.add_row(call, *(milliseconds(times[call].median) for times in engines.values()))
-    return made
+        result.add_row(call, *(milliseconds(times[call].median) for times in engines.values()))
+    return result
 
 
 def look_ups_table(rows: list[Row]) -> Table:
     """Show milliseconds per call, by the number of users."""
-    made = table("Populations", "call", "users", "median ms", "99 % ms", "MGET of 50, ms")
+    result = table("Populations", "call", "users", "median ms", "99 % ms", "MGET of 50, ms")
     for row in rows:
         figures = map(milliseconds, (row.times.median, row.times.late, row.mget.median))
-        made.add_row(row.name, f"{row.size:,}", *figures)
-    return made
+        result.add_row(row.name, f"{row.size:,}", *figures)
+    return result
 
 
 if __name__ == "__main__":

@@ -36,16 +36,16 @@ def measure() -> Iterator[str]:
         Redis(folder) as redis,
         Service("user-service", REDIS_URL=redis.url, WEB_CONCURRENCY="1", LOG_LEVEL="ERROR") as service,
     ):
-        people = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(SIZES[-1])]
-        for number, person in enumerate(people):
+        attendees = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(SIZES[-1])]
+        for number, email in enumerate(attendees):
             slots = ((EPOCH + minute * MINUTE for minute in slot) for slot in merge(meetings(number)))
             busy = [{"start": start.isoformat(), "end": end.isoformat()} for start, end in slots]
             body = {"kind": "busy", "intervals": busy}
-            requests.put(f"{service.url}/users/{person}/calendars/work", json=body, timeout=30).raise_for_status()
+            requests.put(f"{service.url}/users/{email}/calendars/work", json=body, timeout=30).raise_for_status()
 
         def book(size: int, turn: int, **series: Any) -> None:
             hour = {"start": f"2032-01-{turn + 5:02}T10:00:00+01:00", "end": f"2032-01-{turn + 5:02}T11:00:00+01:00"}
-            body = {"title": "Choir", "attendees": people[:size], **hour, **series}
+            body = {"title": "Choir", "attendees": attendees[:size], **hour, **series}
             path = f"{service.url}/bookings/{size}-{turn}-{len(series)}"
             requests.put(path, json=body, timeout=60).raise_for_status()
             requests.delete(path, timeout=60).raise_for_status()
@@ -57,7 +57,7 @@ def measure() -> Iterator[str]:
                 for turn in range(TURNS):
                     book(size, turn, **series)
                 milliseconds = (spent(service) - before) / TURNS * 1000
-                yield f"booking {size} people {name}, and canceling it: {milliseconds:.0f} ms of CPU"
+                yield f"booking {size} attendees {name}, and canceling it: {milliseconds:.0f} ms of CPU"
 
 
 if __name__ == "__main__":

@@ -62,7 +62,7 @@ class Feed(StubServer):
         return "\r\n".join([*lines, "END:VCALENDAR", ""]).encode()
 
 
-class Reader(Server):
+class Worker(Server):
     """The worker."""
 
     def ready(self) -> bool:
@@ -111,7 +111,7 @@ class Bench:
         }
         env |= {f"{provider}_{name}".upper(): CLIENT[name] for provider in ("google", "microsoft") for name in CLIENT}
         self.users = running.enter_context(Service("user-service", **env)).url
-        self.reader = running.enter_context(Reader(command("user_service", "read_calendars"), env))
+        self.reader = running.enter_context(Worker(command("user_service", "read_calendars"), env))
         self.calendars: list[str] = []
 
     def add(self, name: str, source: Mapping[str, str]) -> None:

@@ -15,7 +15,7 @@ from tests.benchmarks.load import Call, Times, run_sequentially
 from tests.benchmarks.population import ZONES
 from tests.support.servers import ROOT, System
 
-EMAILS = 50
+PARTICIPANTS = 50
 DATES = [f"2030-01-{day:02}" for day in range(7, 12)]
 EVENT = {"title": "Team lunch", "timezone": ZONES[0], "dates": DATES, "start": "09:00", "end": "17:00"}
 
@@ -37,10 +37,10 @@ def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str
         ids = subprocess.run(command, cwd=ROOT, env=env, check=True, capture_output=True, text=True).stdout.split()[
             :100
         ]
-        size = (client.info("memory")["used_memory"] - before) / (count * EMAILS)
+        size = (client.info("memory")["used_memory"] - before) / (count * PARTICIPANTS)
     rng = random.Random(0)
     calls = {
-        "PUT a new answer": [
+        "PUT a new response": [
             Call("PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(build_response(rng)).encode())
             for number in range(100)
             for event in ids
@@ -72,7 +72,7 @@ def store(count: int) -> None:
     event = validate(EventCreateSerializer, EVENT)
     for _ in range(count):
         record, _ = create_event(event)
-        for number in range(EMAILS):
+        for number in range(PARTICIPANTS):
             fields = validate(ResponseInputSerializer, build_response(rng))
             save_answer(record.event.id, f"Person {number}", fields, Credentials())
         sys.stdout.write(f"{record.event.id}\n")

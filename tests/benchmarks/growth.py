@@ -44,25 +44,27 @@ def create(users: str, responses: Sequence[dict[str, Any]]) -> tuple[str, str]:
     return event, created["key"]
 
 
-def schedule_series(users: str, people: Sequence[str]) -> float:
+def schedule_series(users: str, attendees: Sequence[str]) -> float:
     """Return the seconds in which everyone becomes busy: the response waits for it."""
-    event, key = create(users, [{"email": email} for email in people])
+    event, key = create(users, [{"email": email} for email in attendees])
     started = time.monotonic()
     assert send("PUT", f"{event}/slot", SERIES, key).status_code == 200
-    durations = time.monotonic() - started
-    assert len(send("GET", f"{users}/users/{people[-1]}/busy?start=2030-01-01&end=2031-01-01").json()["busy"]) == 53
+    elapsed = time.monotonic() - started
+    assert len(send("GET", f"{users}/users/{attendees[-1]}/busy?start=2030-01-01&end=2031-01-01").json()["busy"]) == 53
     send("DELETE", event, key=key)
-    return durations
+    return elapsed
 
 
 def suggest(users: str, suggestions: str, zones: Sequence[str]) -> float:
     """Return the seconds for a suggested series. Its attendees are spread over these time zones."""
-    people = [
+    attendees = [
         create_user(users, f"z{len(zones)}-{number}", *ALWAYS, timezone=zones[number % len(zones)])
         for number in range(50)
     ]
     started = time.monotonic()
-    response = send("POST", f"{suggestions}/suggestions", {"attendees": people, "timezone": "UTC", **YEAR, **OPTIONS})
+    response = send(
+        "POST", f"{suggestions}/suggestions", {"attendees": attendees, "timezone": "UTC", **YEAR, **OPTIONS}
+    )
     assert response.status_code == 200, response.text
     return time.monotonic() - started
 
@@ -91,10 +93,11 @@ def query_largest(services: Sequence[Service]) -> Iterator[str]:
     users, _, suggestions = (service.url for service in services)
     event, _ = create(users, [build_largest_response(number) for number in range(GROUPS[-1])])
     body = {"event": event.rpartition("/")[2], **YEAR, **OPTIONS}
-    refusal = send("POST", f"{suggestions}/suggestions", body)
-    assert refusal.status_code == 400, refusal.text
-    yield f"largest event: {refusal.elapsed.total_seconds():.1f} s for a year: {refusal.json()['errors'][0]['message']}"
-    weeks = int(refusal.text.partition("a window of ")[2].partition(" ")[0])
+    rejection = send("POST", f"{suggestions}/suggestions", body)
+    assert rejection.status_code == 400, rejection.text
+    message = rejection.json()["errors"][0]["message"]
+    yield f"largest event: {rejection.elapsed.total_seconds():.1f} s for a year: {message}"
+    weeks = int(rejection.text.partition("a window of ")[2].partition(" ")[0])
     body["end"] = str(date.fromisoformat(YEAR["start"]) + timedelta(weeks=weeks))
     most = dict.fromkeys(services, 0)
     with ThreadPoolExecutor(VISITORS) as pool:
@@ -114,12 +117,12 @@ def measure() -> Iterator[str]:
     """Yield the figures as text."""
     with start_services(**TIMEOUT) as services:
         users, _, suggestions = (service.url for service in services)
-        people = [create_user(users, f"p{number:03}", *ALWAYS) for number in range(GROUPS[-1])]
+        attendees = [create_user(users, f"p{number:03}", *ALWAYS) for number in range(GROUPS[-1])]
         for count in GROUPS:
-            yield f"everyone busy at a series, {count} people: {schedule_series(users, people[:count]):.1f} s"
+            yield f"everyone busy at a series, {count} attendees: {schedule_series(users, attendees[:count]):.1f} s"
         for count in (1, 50):
-            durations = suggest(users, suggestions, ZONES[:: len(ZONES) // count][:count])
-            yield f"series for 50 people in {count} time zones: {durations:.1f} s"
+            elapsed = suggest(users, suggestions, ZONES[:: len(ZONES) // count][:count])
+            yield f"series for 50 attendees in {count} time zones: {elapsed:.1f} s"
         yield from query_largest(services)
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from redis import Redis as Client
 
 from tests.benchmarks import population
-from tests.benchmarks.calendars import Reader
+from tests.benchmarks.calendars import Worker
 from tests.support.commands import command
 from tests.support.servers import Redis, eventually
 from user_service.store import keys
@@ -30,9 +30,13 @@ def measure() -> Iterator[str]:
         population.store(redis.url, 0, POPULATIONS[0])
         for count in POPULATIONS:
             copy_users(client, count)
-            asked = count_reads(client)
-            with Reader(command("user_service", "read_calendars"), os.environ | env) as reader:
-                eventually(lambda asked=asked: count_reads(client) > asked, "the first read", TIMEOUT_SECONDS)
+            reads_before = count_reads(client)
+            with Worker(command("user_service", "read_calendars"), os.environ | env) as reader:
+                eventually(
+                    lambda reads_before=reads_before: count_reads(client) > reads_before,
+                    "the first read",
+                    TIMEOUT_SECONDS,
+                )
                 eventually(lambda: is_idle(client), "an idle reader", TIMEOUT_SECONDS)
                 start, before = reader.spent(), client.info("cpu")
                 time.sleep(MINUTE)

@@ -75,11 +75,11 @@ class Calls:
         """Query a group with GET, or with POST if it is too large for a query string."""
 
         def make(rng: random.Random) -> Call:
-            people = self.emails(rng, count)
+            attendees = self.emails(rng, count)
             if count <= 50:
-                query = urlencode([("attendees", email) for email in people] + list({**WINDOW, **extra}.items()))
+                query = urlencode([("attendees", email) for email in attendees] + list({**WINDOW, **extra}.items()))
                 return Call("GET", url, f"{path}?{query}")
-            return Call("POST", url, path, json.dumps({"attendees": people, **WINDOW, **extra}).encode())
+            return Call("POST", url, path, json.dumps({"attendees": attendees, **WINDOW, **extra}).encode())
 
         return make
 

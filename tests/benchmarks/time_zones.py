@@ -21,7 +21,7 @@ from common.domain import timezones
 from tests.benchmarks.load import Call, Times, run_sequentially
 from tests.support.servers import Redis, Service
 
-EMAILS, DATES, VISITORS, REPEAT = 200, 60, 3, 10
+PARTICIPANTS, DATES, VISITORS, REPEAT = 200, 60, 3, 10
 SECONDS = 5.0
 FIRST = date(2030, 1, 7)
 DAYS = [str(FIRST + timedelta(days=number)) for number in range(DATES)]
@@ -49,7 +49,7 @@ def store(users: str) -> str:
     event = {"title": "All of us", "timezone": "UTC", "dates": DAYS, "start": "00:00", "end": "24:00"}
     created = requests.post(f"{users}/events", json=event, timeout=30).json()
     with requests.Session() as session:
-        for number, zone in enumerate(rng.sample(ZONES, EMAILS)):
+        for number, zone in enumerate(rng.sample(ZONES, PARTICIPANTS)):
             body = {"timezone": zone, "intervals": build_response(rng)}
             url = f"{users}/events/{created['id']}/people/{number}"
             assert session.put(url, json=body, timeout=30).status_code == 201

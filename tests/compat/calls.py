@@ -59,7 +59,7 @@ def execute(command: Command, **env: str) -> Iterator[str]:
             yield f"no line {expected} in {lines}"
 
 
-def compare(expected: Any, actual: Any, place: str = "answer") -> Iterator[str]:
+def compare(expected: Any, actual: Any, place: str = "response") -> Iterator[str]:
     """Yield each place where something expected is missing or different."""
     if expected is ANY:
         return

@@ -152,7 +152,7 @@ def wait_for_more(clients: Sequence[Clients]) -> None:
     before = [len(client.acknowledged) for client in clients]
     eventually(
         lambda: all(len(client.acknowledged) > count + 20 for client, count in zip(clients, before, strict=True)),
-        "more answers",
+        "more responses",
     )
 
 

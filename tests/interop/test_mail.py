@@ -36,7 +36,7 @@ EMAILS = [email(name) for name in ("ann", "ben", "cyd", "dee", "eva")]  # only A
 SENT_SECONDS = 600  # the lease of a killed process, and the pause after several failed attempts
 
 
-class Reader(Server):
+class Worker(Server):
     """The worker, which sends mail."""
 
     def ready(self) -> bool:
@@ -84,7 +84,7 @@ def office(tmp_path: Path, program: Callable[[str], str]) -> Iterator[Office]:
 
 
 def test_calendars_add_move_and_cancel_a_meeting(office: Office, tmp_path: Path, program: Callable[[str], str]) -> None:
-    with Reader(command("user_service", "read_calendars"), office.settings):
+    with Worker(command("user_service", "read_calendars"), office.settings):
         for hour in (9, 11):
             office.book("Interview", hour, EMAILS[0])
             office.wait_for_mail()
@@ -111,7 +111,7 @@ def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) ->
         str(office.exim.port), str(office.exim.tls_port)
     )
     weekly = {"timezone": "Europe/Berlin", "repeat": "weekly", "until": "2030-04-08", "skipped": ["2030-01-14"]}
-    with Reader(command("user_service", "read_calendars"), office.settings):
+    with Worker(command("user_service", "read_calendars"), office.settings):
         office.book("Seminar", 9, EMAILS[1], **weekly)
         eventually(lambda: office.exim.mails, "a mail")
     [mail] = office.exim.mails
@@ -126,7 +126,7 @@ def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) ->
 
 def test_password_is_not_sent_to_a_server_with_a_foreign_certificate(office: Office) -> None:
     del office.settings["REQUESTS_CA_BUNDLE"]
-    with Reader(command("user_service", "read_calendars"), office.settings) as reader:
+    with Worker(command("user_service", "read_calendars"), office.settings) as reader:
         office.book("Interview", 9, EMAILS[0])
         eventually(lambda: "mail failed: [SSL: CERTIFICATE_VERIFY_FAILED]" in reader.log, "the reason")
     assert office.exim.mails == []
@@ -153,7 +153,7 @@ def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server
                 office.book(title, rng.randrange(3), *rng.sample(EMAILS, 3), place=rng.choice(["A", "B"]))
             time.sleep(rng.random())
 
-    readers = [Reader(command("user_service", "read_calendars"), office.settings) for _ in range(2)]
+    readers = [Worker(command("user_service", "read_calendars"), office.settings) for _ in range(2)]
     rng, kills = random.Random(1), 0
     with readers[0], readers[1]:
         with run_in_threads([partial(use, number) for number in range(CLIENTS)], over):

@@ -71,7 +71,7 @@ def test_no_acknowledged_write_is_lost_when_redis_is_killed(redis: Redis, users:
     with Clients(users.url, create_user).running(4) as clients:
         eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
         redis.stop(signal.SIGKILL)
-        eventually(lambda: clients.status_counts[503] > 4, "refusals")
+        eventually(lambda: clients.status_counts[503] > 4, "rejected requests")
         before = len(clients.acknowledged)
         redis.start().wait_until_ready()
         eventually(
@@ -112,7 +112,7 @@ def test_full_disk_rejects_writes_and_loses_none(tmp_path: Path) -> None:
         limit = last_file(tmp_path).stat().st_size + 10_000
         resource.prlimit(redis.process.pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
         with Clients(users.url, create_user).running(2) as clients:
-            eventually(lambda: clients.status_counts[503], "a refusal")
+            eventually(lambda: clients.status_counts[503], "a rejected request")
         rejected = get(users)
         redis.wait()
 
@@ -209,7 +209,7 @@ def test_stopping_service_refuses_connections_during_a_slow_upload(redis: Redis)
 
         # A connection is reset if it arrives just when the last socket closes.
         with pytest.raises(requests.ConnectionError, match=r"Connection (refused|reset)"):
-            eventually(lambda: get(users, "/health/live").status_code != 200, "a refusal")
+            eventually(lambda: get(users, "/health/live").status_code != 200, "a rejected request")
 
         upload.send(body[5:])
         assert upload.getresponse().status == 201
@@ -302,7 +302,7 @@ def test_failing_requests_leave_no_files_or_connections_open(redis: Redis, users
         def statuses() -> set[int]:
             return {response.status_code for response in pool.map(lambda _: get(service, path), range(30))}
 
-        eventually(lambda: statuses() == {404}, "answers in time")
+        eventually(lambda: statuses() == {404}, "responses in time")
         before = open_files(service.workers[0])
         users.freeze()
         assert statuses() == {504}

@@ -119,7 +119,7 @@ def test_too_many_concurrent_requests_from_one_address_return_429(users: Service
             for _ in range(2 * MAX_CONNECTIONS):
                 stack.enter_context(gateway.connect()).sendall(UNFINISHED)
             # A thread of HAProxy may read this request before another has read all of those.
-            eventually(lambda: status_is(429), "a refusal")
+            eventually(lambda: status_is(429), "a rejected request")
 
         assert_problem(responses[-1], 429, "Too many requests or connections")
         assert responses[-1].headers["Retry-After"] == "1"

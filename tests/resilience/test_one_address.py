@@ -128,14 +128,17 @@ def test_one_login_leads_to_the_pages_of_all_services(tmp_path: Path) -> None:
         links = {f"{address}/start", f"{address}/heatmap"}
         while missing := links - seen:
             for link in missing:
-                answer = browser.get(link, timeout=30)
-                assert answer.status_code == 200, link
+                linked_page = browser.get(link, timeout=30)
+                assert linked_page.status_code == 200, link
                 seen.add(link)
                 if urlsplit(link).path == "/" or urlsplit(link).path.startswith(("/static", "/docs", "/manual")):
                     continue
                 resources = {
-                    urljoin(answer.url, href)
-                    for href in [*find_loaded_urls(answer.text), *re.findall(r'<a [^>]*href="([^"#?]+)', answer.text)]
+                    urljoin(linked_page.url, href)
+                    for href in [
+                        *find_loaded_urls(linked_page.text),
+                        *re.findall(r'<a [^>]*href="([^"#?]+)', linked_page.text),
+                    ]
                 }
                 assert not [resource for resource in resources if not resource.startswith((address, "data:"))], link
                 links |= resources

@@ -96,7 +96,7 @@ def test_requests_above_the_limit_are_rejected_immediately(small: Service, redis
         redis.freeze()
         try:
             futures = [pool.submit(get, small) for _ in range(10 * LIMIT)]
-            eventually(lambda: sum(future.done() for future in futures) >= 9 * LIMIT, "early refusals")
+            eventually(lambda: sum(future.done() for future in futures) >= 9 * LIMIT, "rejected requests")
             operation = [get(small, path).status_code for path in ("/health/live", "/health", "/metrics")]
         finally:
             redis.thaw()
@@ -108,7 +108,7 @@ def test_requests_above_the_limit_are_rejected_immediately(small: Service, redis
         assert_problem(response, 503, TOO_MUCH)
         assert response.json()["type"] == "urn:w2meet:problem:overloaded"
         assert int(response.headers["Retry-After"]) > 0
-    eventually(lambda: get(small).status_code == 200, "an answer")
+    eventually(lambda: get(small).status_code == 200, "a response")
 
 
 def test_browser_above_the_limit_gets_a_page(small: Service, redis: Redis) -> None:
@@ -139,7 +139,7 @@ def test_overload_of_user_service_is_reported_by_availability_service(small: Ser
         redis.freeze()
         try:
             futures = [pool.submit(get, above, path) for _ in range(3 * LIMIT)]
-            eventually(lambda: any(future.done() for future in futures), "a refusal")
+            eventually(lambda: any(future.done() for future in futures), "a rejected request")
             rejected = [future.result() for future in futures if future.done()]
         finally:
             redis.thaw()

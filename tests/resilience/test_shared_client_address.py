@@ -113,5 +113,5 @@ def test_class_behind_one_address_responds_at_once(system: System, urls: dict[st
     statuses = sum((pupil.statuses for pupil in pupils), Counter[int]())
     assert statuses.keys() <= {200, 302}, statuses
     assert statuses[302] == 2 * PUPILS
-    people = requests.get(f"{system.users}/events/{created['id']}", timeout=30).json()["people"]
-    assert {person["name"] for person in people} == {pupil.name for pupil in pupils}
+    participants = requests.get(f"{system.users}/events/{created['id']}", timeout=30).json()["people"]
+    assert {person["name"] for person in participants} == {pupil.name for pupil in pupils}

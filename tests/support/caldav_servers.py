@@ -202,9 +202,9 @@ class SOGo(WithPostgres):
     def prepare(self) -> tuple[list[str], int, dict[str, str]]:
         if os.getuid():
             pytest.skip("SOGo runs as a user of its own, which takes root")
-        people = f"""CREATE TABLE people (c_uid text, c_name text, c_password text, c_cn text, mail text);
+        sql = f"""CREATE TABLE people (c_uid text, c_name text, c_password text, c_cn text, mail text);
             INSERT INTO people VALUES ('{USERNAME}', '{USERNAME}', '{PASSWORD}', 'Ann', '{USERNAME}@example.org')"""
-        self.postgres.run("psql", "--quiet", text=people)
+        self.postgres.run("psql", "--quiet", text=sql)
         self._folder = tempfile.TemporaryDirectory(prefix="w2meet-test-")
         port, database = free_port(), f"postgresql://postgres@{HOST}:{self.postgres.port}/postgres"
         source = f'type = sql; id = people; viewURL = "{database}/people"; userPasswordAlgorithm = plain'
@@ -240,11 +240,11 @@ class DAViCal(WithPostgres):
 
     def prepare(self) -> tuple[list[str], int, dict[str, str]]:
         self.postgres.run("sh", self.program, "davical", "admin")
-        people = f"""INSERT INTO usr (username, fullname, email, password, active)
+        sql = f"""INSERT INTO usr (username, fullname, email, password, active)
             VALUES ('{USERNAME}', 'Ann', '{USERNAME}@example.org', '**{PASSWORD}', true);
             INSERT INTO principal (type_id, user_no, displayname, default_privileges)
             SELECT 1, user_no, fullname, 0::BIT(24) FROM usr WHERE username = '{USERNAME}'"""
-        self.postgres.run("psql", "--quiet", "davical", text=people)
+        self.postgres.run("psql", "--quiet", "davical", text=sql)
         port, pages = free_port(), "/usr/share/davical/htdocs"
         # Its configuration names the database and the user. The rest comes from the environment.
         return ["php", "-S", f"{HOST}:{port}", "-t", pages], port, self.postgres.login

@@ -24,7 +24,7 @@ def get_unavailable_reason() -> str | None:
         for command in (["docker", "info"], ["docker", "compose", "version"]):
             subprocess.run(command, capture_output=True, check=True, timeout=30)
     except (OSError, subprocess.SubprocessError) as exc:
-        return f"no container engine answers: {exc}"
+        return f"no container engine is running: {exc}"
     return None
 
 

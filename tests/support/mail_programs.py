@@ -122,14 +122,14 @@ def read_invitation(mail: EmailMessage) -> str:
     return "".join(f"{line}\r\n" for line in lines)
 
 
-def open_with_evolution(folder: Path, people: Sequence[Sequence[str]]) -> list[list[str]]:
+def open_with_evolution(folder: Path, mailboxes: Sequence[Sequence[str]]) -> list[list[str]]:
     """Return the entries of each person whose calendar gets these files, one after the other."""
     folder.mkdir()
     script = str(Path(__file__).with_name("evolution.py"))
     for _ in range(ATTEMPTS):
         process = subprocess.run(
             ["timeout", str(SECONDS), "dbus-run-session", "--", "/usr/bin/python3", script],
-            input=json.dumps(people),
+            input=json.dumps(mailboxes),
             env={"HOME": str(folder), "PATH": os.environ["PATH"]},
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,  # it logs warnings about its environment

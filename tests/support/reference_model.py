@@ -75,24 +75,24 @@ def is_free(week: int, slot: int, slots: int = SLOTS) -> bool:
     return bool(week >> (slots - 1 - slot) & 1)
 
 
-def presence(people: Sequence[Attendee], start: int, end: int) -> list[frozenset[str]]:
+def presence(attendees: Sequence[Attendee], start: int, end: int) -> list[frozenset[str]]:
     """Return who is free in each minute."""
-    columns = [free_minutes(person, start, end) for person in people]
+    columns = [free_minutes(attendee, start, end) for attendee in attendees]
     groups: dict[tuple[bool, ...], frozenset[str]] = {}
     for row in set(zip(*columns, strict=True)):
-        groups[row] = frozenset(person.email for person, free in zip(people, row, strict=True) if free)
+        groups[row] = frozenset(attendee.email for attendee, free in zip(attendees, row, strict=True) if free)
     return [groups[row] for row in zip(*columns, strict=True)]
 
 
-def free_minutes(person: Attendee, start: int, end: int) -> list[bool]:
-    """Return whether a person is free in each minute: by override, or else by week, and not busy."""
-    week = [is_free(person.week, quarter * person.slots // QUARTERS, person.slots) for quarter in range(QUARTERS)]
-    days = {day: [is_free(row, quarter, 96) for quarter in range(96)] for day, row in person.overrides.items()}
+def free_minutes(attendee: Attendee, start: int, end: int) -> list[bool]:
+    """Return whether a attendee is free in each minute: by override, or else by week, and not busy."""
+    week = [is_free(attendee.week, quarter * attendee.slots // QUARTERS, attendee.slots) for quarter in range(QUARTERS)]
+    days = {day: [is_free(row, quarter, 96) for quarter in range(96)] for day, row in attendee.overrides.items()}
     free = []
-    for at, quarter in zip(range(start, end), quarters(person.zone, start, end), strict=True):
-        row = days.get(datetime.fromtimestamp(at * 60, person.zone).date()) if days else None
+    for at, quarter in zip(range(start, end), quarters(attendee.zone, start, end), strict=True):
+        row = days.get(datetime.fromtimestamp(at * 60, attendee.zone).date()) if days else None
         free.append(row[quarter % 96] if row else week[quarter])
-    for begin, until in person.busy:
+    for begin, until in attendee.busy:
         inside = range(max(begin, start), min(until, end))
         free[inside.start - start : inside.start - start + len(inside)] = [False] * len(inside)
     return free
@@ -212,11 +212,11 @@ def queries(draw: st.DrawFn, max_days: int = 10) -> tuple[list[Attendee], int, i
             start = draw(year_ends()) - within
         case _:
             start = draw(supported_minutes())
-    people = [
+    attendees = [
         Attendee(name, of, draw(weeks(size)), size, draw(overrides(start, length)), draw(busy(start, length)))
         for name, of, size in zip("abcde", zones, sizes, strict=False)
     ]
-    return people, start, start + length
+    return attendees, start, start + length
 
 
 def overrides(start: int, length: int) -> st.SearchStrategy[dict[date, int]]:

@@ -17,19 +17,19 @@ CONCURRENCY = 100
 
 
 @pytest.mark.parametrize(
-    ("path", "question"),
+    ("path", "query"),
     [
         ("/availability/heatmap?format=svg", {"attendees": EMAILS[:300], **WINDOW}),
         ("/availability/heatmap?format=html", {"attendees": EMAILS[:300], **WINDOW}),
         ("/availability/common", {"attendees": EMAILS, "min_attendees": 500, **WINDOW}),
     ],
 )
-def test_small_requests_overtake_large_ones(system: System, path: str, question: dict[str, Any]) -> None:
+def test_small_requests_overtake_large_ones(system: System, path: str, query: dict[str, Any]) -> None:
     population.store(system.redis_url, 0, len(EMAILS))
     small = {"attendees": EMAILS[:2], "start": "2030-01-07"}
 
     def send_request() -> int:
-        return requests.post(system.availability + path, json=question, timeout=60).status_code
+        return requests.post(system.availability + path, json=query, timeout=60).status_code
 
     with ThreadPoolExecutor(CONCURRENCY) as pool:
         large = [pool.submit(send_request) for _ in range(CONCURRENCY)]

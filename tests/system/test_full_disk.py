@@ -77,7 +77,7 @@ def disk(container_engine: None) -> Iterator[Disk]:
 def test_full_disk_rejects_writes_and_loses_none(disk: Disk) -> None:
     with Service("user-service", REDIS_URL=disk.url) as users:
         with Clients(users.url, create_user).running(2) as clients:
-            eventually(lambda: clients.status_counts[503], "a refusal")
+            eventually(lambda: clients.status_counts[503], "a rejected request")
         rejected = requests.post(f"{users.url}/users", json={"email": "late@example.org", "name": "L"}, timeout=30)
         assert_problem(rejected, 503, "Redis ")
 

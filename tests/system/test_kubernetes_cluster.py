@@ -91,7 +91,7 @@ class Visitor(Thread):
         self._is_over = Event()
         self._browser = browser
         self.stored: list[str] = []
-        self.faults: list[str] = []
+        self.errors: list[str] = []
 
     def run(self) -> None:
         while not self._is_over.wait(0.1):
@@ -112,10 +112,10 @@ class Visitor(Thread):
         try:
             response = self._browser.request(method, f"https://{HOST}{path}", timeout=60, **extra)
         except requests.RequestException as exc:
-            self.faults.append(repr(exc))
+            self.errors.append(repr(exc))
             return False
         if not response.ok:
-            self.faults.append(f"{method} {path} {response.status_code} {response.text}")
+            self.errors.append(f"{method} {path} {response.status_code} {response.text}")
         return response.ok
 
 
@@ -198,7 +198,7 @@ def test_new_settings_reach_all_pods_and_no_request_fails(browser: requests.Sess
         eventually(lambda: before & find_pods() == {"pod/redis-0"}, "the end of all old pods", seconds=300)
 
     assert len(visitor.stored) > 10
-    assert visitor.faults == []
+    assert visitor.errors == []
 
 
 def test_no_acknowledged_write_is_lost_when_pods_die(browser: requests.Session) -> None:

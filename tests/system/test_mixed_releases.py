@@ -139,10 +139,10 @@ def test_user_services_of_mixed_releases_share_events(with_events: Path, tmp_pat
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
         new = running.enter_context(Service("user-service", **env)).url
         old = running.enter_context(OldService(with_events, "user-service", **env)).url
-        people = {url: create_user(url, name, "monday 00-24") for url, name in ((new, "ann"), (old, "bob"))}
+        emails = {url: create_user(url, name, "monday 00-24") for url, name in ((new, "ann"), (old, "bob"))}
         created = requests.post(f"{new}/events", json=LUNCH, timeout=30).json()
         path, key = f"/events/{created['id']}", {"Authorization": f"Bearer {created['key']}"}
-        for url, email in people.items():
+        for url, email in emails.items():
             response = requests.put(f"{url}{path}/people/{email[:3]}", json={"email": email}, timeout=30)
             assert response.status_code == 201, response.text
 
@@ -150,7 +150,7 @@ def test_user_services_of_mixed_releases_share_events(with_events: Path, tmp_pat
         assert renewed.status_code == 200, renewed.text
         for url in (new, old):
             body = requests.get(f"{url}{path}/people/ann", headers=key, timeout=30).json()
-            assert body["email"] == people[new]
+            assert body["email"] == emails[new]
             assert [email["name"] for email in requests.get(url + path, timeout=30).json()["people"]] == ["ann", "bob"]
 
         for url, end in ((old, "15:00"), (new, "16:00"), (old, "17:00")):
@@ -174,16 +174,16 @@ def test_reservations_follow_the_schedule_with_mixed_releases(with_events: Path,
         env = {"REDIS_URL": running.enter_context(Redis(tmp_path)).url, "WEB_CONCURRENCY": "1"}
         new = running.enter_context(Service("user-service", **env)).url
         old = running.enter_context(OldService(with_events, "user-service", **env)).url
-        people = [create_user(new, name, "monday 00-24") for name in ("ann", "bob")]
+        emails = [create_user(new, name, "monday 00-24") for name in ("ann", "bob")]
 
         def list_busy() -> list[int]:
-            paths = [f"/users/{email}/busy?start=2030-01-07&end=2030-01-08" for email in people]
+            paths = [f"/users/{email}/busy?start=2030-01-07&end=2030-01-08" for email in emails]
             return [len(requests.get(new + path, timeout=30).json()["busy"]) for path in paths]
 
         for first, second in ((new, old), (old, new)):
             created = requests.post(f"{first}/events", json=LUNCH, timeout=30).json()
             path, key = f"/events/{created['id']}", {"Authorization": f"Bearer {created['key']}"}
-            for email in people:
+            for email in emails:
                 requests.put(f"{second}{path}/people/{email[:3]}", json={"email": email}, timeout=30)
             for change, expected in (("/slot", [0, 0]), ("/people/bob", [1, 0]), ("", [0, 0])):
                 assert requests.put(f"{first}{path}/slot", json=slot, headers=key, timeout=30).status_code == 200
@@ -191,7 +191,7 @@ def test_reservations_follow_the_schedule_with_mixed_releases(with_events: Path,
                 assert requests.delete(f"{second}{path}{change}", headers=key, timeout=30).ok
                 assert list_busy() == expected
                 requests.delete(f"{second}{path}/slot", headers=key, timeout=30)
-                requests.put(f"{second}{path}/people/bob", json={"email": people[1]}, timeout=30)
+                requests.put(f"{second}{path}/people/bob", json={"email": emails[1]}, timeout=30)
 
 
 CHOIR = {"title": "Choir", "timezone": "UTC", "weekdays": ["monday"], "start": "18:00", "end": "22:00"}

@@ -122,9 +122,9 @@ def test_group_responds_to_an_event_and_schedules_it(day: Day, repeat: str) -> N
     meeting = best["suggestions"][0]
     assert meeting["available"] == ["Ann", "Cyd"]
     assert datetime.fromisoformat(meeting["start"]) >= day.now
-    agreed = {"begin": meeting["start"][:16], "timezone": "Europe/Berlin"}
-    agreed |= {"repeat": repeat, "until": f"{day.now + timedelta(days=70):%Y-%m-%d}"} if repeat else {}
-    send("POST", f"{event}/slot", organizer, data=FormReader(page).fields | agreed)
+    schedule = {"begin": meeting["start"][:16], "timezone": "Europe/Berlin"}
+    schedule |= {"repeat": repeat, "until": f"{day.now + timedelta(days=70):%Y-%m-%d}"} if repeat else {}
+    send("POST", f"{event}/slot", organizer, data=FormReader(page).fields | schedule)
     assert "Agreed: " in send("GET", event, guest).text
     assert read_events(send("GET", f"{event}/calendar", guest))
     page = send("GET", f"{event}/change", organizer).text

@@ -14,7 +14,7 @@ FAILING_BUCKET = "{07}"  # the bucket whose node fails or moves
 class FailureResult(NamedTuple):
     """The effect of a failure."""
 
-    fault: str
+    failure: str
     engine: str
     acknowledged: int
     lost: int

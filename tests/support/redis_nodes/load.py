@@ -57,8 +57,8 @@ class Load:
     ) -> None:
         self.url = url
         self.is_chosen = is_chosen
-        self.questions = [list(batch) for batch in queries]
-        self.reads: list[list[Read]] = [[] for _ in self.questions]
+        self.request_batches = [list(batch) for batch in queries]
+        self.reads: list[list[Read]] = [[] for _ in self.request_batches]
         self.writes: list[Write] = []
         self.error_details: Counter[str] = Counter()
         self.missing_retry_after = 0
@@ -68,7 +68,7 @@ class Load:
     def running(self) -> Iterator[Self]:
         """Run all clients until the context ends."""
         work = [partial(self._write, number) for number in range(WRITERS)]
-        work += [partial(self._read, *pair) for pair in zip(self.questions, self.reads, strict=True)]
+        work += [partial(self._read, *pair) for pair in zip(self.request_batches, self.reads, strict=True)]
         with run_in_threads(work, self._over):
             yield self
 

@@ -107,11 +107,11 @@ class Network:
             # Start TLS first: data that arrives earlier would be treated as plain text.
             await writer.start_tls(destination.tls)
         await self._wait_until_reconnected(ends)
-        answers, node = await asyncio.open_connection(destination.address, destination.port)
+        replies, node = await asyncio.open_connection(destination.address, destination.port)
         held.callback(node.close)
         async with asyncio.TaskGroup() as both:
             there = both.create_task(self._pump(reader, node, ends))
-            back = both.create_task(self._pump(answers, writer, ends))
+            back = both.create_task(self._pump(replies, writer, ends))
             there.add_done_callback(lambda _: back.cancel())
             back.add_done_callback(lambda _: there.cancel())
 

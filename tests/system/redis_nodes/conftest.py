@@ -13,7 +13,7 @@ from tests.support.servers import RELAXED_TIMEOUTS, Service
 
 # One replica more than a write waits for, so that writes go on after the loss of a master.
 ENGINES: dict[str, Callable[[], Nodes]] = {"cluster": lambda: Cluster(replicas=2), "sentinel": RedisWithSentinels}
-HEAD = "| fault | engine | acknowledged | lost | seconds without writes |"
+HEAD = "| failure | engine | acknowledged | lost | seconds without writes |"
 
 
 TABLE = pytest.StashKey[list[FailureResult]]()

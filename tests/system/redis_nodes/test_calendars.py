@@ -66,7 +66,7 @@ def test_a_service_that_starts_with_unreachable_buckets_serves_others(cluster: C
     ):
         # Each process first has to find the reachable nodes.
         no_user = f"{users.url}/users/{factories.email(elsewhere[0])}"
-        eventually(lambda: session.get(no_user, timeout=TIMEOUT_SECONDS).status_code == 404, "an answer")
+        eventually(lambda: session.get(no_user, timeout=TIMEOUT_SECONDS).status_code == 404, "a response")
         paths = [
             f"{users.url}/users/{factories.create_user(users.url, name)}/calendars/work" for name in elsewhere[:FEW]
         ]

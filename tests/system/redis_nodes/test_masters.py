@@ -18,24 +18,24 @@ from user_service.store.connection import UPGRADE_INTERVAL_SECONDS
 
 pytestmark = pytest.mark.nodes
 
-Fault = Callable[[Nodes, DataNode], AbstractContextManager[None]]
+Failure = Callable[[Nodes, DataNode], AbstractContextManager[None]]
 
 REDIS_SECONDS = 2.0
 # The number of writes to wait for before, during and after a failure.
 WRITES = 20
-FAILURES: dict[str, Fault] = {"killed": Nodes.killed, "frozen": Nodes.frozen, "cut off": Nodes.cut_off}
+FAILURES: dict[str, Failure] = {"killed": Nodes.killed, "frozen": Nodes.frozen, "cut off": Nodes.cut_off}
 
 
-@pytest.mark.parametrize("fault", FAILURES)
+@pytest.mark.parametrize("failure", FAILURES)
 def test_the_loss_of_a_master_loses_no_acknowledged_write(
-    nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult], fault: str
+    nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult], failure: str
 ) -> None:
     master, is_concerned = choose_master(nodes, stored)
     there = [Request("GET", f"/users/{email}") for email in stored if is_concerned(email)]
     elsewhere = [Request("GET", f"/users/{email}") for email in stored if not is_concerned(email)]
     with Load(users.url, there, *[elsewhere] if elsewhere else []).running() as load:
         eventually(lambda: load.count_since(0, is_concerned) > WRITES, "writes")
-        with FAILURES[fault](nodes, master):
+        with FAILURES[failure](nodes, master):
             started = time.monotonic()
             nodes.wait_for_another_master(FAILING_BUCKET, master)
             changed = time.monotonic()
@@ -45,7 +45,7 @@ def test_the_loss_of_a_master_loses_no_acknowledged_write(
         eventually(lambda: load.count_since(healed, is_concerned) > WRITES, "writes after the recovery")
         seconds = load.seconds_without_writes(started, is_concerned)
     lost = load.lost()
-    table.append(FailureResult(fault, engine, len(load.acknowledged), len(lost), seconds))
+    table.append(FailureResult(failure, engine, len(load.acknowledged), len(lost), seconds))
 
     assert lost == []
     assert set(load.statuses) <= {200, 201, 503}

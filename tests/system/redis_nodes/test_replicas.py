@@ -23,9 +23,9 @@ def test_a_master_without_replicas_acknowledges_nothing(
         eventually(lambda: load.count_since(0, is_concerned) > 20, "writes")
         with nodes.cut_off(*nodes.replicas_of(master)):
             started = time.monotonic()
-            eventually(lambda: load.statuses[503] > 0, "a refusal")
+            eventually(lambda: load.statuses[503] > 0, "a rejected request")
             rejected = time.monotonic()  # writes that the replicas already had are acknowledged by now
-            eventually(lambda: load.statuses[503] > 10, "refusals")
+            eventually(lambda: load.statuses[503] > 10, "rejected requests")
             assert load.count_since(rejected, is_concerned) == 0
         healed = time.monotonic()
         eventually(lambda: load.count_since(healed, is_concerned) > 20, "writes after the recovery")
@@ -67,7 +67,7 @@ def test_a_new_master_rejects_writes_until_it_has_a_replica(cluster: Cluster, ta
             started = time.monotonic()
             cluster.wait_for_another_master(FAILING_BUCKET, master)
             changed, rejected = time.monotonic(), load.statuses[503]
-            eventually(lambda: load.statuses[503] > rejected + 10, "refusals")
+            eventually(lambda: load.statuses[503] > rejected + 10, "rejected requests")
             assert load.count_since(changed, bool) == 0
         eventually(lambda: load.count_since(started, bool) > 20, "writes")
         seconds = load.seconds_without_writes(started, bool)
