@@ -4,7 +4,7 @@ import pytest
 import requests
 
 from compose.launcher.config import SERVICES
-from tests.access.conftest import bear
+from tests.support.access import auth_headers
 from tests.support.pages import BROWSER
 from tests.support.problems import CONTENT_TYPE
 from tests.support.routes import Route, get_routes
@@ -40,7 +40,7 @@ def test_calls_without_a_valid_token_return_401(service: str, token: str | None,
             if is_page(route):
                 continue
             url = system[service].url + route.path
-            answer = session.request(route.method, url, data=b"{", headers=bear(token), timeout=30)
+            answer = session.request(route.method, url, data=b"{", headers=auth_headers(token), timeout=30)
 
             assert answer.status_code == 401, (route, answer.text)
             assert answer.headers["WWW-Authenticate"] == challenge, route
@@ -69,7 +69,7 @@ def test_open_routes_ignore_credentials(service: str, system: dict[str, Service]
 @pytest.mark.usefixtures("ann")
 @pytest.mark.parametrize("service", SERVICES)
 def test_no_route_returns_a_server_error_to_a_browser(service: str, system: dict[str, Service], root: str) -> None:
-    headers = bear(root) | {"Accept": BROWSER, "Sec-Fetch-Site": "same-origin"}
+    headers = auth_headers(root) | {"Accept": BROWSER, "Sec-Fetch-Site": "same-origin"}
     with requests.Session() as session:
         for method, path in get_routes(service):
             if method not in ("GET", "DELETE", *BODIES) or path.startswith(("/login/provider", "/connect/")):

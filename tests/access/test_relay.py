@@ -7,32 +7,29 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
-from tests.access.conftest import ANN, BOB, Ask, bear, get
+from tests.support.access import ANN, BOB, QUERY_PATHS, RELAYING_SERVICES, APIRequest, auth_headers, http_get
 from tests.support.commands import run
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from tests.support.stub_server import StubServer, respond_with, respond_with_problem
 
-ABOVE = ("availability-service", "suggestion-service")
-PATHS = {"availability-service": "/availability/common", "suggestion-service": "/suggestions"}
-
 
 @pytest.mark.usefixtures("bob")
-@pytest.mark.parametrize("service", ABOVE)
+@pytest.mark.parametrize("service", RELAYING_SERVICES)
 def test_the_token_is_passed_on(service: str, ann: str, system: dict[str, Service]) -> None:
-    answer = get(system[service], PATHS[service], ann, attendees=[ANN, BOB])
+    answer = http_get(system[service], QUERY_PATHS[service], ann, attendees=[ANN, BOB])
 
     assert answer.status_code == 200, answer.text
-    assert get(system[service], "/me", ann).json()["email"] == ANN
+    assert http_get(system[service], "/me", ann).json()["email"] == ANN
 
 
 @pytest.mark.usefixtures("bob")
-@pytest.mark.parametrize("service", ABOVE)
+@pytest.mark.parametrize("service", RELAYING_SERVICES)
 def test_a_connection_does_not_remember_the_token(service: str, ann: str, system: dict[str, Service]) -> None:
     connection = http.client.HTTPConnection(urlsplit(system[service].url).netloc, timeout=30)
     statuses = []
     for token in (ann, None, "w2m_nonsense", ann, None):
-        connection.request("GET", f"{PATHS[service]}?attendees={ANN}", headers=bear(token))
+        connection.request("GET", f"{QUERY_PATHS[service]}?attendees={ANN}", headers=auth_headers(token))
         answer = connection.getresponse()
         answer.read()
         statuses.append(answer.status)
@@ -41,24 +38,28 @@ def test_a_connection_does_not_remember_the_token(service: str, ann: str, system
     assert statuses == [200, 401, 401, 200, 401]
 
 
-@pytest.mark.parametrize("service", ABOVE)
-def test_a_missing_scope_returns_403(service: str, ann: str, ask: Ask, system: dict[str, Service]) -> None:
-    token = ask("POST", "/tokens", ann, {"scopes": ["self"]}).json()["token"]
+@pytest.mark.parametrize("service", RELAYING_SERVICES)
+def test_a_missing_scope_returns_403(
+    service: str, ann: str, api_request: APIRequest, system: dict[str, Service]
+) -> None:
+    token = api_request("POST", "/tokens", ann, {"scopes": ["self"]}).json()["token"]
 
-    refused = get(system[service], PATHS[service], token, attendees=ANN)
+    refused = http_get(system[service], QUERY_PATHS[service], token, attendees=ANN)
 
     assert_problem(refused, 403, "This needs a token with the scope freebusy:read")
 
 
-def test_a_revoked_token_stops_working_in_every_worker(ann: str, ask: Ask, system: dict[str, Service]) -> None:
-    made = ask("POST", "/tokens", ann, {}).json()
+def test_a_revoked_token_stops_working_in_every_worker(
+    ann: str, api_request: APIRequest, system: dict[str, Service]
+) -> None:
+    made = api_request("POST", "/tokens", ann, {}).json()
     for _ in range(10):
-        assert get(system["suggestion-service"], "/suggestions", made["token"], attendees=ANN).status_code == 200
+        assert http_get(system["suggestion-service"], "/suggestions", made["token"], attendees=ANN).status_code == 200
 
-    assert ask("DELETE", f"/tokens/{made['id']}", ann).status_code == 204
+    assert api_request("DELETE", f"/tokens/{made['id']}", ann).status_code == 204
 
     for _ in range(10):
-        assert get(system["suggestion-service"], "/suggestions", made["token"], attendees=ANN).status_code == 401
+        assert http_get(system["suggestion-service"], "/suggestions", made["token"], attendees=ANN).status_code == 401
 
 
 REFUSALS = {
@@ -85,7 +86,7 @@ def test_refusals_are_relayed_with_their_headers(status: int, stub_server: StubS
     body = {"type": f"urn:w2meet:problem:{code}", "detail": "The reason."}
     stub_server.behave = respond_with(body, line, "application/problem+json", header)
 
-    refused = get(service, "/availability/common", "a-token", attendees=ANN)
+    refused = http_get(service, "/availability/common", "a-token", attendees=ANN)
 
     assert_problem(refused, status, "The reason.", code=code)
     name, _, value = header.partition(": ")
@@ -99,13 +100,13 @@ def test_every_path_returns_503_while_user_service_is_down(
 ) -> None:
     stub_server.behave = respond_with_problem("503 Service Unavailable", "unavailable")
 
-    assert_problem(get(service, path, "a-token"), 503)
+    assert_problem(http_get(service, path, "a-token"), 503)
 
 
 def test_a_call_without_a_token_sends_no_request_to_user_service(stub_server: StubServer, service: Service) -> None:
     before = len(stub_server.received)
 
-    assert_problem(get(service, "/availability/common", attendees=ANN), 401)
+    assert_problem(http_get(service, "/availability/common", attendees=ANN), 401)
 
     assert len(stub_server.received) == before
 
@@ -114,7 +115,7 @@ def test_health_does_not_pass_tokens_on(stub_server: StubServer, service: Servic
     stub_server.behave = respond_with({"service": "user-service", "status": "healthy", "dependencies": {}})
 
     for token in (None, "a-token"):
-        assert get(service, "/health", token).status_code == 200
+        assert http_get(service, "/health", token).status_code == 200
         assert stub_server.received[-1].headers["Authorization"] is None
 
 
@@ -137,5 +138,5 @@ def test_commands_read_the_token_from_the_environment(ann: str, system: dict[str
 @pytest.mark.usefixtures("users")
 def test_user_service_refuses_requests_of_a_service_with_open_access(ann: str) -> None:
     with Service("availability-service", ACCESS="open") as service:
-        assert_problem(get(service, "/availability/common", attendees=ANN), 401)
+        assert_problem(http_get(service, "/availability/common", attendees=ANN), 401)
         assert requests.get(f"{service.url}/health", timeout=30).status_code == 200

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue, get
+from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken, http_get
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Service
 from user_service.access.models import FREEBUSY_ALL, READ_USERS, SELF
@@ -13,41 +13,43 @@ NOB = "nob@example.org"  # not stored
 LOOK_UP = f"/users/availability?email={BOB}"
 
 
-def share(ask: Ask, token: str, email: str, rule: str, *people: str) -> Any:
+def share(api_request: APIRequest, token: str, email: str, rule: str, *people: str) -> Any:
     """Set the sharing rule of a user."""
-    answer = ask("PUT", f"/users/{email}/sharing", token, {"rule": rule, "people": people})
+    answer = api_request("PUT", f"/users/{email}/sharing", token, {"rule": rule, "people": people})
     assert answer.status_code == 200, answer.content
     return answer
 
 
-def seen(ask: Ask, token: str) -> bool:
+def seen(api_request: APIRequest, token: str) -> bool:
     """Return whether Bob is visible with this token, and check that all calls agree."""
-    week = ask("GET", f"/users/{BOB}/availability", token).status_code
-    unknown: list[str] = ask("GET", LOOK_UP, token).json()["unknown"]
-    assert ask("POST", "/users/availability/query", token, {"emails": [BOB]}).json()["unknown"] == unknown
+    week = api_request("GET", f"/users/{BOB}/availability", token).status_code
+    unknown: list[str] = api_request("GET", LOOK_UP, token).json()["unknown"]
+    assert api_request("POST", "/users/availability/query", token, {"emails": [BOB]}).json()["unknown"] == unknown
     assert (week, unknown) in [(200, []), (404, [BOB])]
     return unknown == []
 
 
-def test_next_owner_of_an_email_inherits_no_sharing(ann: str, bob: str, root: str, issue: Issue, ask: Ask) -> None:
+def test_next_owner_of_an_email_inherits_no_sharing(
+    ann: str, bob: str, root: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
     later = "later@example.org"
-    share(ask, bob, BOB, "list", ANN, later)
-    assert seen(ask, ann)
+    share(api_request, bob, BOB, "list", ANN, later)
+    assert seen(api_request, ann)
 
-    assert ask("DELETE", f"/users/{ANN}", ann).status_code == 204
+    assert api_request("DELETE", f"/users/{ANN}", ann).status_code == 204
     for email in (ANN, later):
-        assert ask("POST", "/users", root, {"email": email, "name": "New"}).status_code == 201
+        assert api_request("POST", "/users", root, {"email": email, "name": "New"}).status_code == 201
 
-    assert not seen(ask, issue(ANN))
-    assert seen(ask, issue(later)), "nobody had this email when Bob shared with it"
-    assert ask("GET", f"/users/{BOB}/sharing", bob).json()["people"] == [later]
-    share(ask, bob, BOB, "list", ANN, later)
-    assert seen(ask, issue(ANN))
+    assert not seen(api_request, create_token(ANN))
+    assert seen(api_request, create_token(later)), "nobody had this email when Bob shared with it"
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["people"] == [later]
+    share(api_request, bob, BOB, "list", ANN, later)
+    assert seen(api_request, create_token(ANN))
 
 
-def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, ask: Ask) -> None:
-    assert ask("GET", f"/users/{BOB}/sharing", bob).json() == {"rule": "everyone", "people": []}
-    assert seen(ask, ann)
+def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, api_request: APIRequest) -> None:
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == {"rule": "everyone", "people": []}
+    assert seen(api_request, ann)
 
 
 @pytest.mark.parametrize(
@@ -62,60 +64,66 @@ def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, ask: A
     ],
 )
 def test_only_the_people_of_the_rule_see_a_user(
-    rule: str, people: list[str], is_seen: bool, ann: str, bob: str, ask: Ask
+    rule: str, people: list[str], is_seen: bool, ann: str, bob: str, api_request: APIRequest
 ) -> None:
-    answer = share(ask, bob, BOB, rule, *people)
+    answer = share(api_request, bob, BOB, rule, *people)
 
     assert answer.json() == {"rule": rule, "people": sorted(email.strip().lower() for email in people)}
-    assert ask("GET", f"/users/{BOB}/sharing", bob).json() == answer.json()
-    assert seen(ask, ann) == is_seen
-    assert seen(ask, bob)
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == answer.json()
+    assert seen(api_request, ann) == is_seen
+    assert seen(api_request, bob)
 
 
-def test_a_program_sees_everyone_except_those_who_share_with_nobody(bob: str, issue: Issue, ann: str, ask: Ask) -> None:
-    program = issue(ANN, FREEBUSY_ALL)
+def test_a_program_sees_everyone_except_those_who_share_with_nobody(
+    bob: str, create_token: CreateToken, ann: str, api_request: APIRequest
+) -> None:
+    program = create_token(ANN, FREEBUSY_ALL)
     for rule, people, is_seen in (("list", ["cyd@example.org"], True), ("nobody", [], False), ("everyone", [], True)):
-        share(ask, bob, BOB, rule, *people)
+        share(api_request, bob, BOB, rule, *people)
 
-        assert seen(ask, program) == is_seen
+        assert seen(api_request, program) == is_seen
 
 
-def test_callers_who_may_list_users_get_a_403_with_the_hidden_ones(ann: str, bob: str, issue: Issue, ask: Ask) -> None:
-    reader = issue(ANN, SELF, "freebusy:read", READ_USERS)
-    share(ask, bob, BOB, "nobody")
+def test_callers_who_may_list_users_get_a_403_with_the_hidden_ones(
+    ann: str, bob: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
+    reader = create_token(ANN, SELF, "freebusy:read", READ_USERS)
+    share(api_request, bob, BOB, "nobody")
 
     for answer in (
-        ask("GET", f"/users/{BOB}/availability", reader),
-        ask("GET", f"{LOOK_UP}&email={ANN}&email={NOB}", reader),
-        ask("POST", "/users/availability/query", reader, {"emails": [ANN, BOB, NOB]}),
+        api_request("GET", f"/users/{BOB}/availability", reader),
+        api_request("GET", f"{LOOK_UP}&email={ANN}&email={NOB}", reader),
+        api_request("POST", "/users/availability/query", reader, {"emails": [ANN, BOB, NOB]}),
     ):
         assert assert_problem(answer, 403, code="hidden-attendees")["hidden_attendees"] == [BOB]
 
 
 def test_hidden_attendees_are_relayed_by_all_services(
-    ann: str, bob: str, issue: Issue, ask: Ask, system: dict[str, Service]
+    ann: str, bob: str, create_token: CreateToken, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
-    reader = issue(ANN, "freebusy:read", READ_USERS)
-    share(ask, bob, BOB, "nobody")
+    reader = create_token(ANN, "freebusy:read", READ_USERS)
+    share(api_request, bob, BOB, "nobody")
 
     for service, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
-        refused = get(system[service], path, reader, attendees=[ANN, BOB])
+        refused = http_get(system[service], path, reader, attendees=[ANN, BOB])
         assert assert_problem(refused, 403, code="hidden-attendees")["hidden_attendees"] == [BOB]
-        unknown = get(system[service], path, ann, attendees=[ANN, BOB, NOB])
+        unknown = http_get(system[service], path, ann, attendees=[ANN, BOB, NOB])
         assert assert_problem(unknown, 404, code="unknown-attendees")["unknown_attendees"] == [BOB, NOB]
 
 
 @pytest.mark.parametrize("headers", [{}, {"If-None-Match": "*"}, {"If-Match": "*"}, {"Accept": "text/calendar"}])
-def test_hidden_and_unknown_users_get_the_same_answers(headers: dict[str, str], ann: str, bob: str, ask: Ask) -> None:
-    share(ask, bob, BOB, "nobody")
+def test_hidden_and_unknown_users_get_the_same_answers(
+    headers: dict[str, str], ann: str, bob: str, api_request: APIRequest
+) -> None:
+    share(api_request, bob, BOB, "nobody")
 
     for method in ("GET", "HEAD"):
-        hidden, unknown = (ask(method, f"/users/{email}/availability", ann, **headers) for email in (BOB, NOB))
+        hidden, unknown = (api_request(method, f"/users/{email}/availability", ann, **headers) for email in (BOB, NOB))
         assert hidden.status_code == 404
         assert hidden.content.replace(BOB.encode(), NOB.encode()) == _at(unknown, hidden)
         assert hidden.headers.keys() == unknown.headers.keys()
     for path in ("/users/availability?email={}", "/users/availability?email={}&email=ann@example.org"):
-        hidden, unknown = (ask("GET", path.format(email), ann) for email in (BOB, NOB))
+        hidden, unknown = (api_request("GET", path.format(email), ann) for email in (BOB, NOB))
         assert hidden.content.replace(BOB.encode(), NOB.encode()) == unknown.content
 
 
@@ -135,61 +143,66 @@ def _at(unknown: Any, hidden: Any) -> bytes:
         ({"rule": "list", "people": [f"p{number}@example.org" for number in range(101)]}, ("people", "max_length")),
     ],
 )
-def test_bad_input_changes_nothing(body: dict[str, Any], fault: tuple[str, str], bob: str, ask: Ask) -> None:
-    share(ask, bob, BOB, "nobody")
+def test_bad_input_changes_nothing(
+    body: dict[str, Any], fault: tuple[str, str], bob: str, api_request: APIRequest
+) -> None:
+    share(api_request, bob, BOB, "nobody")
 
-    assert get_field_errors(ask("PUT", f"/users/{BOB}/sharing", bob, body)) == [fault]
-    assert ask("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
+    assert get_field_errors(api_request("PUT", f"/users/{BOB}/sharing", bob, body)) == [fault]
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
 
 
-def test_a_stale_etag_does_not_replace_the_rule(bob: str, ask: Ask) -> None:
-    tag = ask("GET", f"/users/{BOB}/sharing", bob)["ETag"]
-    share(ask, bob, BOB, "nobody")
+def test_a_stale_etag_does_not_replace_the_rule(bob: str, api_request: APIRequest) -> None:
+    tag = api_request("GET", f"/users/{BOB}/sharing", bob)["ETag"]
+    share(api_request, bob, BOB, "nobody")
 
-    stale = ask("PUT", f"/users/{BOB}/sharing", bob, {"rule": "everyone"}, **{"If-Match": tag})
+    stale = api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "everyone"}, **{"If-Match": tag})
 
     assert_problem(stale, 412)
-    assert ask("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
     assert (
-        ask("GET", f"/users/{BOB}/sharing", bob, **{"If-None-Match": stale.headers.get("ETag", tag)}).status_code == 200
+        api_request(
+            "GET", f"/users/{BOB}/sharing", bob, **{"If-None-Match": stale.headers.get("ETag", tag)}
+        ).status_code
+        == 200
     )
 
 
-def test_the_default_rule_is_a_setting(ann: str, bob: str, ask: Ask, settings: Any) -> None:
+def test_the_default_rule_is_a_setting(ann: str, bob: str, api_request: APIRequest, settings: Any) -> None:
     settings.SHARING = "nobody"
 
-    assert ask("GET", f"/users/{BOB}/availability", ann).status_code == 404
-    assert ask("GET", f"/users/{ANN}/availability", ann).status_code == 200
-    assert ask("GET", f"/users/{BOB}/sharing", bob).json() == {"rule": "nobody", "people": []}
+    assert api_request("GET", f"/users/{BOB}/availability", ann).status_code == 404
+    assert api_request("GET", f"/users/{ANN}/availability", ann).status_code == 200
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == {"rule": "nobody", "people": []}
 
 
 def test_rooms_can_be_open_while_people_are_seen_by_programs_only(
-    ann: str, bob: str, root: str, issue: Issue, ask: Ask, settings: Any
+    ann: str, bob: str, root: str, create_token: CreateToken, api_request: APIRequest, settings: Any
 ) -> None:
     settings.SHARING = "list"
-    share(ask, root, ROOT, "everyone")
-    program = issue(ANN, "freebusy:read:all")
+    share(api_request, root, ROOT, "everyone")
+    program = create_token(ANN, "freebusy:read:all")
 
     def find_hidden(token: str) -> list[str]:
-        hidden: list[str] = ask("GET", f"/users/availability?email={BOB}&email={ROOT}", token).json()["unknown"]
+        hidden: list[str] = api_request("GET", f"/users/availability?email={BOB}&email={ROOT}", token).json()["unknown"]
         return hidden
 
-    assert find_hidden(issue(ANN, "freebusy:read")) == [BOB]
+    assert find_hidden(create_token(ANN, "freebusy:read")) == [BOB]
     assert find_hidden(program) == []
 
 
-def test_an_admitted_person_does_not_notice_a_change_of_the_rule(ann: str, bob: str, ask: Ask) -> None:
+def test_an_admitted_person_does_not_notice_a_change_of_the_rule(ann: str, bob: str, api_request: APIRequest) -> None:
     path = f"/users/{BOB}/availability"
-    share(ask, bob, BOB, "list", ANN)
+    share(api_request, bob, BOB, "list", ANN)
 
     def read() -> list[Any]:
-        answers = [ask("GET", path, ann, Accept=accepted) for accepted in ("text/calendar", "application/json")]
+        answers = [api_request("GET", path, ann, Accept=accepted) for accepted in ("text/calendar", "application/json")]
         return [(answer.content, answer["ETag"]) for answer in answers]
 
     before = read()
-    share(ask, bob, BOB, "list", ANN, "cyd@example.org")
-    share(ask, bob, BOB, "everyone")
+    share(api_request, bob, BOB, "list", ANN, "cyd@example.org")
+    share(api_request, bob, BOB, "everyone")
 
     assert read() == before
-    assert ask("PATCH", f"/users/{BOB}", bob, {"name": "Robert"}).status_code == 200
+    assert api_request("PATCH", f"/users/{BOB}", bob, {"name": "Robert"}).status_code == 200
     assert read()[0] != before[0]

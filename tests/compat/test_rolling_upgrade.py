@@ -19,7 +19,7 @@ import requests
 
 from tests.support import factories
 from tests.support.commands import run
-from tests.support.load_clients import Clients, create_user
+from tests.support.load_clients import Clients, post_user
 from tests.support.servers import HOST, ROOT, Redis, Server, Service, eventually, free_port
 
 pytestmark = [
@@ -124,7 +124,7 @@ def test_an_upgrade_under_load_fails_no_request_and_loses_no_user(source: Path, 
         factories.create_user(users, "ann", "monday 09-12")
         factories.create_user(users, "bob", "monday 10-15")
         clients = [
-            Clients(users, create_user),
+            Clients(users, post_user),
             Clients(users, read_user),
             Clients(availability, partial(send_request, "/availability/common")),
             Clients(suggestions, partial(send_request, "/suggestions")),

@@ -18,7 +18,7 @@ import pytest
 import requests
 
 from tests.support import factories
-from tests.support.load_clients import Clients, create_user
+from tests.support.load_clients import Clients, post_user
 from tests.support.problems import assert_problem
 from tests.support.redis_data import stored_emails
 from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, Server, Service, System, eventually
@@ -68,7 +68,7 @@ def last_file(folder: Path) -> Path:
 
 
 def test_no_acknowledged_write_is_lost_when_redis_is_killed(redis: Redis, users: Service) -> None:
-    with Clients(users.url, create_user).running(4) as clients:
+    with Clients(users.url, post_user).running(4) as clients:
         eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
         redis.stop(signal.SIGKILL)
         eventually(lambda: clients.status_counts[503] > 4, "rejected requests")
@@ -111,7 +111,7 @@ def test_full_disk_rejects_writes_and_loses_none(tmp_path: Path) -> None:
         assert redis.process
         limit = last_file(tmp_path).stat().st_size + 10_000
         resource.prlimit(redis.process.pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
-        with Clients(users.url, create_user).running(2) as clients:
+        with Clients(users.url, post_user).running(2) as clients:
             eventually(lambda: clients.status_counts[503], "a rejected request")
         rejected = get(users)
         redis.wait()
@@ -139,7 +139,7 @@ def test_truncated_file_loses_only_the_last_write(redis: Redis, users: Service, 
 
 
 def test_copy_of_the_data_folder_during_writes_is_a_backup(redis: Redis, users: Service, tmp_path: Path) -> None:
-    with Clients(users.url, create_user).running(4) as clients:
+    with Clients(users.url, post_user).running(4) as clients:
         eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
         before = set(clients.acknowledged)
         shutil.copytree(redis.folder / "appendonlydir", tmp_path / "copy" / "appendonlydir")
@@ -162,7 +162,7 @@ def test_killed_worker_is_replaced_while_the_other_responds(users: Service) -> N
 def test_stopping_service_serves_every_accepted_request(redis: Redis) -> None:
     with (
         Service("user-service", REDIS_URL=redis.url) as users,
-        Clients(users.url, create_user).running(4) as clients,
+        Clients(users.url, post_user).running(4) as clients,
     ):
         eventually(lambda: len(clients.acknowledged) > 100, "a hundred users")
         assert stop_gracefully(users) == 0
@@ -184,7 +184,7 @@ def test_stopping_service_serves_the_connections_in_its_backlog(redis: Redis) ->
         upload, *waiting = (stack.enter_context(closing(connect())) for _ in range(4))
         upload.request("POST", "/users", "{", {"Content-Type": "application/json", "Content-Length": "2"})
         for connection, name in zip(waiting, ("ann", "bob", "eve"), strict=True):
-            create_user(connection, name)
+            post_user(connection, name)
         assert users.process
         users.process.terminate()
 

@@ -16,7 +16,7 @@ from tests.support.threads import run_in_threads
 Send = Callable[[http.client.HTTPConnection, str], None]
 
 
-def create_user(connection: http.client.HTTPConnection, name: str) -> None:
+def post_user(connection: http.client.HTTPConnection, name: str) -> None:
     """Send a request that creates a user."""
     body = json.dumps({"email": factories.email(name), "name": name})
     connection.request("POST", "/users", body, {"Content-Type": "application/json"})

@@ -10,7 +10,7 @@ import requests
 
 from tests.support import factories
 from tests.support.containers import REDIS_IMAGE, docker
-from tests.support.load_clients import Clients, create_user
+from tests.support.load_clients import Clients, post_user
 from tests.support.problems import assert_problem
 from tests.support.redis_data import stored_emails
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
@@ -76,7 +76,7 @@ def disk(container_engine: None) -> Iterator[Disk]:
 
 def test_full_disk_rejects_writes_and_loses_none(disk: Disk) -> None:
     with Service("user-service", REDIS_URL=disk.url) as users:
-        with Clients(users.url, create_user).running(2) as clients:
+        with Clients(users.url, post_user).running(2) as clients:
             eventually(lambda: clients.status_counts[503], "a rejected request")
         rejected = requests.post(f"{users.url}/users", json={"email": "late@example.org", "name": "L"}, timeout=30)
         assert_problem(rejected, 503, "Redis ")

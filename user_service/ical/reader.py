@@ -1,13 +1,15 @@
-"""Reads a user's week and overrides from the VAVAILABILITY components of a calendar file (RFC 7953)."""
+"""Import a user's availability from the VAVAILABILITY components of an iCalendar file (RFC 7953).
 
-import operator
-import re
+A VAVAILABILITY without an end is weekly availability. One with an end contains overrides for the dates that it covers.
+"""
+
+import math
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
-from datetime import date, datetime, time, timedelta
-from functools import reduce
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from datetime import date, time
 from types import MappingProxyType
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from rest_framework.exceptions import ErrorDetail, ParseError, ValidationError
 
@@ -15,354 +17,302 @@ from common.api.serializers import Errors
 from common.domain import timezones, week
 from common.domain.timezones import DAY
 from common.domain.window import FIRST_YEAR, LAST_YEAR
-from common.ical import WEEKDAYS
 from user_service.ical import components
-from user_service.ical.components import Component, Property
-from user_service.ical.writer import MAX_OVERRIDE_INTERVALS
-from user_service.models import MAX_OVERRIDES, MAX_WEEK_INTERVALS
-
-CODE = "invalid_calendar"
-_TIMES_IN_UTC = (
-    "Times that end with Z are in UTC. Write local times with their zone, such as TZID=Europe/Berlin. "
-    f"If the user's time zone is UTC, add {components.DEFAULT_TIMEZONE_PROPERTY}:UTC to the VCALENDAR."
+from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, Component
+from user_service.ical.properties import (
+    UTC_SUFFIX,
+    PropertyError,
+    parse_length,
+    parse_priority,
+    parse_span,
+    parse_time,
+    parse_timezone,
+    parse_weekdays,
 )
-UTC_TIME = "Z"
-_TIME = re.compile(r"(\d{8})(?:T(\d{6}))?(Z?)", re.ASCII)
-_WHOLE_QUARTERS = "Times must be multiples of 15 minutes."
-_QUARTER = timedelta(minutes=week.QUARTER_MINUTES)
-_MOST_ROWS = len(week.DAYS) + 1  # dates touched by a week that starts within a day
-_YEARS = f"Dates must lie between the years {FIRST_YEAR} and {LAST_YEAR}."
+from user_service.ical.tzid import normalize_timezones
+from user_service.ical.writer import MAX_OVERRIDE_INTERVALS
+from user_service.models import MAX_OVERRIDES, MAX_WEEK_INTERVALS, Overrides
 
-T = TypeVar("T")
+ERROR_CODE = "invalid_calendar"
+
+_MAX_DATES_PER_SPAN = len(week.DAYS) + 1  # a span of one week that starts during a day touches eight dates
+_MAX_TIMEZONES_SHOWN = 3
+_YEAR_OUT_OF_RANGE = f"Dates must lie between the years {FIRST_YEAR} and {LAST_YEAR}."
+_UNEXPECTED_UTC = (
+    "Times that end with Z are in UTC. Write local times with their zone, such as TZID=Europe/Berlin. "
+    f"If the user's time zone is UTC, add {DEFAULT_TIMEZONE_PROPERTY}:UTC to the VCALENDAR."
+)
 
 
 class ParsedAvailability(NamedTuple):
-    """A week and its time zone, if the calendar names one. `overrides` has the available quarters by date."""
+    """The bitmask of a week, the time zone if the file names one, and overrides."""
 
     week: int
     timezone: str | None = None
-    overrides: Mapping[date, int] = MappingProxyType({})
-
-
-def parse_availability(body: bytes) -> ParsedAvailability:
-    """Return the week of a calendar. Raise ParseError, or ValidationError with an error for each bad component."""
-    try:
-        root = components.parse(body)
-    except components.CalendarError as bad:
-        raise ParseError(f"This is not a calendar: {bad}") from None
-    faults: Errors = {}
-    for calendar in root.components:
-        components.normalize_timezones(calendar)
-    availabilities = _find_availabilities(root)
-    weeks, exceptions = _rank(availabilities, faults)
-    times = [each for availability in availabilities for each in availability.components]
-    places = {id(each): f"AVAILABLE[{number}]" for number, each in enumerate(times)}
-    of_weeks = [each for availability in weeks for each in availability.components]
-    found = [_read(read_week, each, places[id(each)], faults) for each in of_weeks]
-    free = reduce(operator.or_, (quarters for quarters, _ in filter(None, found)), week.NEVER)
-    zones = {zone for _, zone in filter(None, found) if zone}
-    overrides = _read_overrides(exceptions, places, zones, faults)
-    if faults:
-        raise ValidationError(faults)
-    return ParsedAvailability(free, _find_zone(zones, root.components[0], weeks), overrides)
-
-
-def _read(read: Callable[..., T], component: Component, place: str, faults: Errors, *names: str) -> T | None:
-    """Return what `read` returns, or add its error to `faults`."""
-    try:
-        return read(component, *names)
-    except PropertyError as bad:
-        faults[f"{place}.{bad.name}"] = [ErrorDetail(str(bad), code=CODE)]
-        return None
-
-
-def _find_availabilities(root: Component) -> list[Component]:
-    """Return the weeks and overrides of the only VCALENDAR. Raise ValidationError if it contains anything else."""
-    inside = [inner for calendar in root.components for inner in calendar.components if inner.name != "VTIMEZONE"]
-    is_one = [calendar.name for calendar in root.components] == ["VCALENDAR"]
-    if not is_one or {component.name for component in inside} != {"VAVAILABILITY"}:
-        raise _invalid("VCALENDAR", "Send one VCALENDAR that contains only VAVAILABILITY components.")
-    if {component.name for availability in inside for component in availability.components} - {"AVAILABLE"}:
-        raise _invalid("VAVAILABILITY", "A VAVAILABILITY can contain only AVAILABLE components.")
-    limits = (MAX_WEEK_INTERVALS, "A week can", False), (MAX_OVERRIDE_INTERVALS, "Overrides can", True)
-    for limit, what, are_dates in limits:
-        if sum(len(each.components) for each in inside if has_end(each) is are_dates) > limit:
-            raise _invalid("VAVAILABILITY", f"{what} have at most {limit} AVAILABLE components.")
-    return inside
-
-
-def _rank(availabilities: list[Component], faults: Errors) -> tuple[list[Component], list[tuple[int, Component]]]:
-    """Return the weeks with the highest priority, and the overrides with their priorities.
-
-    Weeks and overrides of a lower priority than that never apply, and are left out.
-    """
-    ranked = [(_read(_read_priority, each, "VAVAILABILITY", faults) or 0, each) for each in availabilities]
-    weeks = [(priority, availability) for priority, availability in ranked if not has_end(availability)]
-    if not weeks:
-        message = "The week is missing: a VAVAILABILITY without an end. One with an end has overrides."
-        raise _invalid("VAVAILABILITY.DTEND", message)
-    highest = min(priority for priority, _ in weeks)
-    exceptions = [(priority, each) for priority, each in ranked if has_end(each) and priority <= highest]
-    if any(priority == highest for priority, _ in exceptions):
-        message = "Overrides need a higher PRIORITY than the week: 1 is the highest, 0 (the default) the lowest."
-        raise _invalid("VAVAILABILITY.PRIORITY", message)
-    return [availability for priority, availability in weeks if priority == highest], exceptions
-
-
-def _read_priority(availability: Component) -> int:
-    """Return the priority. 1 is the highest; 0 and none are the lowest (RFC 7953, section 3.1)."""
-    value = read_one(availability, "PRIORITY").value if "PRIORITY" in availability.properties else "0"
-    if value not in set("0123456789"):
-        raise PropertyError("PRIORITY", "A priority is a digit, 0 to 9.")
-    return int(value) or 10
-
-
-def _read_overrides(
-    exceptions: list[tuple[int, Component]], places: Mapping[int, str], zones: set[str], faults: Errors
-) -> dict[date, int]:
-    """Return the available quarters by date. The highest priority of a date counts. Add the time zones to `zones`."""
-    periods: list[tuple[int, Period, list[FreeTime]]] = []
-    for priority, availability in sorted(exceptions, key=lambda exception: exception[0]):
-        period = _read(read_period, availability, "VAVAILABILITY", faults)
-        times = [_read(read_free_time, each, places[id(each)], faults) for each in availability.components]
-        if period:
-            periods.append((priority, period, [each for each in times if each]))
-    if faults:
-        return {}
-    if sum(period.days for _, period, _ in periods) > MAX_OVERRIDES:
-        raise _invalid("VAVAILABILITY", f"A user can have at most {MAX_OVERRIDES} overrides.")
-    overrides: dict[date, int] = {}
-    ranks: dict[date, int] = {}
-    for priority, period, free_times in periods:
-        zones |= {zone for zone in (period.zone, *(each.zone for each in free_times)) if zone}
-        for day, free in expand_free_times(period, free_times).items():
-            if ranks.setdefault(day, priority) == priority:
-                overrides[day] = overrides.get(day, 0) | free
-    return overrides
-
-
-def _find_zone(zones: set[str], calendar: Component, availabilities: list[Component]) -> str | None:
-    """Return the time zone of the week, if any AVAILABLE names one, or else its VAVAILABILITY or the calendar."""
-    names = sorted(timezones.DEFAULT_TIMEZONE if zone == UTC_TIME else zone for zone in zones)
-    if len(set(names)) > 1:
-        shown = ", ".join(names[:3] + ["..."] * (len(names) > 3))
-        raise _invalid("AVAILABLE", f"All times must be in one time zone, not in {shown}.")
-    if zones - {UTC_TIME}:
-        return names[0]
-    faults: Errors = {}
-    around = [_read(read_zone, each, "VAVAILABILITY", faults, "DTSTART") for each in availabilities]
-    zone = next(filter(None, around), None)
-    zone = zone or _read(read_zone, calendar, "VCALENDAR", faults, components.DEFAULT_TIMEZONE_PROPERTY)
-    if faults:
-        raise ValidationError(faults)
-    if zones and zone != timezones.DEFAULT_TIMEZONE:
-        raise _invalid("AVAILABLE", _TIMES_IN_UTC)
-    return zone
-
-
-def _invalid(place: str, message: str) -> ValidationError:
-    return ValidationError({place: [ErrorDetail(message, code=CODE)]})
-
-
-class PropertyError(ValueError):
-    """A property that cannot be stored, and why."""
-
-    def __init__(self, name: str, message: str) -> None:
-        super().__init__(message)
-        self.name = name
-
-
-class LocalTime(NamedTuple):
-    """A local time. `zone` is an IANA name, UTC_TIME, or None for the time zone of the user."""
-
-    shown: datetime
-    zone: str | None
-    is_day: bool
-
-
-def read_week(available: Component) -> tuple[int, str | None]:
-    """Return the week that an AVAILABLE makes available, and the zone of a LocalTime. Raise PropertyError."""
-    no_exceptions = "A week has no exceptions. Write them as a VAVAILABILITY with an end."
-    start, first, quarters = read_span(available, no_exceptions)
-    slots = {
-        (day * week.QUARTERS_PER_DAY + first + quarter) % week.QUARTERS_PER_WEEK
-        for day in read_days(available, start.shown)
-        for quarter in range(quarters)
-    }
-    return sum(1 << (week.QUARTERS_PER_WEEK - 1 - slot) for slot in slots), start.zone
-
-
-def read_span(available: Component, no_exceptions: str) -> tuple[LocalTime, int, int]:
-    """Return when an AVAILABLE starts, in which quarter of that day, and how many quarters it lasts.
-
-    Raise PropertyError, with the message `no_exceptions` if it has exceptions.
-    """
-    for name in ("EXDATE", "EXRULE", "RDATE", "RECURRENCE-ID"):
-        if name in available.properties:
-            raise PropertyError(name, no_exceptions)
-    start = read_time(available, "DTSTART")
-    first, rest = divmod(start.shown - datetime.combine(start.shown, time()), _QUARTER)
-    if rest:
-        raise PropertyError("DTSTART", _WHOLE_QUARTERS)
-    side, length = read_length(available, start)
-    quarters, rest = divmod(length, _QUARTER)
-    if not timedelta() < length <= week.QUARTERS_PER_WEEK * _QUARTER:
-        raise PropertyError(side, "The end must be later than the start, by at most a week.")
-    if rest:
-        raise PropertyError(side, _WHOLE_QUARTERS)
-    return start, first, quarters
-
-
-def read_one(component: Component, name: str) -> Property:
-    """Return the only property of this name. Raise PropertyError."""
-    properties = component.properties.get(name, [])
-    if len(properties) != 1:
-        raise PropertyError(name, f"There is more than one {name}." if properties else f"{name} is missing.")
-    if properties[0].fault:
-        raise PropertyError(name, properties[0].fault)
-    return properties[0]
-
-
-def read_time(component: Component, name: str) -> LocalTime:
-    """Return a time, or the midnight at which a day starts. Raise PropertyError."""
-    params, value, _ = read_one(component, name)
-    match = _TIME.fullmatch(value)
-    if not match or (match[3] and not match[2]):
-        hint = "Write a date, a time and a time zone, such as DTSTART;TZID=Europe/Berlin:20240101T090000."
-        raise PropertyError(name, hint)
-    if match[3] and "TZID" in params:
-        raise PropertyError(name, "Write a TZID or a Z, not both.")
-    try:
-        shown = datetime.strptime(match[1] + (match[2] or "000000"), "%Y%m%d%H%M%S")  # noqa: DTZ007
-    except ValueError:
-        raise PropertyError(name, f"{value} does not exist.") from None
-    return LocalTime(shown, UTC_TIME if match[3] else read_zone(component, name), is_day=not match[2])
-
-
-def read_zone(component: Component, name: str) -> str | None:
-    """Return the IANA name of a property's TZID, or of the zone that DISPLAY_ZONE names. Raise PropertyError."""
-    if name not in component.properties:
-        return None
-    params, value, _ = read_one(component, name)
-    text = value if name == components.DEFAULT_TIMEZONE_PROPERTY else params.get("TZID") or None
-    try:
-        return None if text is None else components.resolve_timezone(text)
-    except ValueError as unknown:
-        raise PropertyError(name, str(unknown)) from None
-
-
-def read_length(component: Component, start: LocalTime) -> tuple[str, timedelta]:
-    """Return the property that sets the length of a component, and the length. A day without an end lasts a day."""
-    if "DURATION" in component.properties:
-        if "DTEND" in component.properties:
-            raise PropertyError("DTEND", "Give a DTEND or a DURATION, not both.")
-        try:
-            return "DURATION", components.parse_duration(read_one(component, "DURATION").value)
-        except (ValueError, OverflowError):
-            raise PropertyError("DURATION", "Give a DTEND, or a DURATION such as PT3H.") from None
-    if start.is_day and "DTEND" not in component.properties:
-        return "DTSTART", DAY
-    end = read_time(component, "DTEND")
-    if (end.zone, end.is_day) != (start.zone, start.is_day):
-        raise PropertyError("DTEND", "Write the end like the start: a time in the same time zone, or a date.")
-    return "DTEND", end.shown - start.shown
-
-
-def read_days(available: Component, start: datetime) -> set[int]:
-    """Return the weekdays, 0 to 6, on which a component that starts at `start` repeats."""
-    if "RRULE" not in available.properties:
-        raise PropertyError("RRULE", "This time does not repeat. Add RRULE:FREQ=WEEKLY.")
-    parts = [part.partition("=")[::2] for part in read_one(available, "RRULE").value.upper().split(";") if part]
-    rule = dict(parts)
-    if len(rule) < len(parts):
-        raise PropertyError("RRULE", "A part of the rule appears twice.")
-    rule.pop("WKST", None)
-    repeated, interval = rule.pop("FREQ", ""), rule.pop("INTERVAL", "1")
-    every = WEEKDAYS if repeated == "DAILY" else (WEEKDAYS[start.weekday()],)
-    chosen = set(rule.pop("BYDAY").split(",") if "BYDAY" in rule else every)
-    is_each_time = interval.lstrip("0") == "1"
-    if rule or repeated not in ("DAILY", "WEEKLY") or not is_each_time or not chosen <= set(WEEKDAYS):
-        hint = "A week repeats with FREQ=WEEKLY or FREQ=DAILY and, if needed, BYDAY. Other parts are not supported."
-        raise PropertyError("RRULE", hint)
-    return {WEEKDAYS.index(day) for day in chosen}
+    overrides: Overrides = MappingProxyType({})
 
 
 class Period(NamedTuple):
-    """The dates that a VAVAILABILITY covers. `zone` is that of a LocalTime."""
+    """The dates that a VAVAILABILITY covers. `timezone` is as in `LocalTime`."""
 
     first: date
     days: int
-    zone: str | None
+    timezone: str | None
 
 
 class FreeTime(NamedTuple):
-    """The available time of an AVAILABLE. It repeats on the weekdays `days`, 0 to 6, or occurs once if there are none.
+    """An AVAILABLE within a `Period`.
 
-    `rows` has its quarters on the date on which it starts, and on the following ones.
+    Attributes:
+        first: The date on which its first occurrence starts.
+        weekdays: When it repeats; Monday is 0. Empty if it occurs only once.
+        bitmasks: The quarters that an occurrence covers on the date of its start, and on each following date.
+        timezone: As in `LocalTime`.
+
     """
 
     first: date
-    days: frozenset[int]
-    rows: tuple[int, ...]
-    zone: str | None
+    weekdays: frozenset[int]
+    bitmasks: tuple[int, ...]
+    timezone: str | None
 
 
-def has_end(availability: Component) -> bool:
-    """Return whether a VAVAILABILITY covers certain dates instead of every week."""
-    return not availability.properties.keys().isdisjoint(("DTEND", "DURATION"))
+class _Prioritized(NamedTuple):
+    priority: int  # a lower number wins
+    vavailability: Component
 
 
-def read_period(availability: Component) -> Period:
-    """Return the dates of a VAVAILABILITY that has an end. Raise PropertyError."""
-    start = read_time(availability, "DTSTART")
-    side, length = read_length(availability, start)
-    count, rest = divmod(length, DAY)
-    if rest or start.shown.time() != start.shown.time().min:
-        raise PropertyError(side if rest else "DTSTART", "Overrides cover whole dates: start and end at midnight.")
-    if not 0 < count <= MAX_OVERRIDES:
-        raise PropertyError(side, f"The end must be later than the start, by at most {MAX_OVERRIDES} days.")
-    first = start.shown.date()
-    if not FIRST_YEAR <= first.year <= (first + (count - 1) * DAY).year <= LAST_YEAR:
-        raise PropertyError("DTSTART", _YEARS)
-    return Period(first, count, start.zone)
+def parse_availability(body: bytes) -> ParsedAvailability:
+    """Parse an iCalendar file.
+
+    Raises:
+        ParseError: The body is not an iCalendar file.
+        ValidationError: With one error for each invalid component.
+
+    """
+    try:
+        root = components.parse(body)
+    except components.CalendarError as exc:
+        raise ParseError(f"This is not a calendar: {exc}") from None
+    for calendar in root.components:
+        normalize_timezones(calendar)
+    vavailabilities = _get_vavailabilities(root)
+    return _Reader(root.components[0], vavailabilities).read()
 
 
-def read_free_time(available: Component) -> FreeTime:
-    """Return the available time of an AVAILABLE within such dates. Raise PropertyError."""
-    start, first, quarters = read_span(available, "Write each exception as an AVAILABLE of its own.")
-    if start.shown.year > LAST_YEAR:
-        raise PropertyError("DTSTART", _YEARS)
-    days = read_days(available, start.shown) if "RRULE" in available.properties else set()
-    end = first + quarters
-    dates = -(-end // week.QUARTERS_PER_DAY)
-    free = ((1 << quarters) - 1) << dates * week.QUARTERS_PER_DAY - end
-    rows = tuple(free >> (dates - 1 - number) * week.QUARTERS_PER_DAY & week.ALL_DAY for number in range(dates))
-    return FreeTime(start.shown.date(), frozenset(days), rows, start.zone)
+def _get_vavailabilities(root: Component) -> list[Component]:
+    """Return the components of the only VCALENDAR, after validating their types and their number."""
+    children = [child for calendar in root.components for child in calendar.components if child.name != VTIMEZONE]
+    is_one_calendar = [calendar.name for calendar in root.components] == ["VCALENDAR"]
+    if not is_one_calendar or {child.name for child in children} != {"VAVAILABILITY"}:
+        raise _build_error("VCALENDAR", "Send one VCALENDAR that contains only VAVAILABILITY components.")
+    if any(available.name != "AVAILABLE" for child in children for available in child.components):
+        raise _build_error("VAVAILABILITY", "A VAVAILABILITY can contain only AVAILABLE components.")
+    if sum(len(child.components) for child in children if not _has_end(child)) > MAX_WEEK_INTERVALS:
+        raise _build_error("VAVAILABILITY", f"A week can have at most {MAX_WEEK_INTERVALS} AVAILABLE components.")
+    if sum(len(child.components) for child in children if _has_end(child)) > MAX_OVERRIDE_INTERVALS:
+        raise _build_error(
+            "VAVAILABILITY", f"Overrides can have at most {MAX_OVERRIDE_INTERVALS} AVAILABLE components."
+        )
+    return children
+
+
+class _Reader:
+    """Reads one VCALENDAR. It collects the errors of all components, and the time zones that their times use."""
+
+    def __init__(self, calendar: Component, vavailabilities: list[Component]) -> None:
+        self.calendar = calendar
+        self.vavailabilities = vavailabilities
+        self.errors: Errors = {}
+        self.used_timezones: set[str | None] = set()
+        # Errors refer to an AVAILABLE by its position in the file.
+        availables = [available for vavailability in vavailabilities for available in vavailability.components]
+        self.paths = {id(available): f"AVAILABLE[{index}]" for index, available in enumerate(availables)}
+
+    def read(self) -> ParsedAvailability:
+        weekly, dated = self._select_by_priority()
+        bitmask = self._read_week(weekly)
+        overrides = self._read_overrides(dated)
+        return ParsedAvailability(bitmask, self._resolve_timezone(weekly), overrides)
+
+    @contextmanager
+    def _collect_errors(self, component: Component) -> Iterator[None]:
+        """Skip the rest of the block if a property of this component is invalid, and record the error."""
+        try:
+            yield
+        except PropertyError as exc:
+            path = self.paths.get(id(component), component.name)
+            self.errors[f"{path}.{exc.name}"] = [ErrorDetail(str(exc), code=ERROR_CODE)]
+
+    def _raise_errors(self) -> None:
+        if self.errors:
+            raise ValidationError(self.errors)
+
+    def _select_by_priority(self) -> tuple[list[Component], list[_Prioritized]]:
+        """Return the weekly components with the highest priority, and the dated ones that outrank them, best first."""
+        weekly = []
+        dated = []
+        for vavailability in self.vavailabilities:
+            priority = 0  # if it is invalid
+            with self._collect_errors(vavailability):
+                priority = parse_priority(vavailability)
+            if _has_end(vavailability):
+                dated.append(_Prioritized(priority, vavailability))
+            else:
+                weekly.append(_Prioritized(priority, vavailability))
+
+        if not weekly:
+            message = "The week is missing: a VAVAILABILITY without an end. One with an end has overrides."
+            raise _build_error("VAVAILABILITY.DTEND", message)
+        week_priority = min(item.priority for item in weekly)
+        if any(item.priority == week_priority for item in dated):
+            message = "Overrides need a higher PRIORITY than the week: 1 is the highest, 0 (the default) the lowest."
+            raise _build_error("VAVAILABILITY.PRIORITY", message)
+        return (
+            [item.vavailability for item in weekly if item.priority == week_priority],
+            sorted((item for item in dated if item.priority < week_priority), key=lambda item: item.priority),
+        )
+
+    def _read_week(self, weekly: list[Component]) -> int:
+        bitmask = week.NEVER
+        for vavailability in weekly:
+            for available in vavailability.components:
+                with self._collect_errors(available):
+                    available_bitmask, timezone = _parse_weekly_available(available)
+                    bitmask |= available_bitmask
+                    self.used_timezones.add(timezone)
+        return bitmask
+
+    def _read_overrides(self, dated: list[_Prioritized]) -> dict[date, int]:
+        """Return the overrides, or raise all errors so far. On each date, only the highest priority counts."""
+        parsed: list[tuple[int, Period, list[FreeTime]]] = []
+        for priority, vavailability in dated:
+            free_times: list[FreeTime] = []
+            with self._collect_errors(vavailability):
+                parsed.append((priority, _parse_period(vavailability), free_times))
+            for available in vavailability.components:
+                with self._collect_errors(available):
+                    free_times.append(_parse_free_time(available))
+        self._raise_errors()
+        if sum(period.days for _, period, _ in parsed) > MAX_OVERRIDES:
+            raise _build_error("VAVAILABILITY", f"A user can have at most {MAX_OVERRIDES} overrides.")
+
+        overrides: dict[date, int] = {}
+        priority_by_date: dict[date, int] = {}
+        for priority, period, free_times in parsed:
+            self.used_timezones.add(period.timezone)
+            self.used_timezones.update(free_time.timezone for free_time in free_times)
+            for day, free in expand_free_times(period, free_times).items():
+                if priority_by_date.setdefault(day, priority) == priority:
+                    overrides[day] = overrides.get(day, 0) | free
+        return overrides
+
+    def _resolve_timezone(self, weekly: list[Component]) -> str | None:
+        """Return the time zone that the times use, or else the default time zone of the file."""
+        used = {timezone for timezone in self.used_timezones if timezone}
+        names = sorted(timezones.DEFAULT_TIMEZONE if timezone == UTC_SUFFIX else timezone for timezone in used)
+        if len(set(names)) > 1:
+            listing = ", ".join(names[:_MAX_TIMEZONES_SHOWN])
+            if len(names) > _MAX_TIMEZONES_SHOWN:
+                listing += ", ..."
+            raise _build_error("AVAILABLE", f"All times must be in one time zone, not in {listing}.")
+        if used - {UTC_SUFFIX}:
+            return names[0]
+        default = self._read_default_timezone(weekly)
+        if UTC_SUFFIX in used and default != timezones.DEFAULT_TIMEZONE:
+            raise _build_error("AVAILABLE", _UNEXPECTED_UTC)
+        return default
+
+    def _read_default_timezone(self, weekly: list[Component]) -> str | None:
+        """Return the time zone of the first weekly VAVAILABILITY that has one, or else that of the calendar."""
+        default = None
+        for vavailability in weekly:
+            with self._collect_errors(vavailability):
+                timezone = parse_timezone(vavailability, "DTSTART")
+                default = default or timezone
+        if not default:
+            with self._collect_errors(self.calendar):
+                default = parse_timezone(self.calendar, DEFAULT_TIMEZONE_PROPERTY)
+        self._raise_errors()
+        return default
+
+
+def _build_error(path: str, message: str) -> ValidationError:
+    return ValidationError({path: [ErrorDetail(message, code=ERROR_CODE)]})
+
+
+def _has_end(vavailability: Component) -> bool:
+    return "DTEND" in vavailability.properties or "DURATION" in vavailability.properties
+
+
+def _parse_weekly_available(available: Component) -> tuple[int, str | None]:
+    """Return the bitmask of the week that an AVAILABLE covers, and its time zone."""
+    span = parse_span(available, "A week has no exceptions. Write them as a VAVAILABILITY with an end.")
+    quarters = {
+        (weekday * week.QUARTERS_PER_DAY + span.first_quarter + offset) % week.QUARTERS_PER_WEEK
+        for weekday in parse_weekdays(available, span.start.value)
+        for offset in range(span.quarters)
+    }
+    bitmask = sum(1 << (week.QUARTERS_PER_WEEK - 1 - quarter) for quarter in quarters)
+    return bitmask, span.start.timezone
+
+
+def _parse_period(vavailability: Component) -> Period:
+    start = parse_time(vavailability, "DTSTART")
+    end_property, length = parse_length(vavailability, start)
+    days, remainder = divmod(length, DAY)
+    if remainder or start.value.time() != time.min:
+        name = end_property if remainder else "DTSTART"
+        raise PropertyError(name, "Overrides cover whole dates: start and end at midnight.")
+    if not 0 < days <= MAX_OVERRIDES:
+        raise PropertyError(end_property, f"The end must be later than the start, by at most {MAX_OVERRIDES} days.")
+    first = start.value.date()
+    if not FIRST_YEAR <= first.year <= LAST_YEAR or (first + (days - 1) * DAY).year > LAST_YEAR:
+        raise PropertyError("DTSTART", _YEAR_OUT_OF_RANGE)
+    return Period(first, days, start.timezone)
+
+
+def _parse_free_time(available: Component) -> FreeTime:
+    start, first_quarter, quarters = parse_span(available, "Write each exception as an AVAILABLE of its own.")
+    if start.value.year > LAST_YEAR:
+        raise PropertyError("DTSTART", _YEAR_OUT_OF_RANGE)
+    weekdays = parse_weekdays(available, start.value) if "RRULE" in available.properties else set()
+    end_quarter = first_quarter + quarters
+    bitmasks = []
+    for day in range(math.ceil(end_quarter / week.QUARTERS_PER_DAY)):
+        midnight = day * week.QUARTERS_PER_DAY
+        day_start = max(first_quarter - midnight, 0)
+        day_end = min(end_quarter - midnight, week.QUARTERS_PER_DAY)
+        bitmasks.append(week.from_run(day_start, day_end))
+    return FreeTime(start.value.date(), frozenset(weekdays), tuple(bitmasks), start.timezone)
 
 
 def expand_free_times(period: Period, free_times: Iterable[FreeTime]) -> dict[date, int]:
-    """Return the available quarters of each date of the period: these times, cut to its dates."""
-    free = {period.first + number * DAY: 0 for number in range(period.days)}
+    """Return the bitmask of each date in the period. Occurrences are clipped to the period."""
+    overrides = {period.first + offset * DAY: 0 for offset in range(period.days)}
 
-    def add(begin: date, rows: Iterable[int]) -> None:
-        for number, row in enumerate(rows):
-            day = begin + number * DAY
-            if day in free:
-                free[day] |= row
+    def add_occurrence(start: date, bitmasks: Iterable[int]) -> None:
+        for offset, bitmask in enumerate(bitmasks):
+            day = start + offset * DAY
+            if day in overrides:
+                overrides[day] |= bitmask
 
-    recurrences: dict[date, list[FreeTime]] = defaultdict(list)
-    for each in free_times:
-        if each.days:
-            recurrences[max(each.first, period.first - _MOST_ROWS * DAY)].append(each)
+    # An occurrence that starts before the period can reach into it.
+    scan_start = period.first - _MAX_DATES_PER_SPAN * DAY
+    recurring_by_start: dict[date, list[FreeTime]] = defaultdict(list)
+    for free_time in free_times:
+        if free_time.weekdays:
+            recurring_by_start[max(free_time.first, scan_start)].append(free_time)
         else:
-            add(each.first, each.rows)
-    patterns = [[0] * _MOST_ROWS for _ in week.DAYS]
-    # A time that starts before the period may reach into it.
-    for number in range(-_MOST_ROWS, period.days):
-        begin = period.first + number * DAY
-        for each in recurrences.get(begin, []):
-            for day in each.days:
-                for place, row in enumerate(each.rows):
-                    patterns[day][place] |= row
-        add(begin, patterns[begin.weekday()])
-    return free
+            add_occurrence(free_time.first, free_time.bitmasks)
+
+    # Merge the recurrences that have begun into one pattern per weekday, so the cost per date does not depend on them.
+    patterns = [[0] * _MAX_DATES_PER_SPAN for _ in week.DAYS]
+    for offset in range(_MAX_DATES_PER_SPAN + period.days):
+        day = scan_start + offset * DAY
+        for free_time in recurring_by_start.get(day, []):
+            for weekday in free_time.weekdays:
+                for index, bitmask in enumerate(free_time.bitmasks):
+                    patterns[weekday][index] |= bitmask
+        add_occurrence(day, patterns[day.weekday()])
+    return overrides

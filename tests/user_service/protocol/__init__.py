@@ -1,1 +1,1 @@
-"""Tests of HTTP: bodies, headers, conditional requests, errors, and the OpenAPI document."""
+"""Tests of HTTP behavior that all endpoints share."""

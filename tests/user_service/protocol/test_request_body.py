@@ -3,24 +3,28 @@
 import json
 import re
 import select
-import socket
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from typing import Any
-from urllib.parse import urlsplit
 
 import pytest
 
 from tests.support.problems import REQUIRED_MEMBERS
-from tests.support.servers import HOST, Service
+from tests.support.raw_http import (
+    BODY_SECONDS,
+    END,
+    MAX_BODY_BYTES,
+    UNREADABLE_BODIES,
+    connect,
+    read_until_closed,
+    send_raw,
+)
+from tests.support.servers import Service
 
-BODY_SECONDS = 0.5
 LATE = "The body did not arrive within 0.5 s."
 LIVE = b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n"
 CREATE = b"POST /users HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
 CHUNKED = CREATE + b"Transfer-Encoding: chunked\r\n"
-END = b"Connection: close\r\n\r\n"
-MAX_BODY_BYTES = 2 * 1024 * 1024
 
 
 @pytest.fixture(scope="module")
@@ -39,30 +43,6 @@ def length(body: bytes) -> bytes:
 
 def chunk(content: bytes) -> bytes:
     return f"{len(content):x}\r\n".encode() + content + b"\r\n"
-
-
-@contextmanager
-def connected(server: Service) -> Iterator[socket.socket]:
-    with socket.create_connection((HOST, urlsplit(server.url).port or 0), timeout=30) as connection:
-        yield connection
-
-
-def rest(connection: socket.socket) -> bytes:
-    """Return everything until the server closes the connection, even if it resets it."""
-    parts = []
-    with suppress(ConnectionResetError):
-        while part := connection.recv(65536):
-            parts.append(part)
-    return b"".join(parts)
-
-
-def answers_to(server: Service, *parts: bytes) -> bytes:
-    """Send the parts one by one, and return the responses until the server closes the connection."""
-    with connected(server) as connection:
-        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        for part in parts:
-            connection.sendall(part)
-        return rest(connection)
 
 
 def statuses(answers: bytes) -> list[int]:
@@ -85,7 +65,7 @@ def test_a_body_can_arrive_byte_by_byte(server: Service) -> None:
     body = user("slow@example.org")
     whole = CREATE + length(body) + END + body
 
-    answer = answers_to(server, *(whole[i : i + 1] for i in range(len(whole))))
+    answer = send_raw(server, *(whole[i : i + 1] for i in range(len(whole))))
 
     assert statuses(answer) == [201]
 
@@ -94,7 +74,7 @@ def test_chunked_bodies_are_read(server: Service) -> None:
     body = user("chunked@example.org")
     chunks = b"".join(chunk(body[i : i + 7]) for i in range(0, len(body), 7)) + chunk(b"")
 
-    answers = answers_to(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
+    answers = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
 
     assert statuses(answers) == [201, 200]
 
@@ -102,12 +82,12 @@ def test_chunked_bodies_are_read(server: Service) -> None:
 def test_large_chunked_bodies_return_413(server: Service) -> None:
     chunks = chunk(b" " * (MAX_BODY_BYTES // 2)) * 2 + chunk(b" ") + chunk(b"")
 
-    assert_problem_sent(answers_to(server, CHUNKED + END + chunks), 413, "A body can have at most 2097152 bytes.")
+    assert_problem_sent(send_raw(server, CHUNKED + END + chunks), 413, "A body can have at most 2097152 bytes.")
 
 
 @pytest.mark.parametrize("chunks", [b"two\r\n{}\r\n0\r\n\r\n", b"2\r\n{}..0\r\n\r\n", b"-2\r\n{}\r\n0\r\n\r\n"])
 def test_broken_chunks_end_the_connection(server: Service, chunks: bytes) -> None:
-    answer = answers_to(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
+    answer = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
 
     assert_problem_sent(answer, 400, "The body ended before its announced length.")
 
@@ -116,7 +96,7 @@ def test_pipelined_requests_are_answered_in_order(server: Service) -> None:
     body = user("first@example.org")
     read = b"GET /users/first@example.org HTTP/1.1\r\nHost: localhost\r\n"
 
-    answers = answers_to(server, CREATE + length(body) + b"\r\n" + body + LIVE + b"\r\n" + read + END)
+    answers = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + b"\r\n" + read + END)
 
     assert statuses(answers) == [201, 200, 200]
     assert content(answers[answers.rindex(b"HTTP/1.1") :])["email"] == "first@example.org"
@@ -124,24 +104,24 @@ def test_pipelined_requests_are_answered_in_order(server: Service) -> None:
 
 def test_expect_100_continue_is_answered(server: Service) -> None:
     body = user("polite@example.org")
-    with connected(server) as connection:
+    with connect(server) as connection:
         connection.sendall(CREATE + length(body) + b"Expect: 100-Continue\r\n" + END)
         assert connection.recv(65536) == b"HTTP/1.1 100 Continue\r\n\r\n"
         connection.sendall(body)
-        assert statuses(rest(connection)) == [201]
+        assert statuses(read_until_closed(connection)) == [201]
 
 
 def test_a_large_body_is_refused_before_it_is_sent(server: Service) -> None:
-    with connected(server) as connection:
+    with connect(server) as connection:
         connection.sendall(CREATE + f"Content-Length: {MAX_BODY_BYTES + 1}\r\n".encode() + END)
 
-        assert_problem_sent(rest(connection), 413, "A body can have at most 2097152 bytes.")
+        assert_problem_sent(read_until_closed(connection), 413, "A body can have at most 2097152 bytes.")
 
 
 def test_an_unread_body_is_not_taken_for_a_request(server: Service) -> None:
     body = (LIVE + b"\r\n").ljust(MAX_BODY_BYTES + 1)
 
-    answers = answers_to(server, CREATE + length(body) + b"\r\n" + body + LIVE + END)
+    answers = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + END)
 
     assert statuses(answers) in ([413, 200], [413])
 
@@ -149,28 +129,28 @@ def test_an_unread_body_is_not_taken_for_a_request(server: Service) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("sent", [b"", b'{"email":', b" " * 100_000])
 def test_a_missing_body_returns_408(impatient: Service, sent: bytes) -> None:
-    with connected(impatient) as connection:
+    with connect(impatient) as connection:
         connection.sendall(CREATE + b"Content-Length: 200000\r\n\r\n" + sent)
 
-        assert_problem_sent(rest(connection), 408, LATE)
+        assert_problem_sent(read_until_closed(connection), 408, LATE)
 
 
 def test_a_slow_body_returns_408(impatient: Service) -> None:
-    with connected(impatient) as connection:
+    with connect(impatient) as connection:
         connection.sendall(CHUNKED + b"\r\n")
         with suppress(ConnectionError):
             while not select.select([connection], [], [], 0.05)[0]:
                 connection.sendall(chunk(b" "))
 
-        assert_problem_sent(rest(connection), 408, LATE)
+        assert_problem_sent(read_until_closed(connection), 408, LATE)
 
 
 @pytest.mark.parametrize("beginning", [b"/health/live?", b"/users/"])
 def test_a_request_line_has_at_most_64_kib(server: Service, beginning: bytes) -> None:
     longest = beginning.ljust(64 * 1024 - len(b"GET  HTTP/1.1"), b"a")
 
-    read = answers_to(server, LIVE.replace(b"/health/live", longest) + END)
-    refused = answers_to(server, LIVE.replace(b"/health/live", longest + b"a") + END)
+    read = send_raw(server, LIVE.replace(b"/health/live", longest) + END)
+    refused = send_raw(server, LIVE.replace(b"/health/live", longest + b"a") + END)
 
     if b"?" in beginning:
         assert statuses(read) == [400]
@@ -183,21 +163,13 @@ def test_a_request_line_has_at_most_64_kib(server: Service, beginning: bytes) ->
 def test_a_trusted_proxy_sets_the_scheme(server: Service) -> None:
     root = b"GET / HTTP/1.1\r\nHost: localhost\r\nAccept: application/json\r\n"
 
-    assert content(answers_to(server, root + END))["docs"] == "http://localhost/docs"
-    assert content(answers_to(server, root + b"X-Forwarded-Proto: https\r\n" + END))["docs"] == "https://localhost/docs"
+    assert content(send_raw(server, root + END))["docs"] == "http://localhost/docs"
+    assert content(send_raw(server, root + b"X-Forwarded-Proto: https\r\n" + END))["docs"] == "https://localhost/docs"
 
 
-UNREADABLE = [
-    (b"Content-Encoding: gzip\r\nContent-Length: 1\r\n", 415),
-    (b"Content-Length: %d\r\n" % (MAX_BODY_BYTES + 1), 413),
-    (b"Content-Length: 5\r\n", 408),
-    (b"Transfer-Encoding: chunked\r\n", 408),
-]
-
-
-@pytest.mark.parametrize(("head", "status"), UNREADABLE)
+@pytest.mark.parametrize(("head", "status"), UNREADABLE_BODIES)
 def test_a_browser_gets_a_page_for_an_unreadable_body(impatient: Service, head: bytes, status: int) -> None:
-    answer = answers_to(impatient, CREATE + b"Accept: text/html\r\n" + head + END, b"1")
+    answer = send_raw(impatient, CREATE + b"Accept: text/html\r\n" + head + END, b"1")
 
     assert statuses(answer) == [status]
     assert b"\r\nContent-Type: text/html; charset=utf-8\r\n" in answer

@@ -8,7 +8,7 @@ from cryptography.fernet import Fernet
 from django.test import Client
 
 from common.api import authentication
-from tests.access.conftest import ANN, BOB, Ask, Issue
+from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.oauth_calendars import CLIENT, Google
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.models import FEED, Calendar, MissingCalendar
@@ -34,8 +34,10 @@ def _google(settings: Any) -> Any:
 
 
 @pytest.mark.usefixtures("_google")
-def test_consent_belongs_to_the_owner_of_the_calendar(ask: Ask, ann: str, bob: str) -> None:
-    connect = ask("PUT", CALENDAR, ann, {"kind": "google"}).json()["connect_url"].removeprefix("http://testserver")
+def test_consent_belongs_to_the_owner_of_the_calendar(api_request: APIRequest, ann: str, bob: str) -> None:
+    connect = (
+        api_request("PUT", CALENDAR, ann, {"kind": "google"}).json()["connect_url"].removeprefix("http://testserver")
+    )
     anns, bobs = browser_of(ann), browser_of(bob)
 
     assert Client().get(connect)["Location"].startswith("/login?")
@@ -48,15 +50,17 @@ def test_consent_belongs_to_the_owner_of_the_calendar(ask: Ask, ann: str, bob: s
     )
     bobs.cookies["w2meet_login"] = anns.cookies["w2meet_login"].value
     assert bobs.get(back).status_code == 403
-    assert ask("GET", CALENDAR, ann).json()["account"] == ""
+    assert api_request("GET", CALENDAR, ann).json()["account"] == ""
 
 
 @pytest.mark.usefixtures("_google")
-def test_only_the_owner_of_an_account_chooses_its_calendars(ask: Ask, ann: str, bob: str, issue: Issue) -> None:
+def test_only_the_owner_of_an_account_chooses_its_calendars(
+    api_request: APIRequest, ann: str, bob: str, create_token: CreateToken
+) -> None:
     """An administrator may change all else on the page."""
-    ask("PUT", CALENDAR, ann, {"kind": "google"})
+    api_request("PUT", CALENDAR, ann, {"kind": "google"})
     page = f"/week/{ANN}/calendars"
-    administrator = browser_of(issue(BOB, "users:write"))
+    administrator = browser_of(create_token(BOB, "users:write"))
 
     assert administrator.get(page).status_code == 200
     assert administrator.get(f"{page}?choose=google").status_code == 403
@@ -65,9 +69,11 @@ def test_only_the_owner_of_an_account_chooses_its_calendars(ask: Ask, ann: str, 
 
 
 @pytest.mark.usefixtures("_google")
-def test_administrators_connect_no_account_to_a_record_of_others(ask: Ask, ann: str, root: str) -> None:
+def test_administrators_connect_no_account_to_a_record_of_others(api_request: APIRequest, ann: str, root: str) -> None:
     """They would share their own calendars with that user."""
-    connect = ask("PUT", CALENDAR, ann, {"kind": "google"}).json()["connect_url"].removeprefix("http://testserver")
+    connect = (
+        api_request("PUT", CALENDAR, ann, {"kind": "google"}).json()["connect_url"].removeprefix("http://testserver")
+    )
     administrator, anns = browser_of(root), browser_of(ann)
     page = administrator.get(f"/week/{ANN}/calendars").text
 
@@ -78,31 +84,31 @@ def test_administrators_connect_no_account_to_a_record_of_others(ask: Ask, ann: 
     back = requests.get(consent, allow_redirects=False, timeout=30).headers["Location"]
     administrator.cookies["w2meet_login"] = anns.cookies["w2meet_login"].value
     assert administrator.get(back.removeprefix("http://testserver")).status_code == 403
-    assert ask("GET", CALENDAR, ann).json()["account"] == ""
+    assert api_request("GET", CALENDAR, ann).json()["account"] == ""
 
 
 @pytest.mark.usefixtures("_google")
-def test_programs_choose_no_calendars_of_an_account(ask: Ask, ann: str, root: str) -> None:
+def test_programs_choose_no_calendars_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
     chosen = {"kind": "google", "calendars": ["primary", "team@example.org"]}
-    assert ask("PUT", CALENDAR, ann, chosen).status_code == 202
+    assert api_request("PUT", CALENDAR, ann, chosen).status_code == 202
 
-    assert ask("PUT", CALENDAR, root, chosen | {"calendars": ["boss@example.org"]}).status_code == 403
-    assert ask("PUT", CALENDAR, root, chosen).status_code == 202
-    assert ask("GET", f"/week/{ANN}/calendars?choose=google", root).status_code == 403
+    assert api_request("PUT", CALENDAR, root, chosen | {"calendars": ["boss@example.org"]}).status_code == 403
+    assert api_request("PUT", CALENDAR, root, chosen).status_code == 202
+    assert api_request("GET", f"/week/{ANN}/calendars?choose=google", root).status_code == 403
 
     # Nor do they bring back one that the owner has left out.
-    assert ask("PUT", CALENDAR, ann, chosen | {"calendars": ["team@example.org"]}).status_code == 202
-    assert ask("PUT", CALENDAR, root, {"kind": "google"}).status_code == 202
+    assert api_request("PUT", CALENDAR, ann, chosen | {"calendars": ["team@example.org"]}).status_code == 202
+    assert api_request("PUT", CALENDAR, root, {"kind": "google"}).status_code == 202
     form = {"add": "google", "name": "google", "may_replace": "on"}
     assert browser_of(root).post(f"/week/{ANN}/calendars", form).status_code == 302
-    assert ask("PUT", CALENDAR, root, chosen | {"calendars": ["primary"]}).status_code == 403
+    assert api_request("PUT", CALENDAR, root, chosen | {"calendars": ["primary"]}).status_code == 403
 
 
-def test_names_of_calendars_in_an_account_are_for_its_owner(ask: Ask, ann: str, root: str) -> None:
+def test_names_of_calendars_in_an_account_are_for_its_owner(api_request: APIRequest, ann: str, root: str) -> None:
     private = Calendar(name="home", kind=FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
     calendars.change_calendar(ANN, "home", lambda *_: private)
 
     def read(token: str) -> str:
-        return str(ask("GET", f"/users/{ANN}/calendars/home", token).json()["missing"][0]["name"])
+        return str(api_request("GET", f"/users/{ANN}/calendars/home", token).json()["missing"][0]["name"])
 
     assert (read(ann), read(root)) == ("Therapy", "a calendar of this account")

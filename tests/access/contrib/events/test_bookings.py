@@ -2,26 +2,29 @@
 
 import pytest
 
-from tests.access.conftest import BOB, Ask, get
-from tests.access.test_relay import ABOVE, PATHS
+from tests.support.access import BOB, QUERY_PATHS, RELAYING_SERVICES, APIRequest, http_get
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
 
 
 @pytest.mark.usefixtures("bob")
-@pytest.mark.parametrize("service", ABOVE)
+@pytest.mark.parametrize("service", RELAYING_SERVICES)
 def test_question_without_a_booking_needs_the_right_to_see_it(
-    service: str, ann: str, root: str, ask: Ask, system: dict[str, Service]
+    service: str, ann: str, root: str, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
     """Two answers, with and without it, tell when it is."""
     day = {"start": "2030-01-07", "end": "2030-01-08", "timezone": "UTC"}
     meeting = {"title": "Talk", "attendees": [BOB], "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T12:00:00Z"}
-    assert ask("PUT", "/bookings/talk", root, meeting).status_code == 201
+    assert api_request("PUT", "/bookings/talk", root, meeting).status_code == 201
 
-    assert_problem(get(system[service], PATHS[service], ann, attendees=BOB, booking="talk", **day), 403, "This needs")
+    assert_problem(
+        http_get(system[service], QUERY_PATHS[service], ann, attendees=BOB, booking="talk", **day), 403, "This needs"
+    )
     found = [
-        get(system[service], PATHS[service], root, attendees=BOB, **day, **more).json()["empty_reason"]
+        http_get(system[service], QUERY_PATHS[service], root, attendees=BOB, **day, **more).json()["empty_reason"]
         for more in ({}, {"booking": "talk"})
     ]
     assert found == ["no_availability", None]
-    assert_problem(get(system[service], PATHS[service], root, attendees=BOB, booking="other"), 404, "There is no such")
+    assert_problem(
+        http_get(system[service], QUERY_PATHS[service], root, attendees=BOB, booking="other"), 404, "There is no such"
+    )

@@ -7,7 +7,7 @@ import requests
 from django.test import Client, override_settings
 
 from common.api import authentication
-from tests.access.conftest import ANN, BOB
+from tests.support.access import ANN, BOB
 from tests.support.pages import read_form
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
@@ -26,9 +26,9 @@ LUNCH = {
 
 
 @pytest.fixture
-def lunch(ask: Any, ann: str) -> str:
+def lunch(api_request: Any, ann: str) -> str:
     """An event of Ann's."""
-    created = ask("POST", "/events", ann, LUNCH)
+    created = api_request("POST", "/events", ann, LUNCH)
     assert created.status_code == 201, created.content
     return str(created["Location"])
 
@@ -36,10 +36,12 @@ def lunch(ask: Any, ann: str) -> str:
 @pytest.mark.parametrize(
     ("setting", "of_guest", "of_user"), [("users", 401, 201), ("everyone", 201, 201), ("nobody", 403, 403)]
 )
-def test_setting_decides_who_can_create_events(ask: Any, ann: str, setting: str, of_guest: int, of_user: int) -> None:
+def test_setting_decides_who_can_create_events(
+    api_request: Any, ann: str, setting: str, of_guest: int, of_user: int
+) -> None:
     with override_settings(EVENTS=setting):
-        assert ask("POST", "/events", None, LUNCH).status_code == of_guest
-        assert ask("POST", "/events", ann, LUNCH).status_code == of_user
+        assert api_request("POST", "/events", None, LUNCH).status_code == of_guest
+        assert api_request("POST", "/events", ann, LUNCH).status_code == of_user
 
 
 @pytest.mark.parametrize(
@@ -58,18 +60,18 @@ def test_start_page_has_the_form_or_leads_to_the_login(ann: str, setting: str, o
             assert visitor.get("/event/new").status_code == status
 
 
-def test_guest_needs_only_the_link(ask: Any, lunch: str) -> None:
-    assert ask("GET", lunch).status_code == 200
-    saved = ask("PUT", f"{lunch}/people/Ben", None, {"intervals": []})
+def test_guest_needs_only_the_link(api_request: Any, lunch: str) -> None:
+    assert api_request("GET", lunch).status_code == 200
+    saved = api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []})
 
     assert saved.status_code == 201
-    assert ask("POST", "/events/query", None, {"event": lunch.rpartition("/")[2]}).status_code == 200
-    assert_problem(ask("PUT", f"{lunch}/people/Ben", None, {"intervals": []}), 403, code="name-taken")
-    assert ask("PUT", f"{lunch}/people/Ben", saved.json()["key"], {"intervals": []}).status_code == 200
+    assert api_request("POST", "/events/query", None, {"event": lunch.rpartition("/")[2]}).status_code == 200
+    assert_problem(api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []}), 403, code="name-taken")
+    assert api_request("PUT", f"{lunch}/people/Ben", saved.json()["key"], {"intervals": []}).status_code == 200
 
 
-def test_group_can_be_queried_with_only_the_link(ask: Any, lunch: str, system: dict[str, Service]) -> None:
-    assert ask("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).status_code == 201
+def test_group_can_be_queried_with_only_the_link(api_request: Any, lunch: str, system: dict[str, Service]) -> None:
+    assert api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).status_code == 201
     query = {"event": lunch.rpartition("/")[2]}
 
     for service, path in [
@@ -89,38 +91,38 @@ def test_group_can_be_queried_with_only_the_link(ask: Any, lunch: str, system: d
         assert requests.post(url, json={"attendees": [ANN]}, timeout=30).status_code == 401
 
 
-def test_invalid_token_returns_401_although_none_is_needed(ask: Any, lunch: str) -> None:
-    assert_problem(ask("GET", lunch, f"w2m_{'0' * 36}"), 401)
+def test_invalid_token_returns_401_although_none_is_needed(api_request: Any, lunch: str) -> None:
+    assert_problem(api_request("GET", lunch, f"w2m_{'0' * 36}"), 401)
 
 
-def test_users_can_only_answer_with_their_own_week(ask: Any, lunch: str, ann: str, bob: str) -> None:
-    assert ask("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
+def test_users_can_only_answer_with_their_own_week(api_request: Any, lunch: str, ann: str, bob: str) -> None:
+    assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     for token in (None, ann):
-        assert_problem(ask("PUT", f"{lunch}/people/Bob", token, {"email": BOB}), 403, f"Log in as {BOB}")
+        assert_problem(api_request("PUT", f"{lunch}/people/Bob", token, {"email": BOB}), 403, f"Log in as {BOB}")
 
-    assert_problem(ask("PUT", f"{lunch}/people/Ann", bob, {"intervals": []}), 403, code="name-taken")
-    assert ask("GET", f"{lunch}/people/Ann", ann).json()["email"] == ANN
-    assert ask("PUT", f"{lunch}/people/Ann", ann, {"intervals": []}).status_code == 200
+    assert_problem(api_request("PUT", f"{lunch}/people/Ann", bob, {"intervals": []}), 403, code="name-taken")
+    assert api_request("GET", f"{lunch}/people/Ann", ann).json()["email"] == ANN
+    assert api_request("PUT", f"{lunch}/people/Ann", ann, {"intervals": []}).status_code == 200
 
 
 def test_programs_that_manage_users_answer_for_them(
-    ask: Any, lunch: str, root: str, bob: str, caplog: pytest.LogCaptureFixture
+    api_request: Any, lunch: str, root: str, bob: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level("INFO", "audit")
-    assert ask("PUT", f"{lunch}/people/Bob", root, {"email": BOB}).status_code == 201
+    assert api_request("PUT", f"{lunch}/people/Bob", root, {"email": BOB}).status_code == 201
     assert [record.args["outcome"] for record in caplog.records if record.name == "audit"] == [201]
-    assert ask("DELETE", f"{lunch}/people/Bob", bob).status_code == 204
+    assert api_request("DELETE", f"{lunch}/people/Bob", bob).status_code == 204
 
-    ask("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
-    refused = ask("PUT", f"{lunch}/people/Bob", root, {"email": BOB})
+    api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
+    refused = api_request("PUT", f"{lunch}/people/Bob", root, {"email": BOB})
     assert_problem(refused, 403, detail=f"{BOB} shares with nobody, so only they can answer with their week.")
-    assert ask("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
+    assert api_request("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
 
 
-def test_personal_link_opens_its_answer_whoever_is_logged_in(ask: Any, lunch: str, ann: str) -> None:
+def test_personal_link_opens_its_answer_whoever_is_logged_in(api_request: Any, lunch: str, ann: str) -> None:
     """Save would otherwise replace the week of the user with the hours of the guest."""
-    assert ask("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
-    bens = ask("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).json()["key"]
+    assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
+    bens = api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).json()["key"]
     page, browser = lunch.replace("/events/", "/event/"), Client(headers={"Sec-Fetch-Site": "same-origin"})
     browser.cookies[authentication.SESSION_COOKIE] = ann
 
@@ -130,12 +132,12 @@ def test_personal_link_opens_its_answer_whoever_is_logged_in(ask: Any, lunch: st
     assert shown["name"] == ["Ben"]
     browser.post(page, shown | {"name": "Benjamin", "sure": "renamed"})
 
-    people = {person["name"]: person["is_user"] for person in ask("GET", lunch).json()["people"]}
+    people = {person["name"]: person["is_user"] for person in api_request("GET", lunch).json()["people"]}
     assert people == {"Ann": True, "Benjamin": False}
 
 
-def test_somebody_else_answers_in_the_browser_of_a_user(ask: Any, lunch: str, ann: str) -> None:
-    assert ask("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
+def test_somebody_else_answers_in_the_browser_of_a_user(api_request: Any, lunch: str, ann: str) -> None:
+    assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     page, browser = lunch.replace("/events/", "/event/"), Client(headers={"Sec-Fetch-Site": "same-origin"})
     browser.cookies[authentication.SESSION_COOKIE] = ann
     assert read_form(browser.get(page))["name"] == ["Ann"]
@@ -150,12 +152,12 @@ def test_somebody_else_answers_in_the_browser_of_a_user(ask: Any, lunch: str, an
     assert "I’m Ann" in eves.text
     browser.post(f"{page}/key", {"person": "Ann"})
     assert read_form(browser.get(page))["name"] == ["Ann"]
-    people = {person["name"]: person["is_user"] for person in ask("GET", lunch).json()["people"]}
+    people = {person["name"]: person["is_user"] for person in api_request("GET", lunch).json()["people"]}
     assert people == {"Ann": True, "Eve": False}
 
 
-def test_personal_link_is_offered_only_with_its_key(ask: Any, lunch: str, bob: str) -> None:
-    assert ask("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
+def test_personal_link_is_offered_only_with_its_key(api_request: Any, lunch: str, bob: str) -> None:
+    assert api_request("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
     browser = Client()
     browser.cookies[authentication.SESSION_COOKIE] = bob
 
@@ -166,10 +168,10 @@ def test_personal_link_is_offered_only_with_its_key(ask: Any, lunch: str, bob: s
 
 
 @pytest.mark.long
-def test_new_answers_from_one_address_are_limited(ask: Any, lunch: str) -> None:
+def test_new_answers_from_one_address_are_limited(api_request: Any, lunch: str) -> None:
     def answer(name: object, address: str, key: str = "") -> Any:
         headers = {"X-Forwarded-For": address}
-        return ask("PUT", f"{lunch}/people/{name}", key or None, {"intervals": []}, **headers)
+        return api_request("PUT", f"{lunch}/people/{name}", key or None, {"intervals": []}, **headers)
 
     school, key = "203.0.113.1", answer("Ann", "203.0.113.1").json()["key"]
     # Neither corrections nor refused answers count as new ones.
@@ -181,7 +183,7 @@ def test_new_answers_from_one_address_are_limited(ask: Any, lunch: str) -> None:
     with override_settings(EVENTS="everyone"):
 
         def create(address: str) -> Any:
-            return ask("POST", "/events", None, LUNCH, **{"X-Forwarded-For": address})
+            return api_request("POST", "/events", None, LUNCH, **{"X-Forwarded-For": address})
 
         # The seconds until now have allowed a few more.
         while (refused := create(f"198.51.100.7, {school}")).status_code == 201:
@@ -209,31 +211,33 @@ def test_page_keeps_the_hours_of_a_guest_who_has_to_wait(lunch: str, monkeypatch
     assert read_form(refused)["free"] == ["2030-01-07.12"]
 
 
-def test_bookings_need_a_scope_before_any_email_is_looked_up(ask: Any, ann: str, root: str) -> None:
+def test_bookings_need_a_scope_before_any_email_is_looked_up(api_request: Any, ann: str, root: str) -> None:
     body = {"title": "Talk", "attendees": [ANN], "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
 
     for method, sent in (("PUT", body), ("PUT", body | {"attendees": ["no@example.org"]}), ("GET", None)):
-        assert_problem(ask(method, "/bookings/talk", ann, sent), 403, code="permission-denied")
-    assert ask("GET", "/bookings/talk").status_code == 401
-    assert ask("PUT", "/bookings/talk", root, body).status_code == 201
-    assert ask("PUT", "/bookings/other", root, body).json()["people"] == [ANN]
+        assert_problem(api_request(method, "/bookings/talk", ann, sent), 403, code="permission-denied")
+    assert api_request("GET", "/bookings/talk").status_code == 401
+    assert api_request("PUT", "/bookings/talk", root, body).status_code == 201
+    assert api_request("PUT", "/bookings/other", root, body).json()["people"] == [ANN]
 
 
-def test_token_that_created_an_event_is_as_good_as_its_key(ask: Any, ann: str, bob: str, issue: Any) -> None:
-    event = ask("POST", "/events", ann, LUNCH)["Location"]
+def test_token_that_created_an_event_is_as_good_as_its_key(
+    api_request: Any, ann: str, bob: str, create_token: Any
+) -> None:
+    event = api_request("POST", "/events", ann, LUNCH)["Location"]
     slot = {"start": "2030-01-07T11:00:00+01:00", "end": "2030-01-07T12:00:00+01:00"}
 
-    for token in (bob, issue(ANN, FREEBUSY)):
-        assert_problem(ask("PUT", f"{event}/slot", token, slot), 401)
-    assert ask("PUT", f"{event}/people/Guest", ann, {"intervals": []}).status_code == 201
-    assert ask("PUT", f"{event}/slot", ann, slot).status_code == 200
-    assert ask("DELETE", event, issue(ANN, SELF)).status_code == 204
+    for token in (bob, create_token(ANN, FREEBUSY)):
+        assert_problem(api_request("PUT", f"{event}/slot", token, slot), 401)
+    assert api_request("PUT", f"{event}/people/Guest", ann, {"intervals": []}).status_code == 201
+    assert api_request("PUT", f"{event}/slot", ann, slot).status_code == 200
+    assert api_request("DELETE", event, create_token(ANN, SELF)).status_code == 204
 
 
 def test_program_adds_more_answers_than_guests_of_one_address(
-    ask: Any, ann: str, monkeypatch: pytest.MonkeyPatch
+    api_request: Any, ann: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(permissions.REQUESTS_PER_MINUTE, "new", 1)
-    event = ask("POST", "/events", ann, LUNCH)["Location"]
+    event = api_request("POST", "/events", ann, LUNCH)["Location"]
 
-    assert {ask("PUT", f"{event}/people/{name}", ann, {"intervals": []}).status_code for name in "abc"} == {201}
+    assert {api_request("PUT", f"{event}/people/{name}", ann, {"intervals": []}).status_code for name in "abc"} == {201}

@@ -7,7 +7,7 @@ import pytest
 import requests
 
 from common.api import authentication
-from tests.access.conftest import ANN, BOB, Ask, Issue, bear
+from tests.support.access import ANN, BOB, APIRequest, CreateToken, auth_headers
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access import services
@@ -26,21 +26,21 @@ QUESTIONS = {
 
 
 @pytest.fixture
-def lunch(ask: Ask, ann: str) -> str:
+def lunch(api_request: APIRequest, ann: str) -> str:
     """The id of an event, which Ann answers with her week."""
-    event = str(ask("POST", "/events", ann, LUNCH).json()["id"])
-    assert ask("PUT", f"/events/{event}/people/Nick", ann, {"email": ANN}).status_code == 201
+    event = str(api_request("POST", "/events", ann, LUNCH).json()["id"])
+    assert api_request("PUT", f"/events/{event}/people/Nick", ann, {"email": ANN}).status_code == 201
     return event
 
 
 @pytest.fixture
-def ended(ann: str, issue: Issue, ask: Ask) -> str:
+def ended(ann: str, create_token: CreateToken, api_request: APIRequest) -> str:
     """The cookie of a session whose token has been revoked."""
-    token = issue(ANN)
+    token = create_token(ANN)
     caller = authenticate_token(token)
     session = services.start_session(caller, token).secret
-    assert ask("DELETE", f"/tokens/{caller.token_id}", ann).status_code == 204
-    assert ask("GET", "/me", session).status_code == 401
+    assert api_request("DELETE", f"/tokens/{caller.token_id}", ann).status_code == 204
+    assert api_request("GET", "/me", session).status_code == 401
     return session
 
 
@@ -65,7 +65,7 @@ def test_key_of_an_event_does_not_turn_a_mistake_into_a_401(
     service: str, lunch: str, system: dict[str, Service]
 ) -> None:
     url, (posted, read) = system[service].url, QUESTIONS[service]
-    key = bear(generate_key())
+    key = auth_headers(generate_key())
 
     assert requests.post(url + posted, json={"event": lunch}, headers=key, timeout=30).status_code == 200
     for body, status in (({"event": lunch, "start": "never"}, 400), ({"event": "0" * 16}, 404)):
@@ -76,92 +76,94 @@ def test_key_of_an_event_does_not_turn_a_mistake_into_a_401(
         assert_problem(requests.get(url + path, {"attendees": ANN}, headers=key, timeout=30), 401)
 
 
-def test_key_of_an_event_does_not_turn_a_wrong_path_into_a_401(lunch: str, ask: Ask) -> None:
+def test_key_of_an_event_does_not_turn_a_wrong_path_into_a_401(lunch: str, api_request: APIRequest) -> None:
     key = generate_key()
 
-    assert_problem(ask("GET", f"/events/{lunch}/peple/Ben", key), 404, code="not-found")
-    assert_problem(ask("POST", f"/events/{lunch}", key, {}), 405)
-    assert_problem(ask("GET", f"/events/{lunch[:-1]}"), 404)
-    assert_problem(ask("GET", "/user", key), 401)
+    assert_problem(api_request("GET", f"/events/{lunch}/peple/Ben", key), 404, code="not-found")
+    assert_problem(api_request("POST", f"/events/{lunch}", key, {}), 405)
+    assert_problem(api_request("GET", f"/events/{lunch[:-1]}"), 404)
+    assert_problem(api_request("GET", "/user", key), 401)
 
 
-def test_ended_session_spends_no_requests_of_its_user(ended: str, ask: Ask) -> None:
+def test_ended_session_spends_no_requests_of_its_user(ended: str, api_request: APIRequest) -> None:
     redis = django_redis.get_redis_connection()
     redis.delete(keys.rate_limit(ANN))
 
-    assert_problem(ask("GET", "/me", ended), 401)
+    assert_problem(api_request("GET", "/me", ended), 401)
 
     assert not redis.exists(keys.rate_limit(ANN))
 
 
-def test_revoked_token_spends_no_requests_of_its_user(ann: str, issue: Issue, ask: Ask) -> None:
+def test_revoked_token_spends_no_requests_of_its_user(
+    ann: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
     """Also if revoking it was interrupted, so that its record is still there."""
-    redis, token = django_redis.get_redis_connection(), issue(ANN)
+    redis, token = django_redis.get_redis_connection(), create_token(ANN)
     redis.hdel(keys.token_index(ANN), authenticate_token(token).token_id)
     redis.delete(keys.rate_limit(ANN))
 
-    assert_problem(ask("GET", "/me", token), 401)
+    assert_problem(api_request("GET", "/me", token), 401)
 
     assert not redis.exists(keys.rate_limit(ANN))
 
 
 def test_answers_belong_to_the_user_and_not_to_the_address(
-    lunch: str, ann: str, root: str, ask: Ask, add: Any, issue: Issue
+    lunch: str, ann: str, root: str, api_request: APIRequest, create_user: Any, create_token: CreateToken
 ) -> None:
     path = f"/events/{lunch}/people/Nick"
-    key = ask("POST", "/events", ann, LUNCH).json()["key"]
-    assert ask("GET", path, ann).json()["email"] == ANN
-    assert ask("DELETE", f"/users/{ANN}", root).status_code == 204
-    add(ANN, name="Another Ann")
-    later = issue(ANN)
+    key = api_request("POST", "/events", ann, LUNCH).json()["key"]
+    assert api_request("GET", path, ann).json()["email"] == ANN
+    assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
+    create_user(ANN, name="Another Ann")
+    later = create_token(ANN)
 
-    assert [ask(method, path, later).status_code for method in ("GET", "DELETE")] == [404, 404]
-    assert ask("GET", path, key).status_code == 404
-    assert ask("GET", f"/events/{lunch}").json()["people"] == []
-    assert ask("PUT", path, later, {"intervals": []}).status_code == 201  # the name is free
+    assert [api_request(method, path, later).status_code for method in ("GET", "DELETE")] == [404, 404]
+    assert api_request("GET", path, key).status_code == 404
+    assert api_request("GET", f"/events/{lunch}").json()["people"] == []
+    assert api_request("PUT", path, later, {"intervals": []}).status_code == 201  # the name is free
 
 
 def test_next_owner_of_an_email_is_not_the_participant_in_an_event_that_was_already_loaded(
-    lunch: str, ann: str, root: str, ask: Ask, add: Any, issue: Issue
+    lunch: str, ann: str, root: str, api_request: APIRequest, create_user: Any, create_token: CreateToken
 ) -> None:
     """The store hides deleted users, but an email can change hands between loading an event and checking access."""
     aggregate = event_store.get(lunch)
     [participant] = aggregate.answers.values()
     assert Credentials(caller=authenticate_token(ann)).is_participant(participant)
 
-    assert ask("DELETE", f"/users/{ANN}", root).status_code == 204
-    add(ANN, name="Another Ann")
-    next_owner = Credentials(caller=authenticate_token(issue(ANN)))
+    assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
+    create_user(ANN, name="Another Ann")
+    next_owner = Credentials(caller=authenticate_token(create_token(ANN)))
 
     assert not next_owner.is_participant(participant)
     assert next_owner.get_own_participant(aggregate) is None
 
 
 def test_organizer_does_not_read_the_address_of_a_deleted_user(
-    ann: str, bob: str, root: str, ask: Ask, add: Any
+    ann: str, bob: str, root: str, api_request: APIRequest, create_user: Any
 ) -> None:
-    event = ask("POST", "/events", bob, LUNCH).json()
+    event = api_request("POST", "/events", bob, LUNCH).json()
     path = f"/events/{event['id']}/people/Nick"
-    assert ask("PUT", path, ann, {"email": ANN}).status_code == 201
-    assert ask("GET", path, event["key"]).json()["email"] == ANN
+    assert api_request("PUT", path, ann, {"email": ANN}).status_code == 201
+    assert api_request("GET", path, event["key"]).json()["email"] == ANN
 
-    assert ask("DELETE", f"/users/{ANN}", root).status_code == 204
+    assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
     for _ in range(2):
-        gone = ask("GET", path, event["key"])
+        gone = api_request("GET", path, event["key"])
         assert gone.status_code == 404
         assert ANN not in gone.text
-        add(ANN, name="Another Ann")
-        ask("DELETE", f"/users/{ANN}", root)
+        create_user(ANN, name="Another Ann")
+        api_request("DELETE", f"/users/{ANN}", root)
 
 
 def test_organizer_opens_no_more_hours_of_a_week_with_a_new_key_for_its_user(
-    ann: str, bob: str, ask: Ask, system: dict[str, Service]
+    ann: str, bob: str, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
-    event = ask("POST", "/events", bob, LUNCH).json()
+    event = api_request("POST", "/events", bob, LUNCH).json()
     path = f"/events/{event['id']}"
-    assert ask("PUT", f"{path}/people/Nick", ann, {"email": ANN}).status_code == 201
-    assert ask("PATCH", path, event["key"], {"start": "09:00"}).json()["people"][0]["unconfirmed"]
-    stolen = ask("POST", f"{path}/people/Nick/key", event["key"]).json()["key"]
+    assert api_request("PUT", f"{path}/people/Nick", ann, {"email": ANN}).status_code == 201
+    assert api_request("PATCH", path, event["key"], {"start": "09:00"}).json()["people"][0]["unconfirmed"]
+    stolen = api_request("POST", f"{path}/people/Nick/key", event["key"]).json()["key"]
 
     page = f"{system['user-service'].url}/event/{event['id']}"
     for key in (event["key"], stolen):
@@ -171,11 +173,11 @@ def test_organizer_opens_no_more_hours_of_a_week_with_a_new_key_for_its_user(
             form = {"csrfmiddlewaretoken": token, "name": "Nick", "before": "Nick", "timezone": "UTC"}
             saved = browser.post(f"{page}?person=Nick", form, timeout=30, allow_redirects=False)
             assert saved.status_code in (302, 303), saved.text
-        assert_problem(ask("PUT", f"{path}/people/Nick", key, {"email": ANN}), 403)
+        assert_problem(api_request("PUT", f"{path}/people/Nick", key, {"email": ANN}), 403)
 
-    assert ask("GET", path).json()["people"][0]["unconfirmed"]
-    assert ask("PUT", f"{path}/people/Nick", ann, {"email": ANN}).status_code == 200
-    assert not ask("GET", path).json()["people"][0]["unconfirmed"]
+    assert api_request("GET", path).json()["people"][0]["unconfirmed"]
+    assert api_request("PUT", f"{path}/people/Nick", ann, {"email": ANN}).status_code == 200
+    assert not api_request("GET", path).json()["people"][0]["unconfirmed"]
 
 
 FORMATS = [
@@ -190,12 +192,12 @@ FORMATS = [
 
 
 def test_every_format_shows_the_name_that_a_user_chose(
-    lunch: str, add: Any, issue: Issue, ask: Ask, system: dict[str, Service]
+    lunch: str, create_user: Any, create_token: CreateToken, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
     """Zoe has time, and Nick has none: an answer names them when people are free, missing, or in the way."""
-    add("zoe@example.org", name="Zoe Zander", timezone="Asia/Tokyo")
-    user = issue("zoe@example.org")
-    assert ask("PUT", f"/events/{lunch}/people/Kit", user, {"email": "zoe@example.org"}).status_code == 201
+    create_user("zoe@example.org", name="Zoe Zander", timezone="Asia/Tokyo")
+    user = create_token("zoe@example.org")
+    assert api_request("PUT", f"/events/{lunch}/people/Kit", user, {"email": "zoe@example.org"}).status_code == 201
 
     texts = []
     for service, path, formats in FORMATS:

@@ -10,8 +10,8 @@ import orjson
 import pytest
 from rest_framework.exceptions import AuthenticationFailed
 
-from tests.access.conftest import ANN, BOB, Ask
 from tests.support import commands
+from tests.support.access import ANN, BOB, APIRequest
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import Caller
 from user_service.access.services import start_session
@@ -35,8 +35,8 @@ def index() -> set[bytes]:
     return {entry for key in redis.scan_iter("accounts:*") for entry in redis.zrange(key, 0, -1)}
 
 
-def test_a_second_account_with_the_same_email_is_refused(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_a_second_account_with_the_same_email_is_refused(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     assert log_in(A, ANN).email == ANN
 
     with pytest.raises(OtherAccount) as refused:
@@ -47,8 +47,8 @@ def test_a_second_account_with_the_same_email_is_refused(add: Callable[..., None
     assert log_in(A, ANN).email == ANN
 
 
-def test_an_administrator_allows_a_second_account(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_an_administrator_allows_a_second_account(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     log_in(A, ANN)
 
     assert commands.call("allow_account", ANN, OTHER_A) == (0, f"allowed {OTHER_A}\n", "")
@@ -61,9 +61,9 @@ def test_an_administrator_allows_a_second_account(add: Callable[..., None]) -> N
     [(ANN, "bob", "The login page shows it"), (BOB, A, f"There is no user with the email {BOB}")],
 )
 def test_an_unknown_account_or_user_cannot_be_allowed(
-    email: str, account: str, told: str, add: Callable[..., None]
+    email: str, account: str, told: str, create_user: Callable[..., None]
 ) -> None:
-    add(ANN)
+    create_user(ANN)
 
     code, out, err = commands.call("allow_account", email, account)
 
@@ -72,18 +72,18 @@ def test_an_unknown_account_or_user_cannot_be_allowed(
     assert index() == set()
 
 
-def test_an_account_with_a_new_email_is_the_same_person(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_an_account_with_a_new_email_is_the_same_person(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     log_in(A, ANN)
 
     assert log_in(A, NEW).email == ANN
-    add(NEW)
+    create_user(NEW)
     caller = log_in(A, NEW)
     assert (caller.email, caller.user_id) == (ANN, users.get(ANN).id)
 
 
-def test_the_next_owner_of_an_email_is_refused(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_the_next_owner_of_an_email_is_refused(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     log_in(A, ANN)
     log_in(A, NEW)
 
@@ -91,26 +91,26 @@ def test_the_next_owner_of_an_email_is_refused(add: Callable[..., None]) -> None
         log_in(OTHER_A, ANN)
 
 
-def test_each_kind_of_token_sets_its_own_account(add: Callable[..., None]) -> None:
+def test_each_kind_of_token_sets_its_own_account(create_user: Callable[..., None]) -> None:
     """Some providers have another subject for each audience, and all have for another issuer."""
-    add(ANN)
+    create_user(ANN)
 
     assert log_in(A, ANN).email == log_in(B, ANN).email == ANN
     assert users.get(ANN).accounts == (A, B)
 
 
-def test_the_user_who_signs_up_keeps_the_account(ask: Ask) -> None:
+def test_the_user_who_signs_up_keeps_the_account(api_request: APIRequest) -> None:
     session = start_session(log_in(A, ANN)).secret
-    assert ask("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
+    assert api_request("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
 
     assert log_in(A, NEW).email == ANN
     with pytest.raises(OtherAccount):
         log_in(OTHER_A, ANN)
 
 
-def test_a_session_of_no_account_ends_with_the_next_login(add: Callable[..., None]) -> None:
+def test_a_session_of_no_account_ends_with_the_next_login(create_user: Callable[..., None]) -> None:
     """Releases up to 1.4 let every account with the email log in, and did not store which one it was."""
-    add(ANN)
+    create_user(ANN)
     earlier = start_session(replace(log_in(A, BOB), email=ANN, account="")).secret
     assert authenticate_token(earlier).email == ANN
 
@@ -121,8 +121,8 @@ def test_a_session_of_no_account_ends_with_the_next_login(add: Callable[..., Non
     assert authenticate_token(session).email == ANN
 
 
-def test_a_deleted_user_leaves_no_account(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_a_deleted_user_leaves_no_account(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     log_in(A, ANN)
     log_in(B, ANN)
     assert index() == {f"{account} {ANN}".encode() for account in (A, B)}
@@ -133,11 +133,13 @@ def test_a_deleted_user_leaves_no_account(add: Callable[..., None]) -> None:
     assert log_in(OTHER_A, ANN).user_id == ""
 
 
-def test_a_login_changes_nothing_for_programs(root: str, ask: Ask, add: Callable[..., None]) -> None:
-    add(ANN)
+def test_a_login_changes_nothing_for_programs(
+    root: str, api_request: APIRequest, create_user: Callable[..., None]
+) -> None:
+    create_user(ANN)
 
     def look() -> list[Any]:
-        answers = [ask("GET", f"/users/{ANN}{part}", root) for part in ("", "/availability", "/sharing")]
+        answers = [api_request("GET", f"/users/{ANN}{part}", root) for part in ("", "/availability", "/sharing")]
         return [(answer.content, answer["ETag"]) for answer in answers] + [commands.call("export_users")]
 
     before = look()
@@ -146,12 +148,12 @@ def test_a_login_changes_nothing_for_programs(root: str, ask: Ask, add: Callable
     assert users.get(ANN).accounts == (A,)
     assert look() == before
     # A change of the user keeps the account.
-    assert ask("PATCH", f"/users/{ANN}", root, {"name": "Anna"}).status_code == 200
+    assert api_request("PATCH", f"/users/{ANN}", root, {"name": "Anna"}).status_code == 200
     assert users.get(ANN).accounts == (A,)
 
 
-def test_the_next_login_sets_what_an_earlier_release_has_dropped(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_the_next_login_sets_what_an_earlier_release_has_dropped(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     log_in(A, ANN)
     redis = django_redis.get_redis_connection()
     record = orjson.loads(redis.get(keys.user(ANN)))
@@ -163,8 +165,8 @@ def test_the_next_login_sets_what_an_earlier_release_has_dropped(add: Callable[.
     assert users.get(ANN).accounts == (A,)
 
 
-def test_a_login_does_not_write_what_is_stored(add: Callable[..., None]) -> None:
-    add(ANN)
+def test_a_login_does_not_write_what_is_stored(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
     log_in(A, ANN)
     redis = django_redis.get_redis_connection()
     redis.config_set("maxmemory", "1")
@@ -174,9 +176,9 @@ def test_a_login_does_not_write_what_is_stored(add: Callable[..., None]) -> None
         redis.config_set("maxmemory", "0")
 
 
-def test_the_command_of_the_refusal_can_be_pasted_into_a_shell(add: Callable[..., None]) -> None:
+def test_the_command_of_the_refusal_can_be_pasted_into_a_shell(create_user: Callable[..., None]) -> None:
     email = "`date`$x'@example.org"
-    add(email)
+    create_user(email)
     log_in(A, email)
 
     with pytest.raises(OtherAccount, match=re.escape("allow_account '`date`$x'\"'\"'@example.org' aaaaaaaa")):

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 
 from common.api import authentication
-from tests.access.conftest import ANN, BOB, Issue, get
+from tests.support.access import ANN, BOB, CreateToken, http_get
 from tests.support.pages import read_form
 from tests.support.servers import Service
 
@@ -47,10 +47,10 @@ def test_visitors_log_in_first_and_take_part(ann: str, bob: str) -> None:
 
 
 def test_people_who_hide_their_free_time_are_as_unknown_as_strangers(
-    ann: str, add: Any, ask: Any, issue: Issue
+    ann: str, create_user: Any, api_request: Any, create_token: CreateToken
 ) -> None:
-    add(EVE, name="Eve")
-    assert ask("PUT", f"/users/{EVE}/sharing", issue(EVE), {"rule": "nobody"}).status_code == 200
+    create_user(EVE, name="Eve")
+    assert api_request("PUT", f"/users/{EVE}/sharing", create_token(EVE), {"rule": "nobody"}).status_code == 200
 
     hidden, stranger = (browse(ann).get(link(email)) for email in (EVE, "nobody@example.org"))
 
@@ -59,10 +59,12 @@ def test_people_who_hide_their_free_time_are_as_unknown_as_strangers(
     assert texts[0] == [texts[1][0].replace("nobody@example.org", EVE)]
 
 
-def test_organizer_cannot_find_out_when_somebody_is_free_who_hides_it_since(ann: str, bob: str, ask: Any) -> None:
+def test_organizer_cannot_find_out_when_somebody_is_free_who_hides_it_since(
+    ann: str, bob: str, api_request: Any
+) -> None:
     browser = browse(ann)
     path = book(browser, BOB)
-    assert ask("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
+    assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
 
     form = read_form(browser.get(f"{path}?another")) | {"timezone": "UTC"}
     for begin in ("2030-01-07T10:00", "2030-01-08T10:00"):  # one suits Bob, the other does not
@@ -70,9 +72,9 @@ def test_organizer_cannot_find_out_when_somebody_is_free_who_hides_it_since(ann:
         assert (answer.status_code, BOB in answer.text) == (403, True)
 
 
-def test_token_needs_both_scopes(ann: str, bob: str, issue: Issue) -> None:
+def test_token_needs_both_scopes(ann: str, bob: str, create_token: CreateToken) -> None:
     for scope in ("self", "freebusy:read"):
-        assert browse(issue(ANN, scope)).get(link(BOB)).status_code == 403
+        assert browse(create_token(ANN, scope)).get(link(BOB)).status_code == 403
 
 
 def test_attendee_says_no_after_a_login(ann: str, bob: str) -> None:
@@ -123,4 +125,4 @@ def test_nobody_books_if_nobody_creates_events(ann: str, bob: str, settings: Any
 
 @pytest.mark.long
 def test_find_a_time_knows_who_asks(ann: str, suggestions: Service) -> None:
-    assert f"{ANN}\n</textarea>" in get(suggestions, "/find", ann).text
+    assert f"{ANN}\n</textarea>" in http_get(suggestions, "/find", ann).text

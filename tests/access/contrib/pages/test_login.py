@@ -15,7 +15,7 @@ from django.test import Client, RequestFactory
 
 from common.api import authentication
 from common.views import LoginRedirectView
-from tests.access.conftest import ANN, BOB, ROOT, Ask, Issue
+from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
 from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
 from tests.support.servers import HOST, Service, free_port
@@ -195,21 +195,21 @@ def test_a_missing_login_url_names_the_setting(settings: Any) -> None:
     assert "USER_SERVICE_PUBLIC_URL" in answer.content.decode()
 
 
-def test_a_session_has_the_scopes_of_its_token(issue: Issue, ann: str, browser: Browser) -> None:
-    session = browser(issue(ANN, "self"))
+def test_a_session_has_the_scopes_of_its_token(create_token: CreateToken, ann: str, browser: Browser) -> None:
+    session = browser(create_token(ANN, "self"))
 
     assert session.get("/me").json()["scopes"] == ["self"]
     assert_problem(session.get(f"/users/availability?email={ANN}"), 403)
 
 
 def test_a_session_ends_with_its_token_and_with_its_user(
-    ann: str, bob: str, root: str, ask: Ask, browser: Browser
+    ann: str, bob: str, root: str, api_request: APIRequest, browser: Browser
 ) -> None:
     anns, bobs = browser(ann), browser(bob)
-    (token,) = [each for each in ask("GET", "/tokens", ann).json()["results"] if not each["is_session"]]
+    (token,) = [each for each in api_request("GET", "/tokens", ann).json()["results"] if not each["is_session"]]
 
-    assert ask("DELETE", f"/tokens/{token['id']}", ann).status_code == 204
-    assert ask("DELETE", f"/users/{BOB}", root).status_code == 204
+    assert api_request("DELETE", f"/tokens/{token['id']}", ann).status_code == 204
+    assert api_request("DELETE", f"/users/{BOB}", root).status_code == 204
 
     for session in (anns, bobs):
         assert session.get("/me").status_code == 401
@@ -343,27 +343,27 @@ def at_provider(email: str) -> str:
 
 
 @pytest.mark.parametrize("page", [None, "/week"])
-def test_session_goes_on_for_the_user_who_signs_up_in_it(ask: Ask, page: str | None) -> None:
+def test_session_goes_on_for_the_user_who_signs_up_in_it(api_request: APIRequest, page: str | None) -> None:
     session = at_provider(ANN)
     if page:
         browser = Client()
         browser.cookies[authentication.SESSION_COOKIE] = session
         assert send(browser, page, "/login", email=ANN, name="Ann", timezone="UTC").status_code == 302
     else:
-        assert ask("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
+        assert api_request("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
 
     with time_machine.travel(datetime.now(UTC) + timedelta(hours=1), tick=True):
-        assert ask("GET", f"/users/{ANN}", session).status_code == 200
+        assert api_request("GET", f"/users/{ANN}", session).status_code == 200
 
 
-def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(ask: Ask, root: str) -> None:
+def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(api_request: APIRequest, root: str) -> None:
     """The email may belong to another person by then, whose record the first owner must not read."""
     first = at_provider(ANN)
-    assert ask("GET", "/me", first).status_code == 200
+    assert api_request("GET", "/me", first).status_code == 200
 
     with time_machine.travel(datetime.now(UTC) + timedelta(days=2), tick=True):
         assert (
-            ask(
+            api_request(
                 "POST",
                 "/users",
                 issue_token(ROOT, name="", scopes=["users:write"], days=1).secret,
@@ -371,16 +371,16 @@ def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(ask: Ask,
             ).status_code
             == 201
         )
-        assert ask("GET", f"/users/{ANN}", first).status_code == 401
-        assert ask("GET", f"/users/{ANN}", at_provider(ANN)).status_code == 200
+        assert api_request("GET", f"/users/{ANN}", first).status_code == 401
+        assert api_request("GET", f"/users/{ANN}", at_provider(ANN)).status_code == 200
 
 
 @pytest.mark.parametrize("forget", [True, False])
 def test_logout_forgets_the_events_of_the_browser_on_demand(
-    ask: Ask, ann: str, browser: Browser, *, forget: bool
+    api_request: APIRequest, ann: str, browser: Browser, *, forget: bool
 ) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
-    pages = [ask("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/") for _ in range(2)]
+    pages = [api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/") for _ in range(2)]
     anns = browser(ann)
     for page in pages:
         anns.get(page)
@@ -405,10 +405,10 @@ def test_pages_that_depend_on_the_visitor_are_in_no_shared_cache(path: str) -> N
     assert "Cookie" in page["Vary"]
 
 
-def test_responses_to_a_token_or_a_session_are_in_no_shared_cache(ask: Any, ann: str) -> None:
+def test_responses_to_a_token_or_a_session_are_in_no_shared_cache(api_request: Any, ann: str) -> None:
     session = {"Cookie": f"{authentication.SESSION_COOKIE}={ann}"}
 
-    for answer in (ask("GET", f"/users/{ANN}", ann), ask("GET", f"/users/{ANN}", **session)):
+    for answer in (api_request("GET", f"/users/{ANN}", ann), api_request("GET", f"/users/{ANN}", **session)):
         assert (answer.status_code, answer["Cache-Control"]) == (200, "private")
 
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from tests.access.conftest import ANN, BOB, Ask
+from tests.support.access import ANN, BOB, APIRequest
 
 OWN = "http://testserver"
 WEEK = f"/week/{ANN}"
@@ -57,11 +57,11 @@ def test_the_rule_is_saved_together_with_the_week(visitor: Client) -> None:
     assert "Who can see when I’m free: <b>Only these people</b>" in page.content.decode()
 
 
-def test_the_saved_rule_applies(visitor: Client, bob: str, ask: Ask) -> None:
+def test_the_saved_rule_applies(visitor: Client, bob: str, api_request: APIRequest) -> None:
     for rule, people, status in (("nobody", BOB, 404), ("list", "", 404), ("list", BOB, 200), ("everyone", "", 200)):
         assert send(visitor, WEEK, rule=rule, people=people).status_code == 302
 
-        assert ask("GET", f"/users/{ANN}/availability", bob).status_code == status
+        assert api_request("GET", f"/users/{ANN}/availability", bob).status_code == status
 
 
 @pytest.mark.parametrize(
@@ -96,9 +96,9 @@ def test_an_unchanged_rule_follows_the_setting(visitor: Client, settings: Any) -
     assert sharing(visitor)["rule"] == "everyone"
 
 
-def test_a_conflict_shows_both_rules(ann: str, visitor: Client, ask: Ask) -> None:
+def test_a_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRequest) -> None:
     form = read(visitor.get(WEEK))
-    ask("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB]})
+    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB]})
 
     stale = visitor.post(WEEK, form | {"rule": "nobody"}, headers={"Origin": OWN})
 

@@ -5,9 +5,9 @@ import re
 import pytest
 from django.test import Client
 
-from tests.access.conftest import ANN, Ask
 from tests.access.contrib.pages.test_login import send
 from tests.access.contrib.pages.test_week_pages import log_in
+from tests.support.access import ANN, APIRequest
 
 PATH = "/login/tokens"
 
@@ -20,17 +20,22 @@ def create(browser: Client, **fields: object) -> str:
     return re.findall(r'value="(w2m_\w+)"', page.text)[0]
 
 
-def test_a_token_is_shown_once_and_can_be_revoked(ann: str, ask: Ask) -> None:
+def test_a_token_is_shown_once_and_can_be_revoked(ann: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
 
     secret = create(browser)
 
-    assert ask("GET", "/me", secret).json() == {"email": ANN, "name": "Ann", "is_stored": True, "scopes": ["self"]}
+    assert api_request("GET", "/me", secret).json() == {
+        "email": ANN,
+        "name": "Ann",
+        "is_stored": True,
+        "scopes": ["self"],
+    }
     page = browser.get(PATH).text
     assert secret not in page
     (token_id,) = re.findall(r'value="(\w+)" aria-label="Yes, revoke: Backup"', page)
     assert send(browser, PATH, revoke=token_id)["Location"] == PATH
-    assert ask("GET", "/me", secret).status_code == 401
+    assert api_request("GET", "/me", secret).status_code == 401
 
 
 def test_a_session_can_be_ended_from_another_browser(ann: str) -> None:
@@ -46,20 +51,20 @@ def test_a_session_can_be_ended_from_another_browser(ann: str) -> None:
 
 
 @pytest.mark.parametrize("fields", [{"days": 366}, {"name": " "}, {"scopes": []}, {"scopes": ["all"]}])
-def test_invalid_input_creates_nothing(ann: str, ask: Ask, fields: dict[str, object]) -> None:
+def test_invalid_input_creates_nothing(ann: str, api_request: APIRequest, fields: dict[str, object]) -> None:
     browser = log_in(ann)
 
     page = send(browser, PATH, **{"name": "Backup", "days": 7, "scopes": ["self"]} | fields)
 
     assert page.status_code == 400
-    assert len(ask("GET", "/tokens", ann).json()["results"]) == 2
+    assert len(api_request("GET", "/tokens", ann).json()["results"]) == 2
 
 
-def test_nobody_can_grant_scopes_that_they_do_not_have(ann: str, bob: str, ask: Ask) -> None:
+def test_nobody_can_grant_scopes_that_they_do_not_have(ann: str, bob: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
 
     assert "users:write" not in browser.get(PATH).text
     assert send(browser, PATH, name="Evil", days=7, scopes=["self", "users:write"]).status_code == 403
-    (foreign,) = ask("GET", "/tokens", bob).json()["results"]
+    (foreign,) = api_request("GET", "/tokens", bob).json()["results"]
     assert send(browser, PATH, revoke=foreign["id"]).status_code == 404
-    assert ask("GET", "/me", bob).status_code == 200
+    assert api_request("GET", "/me", bob).status_code == 200

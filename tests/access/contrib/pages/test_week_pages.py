@@ -7,8 +7,8 @@ import pytest
 from django.test import Client
 
 from common.api import authentication
-from tests.access.conftest import ANN, Ask
 from tests.access.contrib.pages.test_login import FOREIGN, send
+from tests.support.access import ANN, APIRequest
 from tests.support.pages import read_form
 
 DATES, CALENDARS = f"/week/{ANN}/dates", f"/week/{ANN}/calendars"
@@ -31,9 +31,9 @@ def log_in(token: str) -> Client:
     return browser
 
 
-def stored(ask: Ask, token: str) -> list[int]:
+def stored(api_request: APIRequest, token: str) -> list[int]:
     """Return how many overrides and calendars Ann has."""
-    return [len(ask("GET", f"/users/{ANN}/{what}", token).json()[what]) for what in ("overrides", "calendars")]
+    return [len(api_request("GET", f"/users/{ANN}/{what}", token).json()[what]) for what in ("overrides", "calendars")]
 
 
 @pytest.mark.parametrize("path", CHANGES)
@@ -43,16 +43,16 @@ def test_pages_without_a_session_redirect_to_the_login(ann: str, path: str) -> N
     assert (answer.status_code, answer["Location"].partition("?")[0]) == (302, "/login")
 
 
-def test_users_change_their_own_pages(ann: str, ask: Ask) -> None:
+def test_users_change_their_own_pages(ann: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
 
     for path, change in CHANGES.items():
         assert send(browser, path, **change).status_code == 302
 
-    assert stored(ask, ann) == [1, 1]
+    assert stored(api_request, ann) == [1, 1]
 
 
-def test_other_pages_need_an_administrator(ann: str, bob: str, root: str, ask: Ask) -> None:
+def test_other_pages_need_an_administrator(ann: str, bob: str, root: str, api_request: APIRequest) -> None:
     other = log_in(bob)
     for path, change in CHANGES.items():
         read, changed = (
@@ -62,18 +62,18 @@ def test_other_pages_need_an_administrator(ann: str, bob: str, root: str, ask: A
         for refused in read, changed:
             assert refused.status_code == 403
             assert f"This is the week of {ANN}, and you are logged in as bob@example.org." in refused.content.decode()
-    assert stored(ask, ann) == [0, 0]
+    assert stored(api_request, ann) == [0, 0]
 
     administrator = log_in(root)
     for path, change in CHANGES.items():
         assert send(administrator, path, **change).status_code == 302
-    assert stored(ask, ann) == [1, 1]
+    assert stored(api_request, ann) == [1, 1]
 
 
 @pytest.mark.parametrize("path", CHANGES)
-def test_cross_origin_changes_are_refused(ann: str, ask: Ask, path: str) -> None:
+def test_cross_origin_changes_are_refused(ann: str, api_request: APIRequest, path: str) -> None:
     assert send(log_in(ann), path, origin=FOREIGN, **CHANGES[path]).status_code == 403
-    assert stored(ask, ann) == [0, 0]
+    assert stored(api_request, ann) == [0, 0]
 
 
 def test_too_many_requests_return_a_page_with_the_time_to_wait(ann: str, settings: Any) -> None:

@@ -10,7 +10,7 @@ import pytest
 import requests
 
 from common.api import authentication
-from tests.access.conftest import ANN, BOB, Ask, Issue, bear
+from tests.support.access import ANN, BOB, APIRequest, CreateToken, auth_headers
 from tests.support.routes import EXAMPLES, get_routes
 from tests.support.servers import ROOT as SOURCE
 from tests.support.servers import Service
@@ -63,39 +63,39 @@ TABLE = list(read_table())
 
 
 @pytest.fixture
-def others(ask: Ask, ann: str, bob: str, root: str) -> dict[str, str]:
+def others(api_request: APIRequest, ann: str, bob: str, root: str) -> dict[str, str]:
     """The values of paths that lead to records of Bob. Ann has the same records."""
-    event = ask("POST", "/events", root, LUNCH).json()
+    event = api_request("POST", "/events", root, LUNCH).json()
     calendar = {"kind": "busy", "intervals": []}
     for email, token in ((ANN, ann), (BOB, bob)):
-        assert ask("PUT", f"/events/{event['id']}/people/{email}", token, {"email": email}).status_code == 201
-        assert ask("PUT", f"/users/{email}/calendars/work", token, calendar).status_code == 201
+        assert api_request("PUT", f"/events/{event['id']}/people/{email}", token, {"email": email}).status_code == 201
+        assert api_request("PUT", f"/users/{email}/calendars/work", token, calendar).status_code == 201
         renew_feed_secret(email, "")
     meeting = {"title": "Talk", "attendees": [BOB], "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
-    assert ask("PUT", "/bookings/talk", root, meeting).status_code == 201
-    token_id = ask("GET", "/tokens", bob).json()["results"][0]["id"]
+    assert api_request("PUT", "/bookings/talk", root, meeting).status_code == 201
+    token_id = api_request("GET", "/tokens", bob).json()["results"][0]["id"]
     records = {"email": BOB, "name": BOB, "calendar": "work", "token": token_id, "folder": "common", "booking": "talk"}
     return records | {"event": event["id"], "key": event["key"], "secret": users.get(BOB).feed}
 
 
 @pytest.fixture
-def callers(ask: Ask, ann: str, issue: Issue, others: dict[str, str]) -> list[Caller]:
+def callers(api_request: APIRequest, ann: str, create_token: CreateToken, others: dict[str, str]) -> list[Caller]:
     """Everyone who could ask: also a browser with an old session, and tokens of Ann with one scope each."""
     event = f"/events/{others['event']}/people"
-    guest = ask("PUT", f"{event}/Ben", None, {"intervals": []}).json()["key"]
+    guest = api_request("PUT", f"{event}/Ben", None, {"intervals": []}).json()["key"]
     slot = {"start": "2030-01-07T10:00:00Z", "end": "2030-01-07T11:00:00Z"}
-    assert ask("PUT", f"/events/{others['event']}/slot", others["key"], slot).status_code == 200
+    assert api_request("PUT", f"/events/{others['event']}/slot", others["key"], slot).status_code == 200
     own = others | {"email": ANN, "name": ANN, "token": authenticate_token(ann).token_id, "secret": users.get(ANN).feed}
     found = [
         Caller("nobody", {}, others),
         Caller("an old session", {"cookies": {authentication.SESSION_COOKIE: f"w2m_{'0' * 36}"}}, others),
         # Pages keep the key in a cookie.
-        Caller(PERSON, {"headers": bear(guest), "cookies": {KEY_COOKIE: guest}}, others | {"name": "Ben"}),
-        Caller(ORGANIZER, {"headers": bear(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
+        Caller(PERSON, {"headers": auth_headers(guest), "cookies": {KEY_COOKIE: guest}}, others | {"name": "Ben"}),
+        Caller(ORGANIZER, {"headers": auth_headers(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
     ]
-    tokens = {scope: issue(ANN, scope) for scope in SCOPES}
+    tokens = {scope: create_token(ANN, scope) for scope in SCOPES}
     session = start_session(authenticate_token(tokens[SELF]), tokens[SELF]).secret
-    found += [Caller(scope, {"headers": bear(token)}, own) for scope, token in tokens.items()]
+    found += [Caller(scope, {"headers": auth_headers(token)}, own) for scope, token in tokens.items()]
     return [*found, Caller(SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own)]
 
 
@@ -168,7 +168,7 @@ def test_table_has_everything_that_can_be_read(service: str, root: str, system: 
     for path in sorted({route.path for route in get_routes(service)}):
         if path.startswith(ELSEWHERE) or any(make_pattern(row.call).fullmatch(path) for row in TABLE):
             continue
-        answer = requests.get(system[service].url + path, headers=bear(root), timeout=30, allow_redirects=False)
+        answer = requests.get(system[service].url + path, headers=auth_headers(root), timeout=30, allow_redirects=False)
         is_form_alone = answer.status_code == 405 or answer.headers.get("Location") == path.rpartition("/")[0]
         if not is_form_alone:
             missing.append(path)

@@ -29,10 +29,10 @@ ANN, BEN, RED = "ann@example.org", "ben@example.org", "red@example.org"
 
 
 @pytest.fixture
-def book(call: Any, add: Any) -> Any:
+def book(call: Any, create_user: Any) -> Any:
     """Return a function that books a meeting of users who are always free."""
     for email in (ANN, BEN, RED):
-        add(email, availability=ALWAYS)
+        create_user(email, availability=ALWAYS)
 
     def book(booking_id: str, time: dict[str, str], *attendees: str, headers: Any = None, **more: Any) -> Any:
         body = {"title": "Interview", "attendees": attendees or (ANN, BEN), **time, **more}
@@ -237,8 +237,8 @@ def test_own_invitation_in_a_calendar_is_not_in_the_way(
     assert book("two", hour(12), cleo).status_code == 409
 
 
-def test_requests_to_redis_do_not_grow_with_the_group(book: Any, add: Any) -> None:
-    more = [add(f"singer{number}@example.org", availability=ALWAYS)["email"] for number in range(20)]
+def test_requests_to_redis_do_not_grow_with_the_group(book: Any, create_user: Any) -> None:
+    more = [create_user(f"singer{number}@example.org", availability=ALWAYS)["email"] for number in range(20)]
 
     def count_trips() -> int:
         return int(
@@ -263,9 +263,9 @@ def accept(client: APIClient, booking_id: str, *emails: str) -> None:
 
 
 def test_meeting_is_not_in_its_own_way_until_calendars_are_read_again(
-    client: APIClient, call: Any, book: Any, add: Any
+    client: APIClient, call: Any, book: Any, create_user: Any
 ) -> None:
-    add("cleo@example.org", availability=ALWAYS)
+    create_user("cleo@example.org", availability=ALWAYS)
     half_past = {"start": "2030-01-07T10:30:00Z", "end": "2030-01-07T11:30:00Z"}
     with time_machine.travel(datetime(2029, 12, 1, tzinfo=UTC)) as clock:
         book("one", hour(10), ANN)
@@ -479,7 +479,7 @@ def test_one_date_of_a_series_moves_in_two_steps(call: Any, book: Any) -> None:
     assert_problem(book("moved", later, booking="unknown"), 404, code="unknown-booking")
 
 
-def test_series_keeps_the_time_zone_that_all_attendees_share(call: Any, book: Any, add: Any) -> None:
+def test_series_keeps_the_time_zone_that_all_attendees_share(call: Any, book: Any, create_user: Any) -> None:
     for email in (ANN, BEN):
         call("PATCH", f"/users/{email}", {"timezone": "America/New_York"})
     utc = {"start": "2030-03-04T15:00:00Z", "end": "2030-03-04T16:00:00Z"}

@@ -9,13 +9,13 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
-from tests.user_service.overrides.test_overrides import AWAY, EVE, MORNING, OVERRIDES, put
+from tests.support.user_requests import AWAY, CHRISTMAS_EVE_PATH, MORNING, OVERRIDES_PATH, put_json
 
 
 def test_overrides_are_deleted_with_the_user_and_imported_again(client: APIClient, ann: dict[str, Any]) -> None:
-    put(client, EVE, MORNING)
-    client.post(OVERRIDES, {"from": "2026-08-01", "to": "2026-08-02"} | AWAY, format="json")
-    before = client.get(OVERRIDES).json()
+    put_json(client, CHRISTMAS_EVE_PATH, MORNING)
+    client.post(OVERRIDES_PATH, {"from": "2026-08-01", "to": "2026-08-02"} | AWAY, format="json")
+    before = client.get(OVERRIDES_PATH).json()
     exported = call("export_users").out
     assert json.loads(exported)["overrides"] == {
         "2026-08-01": "000000",
@@ -27,7 +27,7 @@ def test_overrides_are_deleted_with_the_user_and_imported_again(client: APIClien
     imported = call("import_users", "-", stdin=exported)
 
     assert imported == (0, "created 1, updated 0, unchanged 0, bad 0\n", "")
-    assert client.get(OVERRIDES).json() == before
+    assert client.get(OVERRIDES_PATH).json() == before
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from rest_framework.test import APIClient
 from tests.support.commands import command
 from tests.support.servers import ROOT, Redis, eventually
 from tests.support.user_data import user_path
-from tests.user_service.operation.test_migrate_store_to import content
+from tests.support.user_records import dump_transferred_data
 from user_service.store import keys, transfer
 
 
@@ -44,5 +44,5 @@ def test_large_calendars_take_little_memory(tmp_path: Path, client: APIClient) -
         transfer.reopen()
 
         assert process.returncode == 0
-        assert content(target) == content(store)
+        assert dump_transferred_data(target) == dump_transferred_data(store)
     assert max(peaks) < 128 << 10

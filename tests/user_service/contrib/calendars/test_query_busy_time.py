@@ -13,7 +13,7 @@ from rest_framework.test import APIClient
 from common import concurrency
 from tests.support.commands import call
 from tests.support.problems import assert_problem
-from tests.user_service.weeks.test_query_availability import Add, query
+from tests.support.user_requests import CreateUser, query_availability
 from user_service.store import availability, keys
 
 MONDAY = 31_566_240  # 7 January 2030, in minutes since 1970
@@ -31,10 +31,10 @@ def test_memory_is_bounded_by_the_window(client: APIClient, tmp_path: Path) -> N
     assert call("import_users", str(file)).code == 0
     stored = sum(map(len, django_redis.get_redis_connection().mget(map(keys.user, people))))
 
-    query(client, people[0])  # loads the code
+    query_availability(client, people[0])  # loads the code
     tracemalloc.start()
     try:
-        answer = query(client, *people, start=30_000_000, end=30_000_060)
+        answer = query_availability(client, *people, start=30_000_000, end=30_000_060)
         _, peak = tracemalloc.get_traced_memory()
         tracemalloc.reset_peak()
         found, _ = availability.get_availabilities(people, 30_000_000, 30_050_000)
@@ -49,29 +49,31 @@ def test_memory_is_bounded_by_the_window(client: APIClient, tmp_path: Path) -> N
 
 
 def test_busy_time_is_read_in_parts_and_refused_above_the_limit(
-    client: APIClient, add: Add, monkeypatch: pytest.MonkeyPatch
+    client: APIClient, create_user: CreateUser, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     emails = [f"{number}@example.org" for number in range(8)]
     pushed = {"kind": "busy", "intervals": [meeting(hour) for hour in range(0, 24, 2)]}
     for email in emails:
-        add(email)
+        create_user(email)
         assert client.put(f"/users/{email}/calendars/work", pushed, format="json").status_code == 201
     window = {"start": MONDAY, "end": MONDAY + 24 * 60}
     monkeypatch.setattr(availability, "SMALL_GROUP_SIZE", 1)
     monkeypatch.setattr(availability, "MAX_CHUNK_BYTES", 1000)
     monkeypatch.setattr(availability, "MAX_BUSY_INTERVALS", 12 * len(emails))
 
-    assert list(query(client, *emails, **window).json()["busy"]) == emails
+    assert list(query_availability(client, *emails, **window).json()["busy"]) == emails
 
     monkeypatch.setattr(availability, "MAX_BUSY_INTERVALS", 12 * len(emails) - 1)
-    refused = query(client, *emails, **window)
+    refused = query_availability(client, *emails, **window)
     assert_problem(refused, 413, "These people have more than", code="too-much-busy-time")
-    assert query(client, *emails, **window | {"end": MONDAY + 12 * 60}).status_code == 200
+    assert query_availability(client, *emails, **window | {"end": MONDAY + 12 * 60}).status_code == 200
 
 
-def test_questions_with_much_busy_time_take_turns(client: APIClient, add: Add, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_questions_with_much_busy_time_take_turns(
+    client: APIClient, create_user: CreateUser, monkeypatch: pytest.MonkeyPatch
+) -> None:
     email = "ann@example.org"
-    add(email)
+    create_user(email)
     pushed = {"kind": "busy", "intervals": [meeting(hour) for hour in range(0, 24, 2)]}
     assert client.put(f"/users/{email}/calendars/work", pushed, format="json").status_code == 201
     monkeypatch.setattr(availability, "HEAVY_BUSY_INTERVALS", 6)
@@ -80,12 +82,12 @@ def test_questions_with_much_busy_time_take_turns(client: APIClient, add: Add, m
     for _ in range(concurrency.MAX_HEAVY_REQUESTS):
         assert concurrency.permits.places.acquire(timeout=0)
     try:
-        half, whole = (query(client, email, start=MONDAY, end=MONDAY + hours * 60) for hours in (12, 24))
+        half, whole = (query_availability(client, email, start=MONDAY, end=MONDAY + hours * 60) for hours in (12, 24))
     finally:
         concurrency.permits.places.release(concurrency.MAX_HEAVY_REQUESTS)
 
     assert (half.status_code, whole.status_code) == (200, 503)
-    assert query(client, email, start=MONDAY, end=MONDAY + 24 * 60).status_code == 200
+    assert query_availability(client, email, start=MONDAY, end=MONDAY + 24 * 60).status_code == 200
 
 
 def meeting(hour: int) -> dict[str, str]:

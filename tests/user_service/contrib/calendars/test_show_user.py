@@ -10,7 +10,7 @@ import time_machine
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
-from tests.user_service.commands.test_show_user import HOURS
+from tests.support.user_requests import HOUR_HEADINGS
 
 
 @pytest.fixture
@@ -32,7 +32,7 @@ def test_the_next_two_weeks_are_drawn_by_date() -> None:
     lines = call("show_user", "ann@example.org").out.partition("\n\n")[2].splitlines()
 
     assert lines[:5] == [
-        HOURS,
+        HOUR_HEADINGS,
         # The clock skips the hour at two.
         "Sun 31 Mar" + " ." + "##" + "  " + " ." * 21 + " override",
         "Mon  1 Apr" + " ." * 9 + " x" + "##" + " +" + " ." * 12,

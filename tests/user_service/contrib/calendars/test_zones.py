@@ -4,7 +4,8 @@ import pytest
 from icalendar.timezone.windows_to_olson import WINDOWS_TO_OLSON
 
 from common.domain import timezones
-from user_service.ical.components import Component, normalize_timezones, parse, resolve_timezone, serialize
+from user_service.ical.components import Component, parse, serialize
+from user_service.ical.tzid import normalize_timezones, resolve_timezone
 
 
 @pytest.mark.parametrize(

@@ -4,21 +4,21 @@ from dataclasses import replace
 
 from rest_framework.test import APIClient
 
-from tests.user_service.users.test_abbreviated_zones import MEANT, zone_fault
+from tests.support.user_requests import EST_ERROR, get_timezone_error
 from user_service.contrib.events import store as event_store
 
 EVENT = {"title": "Lunch", "timezone": "America/New_York", "dates": ["2030-01-07"], "start": "09:00", "end": "17:00"}
 
 
 def test_a_stored_event_may_keep_its_abbreviation(client: APIClient) -> None:
-    assert zone_fault(client.post("/events", EVENT | {"timezone": "EST"}, format="json")) == MEANT
+    assert get_timezone_error(client.post("/events", EVENT | {"timezone": "EST"}, format="json")) == EST_ERROR
     created = client.post("/events", EVENT, format="json").json()
     path, key = f"/events/{created['id']}", {"HTTP_AUTHORIZATION": f"Bearer {created['key']}"}
 
     event_store.update(created["id"], lambda record: record._replace(event=replace(record.event, timezone="EST")))
 
     assert client.patch(path, {"timezone": "EST", "title": "Dinner"}, format="json", **key).json()["title"] == "Dinner"
-    assert "'America/Denver'" in zone_fault(client.patch(path, {"timezone": "MST"}, format="json", **key))
+    assert "'America/Denver'" in get_timezone_error(client.patch(path, {"timezone": "MST"}, format="json", **key))
     answer = {"timezone": "EST", "intervals": [{"date": "2030-01-07", "start": "09:00", "end": "12:00"}]}
     assert client.put(f"{path}/people/Bob", answer, format="json").status_code == 201
     assert client.get(f"/event/{created['id']}").status_code == 200

@@ -16,10 +16,10 @@ SECOND, THIRD = "Tue 19 Mar", "Tue 2 Apr"
 
 
 @pytest.fixture
-def choir(make, call, add, answer):
+def choir(make, call, create_user, answer):
     """A choir that meets on four Tuesdays, with Ann, who has a week, and Ben, a guest."""
     event = make(**CHOIR)
-    add("ann@example.org", availability=ALWAYS)
+    create_user("ann@example.org", availability=ALWAYS)
     keys = {"Ben": answer(event, "Ben", {"day": "tuesday", "start": "18:00", "end": "22:00"})}
     saved = call("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"})
     assert call("PUT", f"{event.path}/slot", SERIES, event.key).status_code == 200

@@ -47,13 +47,13 @@ def busy_hours(call: Any) -> Callable[[str], list[str]]:
 
 
 @pytest.fixture
-def join(call: Any, add: Any) -> Callable[..., Any]:
+def join(call: Any, create_user: Any) -> Callable[..., Any]:
     """Return a function that lets a user answer with their week. They are created if they are always free."""
 
     def join(event: Any, name: str, *, key: str | None = None, is_new: bool = True) -> str:
         email = f"{name.lower()}@example.org"
         if is_new:
-            add(email, availability=ALWAYS)
+            create_user(email, availability=ALWAYS)
         assert call("PUT", f"{event.path}/people/{name}", {"email": email}, key).status_code == 201
         return email
 
@@ -282,10 +282,10 @@ def test_people_who_were_busy_before_the_agreement_stay_busy(call: Any, make: An
     assert busy_hours(people[0]) == ["10-11"]
 
 
-def test_who_joins_an_agreed_event_may_have_its_invitation(call: Any, make: Any, join: Any, add: Any) -> None:
+def test_who_joins_an_agreed_event_may_have_its_invitation(call: Any, make: Any, join: Any, create_user: Any) -> None:
     event = make(**MONDAY)
     call("PUT", f"{event.path}/slot", hour(10), event.key)
-    add("ben@example.org", availability=ALWAYS)
+    create_user("ben@example.org", availability=ALWAYS)
     call("PUT", "/users/ben@example.org/calendars/own", {"kind": "busy", "intervals": [hour(10)]})
 
     join(event, "Ben", key=event.key, is_new=False)

@@ -142,12 +142,14 @@ def test_guests_and_users_are_both_listed_by_name(call: Any, lunch: Any, answer:
     assert _utc(*busy["Ben"]) == [("08 10:00", "08 10:15"), ("08 11:15", "08 14:00"), ("09 10:00", "09 14:00")]
 
 
-def test_answer_of_a_deleted_user_does_not_use_the_week_of_a_new_one(call: Any, lunch: Any, ann: Any, add: Any) -> None:
+def test_answer_of_a_deleted_user_does_not_use_the_week_of_a_new_one(
+    call: Any, lunch: Any, ann: Any, create_user: Any
+) -> None:
     call("PUT", f"{lunch.path}/people/Ann", {"email": ann["email"]})
     call("PUT", f"{lunch.path}/people/Ben", {"intervals": []})
     assert call("DELETE", f"/users/{ann['email']}").status_code == 204
 
-    add(ann["email"], availability={"intervals": [{"day": "tuesday", "start": "09:00", "end": "17:00"}]})
+    create_user(ann["email"], availability={"intervals": [{"day": "tuesday", "start": "09:00", "end": "17:00"}]})
 
     assert list(_ask(call, lunch)["busy"]) == ["Ben"]
 

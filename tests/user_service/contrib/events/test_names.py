@@ -101,9 +101,9 @@ def test_whether_people_must_come_belongs_to_their_answer(call: Any, lunch: Any,
     assert people(lunch) == ["An", "Ann*", "Ben", "Cleo"]
 
 
-def test_stored_week_answers_until_hours_are_marked(call: Any, lunch: Any, add: Any) -> None:
+def test_stored_week_answers_until_hours_are_marked(call: Any, lunch: Any, create_user: Any) -> None:
     week = {"intervals": [{"day": day, "start": "09:00", "end": "17:00"} for day in DAYS]}
-    email = add("ann@example.org", availability=week)["email"]
+    email = create_user("ann@example.org", availability=week)["email"]
     key = call("PUT", f"{lunch.path}/people/Ann", {"email": email}).json()["key"]
 
     for name in ("Ann", "Anna"):

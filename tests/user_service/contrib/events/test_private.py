@@ -21,10 +21,10 @@ EVERY_DAY = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday",
 
 
 @pytest.fixture
-def ann(add: Any, call: Any) -> str:
+def ann(create_user: Any, call: Any) -> str:
     """Ann Lee is free every day until 17:00 in Tokyo, but for two appointments and a day off."""
     week = {"intervals": [{"day": day, "start": "00:00", "end": "17:00"} for day in EVERY_DAY]}
-    add(ANN, name="Ann Lee", timezone="Asia/Tokyo", availability=week)
+    create_user(ANN, name="Ann Lee", timezone="Asia/Tokyo", availability=week)
     intervals = [
         {"start": "2030-01-08T02:00:00Z", "end": "2030-01-08T02:20:00Z"},
         {"start": "2030-01-20T02:00:00Z", "end": "2030-01-20T03:00:00Z"},
@@ -67,10 +67,10 @@ def test_link_shows_only_when_somebody_is_free_in_the_hours_of_the_event(call: A
     assert not any(secret in text for secret in ("Ann", "Lee", ANN, "Tokyo", "2030-01-09", "overrides", "unset"))
 
 
-def test_reasons_look_alike(call: Any, event: Lunch, add: Any) -> None:
+def test_reasons_look_alike(call: Any, event: Lunch, create_user: Any) -> None:
     """A day off, an appointment, a week without free time, and no week at all."""
-    add("bob@example.org", availability={"intervals": []})
-    add("cleo@example.org")
+    create_user("bob@example.org", availability={"intervals": []})
+    create_user("cleo@example.org")
     for name in ("bob", "cleo"):
         assert call("PUT", f"{event.path}/people/{name}", {"email": f"{name}@example.org"}).status_code == 201
     whole = {"kind": "busy", "intervals": [{"start": "2030-01-08T00:00:00Z", "end": "2030-01-08T12:00:00Z"}]}

@@ -44,10 +44,10 @@ ALWAYS = {"intervals": [{"day": day, "start": "00:00", "end": "24:00"} for day i
 
 
 @pytest.fixture
-def choir(make, call, add):
+def choir(make, call, create_user):
     """An event on Tuesdays, which Ann has answered with her week."""
     event = make(**CHOIR)
-    add("ann@example.org", availability=ALWAYS)
+    create_user("ann@example.org", availability=ALWAYS)
     assert call("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"}).status_code == 201
     return event
 

@@ -86,11 +86,11 @@ def test_day_that_suits_only_if_needed_is_that_everywhere(call: Any, make: Any, 
     assert group["if_needed"] == {name: [[start, (start + end) // 2]] for name in ("Ann", "Ari")}
 
 
-def test_stored_weeks_have_whole_days_of_their_own(call: Any, make: Any, add: Any, list_days: Any) -> None:
+def test_stored_weeks_have_whole_days_of_their_own(call: Any, make: Any, create_user: Any, list_days: Any) -> None:
     event, other = make(**WEEKEND), make(**WEEKEND)
     for name, zone in (("Lou", "Europe/London"), ("Ari", "Pacific/Auckland")):
         email = f"{name.lower()}@example.org"
-        add(email, timezone=zone, availability={"intervals": [{"day": day, **ALL_DAY} for day in DAYS[5:]]})
+        create_user(email, timezone=zone, availability={"intervals": [{"day": day, **ALL_DAY} for day in DAYS[5:]]})
         for each in (event, other):
             assert call("PUT", f"{each.path}/people/{name}", {"email": email}).status_code == 201
     assert list_days(event) == {"Ari": ["Sat", "Sun"], "Lou": ["Sat", "Sun"]}
@@ -111,9 +111,9 @@ def test_stored_weeks_have_whole_days_of_their_own(call: Any, make: Any, add: An
     assert call("PUT", f"{event.path}/slot", sunday | {"if_free": True}, event.key).status_code == 200
 
 
-def test_answers_stay_confirmed_if_the_event_moves_to_another_time_zone(call: Any, make: Any, add: Any) -> None:
+def test_answers_stay_confirmed_if_the_event_moves_to_another_time_zone(call: Any, make: Any, create_user: Any) -> None:
     event = make(**WEEKEND)
-    add("ann@example.org", availability={"intervals": [{"day": "saturday", **ALL_DAY}]})
+    create_user("ann@example.org", availability={"intervals": [{"day": "saturday", **ALL_DAY}]})
     call("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"})
 
     moved = call("PATCH", event.path, {"timezone": "America/New_York"}, event.key).json()

@@ -177,10 +177,12 @@ def test_calendar_entry_has_the_text_of_the_mail_without_the_personal_link(
     assert "/mail?stop=" in personal
 
 
-def test_time_is_on_the_clock_of_the_answer(call: Any, add: Any, lunch: Any, answer: Any, read: Any, take: Any) -> None:
+def test_time_is_on_the_clock_of_the_answer(
+    call: Any, create_user: Any, lunch: Any, answer: Any, read: Any, take: Any
+) -> None:
     """Nia travels, Ben has answered with his week, and the organizer has not answered."""
-    add("nia@example.org", timezone="Europe/Berlin")
-    add("ben@example.org", timezone="Europe/London")
+    create_user("nia@example.org", timezone="Europe/Berlin")
+    create_user("ben@example.org", timezone="Europe/London")
     morning = {"date": "2030-01-08", "start": "05:00", "end": "09:00"}
     read(lunch, answer(lunch, "Nia", morning, timezone="America/New_York"), "nia@example.org")
     key = call("PUT", f"{lunch.path}/people/Ben", {"email": "ben@example.org"}).json()["key"]

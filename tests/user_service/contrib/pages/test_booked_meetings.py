@@ -22,10 +22,12 @@ EARLY = {"start": "2030-01-07T06:00:00+01:00", "end": "2030-01-07T07:00:00+01:00
 
 
 @pytest.fixture
-def people(add: Any) -> list[str]:
+def people(create_user: Any) -> list[str]:
     """Store Ann, Ben and Cleo, who are free on weekdays from 9 to 17."""
     for email in (ANN, BEN, CLEO):
-        add(email, name=email.partition("@")[0].title(), timezone="Europe/Berlin", availability=hours("09:00", "17:00"))
+        create_user(
+            email, name=email.partition("@")[0].title(), timezone="Europe/Berlin", availability=hours("09:00", "17:00")
+        )
     return [ANN, BEN, CLEO]
 
 
@@ -285,10 +287,10 @@ def test_series_loses_a_date_and_moves(organizer: Client, people: Any, call: Any
     assert (late.status_code, find_busy(call, ANN)) == (400, ["22 11:00"])
 
 
-def test_people_are_told_apart(organizer: Client, add: Any, call: Any) -> None:
+def test_people_are_told_apart(organizer: Client, create_user: Any, call: Any) -> None:
     named = {"jo@example.org": "Jo", "jo2@example.org": "JO", "a/b@example.org": "R&D/Sales", "dots@example.org": ".."}
     for email, name in named.items():
-        add(email, name=name, availability=hours("00:00", "24:00"))
+        create_user(email, name=name, availability=hours("00:00", "24:00"))
 
     path = book(organizer, list(named)).replace("event", "events")
 
@@ -296,10 +298,10 @@ def test_people_are_told_apart(organizer: Client, add: Any, call: Any) -> None:
     assert names == {"JO", "jo@example.org", "R&D Sales", "dots@example.org"}
 
 
-def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, add: Any, call: Any) -> None:
+def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, create_user: Any, call: Any) -> None:
     always = [{"day": day, "start": "00:00", "end": "24:00"} for day in ("monday", "tuesday")]
     for email in (ANN, BEN):
-        add(email, timezone="America/New_York", availability={"intervals": always})
+        create_user(email, timezone="America/New_York", availability={"intervals": always})
 
     for start, length in (("2030-01-07T23:00:00+01:00", 2), ("2030-01-08T06:00:00+01:00", 24)):
         end = datetime.fromisoformat(start) + timedelta(hours=length)

@@ -104,9 +104,9 @@ def test_options_describes_a_resource(client: APIClient, ann: dict[str, Any]) ->
     assert client.options("/users?limit=5", headers={"Accept": BROWSER}).status_code == 200
 
 
-def test_a_long_response_is_shortened_on_the_page(client: APIClient, add: Callable[..., Any]) -> None:
+def test_a_long_response_is_shortened_on_the_page(client: APIClient, create_user: Callable[..., Any]) -> None:
     for number in range(100):
-        add(f"user{number}@example.org", name="N" * 200)
+        create_user(f"user{number}@example.org", name="N" * 200)
 
     page = browse(client, "/users")
 
@@ -132,8 +132,8 @@ def test_the_root_links_to_all_resources(client: APIClient) -> None:
         assert client.get(address).status_code == 200
 
 
-def test_names_are_escaped_in_the_browsable_api(client: APIClient, add: Callable[..., Any]) -> None:
-    add("ann@example.org", name="</script><script>alert(1)</script><img src=x onerror=alert(1)>")
+def test_names_are_escaped_in_the_browsable_api(client: APIClient, create_user: Callable[..., Any]) -> None:
+    create_user("ann@example.org", name="</script><script>alert(1)</script><img src=x onerror=alert(1)>")
 
     for path in ("/users", ANN):
         page = browse(client, path).content.decode()

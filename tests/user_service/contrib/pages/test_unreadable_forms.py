@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.support.raw_http import BODY_SECONDS, END, UNREADABLE_BODIES, send_raw
 from tests.support.servers import Service
-from tests.user_service.protocol.test_request_body import BODY_SECONDS, END, UNREADABLE, answers_to
 
 
 @pytest.fixture(scope="module")
@@ -14,12 +14,12 @@ def impatient() -> Iterator[Service]:
         yield service
 
 
-@pytest.mark.parametrize(("head", "status"), UNREADABLE)
+@pytest.mark.parametrize(("head", "status"), UNREADABLE_BODIES)
 def test_unreadable_forms_get_the_same_error(impatient: Service, head: bytes, status: int) -> None:
     form = b"POST /week HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded\r\n"
     cookie = b"Cookie: csrftoken=" + b"a" * 32 + b"\r\n"
 
-    answer = answers_to(impatient, form + cookie + head + END, b"a")
+    answer = send_raw(impatient, form + cookie + head + END, b"a")
 
     assert answer.startswith(b"HTTP/1.1 %d " % status), answer
     assert b"application/problem+json" in answer

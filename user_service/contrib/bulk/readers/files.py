@@ -22,7 +22,7 @@ from common.api.serializers import validate
 from common.api.validators import validate_new_timezone
 from user_service.contrib.bulk.readers.vcard import find_email, parse_card, read_cards, tidy
 from user_service.contrib.bulk.services import LineSerializer, MemberSerializer
-from user_service.ical.components import resolve_timezone
+from user_service.ical.tzid import resolve_timezone
 from user_service.serializers.users import PROFILE_FIELDS
 from user_service.timeparse import parse_ranges
 

@@ -20,7 +20,8 @@ from common.domain.intervals import Intervals
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from user_service.contrib.calendars.sandbox.recurrence import TRAVEL, compute_busy_times
 from user_service.ical import components as ical
-from user_service.ical.components import CalendarError, Component, Property, build, serialize, unfold
+from user_service.ical import tzid
+from user_service.ical.components import CalendarError, Component, Property, parse_lines, serialize, unfold
 
 MAX_BYTES = 10 << 20
 MAX_REDUCED_BYTES = 1 << 20
@@ -42,7 +43,7 @@ _EVENT = ("DTSTART", "DTEND", "DURATION", *_RECURRENCE, "SEQUENCE", "UID", TRAVE
 # The properties that are kept of a component, and the components that are kept inside it.
 _KEPT: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "VCALENDAR": (
-        ("PRODID", ical.DEFAULT_TIMEZONE_PROPERTY, ical.USED_TIMEZONES_PROPERTY),
+        ("PRODID", ical.DEFAULT_TIMEZONE_PROPERTY, tzid.USED_TIMEZONES_PROPERTY),
         (ical.VTIMEZONE, "VEVENT", "VFREEBUSY"),
     ),
     "VEVENT": ((*_EVENT, "STATUS", "TRANSP"), ()),
@@ -166,7 +167,7 @@ def extract_calendars(content: bytes, addresses: Iterable[str], start: int) -> l
     sieve = _Sieve(owner, (EPOCH + start * MINUTE).date())
     # Most lines are not needed, and parsing one takes far longer than skipping it.
     lines = (found[0].decode(errors="replace") for found in _WANTED.finditer(text))
-    outermost = build(lines, sieve.is_wanted).components
+    outermost = parse_lines(lines, sieve.is_wanted).components
     calendars = [found for found in outermost if found.name == "VCALENDAR"]
     if not calendars:
         raise CalendarError("It has no line BEGIN:VCALENDAR.")
@@ -180,7 +181,7 @@ def extract_calendars(content: bytes, addresses: Iterable[str], start: int) -> l
         calendar.components = [
             inner for inner in calendar.components if "TRANSP" not in inner.properties or uids[inner.text("UID")] > 1
         ]
-        ical.normalize_timezones(calendar)
+        tzid.normalize_timezones(calendar)
         _reduce(calendar)
     return calendars
 

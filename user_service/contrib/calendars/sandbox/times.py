@@ -15,14 +15,8 @@ from icalendar import Timezone
 
 from common.domain import timezones
 from common.domain.timezones import DAY
-from user_service.ical.components import (
-    DEFAULT_TIMEZONE_PROPERTY,
-    USED_TIMEZONES_PROPERTY,
-    VTIMEZONE,
-    Component,
-    resolve_timezone,
-    serialize,
-)
+from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, Component, serialize
+from user_service.ical.tzid import USED_TIMEZONES_PROPERTY, resolve_timezone
 
 # A day of the user's, or a time with its zone.
 Moment = date | datetime

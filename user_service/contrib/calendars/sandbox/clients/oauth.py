@@ -29,7 +29,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     parse_retry_after,
 )
 from user_service.contrib.lib.http import limit_session
-from user_service.ical.components import resolve_timezone
+from user_service.ical.tzid import resolve_timezone
 
 PROVIDER_NAMES = {GOOGLE: "Google Calendar", MICROSOFT: "Microsoft 365"}
 PRIMARY_CALENDAR = "primary"  # the id of the main calendar

@@ -1,0 +1,130 @@
+"""The effect of each scope on the caller's own record, and on others."""
+
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
+from tests.support.problems import assert_problem
+from user_service.access.services import SCOPE_DESCRIPTIONS
+
+WEEK = {"intervals": [{"day": "tuesday", "start": "09:00", "end": "12:00"}]}
+CALLS: dict[str, tuple[str, str, Any]] = {
+    "read": ("GET", "/users/{email}", None),
+    "change": ("PATCH", "/users/{email}", {"name": "Changed"}),
+    "read the week": ("GET", "/users/{email}/availability", None),
+    "change the week": ("PUT", "/users/{email}/availability", WEEK),
+    "read the sharing": ("GET", "/users/{email}/sharing", None),
+    "change the sharing": ("PUT", "/users/{email}/sharing", {"rule": "everyone"}),
+    "delete": ("DELETE", "/users/{email}", None),
+}
+# The scopes that allow each call on another user's record.
+ON_OTHERS = {
+    "read": {"users:read", "users:write"},
+    "change": {"users:write"},
+    "read the week": {"freebusy:read", "freebusy:read:all", "users:write"},
+    "change the week": {"users:write"},
+    "read the sharing": {"users:write"},
+    "change the sharing": {"users:write"},
+    "delete": {"users:write"},
+}
+SPELLINGS = [
+    BOB,
+    "BOB@Example.ORG",
+    " bob@example.org",
+    "bob%40example.org",
+    "b%6Fb@example.org",
+    "bob@\uff45xample.org",
+]
+
+
+@pytest.mark.usefixtures("ann", "bob")
+@pytest.mark.parametrize("scope", SCOPE_DESCRIPTIONS)
+@pytest.mark.parametrize("what", CALLS)
+def test_each_scope_allows_only_its_own_calls(
+    what: str, scope: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
+    method, path, body = CALLS[what]
+    token = create_token(ANN, scope)
+    opens_own = {"self"} | ON_OTHERS[what]
+
+    others = api_request(method, path.format(email=BOB), token, body)
+    own = api_request(method, path.format(email=ANN), token, body)
+
+    assert (others.status_code < 300) == (scope in ON_OTHERS[what]), others.content
+    assert others.status_code < 300 or assert_problem(others, 403)
+    assert (own.status_code < 300) == (scope in opens_own), own.content
+
+
+@pytest.mark.usefixtures("bob")
+@pytest.mark.parametrize("email", SPELLINGS)
+@pytest.mark.parametrize("what", ["read", "change", "change the week", "read the sharing", "delete"])
+def test_other_spellings_of_an_email_do_not_open_its_record(
+    what: str, email: str, ann: str, api_request: APIRequest
+) -> None:
+    method, path, body = CALLS[what]
+
+    assert_problem(api_request(method, path.format(email=email), ann, body), 403)
+
+
+@pytest.mark.parametrize("email", ["ann@example.org", "ANN@example.org", "%20ann%40example.org"])
+def test_every_spelling_of_your_own_email_works(email: str, ann: str, api_request: APIRequest) -> None:
+    assert api_request("GET", f"/users/{email}", ann).json()["email"] == ANN
+
+
+@pytest.mark.usefixtures("bob")
+@pytest.mark.parametrize("header", ["X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"])
+def test_headers_do_not_override_the_method(header: str, ann: str, api_request: APIRequest) -> None:
+    api_request("GET", f"/users/{BOB}/availability", ann, **{header: "DELETE"})
+    api_request("POST", f"/users/{BOB}/availability", ann, {"_method": "DELETE"}, **{header: "DELETE"})
+    api_request("POST", f"/users/{BOB}/availability?_method=DELETE", ann)
+
+    assert api_request("GET", f"/users/{BOB}/availability", ann).status_code == 200
+
+
+@pytest.mark.usefixtures("bob")
+def test_head_reveals_no_more_than_get(ann: str, api_request: APIRequest) -> None:
+    refused = api_request("HEAD", f"/users/{BOB}", ann)
+
+    assert (refused.status_code, refused.content) == (403, b"")
+    assert "ETag" not in refused.headers
+
+
+@pytest.mark.usefixtures("bob")
+def test_preconditions_do_not_reveal_other_records(ann: str, api_request: APIRequest) -> None:
+    for headers in ({"If-None-Match": "*"}, {"If-Match": "*"}, {"If-Match": '"0"'}):
+        for email in (BOB, "nobody@example.org"):
+            assert_problem(api_request("GET", f"/users/{email}", ann, **headers), 403)
+            assert_problem(api_request("DELETE", f"/users/{email}", ann, **headers), 403)
+
+
+def test_listing_users_needs_its_scope(ann: str, root: str, api_request: APIRequest) -> None:
+    assert_problem(api_request("GET", "/users", ann), 403, "This needs a token with the scope users:read.")
+    assert [user["email"] for user in api_request("GET", "/users", root).json()["results"]] == [ANN, ROOT]
+
+
+@pytest.mark.usefixtures("bob")
+def test_403_does_not_reveal_whether_a_user_exists(ann: str, api_request: APIRequest) -> None:
+    there, not_there = (api_request("GET", f"/users/{email}", ann) for email in (BOB, "nob@example.org"))
+
+    assert comparable(there) == comparable(not_there)
+    taken = api_request("POST", "/users", ann, {"email": BOB, "name": "Another"})
+    free = api_request("POST", "/users", ann, {"email": "nob@example.org", "name": "Another"})
+    assert comparable(taken) == comparable(free)
+
+
+def comparable(answer: Any) -> tuple[int, dict[str, Any], dict[str, str]]:
+    """Return an answer without its path and its request id."""
+    body = {name: value for name, value in answer.json().items() if name not in ("request_id", "instance")}
+    headers = {name: value for name, value in answer.headers.items() if name not in ("X-Request-ID", "Content-Length")}
+    return answer.status_code, body, headers
+
+
+def test_creating_users_needs_the_scope_users_write(
+    ann: str, root: str, api_request: APIRequest, create_user: Callable[..., None]
+) -> None:
+    body = {"email": "new@example.org", "name": "New"}
+
+    assert_problem(api_request("POST", "/users", ann, body), 403, "This needs a token with the scope users:write.")
+    assert api_request("POST", "/users", root, body).status_code == 201

@@ -1,0 +1,247 @@
+"""`migrate_store --to` copies everything to another Redis while services run."""
+
+import json
+import signal
+import subprocess
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import django_redis
+import pytest
+import redis
+import requests
+from rest_framework.test import APIClient
+
+from tests.compat import stores
+from tests.support.commands import call, command, run
+from tests.support.load_clients import Clients, post_user
+from tests.support.problems import assert_problem
+from tests.support.redis_data import stored_emails
+from tests.support.servers import ROOT, Redis, Service, eventually
+from tests.support.user_data import UNUSUAL_EMAILS, user_path
+from tests.support.user_records import dump_transferred_data
+from user_service.store import keys, tokens, transfer
+
+# CYD has calendars, and DEE a token.
+CYD, DEE = "cyd@example.org", "dee@example.org"
+UNREACHABLE = "Redis cannot be reached.\nThe other Redis was looked for"
+
+
+@pytest.fixture(autouse=True)
+def _limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the command wait only for a moment until all requests that have begun are over."""
+    monkeypatch.setenv("REDIS_SECONDS", "2")
+
+
+@pytest.fixture
+def store() -> Iterator[redis.Redis]:
+    client = django_redis.get_redis_connection()
+    yield client
+    transfer.reopen()
+
+
+@pytest.fixture
+def other(tmp_path: Path) -> Iterator[Redis]:
+    with Redis(tmp_path) as server:
+        yield server
+
+
+@pytest.fixture
+def full(store: redis.Redis, create_user: Callable[..., Any]) -> redis.Redis:
+    """A Redis with everything that a release stored, and with users of odd emails."""
+    stores.load("e898f72", store)
+    for email in UNUSUAL_EMAILS:
+        if email != "a/busy@example.org":
+            create_user(email)
+    account = f"aaaaaaaa-{'0' * 24}"  # the core copies what additions have stored, also while they are off
+    store.zadd(keys.account_index(keys.bucket_tag(account)), {f"{account} {CYD}": 0})
+    store.sadd(keys.opt_in_requests("0" * 64), "0" * 16)
+    return store
+
+
+@pytest.fixture
+def token(full: redis.Redis) -> str:
+    """The key of Dee's token."""
+    [key] = full.scan_iter("token:*")
+    return str(key.decode())
+
+
+@pytest.mark.long
+def test_everything_is_copied_and_the_first_redis_refuses_changes(
+    full: redis.Redis, token: str, other: Redis, client: APIClient
+) -> None:
+    copied = run("user_service", "migrate_store", "--to", other.url, "--json")
+
+    assert (copied.code, json.loads(copied.out)) == (0, {"moved": 0, "copied": len(stored_emails(full))})
+    with other.client() as target:
+        assert dump_transferred_data(target) == dump_transferred_data(full)
+        assert target.ttl(token) > 3000
+        assert target.ttl(keys.token_index(DEE)) > 3000
+    assert client.get(user_path(CYD)).status_code == 200
+    refused = client.patch(user_path(CYD), {"name": "Cyd C."}, format="json")
+    assert_problem(refused, 503, "The data has moved to another Redis and cannot be changed here.")
+    assert refused["Retry-After"]
+    assert client.delete(user_path(CYD)).status_code == 503
+    assert client.post("/users", {"email": "new@example.org", "name": "New"}, format="json").status_code == 503
+    with Service("user-service", REDIS_URL=other.url) as service:
+        changed = requests.patch(f"{service.url}{user_path(CYD)}", json={"name": "Cyd C."}, timeout=30)
+    assert changed.json()["name"] == "Cyd C."
+
+
+@pytest.mark.long
+def test_users_and_tokens_that_end_during_the_copy_are_not_copied(
+    full: redis.Redis, token: str, other: Redis, client: APIClient
+) -> None:
+    interrupted = subprocess.Popen(command("user_service", "migrate_store", "--to", other.url), cwd=ROOT)
+    with other.client() as target:
+        eventually(lambda: target.exists(keys.user(CYD)) and target.exists(token), "a first copy")
+        interrupted.kill()
+        interrupted.wait()
+        transfer.reopen()
+        client.delete(user_path("bob@example.org"))
+        tokens.revoke(DEE, tokens.get_all(DEE)[0].id)
+
+        assert run("user_service", "migrate_store", "--to", other.url).code == 0
+
+        assert dump_transferred_data(target) == dump_transferred_data(full)
+        assert not target.hexists(token, "email")
+
+
+@pytest.mark.long
+def test_no_acknowledged_change_is_lost(store: redis.Redis, server: Service, other: Redis) -> None:
+    with Clients(server.url, post_user).running(4) as clients:
+        eventually(lambda: len(clients.acknowledged) > 500, "users to copy")
+        for _ in range(3):
+            with subprocess.Popen(command("user_service", "migrate_store", "--to", other.url), cwd=ROOT) as process:
+                with other.client() as target:
+                    eventually(lambda: target.dbsize() > 0 or process.poll() is not None, "the first that is copied")
+                process.kill()
+        assert run("user_service", "migrate_store", "--to", other.url).code == 0
+        eventually(lambda: clients.status_counts[503] > 4, "refusals")
+
+    assert set(clients.status_counts) == {201, 503}
+    with other.client() as target:
+        assert dump_transferred_data(target) == dump_transferred_data(store)
+        emails = stored_emails(target)
+    assert {email.partition("@")[0] for email in emails} >= set(clients.acknowledged)
+
+
+@pytest.mark.long
+def test_reopen_accepts_changes_again(full: redis.Redis, other: Redis, client: APIClient) -> None:
+    assert run("user_service", "migrate_store", "--to", other.url).code == 0
+
+    assert call("migrate_store", "--reopen").out == "This Redis accepts changes again.\n"
+
+    assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
+
+
+@pytest.mark.long
+def test_a_redis_with_other_users_is_refused(full: redis.Redis, other: Redis, client: APIClient) -> None:
+    with Service("user-service", REDIS_URL=other.url) as service:
+        requests.post(f"{service.url}/users", json={"email": "eve@example.org", "name": "Eve"}, timeout=30)
+
+    refused = run("user_service", "migrate_store", "--to", other.url)
+
+    assert (refused.code, refused.err) == (1, "CommandError: The other Redis already has users.\n")
+    assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
+    with other.client() as target:
+        assert target.zcard(keys.user_index(keys.bucket_tag("eve@example.org"))) == 1
+
+
+@pytest.mark.long
+def test_a_second_copy_is_refused(full: redis.Redis, other: Redis) -> None:
+    assert run("user_service", "migrate_store", "--to", other.url).code == 0
+
+    again = run("user_service", "migrate_store", "--to", other.url)
+
+    assert (again.code, again.err) == (1, "CommandError: All has been moved to another Redis already.\n")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("url", "fault"),
+    [
+        ("http://:correct-horse@host", "{} is not a valid Redis URL: it must be like one of these"),
+        ("redis://:correct-horse@127.0.0.1:1?db=nine", "{} has an option with an invalid value."),
+        ("redis://:correct-horse@127.0.0.1:1/0", f"{UNREACHABLE} at 127.0.0.1:1.\n"),
+        ("redis+cluster://:correct-horse@127.0.0.1:1", f"{UNREACHABLE} at 127.0.0.1:1.\n"),
+        ("redis+sentinel://:correct-horse@127.0.0.1:1/mymaster", f"{UNREACHABLE} at 127.0.0.1:1.\n"),
+        ("unix://:correct-horse@/nowhere", f"{UNREACHABLE} at /nowhere.\n"),
+    ],
+)
+def test_errors_about_the_address_never_show_its_password(
+    full: redis.Redis, client: APIClient, url: str, fault: str
+) -> None:
+    by_option = run("user_service", "migrate_store", "--to", url)
+    by_variable = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
+
+    for refused, source in ((by_option, "--to"), (by_variable, "OTHER_REDIS_URL")):
+        assert refused.code == 1
+        assert refused.err.startswith(f"CommandError: {fault.format(source)}")
+        assert "correct-horse" not in refused.err
+    assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
+
+
+@pytest.mark.long
+def test_the_address_can_come_from_the_environment(full: redis.Redis, other: Redis) -> None:
+    with other.client() as target:
+        target.config_set("requirepass", "correct-horse")
+        url = other.url.replace("redis://", "redis://:correct-horse@")
+
+        done = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
+
+        assert (done.code, done.out.split(".")[0]) == (0, f"moved 0, copied {len(stored_emails(full))}"), done.err
+        assert dump_transferred_data(target).keys() >= {keys.user(CYD), keys.user(DEE)}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("options", [["--to"], ["--to", ""], ["--to", "redis://127.0.0.1:1", "--reopen"]])
+def test_a_copy_without_an_address_fails(full: redis.Redis, client: APIClient, options: list[str]) -> None:
+    refused = run("user_service", "migrate_store", *options, OTHER_REDIS_URL="")
+
+    assert refused.code != 0
+    assert "names no Redis" in refused.err or "not allowed with argument" in refused.err
+    assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
+
+
+@pytest.mark.long
+def test_copying_a_redis_to_itself_is_refused(full: redis.Redis) -> None:
+    here = full.connection_pool.connection_kwargs
+
+    refused = run("user_service", "migrate_store", "--to", f"redis://{here['host']}:{here['port']}/{here['db']}")
+
+    assert refused.code == 1
+    assert "already has users" in refused.err
+
+
+@pytest.mark.long
+def test_partly_closed_redis_is_closed_before_the_last_copy(store: redis.Redis, other: Redis) -> None:
+    for tag in keys.TAGS[: keys.BUCKETS // 2]:  # as if a node had failed halfway
+        store.set(keys.closed(tag), 1)
+
+    assert run("user_service", "migrate_store", "--to", other.url).code == 0
+
+    assert store.exists(*map(keys.closed, keys.TAGS)) == keys.BUCKETS
+
+
+@pytest.mark.long
+def test_a_stalled_copy_does_not_overwrite_newer_data(full: redis.Redis, other: Redis) -> None:
+    frozen = subprocess.Popen(
+        command("user_service", "migrate_store", "--to", other.url), cwd=ROOT, stderr=subprocess.PIPE, text=True
+    )
+    with other.client() as target, frozen:
+        eventually(lambda: target.exists(keys.user(CYD)), "a first copy")
+        frozen.send_signal(signal.SIGSTOP)
+        assert run("user_service", "migrate_store", "--to", other.url).code == 0
+        with Service("user-service", REDIS_URL=other.url) as service:
+            requests.patch(f"{service.url}{user_path(CYD)}", json={"name": "Cyd C."}, timeout=30)
+            requests.post(f"{service.url}/users", json={"email": "new@example.org", "name": "New"}, timeout=30)
+            in_use = dump_transferred_data(target)
+
+            frozen.send_signal(signal.SIGCONT)
+            _, errors = frozen.communicate()
+
+        assert frozen.returncode == 1
+        assert errors == "CommandError: Another migrate_store has taken over, and this one has stopped.\n"
+        assert dump_transferred_data(target) == in_use

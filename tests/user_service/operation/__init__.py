@@ -1,1 +1,0 @@
-"""Tests of health checks, logs, metrics and migrations."""

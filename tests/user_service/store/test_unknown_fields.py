@@ -1,0 +1,62 @@
+"""Records that a later release has stored: fields that this one does not know stay, and nobody sees them."""
+
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+from rest_framework.test import APIClient
+
+from tests.support.commands import call
+from tests.support.user_records import ANN, ANN_PATH, FUTURE_FIELDS, get_future_fields, store_future_fields
+from user_service.access.authentication import authenticate_token
+from user_service.access.crypto import hash_secret
+from user_service.access.services import issue_token
+from user_service.store import keys
+
+
+@pytest.fixture
+def redis(ann: dict[str, Any]) -> Any:
+    return store_future_fields()
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda client: client.patch(ANN_PATH, {"name": "Anna", "timezone": "Asia/Tokyo"}, format="json"),
+        lambda client: client.put(f"{ANN_PATH}/availability", {"intervals": []}, format="json"),
+        lambda client: client.put(f"{ANN_PATH}/overrides/2030-01-07", {"intervals": []}, format="json"),
+        lambda client: client.put(f"{ANN_PATH}/sharing", {"rule": "nobody"}, format="json"),
+    ],
+    ids=["user", "week", "override", "sharing"],
+)
+def test_changing_a_user_keeps_unknown_fields(client: APIClient, redis: Any, change: Callable[..., Any]) -> None:
+    before = redis.get(keys.user(ANN))
+
+    assert change(client).status_code in (200, 201)
+
+    after = redis.get(keys.user(ANN))
+    assert after != before
+    assert get_future_fields(after) == FUTURE_FIELDS
+
+
+def test_using_a_token_keeps_unknown_fields(redis: Any) -> None:
+    secret = issue_token(ANN, name="A token", scopes=["self"], days=1).secret
+    key = keys.token(hash_secret(secret))
+    redis.hset(key, "later", "s3cret")
+
+    authenticate_token(secret)
+
+    assert redis.hget(key, "used_at") != b"0"
+    assert redis.hget(key, "later") == b"s3cret"
+
+
+def test_nobody_sees_unknown_fields(client: APIClient, redis: Any) -> None:
+    paths = ["/users", ANN_PATH, f"/users/availability?email={ANN}"]
+    paths += [f"{ANN_PATH}/{part}" for part in ("availability", "availability?format=ics", "overrides", "sharing")]
+    shown = [client.get(path) for path in paths]
+    shown.append(client.post("/users/availability/query", {"emails": [ANN], "end": 99999}, format="json"))
+
+    assert {answer.status_code for answer in shown} == {200}
+    texts = [answer.content.decode() for answer in shown]
+    texts += [call("show_user", ANN).out, call("show_user", ANN, "--json").out]
+    assert not any("s3cret" in text or "field_of" in text for text in texts)

@@ -1,0 +1,197 @@
+"""The size of records, concurrent changes, and connections to Redis."""
+
+import os
+import random
+import socket
+import time
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import django_redis
+import pytest
+import requests
+from rest_framework.test import APIClient
+
+from common.api.exceptions import ServiceUnavailable
+from common.redis_url import parse_redis_url
+from tests.support.commands import run
+from tests.support.servers import HOST, Redis, Service, free_port
+from tests.support.threads import call_concurrently
+from tests.support.user_data import grid
+from user_service.store import connection
+from user_service.store.config import build_cache_config
+
+ANN = "/users/ann@example.org"
+WEEK = f"{ANN}/availability"
+Add = Callable[..., dict[str, Any]]
+
+
+def test_a_typical_record_has_less_than_250_bytes(create_user: Add) -> None:
+    create_user(
+        "annabelle.example-smith@example.org",
+        name="Annabelle Example-Smith",
+        timezone="America/Argentina/Buenos_Aires",
+        availability={"grid": [[0, 1] * 12] * 7},
+    )
+
+    redis = django_redis.get_redis_connection()
+    [record] = redis.scan_iter("user:*")
+
+    assert redis.strlen(record) < 250
+
+
+def test_users_do_not_expire(create_user: Add) -> None:
+    create_user("ann@example.org")
+
+    redis = django_redis.get_redis_connection()
+
+    assert {redis.ttl(key) for key in redis.scan_iter()} == {-1}
+
+
+def patch(changes: dict[str, str]) -> int:
+    return APIClient().patch(ANN, changes, format="json").status_code
+
+
+def put(week: list[list[int]]) -> int:
+    return APIClient().put(WEEK, {"grid": week}, format="json").status_code
+
+
+@pytest.mark.long
+def test_parallel_changes_of_different_fields_are_all_kept(client: APIClient, ann: dict[str, Any]) -> None:
+    for turn in range(24):
+        name, timezone, week = f"Ann {turn}", ("UTC", "Europe/Berlin")[turn % 2], grid((0, turn))
+
+        answers = call_concurrently(
+            [partial(patch, {"name": name}), partial(patch, {"timezone": timezone}), partial(put, week)]
+        )
+
+        assert answers == [200, 200, 200]
+        assert client.get(ANN).json()["name"] == name
+        after = client.get(WEEK).json()
+        assert (after["timezone"], after["grid"]) == (timezone, week)
+
+
+def test_parallel_changes_of_the_same_field_all_succeed(client: APIClient, ann: dict[str, Any]) -> None:
+    weeks = [grid((2, hour)) for hour in range(16)]
+
+    assert call_concurrently([partial(put, week) for week in weeks]) == [200] * 16
+
+    assert client.get(WEEK).json()["grid"] in weeks
+
+
+def test_retrying_after_a_412_loses_no_change(server: Service, create_user: Add) -> None:
+    create_user("ann@example.org")
+
+    def add_hours(day: int) -> None:
+        with requests.Session() as session:
+            for hour in range(4):
+                status = 412
+                while status == 412:
+                    read = session.get(server.url + WEEK, timeout=30)
+                    week = read.json()["grid"]
+                    week[day][hour] = 1
+                    tag = {"If-Match": read.headers["ETag"]}
+                    status = session.put(server.url + WEEK, json={"grid": week}, headers=tag, timeout=30).status_code
+                assert status == 200
+
+    call_concurrently([partial(add_hours, day) for day in range(6)])
+
+    week = requests.get(server.url + WEEK, timeout=30).json()["grid"]
+    assert week == grid(*((day, hour) for day in range(6) for hour in range(4)))
+
+
+@pytest.mark.long
+def test_the_list_is_correct_after_parallel_creations_and_deletions(client: APIClient) -> None:
+    emails = [f"{letter}@example.org" for letter in "abcd"]
+
+    def churn(seed: int) -> set[int]:
+        own, choice = APIClient(), random.Random(seed)
+        seen = set()
+        for _ in range(25):
+            email = choice.choice(emails)
+            seen.add(own.post("/users", {"email": email, "name": "Somebody"}, format="json").status_code)
+            seen.add(own.delete(f"/users/{choice.choice(emails)}").status_code)
+        return seen
+
+    def read() -> set[int]:
+        own = APIClient(raise_request_exception=False)
+        return {own.get("/users?limit=2").status_code for _ in range(25)}
+
+    calls: list[Callable[[], set[int]]] = [*(partial(churn, seed) for seed in range(6)), read]
+    *churned, listed = call_concurrently(calls)
+
+    assert set().union(*churned) <= {201, 409, 204, 404}
+    assert listed == {200}
+    stored = [email for email in emails if client.get(f"/users/{email}").status_code == 200]
+    assert [user["email"] for user in client.get("/users").json()["results"]] == stored
+
+
+def test_reading_takes_one_round_trip_and_changing_two(
+    client: APIClient, ann: dict[str, Any], redis_commands: Callable[[], list[tuple[str, str]]]
+) -> None:
+    assert client.patch(ANN, {"name": "Ann B."}, format="json").status_code == 200
+    redis_commands()
+
+    client.get(ANN)
+    assert [how for how, _ in redis_commands()] == ["tcp"]
+    assert client.patch(ANN, {"name": "Ann C."}, format="json").status_code == 200
+    assert [how for how, _ in redis_commands()].count("tcp") == 2
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("begin", ["redis://", "redis+sentinel://", "redis+cluster://"])
+@pytest.mark.parametrize("query", ["nonsense=s3cret", "ssl=true", "ssl_ca_certs=/s3cret", "db=s3cret"])
+def test_an_invalid_option_in_the_address_is_reported_in_one_line(begin: str, query: str) -> None:
+    name = "/name" if "sentinel" in begin else ""
+
+    listed = run("user_service", "list_users", REDIS_URL=f"{begin}{HOST}:{free_port()}{name}?{query}")
+
+    assert (listed.code, listed.err.count("\n")) == (1, 1)
+    assert listed.err.startswith("REDIS_URL ")
+    assert "s3cret" not in listed.err
+
+
+def open_redis(url: str, seconds: float = 4.0) -> None:
+    address = parse_redis_url(url)
+    cache = build_cache_config(address, password=address.password, sentinel_password="", seconds=seconds)
+    connection.add_connection("another", cache)
+
+
+def test_a_socket_can_have_a_password(tmp_path: Path) -> None:
+    path = Path(f"/tmp/w2meet-test-{os.getpid()}")  # the path of a socket must be short, and tmp_path is long on macOS
+    with Redis(tmp_path, None, "--unixsocket", str(path), "--user", "w2meet", "on", ">p@ss", "~*", "&*", "+@all"):
+        open_redis(f"unix://w2meet:p%40ss@{path}?db=1")
+
+        with pytest.raises(ServiceUnavailable):
+            open_redis(f"unix://w2meet:wrong@{path}?db=1")
+
+
+def test_a_moving_node_does_not_raise_the_timeouts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """redis-py waits longer if it has asked Redis Cloud for notifications. Other servers answer that with an error."""
+    with monkeypatch.context() as changed:
+        changed.setenv("PATH", "")  # so that it is Valkey 9, which knows everything else that is sent
+        server = Redis(tmp_path)
+    server.env |= os.environ
+    with server, server.client() as client:
+        client.config_resetstat()
+        open_redis(server.url)
+
+        assert client.info("errorstats") == {}
+
+
+@pytest.mark.long
+def test_a_hanging_sentinel_leaves_time_to_try_the_next_one() -> None:
+    with socket.socket() as hanging, socket.socket() as first, socket.socket() as second:
+        hanging.bind((HOST, 0))
+        hanging.listen(0)
+        for client in (first, second):  # fill the queue, so that further connections get no answer
+            client.setblocking(False)
+            client.connect_ex(hanging.getsockname())
+
+        began = time.monotonic()
+        with pytest.raises(ServiceUnavailable):
+            open_redis(f"redis+sentinel://{HOST}:{hanging.getsockname()[1]},{HOST}:{free_port()}/name", seconds=8.0)
+
+        assert time.monotonic() - began < 8.0

@@ -1,1 +1,0 @@
-"""Tests of the users API, and of how users are stored."""
