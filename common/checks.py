@@ -7,12 +7,16 @@ from django.core.checks import CheckMessage, Error
 
 
 def check_production(**kwargs: Any) -> list[CheckMessage]:
-    names = "Set ALLOWED_HOSTS to the names under which the system is reached, separated by commas."
-    access = "Set ACCESS=token, for all three services. See user_service/access/README.md."
-    faults = [
-        (settings.DEBUG, "DEBUG shows the inside of the service to strangers.", "Set DEBUG=false."),
-        ("*" in settings.ALLOWED_HOSTS, "ALLOWED_HOSTS allows any name.", names),
-        (settings.IS_OPEN, "Without a token, every caller can read and change all data.", access),
-    ]
-    numbered = enumerate(faults, 1) if settings.PRODUCTION else ()
-    return [Error(fault, hint=hint, id=f"common.E00{nth}") for nth, (is_found, fault, hint) in numbered if is_found]
+    errors: list[CheckMessage] = []
+    if not settings.PRODUCTION:
+        return errors
+    if settings.DEBUG:
+        hint = "Set DEBUG=false."
+        errors.append(Error("DEBUG shows the inside of the service to strangers.", hint=hint, id="common.E001"))
+    if "*" in settings.ALLOWED_HOSTS:
+        hint = "Set ALLOWED_HOSTS to the names under which the system is reached, separated by commas."
+        errors.append(Error("ALLOWED_HOSTS allows any name.", hint=hint, id="common.E002"))
+    if settings.IS_OPEN:
+        hint = "Set ACCESS=token, for all three services. See user_service/access/README.md."
+        errors.append(Error("Without a token, every caller can read and change all data.", hint=hint, id="common.E003"))
+    return errors

@@ -1,25 +1,41 @@
-"""Turns for large requests: a worker works on two at a time, so that small ones never wait behind many of them."""
+"""A limit on concurrent heavy requests per worker, so that small requests never queue behind many large ones."""
 
 import random
 from contextvars import ContextVar
+from dataclasses import dataclass
 from threading import BoundedSemaphore
-from types import SimpleNamespace
 
 from common.api.exceptions import Overloaded
 
-MAX_HEAVY_REQUESTS = 2  # while one request waits for a downstream service, the other one computes
-PERMIT_TIMEOUT_SECONDS = 3  # less than any service waits for a downstream one
+MAX_HEAVY_REQUESTS = 2  # one can compute while the other waits for a downstream service
+PERMIT_TIMEOUT_SECONDS = 3  # shorter than the timeout of any request between services
 MAX_WAITING = 512
 
-has_permit: ContextVar[bool] = ContextVar("has a turn", default=False)
 
-permits = SimpleNamespace(places=BoundedSemaphore(MAX_HEAVY_REQUESTS), waiting=0)  # those of this worker
+@dataclass
+class PermitPool:
+    """The permits of one worker, and the number of requests that are waiting for one."""
+
+    semaphore: BoundedSemaphore
+    waiting: int = 0
+
+    @property
+    def places(self) -> BoundedSemaphore:  # BRIDGE: semaphore
+        return self.semaphore
+
+
+permits = PermitPool(BoundedSemaphore(MAX_HEAVY_REQUESTS))
+has_permit: ContextVar[bool] = ContextVar("has_permit", default=False)
 
 
 def acquire_heavy_request_permit() -> None:
-    """Wait until this request may do something large. Its turn ends with its response.
+    """Acquire one of this worker's permits for expensive requests, unless the request already has one.
 
-    Raise Overloaded if that takes too long.
+    LoadSheddingMiddleware releases the permit when the response is ready.
+
+    Raises:
+        Overloaded: Too many requests are waiting, or no permit became free in time.
+
     """
     if has_permit.get():
         return
@@ -27,9 +43,9 @@ def acquire_heavy_request_permit() -> None:
         raise Overloaded
     permits.waiting += 1
     try:
-        # Spread the timeouts of requests that arrive together.
-        patience = random.uniform(0.5, 1) * PERMIT_TIMEOUT_SECONDS  # noqa: S311  nothing secret
-        if not permits.places.acquire(timeout=patience):
+        # Jitter spreads the timeouts of requests that arrive together.
+        timeout = random.uniform(0.5, 1) * PERMIT_TIMEOUT_SECONDS  # noqa: S311  not used for security
+        if not permits.semaphore.acquire(timeout=timeout):
             raise Overloaded
     finally:
         permits.waiting -= 1
@@ -38,4 +54,4 @@ def acquire_heavy_request_permit() -> None:
 
 def release_permit() -> None:
     has_permit.set(False)
-    permits.places.release()
+    permits.semaphore.release()

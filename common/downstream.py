@@ -1,4 +1,4 @@
-"""The dependency of a service (the next service, or Redis): its client, latency and outages."""
+"""The dependency of a service (the downstream service, or Redis): its client, its latency and its outages."""
 
 import functools
 import logging
@@ -22,60 +22,63 @@ from common.request_context import (
     problem_code,
 )
 
-# Seconds after the last failure until an outage is over: under overload, failures and successes may alternate.
+# An outage ends this long after the last failure, because failures and successes alternate under overload.
 RECOVERY_SECONDS = 2.0
 outage_logger = logging.getLogger("outages")
 
 
 class Outage:
-    """The state of a dependency, or of a part of it. Processes that are forked later share it."""
+    """Logs one line when a dependency fails and one when it recovers, however many requests notice.
 
-    def __init__(self, what: str) -> None:
-        self._what = what
-        self._failed_at = memoryview(mmap.mmap(-1, 8)).cast("d")  # 0 while it works
+    The state is in shared memory, so processes that are forked later share it.
+    """
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+        self._failed_at = memoryview(mmap.mmap(-1, 8)).cast("d")  # 0 if there is no outage
 
     def begin(self, reason: str) -> None:
         is_new = not self._failed_at[0]
         self._failed_at[0] = time.time()
         if is_new:
-            outage_logger.warning("%s failed: %s", self._what, reason)
+            outage_logger.warning("%s failed: %s", self._name, reason)
 
     def end(self) -> None:
         failed_at = self._failed_at[0]
         if failed_at and time.time() - failed_at >= RECOVERY_SECONDS:
             self._failed_at[0] = 0
-            outage_logger.warning("%s works again", self._what)
+            outage_logger.warning("%s works again", self._name)
 
 
-# Always the same object for a dependency. Call it before forking, so that workers share it.
+# Returns the same object for each name. Call it before forking, so that all workers share the object.
 get_outage = functools.cache(Outage)
 
 
 @contextmanager
 def measure_downstream(name: str) -> Iterator[None]:
-    """Measure a request to a downstream service or Redis. Count it as failed if it raises a 5xx APIException.
+    """Time a request to the downstream service or Redis. It counts as failed if it raises a 5xx APIException.
 
-    The log says when such failures begin and end. An error with `is_outage = False` is an answer, and no outage.
+    A failure also begins an outage, unless the exception has `is_outage = False`.
     """
-    began = time.perf_counter()
+    started_at = time.perf_counter()
     outage = get_outage(name)
     try:
         yield
-    except APIException as fault:
-        if fault.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            downstream_errors.labels(name, fault.default_code).inc()
-            problem_code.set(fault.default_code)
-            if getattr(fault, "is_outage", True):
-                outage.begin(str(fault.detail))
+    except APIException as exc:
+        if exc.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            downstream_errors.labels(name, exc.default_code).inc()
+            problem_code.set(exc.default_code)
+            if getattr(exc, "is_outage", True):
+                outage.begin(str(exc.detail))
         raise
     else:
         outage.end()
     finally:
-        seconds = time.perf_counter() - began
+        seconds = time.perf_counter() - started_at
         downstream_seconds.set(downstream_seconds.get() + seconds)
         downstream_duration(name).observe(seconds)
 
 
 def get_downstream_client() -> Any:
-    """Return what this service depends on: the client of the next service, or the check of Redis."""
+    """Return the client of the downstream service or, in user-service, the health check of Redis."""
     return import_string(settings.DOWNSTREAM_CLIENT)

@@ -18,7 +18,8 @@ def string(name: str, default: str) -> str:
 
 
 def string_list(name: str, default: str) -> list[str]:
-    return [word.strip() for word in string(name, default).split(",") if word.strip()]
+    """Return the items of a comma-separated list."""
+    return [item.strip() for item in string(name, default).split(",") if item.strip()]
 
 
 def boolean(name: str, *, default: bool) -> bool:
@@ -44,7 +45,7 @@ def seconds(name: str, default: float) -> float:
 
 
 def integer(name: str, default: int, *, least: int = 1) -> int:
-    """Return a whole number that is at least `least`."""
+    """Return an integer of at least `least`."""
     value = string(name, str(default))
     if not value.isdecimal() or int(value) < least:
         raise ImproperlyConfigured(f"{name} must be a whole number above {least - 1}, not {value!r}.")
@@ -52,7 +53,7 @@ def integer(name: str, default: int, *, least: int = 1) -> int:
 
 
 def downstream_url(name: str, default_port: int) -> str:
-    """Return the URL in SERVICE_URL, or without one this machine at the port in SERVICE_PORT, as for `make run`."""
+    """Return the URL in the variable X_URL. Fall back to localhost at the port in X_PORT, as `make run` uses."""
     # Read the port only if it is needed: Kubernetes sets variables of the same name to something else.
     return url(name) or f"http://127.0.0.1:{port(port_variable(name), default_port)}"
 
@@ -61,8 +62,8 @@ def redis_url(name: str, default_port: int) -> RedisURL:
     """Return the address of Redis, with the same fallback as `downstream_url`. Errors never show a password."""
     try:
         return parse_redis_url(string(name, "") or f"redis://127.0.0.1:{port(port_variable(name), default_port)}")
-    except InvalidRedisURLError as fault:
-        raise ImproperlyConfigured(f"{name} is not a valid Redis URL: {fault}.") from None
+    except InvalidRedisURLError as exc:
+        raise ImproperlyConfigured(f"{name} is not a valid Redis URL: {exc}.") from None
 
 
 def port_variable(name: str) -> str:
@@ -77,15 +78,15 @@ def port(name: str, default: int) -> int:
 
 
 def url(name: str, schemes: tuple[str, str] = ("http", "https")) -> str:
-    """Return a URL without a slash at its end, or an empty text. Errors never show a password."""
+    """Return a URL without its trailing slash, or an empty string. Errors never show a password."""
     value = string(name, "")
-    if value and not _find_origin(value, schemes):
-        begin = " or ".join(f"{scheme}://" for scheme in schemes)
-        raise ImproperlyConfigured(f"{name} must be an address that begins with {begin}, with a host.")
+    if value and not _parse_origin(value, schemes):
+        prefixes = " or ".join(f"{scheme}://" for scheme in schemes)
+        raise ImproperlyConfigured(f"{name} must be an address that begins with {prefixes}, with a host.")
     return value.rstrip("/")
 
 
-def _find_origin(address: str, schemes: tuple[str, ...] = ("http", "https")) -> str:
+def _parse_origin(address: str, schemes: tuple[str, ...] = ("http", "https")) -> str:
     """Return scheme, host and port of a URL, or "" if it is not a valid one with these schemes."""
     try:
         parts = urlsplit(address)
@@ -97,21 +98,21 @@ def _find_origin(address: str, schemes: tuple[str, ...] = ("http", "https")) -> 
 
 def origins(name: str) -> list[str]:
     """Return a list of web origins, such as https://app.example.org, separated by commas."""
-    found = string_list(name, "")
-    for origin in found:
-        if origin != _find_origin(origin).lower():
+    values = string_list(name, "")
+    for origin in values:
+        if origin != _parse_origin(origin).lower():
             raise ImproperlyConfigured(f"{name} must be origins such as https://app.example.org, not {origin!r}.")
-    return found
+    return values
 
 
 def mail_server(name: str) -> SplitResult | None:
-    """Return the address of a mail server, such as smtp://USER:PASSWORD@HOST:587. Errors never show a password."""
+    """Return the URL of an SMTP server, such as smtp://USER:PASSWORD@HOST:587. Errors never show a password."""
     value = url(name, ("smtp", "smtps"))
     return urlsplit(value) if value else None
 
 
 def issuer(name: str) -> str:
-    """Return the identifier of an OpenID provider, or an empty text. A slash at its end is part of it."""
+    """Return the identifier of an OpenID provider, or an empty string. A trailing slash is significant."""
     address = urlsplit(url(name))
     if address.query or address.fragment:
         raise ImproperlyConfigured(f"{name} must be an address without a query or a fragment.")
@@ -119,15 +120,15 @@ def issuer(name: str) -> str:
 
 
 def networks(name: str) -> list[IPv4Network | IPv6Network]:
-    """Return networks such as 10.0.0.0/8 that are separated by commas."""
+    """Return a comma-separated list of networks, such as 10.0.0.0/8."""
     try:
-        return [ip_network(word) for word in string_list(name, "")]
-    except ValueError as fault:
-        raise ImproperlyConfigured(f"{name} must be networks, separated by commas: {fault}.") from None
+        return [ip_network(item) for item in string_list(name, "")]
+    except ValueError as exc:
+        raise ImproperlyConfigured(f"{name} must be networks, separated by commas: {exc}.") from None
 
 
 def secret_keys(name: str) -> list[str]:
-    """Return secret keys that are separated by commas, each 32 bytes in URL-safe base64. Errors never show a key."""
+    """Return comma-separated secret keys, each 32 bytes in URL-safe base64. Errors never show a key."""
     keys = string_list(name, "")
     if not all(re.fullmatch(r"[\w-]{43}=", key, re.ASCII) for key in keys):
         raise ImproperlyConfigured(f"{name} must be keys, separated by commas, each made by: {KEYGEN_COMMAND}")

@@ -1,42 +1,59 @@
-"""Health checks. A service is healthy if what it depends on is: the next service, or Redis."""
+"""Health checks. A service is healthy if its dependency is: the downstream service, or Redis."""
 
 import time
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from django.conf import settings
 
 from common import __version__
-from common import downstream as common_downstream
 from common.api.exceptions import APIProblem
 from common.clients import HEALTHY, UNHEALTHY
+from common.downstream import get_downstream_client
 
 
-def get_health_report() -> dict[str, Any]:
-    """Return the health of this service: `{service, version, status, warnings, dependencies}`.
+@dataclass(frozen=True, slots=True)
+class HealthReport:
+    """The health of this service.
 
-    Warnings are about dependencies that still answer. Releases before 1.3 know no other status than these two.
+    `dependencies` has a JSON object for each dependency, by name. Parts of it come unchanged from another service.
+    A degraded dependency only adds `warnings`, because releases before 1.3 accept no status but HEALTHY and UNHEALTHY.
     """
-    downstream = common_downstream.get_downstream_client()
-    began = time.perf_counter()
+
+    service: str
+    version: str
+    status: str
+    warnings: list[Any]
+    dependencies: dict[str, dict[str, Any]]
+
+    @property
+    def is_healthy(self) -> bool:
+        return self.status == HEALTHY
+
+
+def get_health_report() -> HealthReport:
+    """Check the dependency of this service, which in turn checks its own."""
+    client = get_downstream_client()
+    started_at = time.perf_counter()
     try:
-        result = {"status": HEALTHY, **downstream.check_health()}
-    except APIProblem as problem:
-        result = {"status": UNHEALTHY, "error": str(problem.detail), **problem.extra}
-    result["response_time_ms"] = round((time.perf_counter() - began) * 1000, 1)
-    dependencies = {downstream.name: result}
-    return {
-        "service": settings.SERVICE_NAME,
-        "version": __version__,
-        "status": result["status"],
-        "warnings": list(_find_warnings(dependencies)),
-        "dependencies": dependencies,
-    }
+        result = {"status": HEALTHY, **client.check_health()}
+    except APIProblem as exc:
+        result = {"status": UNHEALTHY, "error": str(exc.detail), **exc.extra}
+    result["response_time_ms"] = round((time.perf_counter() - started_at) * 1000, 1)
+    dependencies = {client.name: result}
+    return HealthReport(
+        service=settings.SERVICE_NAME,
+        version=__version__,
+        status=result["status"],
+        warnings=list(_collect_warnings(dependencies)),
+        dependencies=dependencies,
+    )
 
 
-def _find_warnings(dependencies: Mapping[str, Any]) -> Iterator[Any]:
-    """Yield the warnings of all dependencies, also of indirect ones."""
+def _collect_warnings(dependencies: Mapping[str, Any]) -> Iterator[Any]:
+    """Yield the warnings of all direct and indirect dependencies."""
     for result in dependencies.values():
         if isinstance(result, Mapping):  # another service may have sent anything
             yield from result.get("warnings", [])
-            yield from _find_warnings(result.get("dependencies", {}))
+            yield from _collect_warnings(result.get("dependencies", {}))

@@ -1,4 +1,4 @@
-"""Calendar files (RFC 5545) that W2Meet writes, and their responses."""
+"""Helpers that build iCalendar files (RFC 5545) and return them as responses. Times are in epoch minutes."""
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
@@ -29,7 +29,7 @@ WEEKDAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 
 
 class CalendarRenderer(PassthroughRenderer):
-    """Renders a calendar file."""
+    """Renders an iCalendar file."""
 
     media_type = MEDIA_TYPE
     format = FORMAT
@@ -47,25 +47,28 @@ def calendar_response(calendar: icalendar.Calendar, name: str) -> Response:
     return Response(calendar.to_ical(), headers={"Content-Disposition": str(disposition)})
 
 
-def build_uid(*words: str) -> str:
-    """Return a globally unique identifier that is always the same for the same words (RFC 7986, section 5.3)."""
-    return str(uuid5(NAMESPACE_URL, "\n".join(words)))
+def build_uid(*parts: str) -> str:
+    """Return a globally unique identifier that depends only on `parts` (RFC 7986, section 5.3)."""
+    return str(uuid5(NAMESPACE_URL, "\n".join(parts)))
 
 
 def mailto(email: str) -> str:
-    """Return a calendar address. RFC 6068 says which characters need no encoding."""
+    """Return a calendar address. RFC 6068 specifies which characters need no encoding."""
     return "mailto:" + quote(email, safe="!$'*+@")
 
 
 def add_attendees(
     event: icalendar.Event, organizer: str, required: Sequence[str], optional: Sequence[str] = ()
 ) -> None:
-    """Add all attendees. That takes an organizer: without one, an event must not have any (RFC 5545, 3.8.4.3)."""
+    """Add the attendees and the organizer, without whom a VEVENT must have no attendees (RFC 5545, 3.8.4.3)."""
     event.add("ORGANIZER", icalendar.vCalAddress(mailto(organizer)))
     for role, emails in (("REQ-PARTICIPANT", required), ("OPT-PARTICIPANT", optional)):
         for email in emails:
-            answer = {"PARTSTAT": "ACCEPTED"} if email == organizer else {"PARTSTAT": "NEEDS-ACTION", "RSVP": "TRUE"}
-            event.add("ATTENDEE", icalendar.vCalAddress(mailto(email)), parameters={"ROLE": role} | answer)
+            if email == organizer:
+                parameters = {"ROLE": role, "PARTSTAT": "ACCEPTED"}
+            else:
+                parameters = {"ROLE": role, "PARTSTAT": "NEEDS-ACTION", "RSVP": "TRUE"}
+            event.add("ATTENDEE", icalendar.vCalAddress(mailto(email)), parameters=parameters)
 
 
 def build_calendar(*components: icalendar.Component) -> icalendar.Calendar:
@@ -77,125 +80,177 @@ def build_calendar(*components: icalendar.Component) -> icalendar.Calendar:
     return calendar
 
 
-def add_start_and_end(event: icalendar.Event, start: int, end: int, zone: ZoneInfo, *, is_day: bool = False) -> None:
-    """Set the minutes of an event, by the clock of a time zone. A whole day is a date, the same for everyone."""
+def add_start_and_end(event: icalendar.Event, start: int, end: int, tz: ZoneInfo, *, is_day: bool = False) -> None:
+    """Add DTSTART and DTEND in local time. An all-day event (`is_day`) gets dates, which have no time zone."""
     for name, minute in (("DTSTART", start), ("DTEND", end)):
-        shown = to_local(minute, zone)
-        event.add(name, shown.date() if is_day else to_ical_datetime(shown, zone))
+        local_time = to_local(minute, tz)
+        event.add(name, local_time.date() if is_day else to_ical_datetime(local_time, tz))
 
 
-def add_recurrence(event: icalendar.Event, starts: Sequence[int], how: str, zone: ZoneInfo) -> None:
-    """Make an event a series with meetings at these minutes. The other dates of its rule are left out."""
-    shown = [to_local(start, zone) for start in starts]
-    first, last = shown[0], shown[-1]
-    is_day = not isinstance(event.DTSTART, datetime)
-    rule: dict[str, Any] = {"FREQ": "WEEKLY", "INTERVAL": 2 if how == FORTNIGHTLY else 1}
-    if how == MONTHLY:
-        rule = {"FREQ": "MONTHLY", "BYDAY": f"{weekday_ordinal(first.date())}{first:%a}"[:3].upper()}
-    event.add("RRULE", rule | {"UNTIL": last.date() if is_day else EPOCH + starts[-1] * MINUTE})
-    held = {each.date() for each in shown}
-    for day in iter_series_dates(first.date(), last.date(), how):
-        if day not in held:
-            event.add("EXDATE", day if is_day else datetime.combine(day, first.time(), zone))
+def add_recurrence(event: icalendar.Event, starts: Sequence[int], frequency: str, tz: ZoneInfo) -> None:
+    """Add an RRULE for meetings at these start times, and an EXDATE for each other date that the rule generates."""
+    local_starts = [to_local(start, tz) for start in starts]
+    first, last = local_starts[0], local_starts[-1]
+    is_all_day = not isinstance(event.DTSTART, datetime)
+    rule: dict[str, Any]
+    if frequency == MONTHLY:
+        rule = {"FREQ": "MONTHLY", "BYDAY": f"{weekday_ordinal(first.date())}{WEEKDAYS[first.weekday()]}"}
+    else:
+        rule = {"FREQ": "WEEKLY", "INTERVAL": 2 if frequency == FORTNIGHTLY else 1}
+    rule["UNTIL"] = last.date() if is_all_day else EPOCH + starts[-1] * MINUTE
+    event.add("RRULE", rule)
+    meeting_dates = {start.date() for start in local_starts}
+    for day in iter_series_dates(first.date(), last.date(), frequency):
+        if day not in meeting_dates:
+            event.add("EXDATE", day if is_all_day else datetime.combine(day, first.time(), tz))
 
 
-def to_ical_datetime(shown: datetime, zone: ZoneInfo) -> icalendar.vDDDTypes:
-    """Return a local time of the zone as the value of a property: in UTC, or with a TZID."""
-    if zone.key == timezones.DEFAULT_TIMEZONE:
-        return icalendar.vDDDTypes(shown.replace(tzinfo=UTC))
-    value = icalendar.vDDDTypes(shown.replace(tzinfo=None))
-    value.params["TZID"] = zone.key
+def to_ical_datetime(local_time: datetime, tz: ZoneInfo) -> icalendar.vDDDTypes:
+    """Return a local time as a property value: in UTC, or with a TZID."""
+    if tz.key == timezones.DEFAULT_TIMEZONE:
+        return icalendar.vDDDTypes(local_time.replace(tzinfo=UTC))
+    value = icalendar.vDDDTypes(local_time.replace(tzinfo=None))
+    value.params["TZID"] = tz.key
     return value
 
 
-# Outlook reads one STANDARD and one DAYLIGHT part in a VTIMEZONE (RFC 5545, section 3.6.5), with a yearly rule for one
-# weekday of a month (MS-OXCICAL, section 2.1.3.1.1.19.2). Clocks that follow no such rule are written date by date.
+# In a VTIMEZONE (RFC 5545, section 3.6.5), Outlook reads one STANDARD and one DAYLIGHT observance, each with a yearly
+# rule for a weekday of a month (MS-OXCICAL, section 2.1.3.1.1.19.2). Transitions without such a rule get RDATEs.
 
-# Within so many years, the last Sunday of a month is sometimes its fourth and sometimes its fifth.
+# Within this many years, the last Sunday of a month is sometimes its fourth and sometimes its fifth.
 _YEARS_AHEAD = 7
-# A weekday of a month returns after at least so many days.
+# The minimum distance between two occurrences of a yearly rule.
 _SHORTEST_YEAR = 52 * 7 * DAY
 
 
-class _Change(NamedTuple):
-    """Seconds from UTC before and after a clock change, and the name of the time after it."""
+class _Transition(NamedTuple):
+    """The UTC offsets, in seconds, before and after a transition, and the abbreviation that applies after it."""
 
-    before: int
-    after: int
-    name: str
+    offset_from: int
+    offset_to: int
+    tzname: str
+
+
+class _Observance(NamedTuple):
+    """A STANDARD or DAYLIGHT component. Its onsets are in the local time before the transition."""
+
+    transition: _Transition
+    onsets: list[datetime]
+    is_daylight: bool
+
+
+class _YearlyPattern(NamedTuple):
+    """A time on a weekday of a month, such as 02:00 on `-1SU` of March."""
+
+    time_of_day: time
+    month: int
+    by_day: str
 
 
 @lru_cache(maxsize=1 << 8)
-def build_vtimezones(zone: ZoneInfo, start: int, end: int) -> tuple[icalendar.Timezone, ...]:
-    """Return a VTIMEZONE that is exact from the minute `start` to the minute `end`. UTC needs none."""
-    if zone.key == timezones.DEFAULT_TIMEZONE:
+def build_vtimezones(tz: ZoneInfo, start: int, end: int) -> tuple[icalendar.Timezone, ...]:
+    """Return a VTIMEZONE that is correct from `start` to `end`, as a tuple. The tuple is empty for UTC."""
+    if tz.key == timezones.DEFAULT_TIMEZONE:
         return ()
-    years = to_local(start, zone).year - 1, to_local(end, zone).year + _YEARS_AHEAD + 1
-    first, last = ((datetime(year, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE for year in years)
-    found = get_utc_offsets(zone, first, last)
-    summers = {before.seconds for before, after in pairwise(found) if before.seconds > after.seconds}
-    component = _describe(zone, found, (start, last), summers)
-    if any("RDATE" in part for part in component.subcomponents):
-        # A rule may still be right from the change before the start until the end, or the next change if that is first.
-        since = max(bisect_right(found, start, key=lambda offset: offset.since) - 1, 0)
-        until = max(bisect_left(found, end, key=lambda offset: offset.since), since + 2)
-        component = _describe(zone, found[max(since - 1, 0) : until], (start, end), summers)
-    return (component,)
+    years = to_local(start, tz).year - 1, to_local(end, tz).year + _YEARS_AHEAD + 1
+    range_start, range_end = ((datetime(year, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE for year in years)
+    offsets = get_utc_offsets(tz, range_start, range_end)
+    dst_offsets = {before.seconds for before, after in pairwise(offsets) if before.seconds > after.seconds}
+    vtimezone = _build_vtimezone(tz, offsets, (start, range_end), dst_offsets)
+    if any("RDATE" in component for component in vtimezone.subcomponents):
+        # No rule holds for all those years. One may still hold from the last transition before the start to the end,
+        # or to the next transition if that is later.
+        first_index = max(bisect_right(offsets, start, key=lambda offset: offset.since) - 1, 0)
+        end_index = max(bisect_left(offsets, end, key=lambda offset: offset.since), first_index + 2)
+        vtimezone = _build_vtimezone(tz, offsets[max(first_index - 1, 0) : end_index], (start, end), dst_offsets)
+    return (vtimezone,)
 
 
-def _describe(zone: ZoneInfo, found: Sequence[UtcOffset], window: Interval, summers: set[int]) -> icalendar.Timezone:
-    """Describe the clock changes with which all offsets but the first begin, so that they are right in the window."""
-    onsets: dict[_Change, list[datetime]] = defaultdict(list)
-    for before, after in pairwise(found):
-        begins = EPOCH + after.since * MINUTE
-        change = _Change(before.seconds, after.seconds, str(begins.astimezone(zone).tzname()))
-        # An onset is written as the clock would show it without the change.
-        onsets[change].append((begins + timedelta(seconds=before.seconds)).replace(tzinfo=None))
-    changes = [(each, times, each.after in summers and each.after > each.before) for each, times in onsets.items()]
-    component = icalendar.Timezone()
-    component.add("TZID", zone.key)
-    if len(found) == 1 or found[1].since > window[0] or all(is_summer for _, _, is_summer in changes):
-        begin = EPOCH + found[0].since * MINUTE
-        always = _Change(found[0].seconds, found[0].seconds, str(begin.astimezone(zone).tzname()))
-        changes.insert(0, (always, [datetime(begin.year, 1, 1)], False))  # noqa: DTZ001
-    start, last = ((EPOCH + minute * MINUTE).replace(tzinfo=None) for minute in window)
-    times = changes[0][1]
-    if len(times) == len(found[1:3]) == 2 and found[2].since > window[0] and not _find_rule(times, last):
-        # The only change before the start may have any earlier date, such as that of the next one a year before.
-        name = min(_name_day(times[1]))
-        earlier = (times[1] - weeks * 7 * DAY for weeks in (52, 53))
-        times[:1] = [day for day in earlier if name in _name_day(day) and day < start - DAY] or times[:1]
-    for change, times, is_summer in changes:
-        part = icalendar.TimezoneDaylight() if is_summer else icalendar.TimezoneStandard()
-        part.TZOFFSETFROM = timedelta(seconds=change.before)
-        part.TZOFFSETTO = timedelta(seconds=change.after)
-        part.add("TZNAME", change.name)
-        part.DTSTART = times[0]
-        if change.before != change.after and (rule := _find_rule(times, last)):
-            part.add("RRULE", rule)
-        elif times[1:]:
-            # ical.js reads one date of each line, and DTSTART only if there is no RDATE.
-            for onset in times:
-                part.add("RDATE", onset)
-        component.add_component(part)
+def _build_vtimezone(
+    tz: ZoneInfo, offsets: Sequence[UtcOffset], window: Interval, dst_offsets: set[int]
+) -> icalendar.Timezone:
+    """Describe the transitions between consecutive offsets, so that the result is correct within the window."""
+    start, end = window
+    naive_start, naive_end = ((EPOCH + minute * MINUTE).replace(tzinfo=None) for minute in (start, end))
+    observances = _group_transitions(tz, offsets, dst_offsets)
+    has_transition_before_start = len(offsets) > 1 and offsets[1].since <= start
+    if not has_transition_before_start or all(observance.is_daylight for observance in observances):
+        observances.insert(0, _build_initial_observance(tz, offsets[0]))
+    onsets = observances[0].onsets
+    if len(onsets) == 2 and len(offsets) > 2 and offsets[2].since > start and not _find_yearly_rule(onsets, naive_end):
+        onsets[0] = _backdate_onset(onsets[1], naive_start) or onsets[0]
+    vtimezone = icalendar.Timezone()
+    vtimezone.add("TZID", tz.key)
+    for observance in observances:
+        vtimezone.add_component(_build_observance_component(observance, naive_end))
+    return vtimezone
+
+
+def _group_transitions(tz: ZoneInfo, offsets: Sequence[UtcOffset], dst_offsets: set[int]) -> list[_Observance]:
+    onsets_by_transition: dict[_Transition, list[datetime]] = defaultdict(list)
+    for before, after in pairwise(offsets):
+        instant = EPOCH + after.since * MINUTE
+        transition = _Transition(before.seconds, after.seconds, str(instant.astimezone(tz).tzname()))
+        onsets_by_transition[transition].append((instant + timedelta(seconds=before.seconds)).replace(tzinfo=None))
+    observances = []
+    for transition, onsets in onsets_by_transition.items():
+        is_daylight = transition.offset_to in dst_offsets and transition.offset_to > transition.offset_from
+        observances.append(_Observance(transition, onsets, is_daylight))
+    return observances
+
+
+def _build_initial_observance(tz: ZoneInfo, offset: UtcOffset) -> _Observance:
+    """Return a STANDARD observance for the time before the first transition."""
+    instant = EPOCH + offset.since * MINUTE
+    transition = _Transition(offset.seconds, offset.seconds, str(instant.astimezone(tz).tzname()))
+    return _Observance(transition, [datetime(instant.year, 1, 1)], is_daylight=False)  # noqa: DTZ001  local time
+
+
+def _backdate_onset(next_onset: datetime, window_start: datetime) -> datetime | None:
+    """Return the onset that follows the pattern of `next_onset` a year earlier, if that is before the window.
+
+    The exact date of the only transition before the window does not matter, so it can be moved to fit a yearly rule.
+    """
+    pattern = min(_get_yearly_patterns(next_onset))
+    for weeks in (52, 53):
+        onset = next_onset - weeks * 7 * DAY
+        if pattern in _get_yearly_patterns(onset) and onset < window_start - DAY:
+            return onset
+    return None
+
+
+def _build_observance_component(observance: _Observance, end: datetime) -> icalendar.Component:
+    transition, onsets, is_daylight = observance
+    component = icalendar.TimezoneDaylight() if is_daylight else icalendar.TimezoneStandard()
+    component.TZOFFSETFROM = timedelta(seconds=transition.offset_from)
+    component.TZOFFSETTO = timedelta(seconds=transition.offset_to)
+    component.add("TZNAME", transition.tzname)
+    component.DTSTART = onsets[0]
+    if transition.offset_from != transition.offset_to and (rule := _find_yearly_rule(onsets, end)):
+        component.add("RRULE", rule)
+    elif len(onsets) > 1:
+        # ical.js reads only one date per line, and ignores DTSTART if there is an RDATE.
+        for onset in onsets:
+            component.add("RDATE", onset)
     return component
 
 
-def _find_rule(onsets: list[datetime], end: datetime) -> icalendar.vRecur | None:
-    """Return the yearly rule of which these are all onsets until the end, if there is one."""
+def _find_yearly_rule(onsets: list[datetime], end: datetime) -> icalendar.vRecur | None:
+    """Return a yearly rule that generates exactly these onsets until `end`, if there is one."""
     is_yearly = [onset.year for onset in onsets] == [*range(onsets[0].year, onsets[-1].year + 1)]
     if not is_yearly or onsets[-1] + _SHORTEST_YEAR < end:
         return None
-    days = set.intersection(*({*_name_day(onset)} for onset in onsets))
-    if not days:
+    common_patterns = set.intersection(*map(_get_yearly_patterns, onsets))
+    if not common_patterns:
         return None
-    _, month, day = min(days)
-    return icalendar.vRecur(FREQ="YEARLY", BYMONTH=month, BYDAY=day)
+    pattern = min(common_patterns)
+    return icalendar.vRecur(FREQ="YEARLY", BYMONTH=pattern.month, BYDAY=pattern.by_day)
 
 
-def _name_day(onset: datetime) -> list[tuple[time, int, str]]:
-    """Return the day of an onset as the nth weekday of its month and, if it is that, as the last one."""
+def _get_yearly_patterns(onset: datetime) -> set[_YearlyPattern]:
+    """Describe an onset as the nth weekday of its month and, if that applies too, as the last one."""
     weekday = WEEKDAYS[onset.weekday()]
-    names = [(onset.time(), onset.month, f"{(onset.day - 1) // 7 + 1}{weekday}")]
-    is_last = (onset + 7 * DAY).month != onset.month
-    return [*names, (onset.time(), onset.month, f"-1{weekday}")] if is_last else names
+    patterns = {_YearlyPattern(onset.time(), onset.month, f"{weekday_ordinal(onset)}{weekday}")}
+    if (onset + 7 * DAY).month != onset.month:
+        patterns.add(_YearlyPattern(onset.time(), onset.month, f"-1{weekday}"))
+    return patterns

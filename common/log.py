@@ -1,8 +1,4 @@
-"""Monitoring: the ID of each request, the log, and metrics for Prometheus.
-
-Each line of the log has the time, the level, the service and the request ID. One line says when a downstream service or
-Redis fails, and one when it works again, however many requests notice.
-"""
+"""Logging configuration. Each line has the time, the level, the service and the request ID."""
 
 import logging
 from collections.abc import Mapping
@@ -17,12 +13,12 @@ from common.request_context import (
 
 TEXT: str = "text"
 JSON: str = "json"
-# No line shows threads and processes, so do not look them up (Logging HOWTO, "Optimization").
+# No format uses thread or process information, so skip collecting it (Logging HOWTO, "Optimization").
 logging.logThreads = logging.logProcesses = logging.logMultiprocessing = False
 
 
 class JsonFormatter(logging.Formatter):
-    """Writes one JSON object per line. The named arguments of a message become members."""
+    """Writes one JSON object per line. If a message has named arguments, they replace it as separate keys."""
 
     def __init__(self, service: str) -> None:
         super().__init__()
@@ -50,17 +46,19 @@ def _add_request_id(record: logging.LogRecord) -> bool:
     return True
 
 
-def build_logging_config(service: str, level: str, style: str) -> dict[str, Any]:
-    """Return the LOGGING setting of a service. `style` is TEXT or JSON."""
-    line = f"{service:<20} | %(asctime)s.%(msecs)03d %(levelname)s [%(request_id)s] %(name)s: %(message)s"
+def build_logging_config(service: str, level: str, log_format: str) -> dict[str, Any]:
+    """Return the LOGGING setting of a service. `log_format` is TEXT or JSON."""
+    text_format = f"{service:<20} | %(asctime)s.%(msecs)03d %(levelname)s [%(request_id)s] %(name)s: %(message)s"
     return {
         "version": 1,
         "disable_existing_loggers": False,
         "formatters": {
-            TEXT: {"format": line, "datefmt": "%H:%M:%S"},
+            TEXT: {"format": text_format, "datefmt": "%H:%M:%S"},
             JSON: {"()": JsonFormatter, "service": service},
         },
-        "handlers": {"stderr": {"class": "logging.StreamHandler", "filters": [_add_request_id], "formatter": style}},
+        "handlers": {
+            "stderr": {"class": "logging.StreamHandler", "filters": [_add_request_id], "formatter": log_format}
+        },
         "root": {"handlers": ["stderr"], "level": level},
         "loggers": {
             # The access log has a line for every response. Django's own would repeat it with the path, which may

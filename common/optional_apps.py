@@ -1,4 +1,4 @@
-"""Additions: the Django applications in the `contrib/` folder of each service. ADDITIONS=none leaves them out."""
+"""Optional apps: the Django apps in module service's `contrib/` folder. ADDITIONS=none disables them."""
 
 from functools import cache
 from importlib import import_module
@@ -13,9 +13,9 @@ from common import env
 
 @cache
 def get_optional_apps(service: str) -> tuple[str, ...]:
-    """Return the additions to a service, for INSTALLED_APPS. Their folders can be deleted."""
-    are_on = env.choice("ADDITIONS", "all", choices=("all", "none")) == "all"
-    files = Path(__file__).parents[1].glob(f"{service}/contrib/*/__init__.py") if are_on else ()
+    """Return the optional apps of a service, for INSTALLED_APPS. Their folders can be deleted."""
+    are_enabled = env.choice("ADDITIONS", "all", choices=("all", "none")) == "all"
+    files = Path(__file__).parents[1].glob(f"{service}/contrib/*/__init__.py") if are_enabled else ()
     return tuple(sorted(f"{service}.contrib.{file.parent.name}" for file in files))
 
 
@@ -25,4 +25,4 @@ def get_optional_urls(service: str) -> list[URLResolver]:
 
 def get_optional_settings(service: str) -> dict[str, Any]:
     modules = [f"{name}.settings" for name in get_optional_apps(service) if find_spec(f"{name}.settings")]
-    return {name: value for each in modules for name, value in vars(import_module(each)).items() if name.isupper()}
+    return {name: value for module in modules for name, value in vars(import_module(module)).items() if name.isupper()}

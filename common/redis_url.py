@@ -1,15 +1,15 @@
-"""The address of Redis: a single server, one behind Sentinels, or a cluster."""
+"""Parsing of Redis URLs: a standalone server, a master behind Sentinels, or a cluster."""
 
 import re
 from typing import NamedTuple
 from urllib.parse import SplitResult, parse_qs, unquote, urlsplit
 
 STANDALONE, SENTINEL, CLUSTER = "", "sentinel", "cluster"
-_PORTS = {STANDALONE: 6379, SENTINEL: 26379, CLUSTER: 6379}
-_SCHEME = re.compile(r"(rediss?)(?:\+(sentinel|cluster))?|unix", re.ASCII)
-_HOST = re.compile(r"(?:[\w.-]+|\[[0-9A-Fa-f:.%]+\])(?::\d+)?", re.ASCII)
-# django-redis turns the name into lower case.
-_SERVICE = re.compile(r"/([a-z0-9_.-]+)(?:/(\d*))?")
+_DEFAULT_PORTS = {STANDALONE: 6379, SENTINEL: 26379, CLUSTER: 6379}
+_SCHEME_PATTERN = re.compile(r"(rediss?)(?:\+(sentinel|cluster))?|unix", re.ASCII)
+_HOST_PATTERN = re.compile(r"(?:[\w.-]+|\[[0-9A-Fa-f:.%]+\])(?::\d+)?", re.ASCII)
+# django-redis lowercases the service name.
+_SENTINEL_PATH_PATTERN = re.compile(r"/([a-z0-9_.-]+)(?:/(\d*))?")
 EXAMPLES = (
     "redis://127.0.0.1:6379/0",
     "rediss://user:password@redis.example.org:6380",
@@ -18,18 +18,19 @@ EXAMPLES = (
     "redis+sentinel://host:26379,host:26379/service",
     "redis+cluster://host:6379,host:6379",
 )
-_LIKE = f"it must be like one of these: {', '.join(EXAMPLES)}"
+_FORMAT_HINT = f"it must be like one of these: {', '.join(EXAMPLES)}"
 
 
 class InvalidRedisURLError(ValueError):
-    """An address is invalid. The message never quotes it, because it may contain a password."""
+    """A Redis URL is invalid. The message never quotes it, because it may contain a password."""
 
 
 class RedisURL(NamedTuple):
-    """The parts of an address. `hosts` are the server, the Sentinels, or some nodes of the cluster, with their ports.
+    """A parsed Redis URL.
 
-    `service` is the name of the server at the Sentinels. A `unix` socket has a `path` and no host. `query` has more
-    options, in the format of redis-py.
+    `hosts` are the (host, port) pairs of the server, the Sentinels, or some cluster nodes. `service` is the name under
+    which the Sentinels monitor the master. A `unix` socket has a `path` instead of hosts. `query` has further options
+    for redis-py.
     """
 
     url: str
@@ -44,53 +45,53 @@ class RedisURL(NamedTuple):
     path: str
 
     def name(self) -> str:
-        """Return the hosts or the path, for messages. They contain no password."""
+        """Return the hosts or the socket path, without credentials, for use in messages."""
         return ", ".join(f"{host}:{port}" for host, port in self.hosts) or self.path
 
 
 def parse_redis_url(text: str) -> RedisURL:
-    """Return the parts of an address. Raise RedisAddressError."""
+    """Parse a Redis URL. Raise InvalidRedisURLError."""
     try:
-        return _read_parts(text)
+        return _parse(text)
     except InvalidRedisURLError:
         raise
-    except ValueError:  # Python's message may quote a part of the address
-        raise InvalidRedisURLError(_LIKE) from None
+    except ValueError:  # Python's message may quote a part of the URL
+        raise InvalidRedisURLError(_FORMAT_HINT) from None
 
 
 def split_url(text: str) -> SplitResult:
-    """Do what `urlsplit` does, also for several hosts.
+    """Like `urlsplit`, but accept several hosts.
 
-    Recent versions of Python refuse these if one that is not the first has brackets (CVE-2025-0938).
+    Recent versions of Python reject these if any but the first has brackets (CVE-2025-0938).
     """
-    scheme, mark, rest = text.partition("://")
+    scheme, separator, rest = text.partition("://")
     hosts = re.split("[/?#]", rest, maxsplit=1)[0]
-    return urlsplit(f"{scheme}{mark}{rest[len(hosts) :]}")._replace(netloc=hosts)
+    return urlsplit(f"{scheme}{separator}{rest[len(hosts) :]}")._replace(netloc=hosts)
 
 
-def _read_parts(text: str) -> RedisURL:
+def _parse(text: str) -> RedisURL:
     url = split_url(text)
-    scheme = _SCHEME.fullmatch(url.scheme)
-    # These are signs of a password that is not percent-encoded, so that part of it is taken for something else.
+    scheme = _SCHEME_PATTERN.fullmatch(url.scheme)
+    # These indicate a password that is not percent-encoded, part of which would be misinterpreted.
     if not scheme or url.fragment or "@" in url.query or re.search(r"\s", text):
-        raise InvalidRedisURLError(_LIKE)
+        raise InvalidRedisURLError(_FORMAT_HINT)
     kind = scheme[2] or STANDALONE
     credentials, _, hosts = url.netloc.rpartition("@")
     if set("[]") & set(credentials):
-        raise InvalidRedisURLError(_LIKE)
+        raise InvalidRedisURLError(_FORMAT_HINT)
     if kind != STANDALONE and "@" in credentials:
         raise InvalidRedisURLError(
             "user and password come once, before the first host; an @ in a password is written %40"
         )
     username, _, password = credentials.partition(":")
-    service, database = _read_path(url, kind)
+    service, database = _parse_path(url, kind)
     return RedisURL(
         url=text,
         kind=kind,
         is_encrypted=scheme[1] == "rediss",
         username=unquote(username),
         password=unquote(password),
-        hosts=() if url.scheme == "unix" else _read_hosts(hosts, kind),
+        hosts=() if url.scheme == "unix" else _parse_hosts(hosts, kind),
         service=service,
         database=database,
         query=url.query,
@@ -98,31 +99,31 @@ def _read_parts(text: str) -> RedisURL:
     )
 
 
-def _read_hosts(text: str, kind: str) -> tuple[tuple[str, int], ...]:
+def _parse_hosts(text: str, kind: str) -> tuple[tuple[str, int], ...]:
     hosts = []
     for part in text.split(","):
         host = urlsplit(f"//{part}")
-        if not host.hostname or not _HOST.fullmatch(part) or host.port == 0:
+        if not host.hostname or not _HOST_PATTERN.fullmatch(part) or host.port == 0:
             raise InvalidRedisURLError("each host must be a name, and perhaps a colon and a port")
-        hosts.append((host.hostname, host.port or _PORTS[kind]))
+        hosts.append((host.hostname, host.port or _DEFAULT_PORTS[kind]))
     if kind == STANDALONE and len(hosts) > 1:
         raise InvalidRedisURLError("several hosts are those of redis+sentinel:// or redis+cluster://")
     return tuple(hosts)
 
 
-def _read_path(url: SplitResult, kind: str) -> tuple[str, int]:
+def _parse_path(url: SplitResult, kind: str) -> tuple[str, int]:
     """Return the name of the service and the number of the database."""
     if url.scheme == "unix":
         if not url.path.startswith("/") or url.netloc.rpartition("@")[2]:
             raise InvalidRedisURLError("a socket must be like unix:///run/redis.sock")
         return "", 0
     if kind == SENTINEL:
-        named = _SERVICE.fullmatch(url.path)
-        if not named:
+        match = _SENTINEL_PATH_PATTERN.fullmatch(url.path)
+        if not match:
             detail = "after the Sentinels comes a slash and the name of the service, in lower case, such as /mymaster"
             raise InvalidRedisURLError(detail)
-        return named[1], int(named[2] or 0)
-    # redis-py would take anything that is no number for 0.
+        return match[1], int(match[2] or 0)
+    # redis-py would treat anything that is not a number as database 0.
     if not re.fullmatch(r"/?\d*", url.path, re.ASCII):
         raise InvalidRedisURLError("it must end with the number of a database, such as redis://127.0.0.1:6379/0")
     database = int(url.path.strip("/") or 0)

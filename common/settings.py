@@ -11,14 +11,14 @@ from django.utils.translation import to_language
 from common import __version__, env, log, staticfiles
 from common.optional_apps import get_optional_apps
 
-# In production, a service refuses to start with development settings (see apps.py).
+# In production, a service refuses to start with development settings (see checks.py).
 PRODUCTION = env.boolean("PRODUCTION", default=False)
 DEBUG = env.boolean("DEBUG", default=False)
 ALLOWED_HOSTS = env.string_list(
     "ALLOWED_HOSTS", "localhost,127.0.0.1,[::1],user-service,availability-service,suggestion-service"
 )
 
-# open: every caller is an administrator. token: each request needs a token, which sets what is allowed.
+# open: every caller is an administrator. token: each request needs a token, whose scopes determine what is allowed.
 ACCESS = env.choice("ACCESS", "open", choices=("open", "token"))
 IS_OPEN = ACCESS == "open"
 
@@ -43,7 +43,7 @@ MIDDLEWARE = [
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
 if not IS_OPEN:
-    # After the logging of requests, before anything that can respond.
+    # After the access log, before anything that can respond.
     MIDDLEWARE.insert(3, "common.middleware.AuditMiddleware")
 # Web pages of these other origins may call the API with a token, but never with a cookie.
 if CORS_ALLOWED_ORIGINS := env.origins("ALLOWED_ORIGINS"):
@@ -53,7 +53,7 @@ if CORS_ALLOWED_ORIGINS := env.origins("ALLOWED_ORIGINS"):
     CORS_EXPOSE_HEADERS = ["Content-Disposition", "ETag", "Location", "Retry-After", "X-Request-ID"]
 CSRF_FAILURE_VIEW = "common.web.views.csrf_failure"
 CSRF_COOKIE_HTTPONLY = True
-_TAGS = [
+_TEMPLATE_BUILTINS = [
     "common.web.templatetags.language",
     "common.staticfiles",
     "django.templatetags.i18n",
@@ -64,7 +64,7 @@ TEMPLATES = [
         "BACKEND": "django.template.backends.django.DjangoTemplates",
         "APP_DIRS": True,
         "OPTIONS": {
-            "builtins": _TAGS,
+            "builtins": _TEMPLATE_BUILTINS,
             "context_processors": [
                 "django.template.context_processors.request",
                 "common.web.context_processors.site_context",
@@ -76,7 +76,7 @@ DATABASES: dict[str, dict[str, str]] = {}
 
 STATIC_URL = f"{staticfiles.PREFIX}{staticfiles.VERSION}/"
 WHITENOISE_STATIC_PREFIX = staticfiles.PREFIX
-# Images contain collected and compressed static files. Without this folder, WhiteNoise reads them from the packages.
+# Container images have collected, compressed static files. Without this folder, WhiteNoise serves them from the apps.
 STATIC_ROOT = env.string("STATIC_ROOT", "") or None
 WHITENOISE_USE_FINDERS = STATIC_ROOT is None
 LANGUAGE_CODE = "en"
@@ -95,7 +95,7 @@ PUBLIC_URLS = {
 }
 # The domain of the session cookie. By default, a session is valid on one host name, on all its ports.
 SESSION_DOMAIN = env.string("SESSION_DOMAIN", "") or None
-# The setting with the address of the service or Redis that this service depends on, and the path of its client.
+# The name of the setting that has the URL of the downstream service or Redis, and the dotted path of its client.
 DOWNSTREAM = ""
 DOWNSTREAM_CLIENT = ""
 # Requests that a worker handles at once. LoadSheddingMiddleware limits large ones further.
@@ -112,7 +112,7 @@ REST_FRAMEWORK: dict[str, Any] = {
     "EXCEPTION_HANDLER": "common.api.handlers.problem_exception_handler",
 }
 
-# For the services that forward credentials: user-service decides about them.
+# For the services that forward credentials: only user-service verifies them.
 RELAYED_ACCESS = {
     "DEFAULT_AUTHENTICATION_CLASSES": ["common.api.authentication.RelayAuthentication"],
     "DEFAULT_PERMISSION_CLASSES": ["rest_framework.permissions.IsAuthenticated"],
@@ -131,7 +131,7 @@ SPECTACULAR_SETTINGS = {
     "SERVE_INCLUDE_SCHEMA": False,
     "SERVE_AUTHENTICATION": [],
     "SERVE_PERMISSIONS": [],
-    # Most generators read one format for each call. The descriptions name the others, such as calendar files.
+    # Most client generators support one media type per operation. The descriptions name the others, such as iCalendar.
     "PARSER_WHITELIST": ["common.api.parsers.JSONParser"],
     "RENDERER_WHITELIST": ["common.api.renderers.JSONRenderer"],
     "SWAGGER_UI_DIST": "SIDECAR",

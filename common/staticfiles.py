@@ -1,7 +1,7 @@
-"""Our styles, scripts and images: as files with their version in the path, and written into a page.
+"""Versioned URLs for static files, and template tags that link or inline them.
 
-Browsers keep /static/1a2b3c4d5e6f/common/people.css. Two releases may run side by side, so each serves its files under
-any version. A browser keeps only those of this one.
+The version in a URL such as /static/1a2b3c4d5e6f/common/people.css lets browsers cache the file forever. Two releases
+may run side by side, so each serves its files under any version, but marks only its own version as immutable.
 """
 
 import re
@@ -24,7 +24,7 @@ PREFIX = "/static/"
 ROOT = Path(__file__).parents[1]
 
 register = template.Library()
-# What the Content-Security-Policy allows inside a page, by element: the hashes of what `inline` has written.
+# The hashes of all inlined content by element name, for the Content-Security-Policy.
 inline_sources: defaultdict[str, list[str]] = defaultdict(list)
 
 
@@ -33,7 +33,7 @@ def iter_static_files(pattern: str = "*") -> Iterator[Path]:
         yield from sorted(path for path in Path(ROOT, folder).glob(f"**/static/**/{pattern}") if path.is_file())
 
 
-# A digest of all static files of ours. Those of packages have the default lifetime.
+# A digest of the project's static files. Those of third-party packages get the default cache lifetime.
 _CONTENTS = (f"{file.relative_to(ROOT)}\n".encode() + file.read_bytes() for file in iter_static_files())
 VERSION = sha256(b"".join(_CONTENTS)).hexdigest()[:12]
 
@@ -47,22 +47,23 @@ def scripts(*names: str) -> SafeString:
 @register.simple_tag
 @cache
 def inline(*names: str) -> SafeString:
-    """Write styles or scripts into the page, as one element. A slow phone shows it earlier than if it asks for them."""
+    """Inline stylesheets or scripts as one element. On a slow connection, this saves a round trip."""
     text = "".join(Path(str(finders.find(name))).read_text(encoding="utf-8") for name in names)
-    return _write("style" if names[0].endswith(".css") else "script", text)
+    return _render_inline("style" if names[0].endswith(".css") else "script", text)
 
 
 @register.simple_tag
 @cache
 def inline_texts(language: str) -> SafeString:
-    """Write the translations of what our scripts say into the page. Those that stay English are left out."""
-    found = (re.findall(r'gettext\("([^"]+)"', file.read_text(encoding="utf-8")) for file in iter_static_files("*.js"))
+    """Inline the translations that our scripts use, except those that equal the English text."""
+    messages: set[str] = set()
+    for script in iter_static_files("*.js"):
+        messages.update(re.findall(r'gettext\("([^"]+)"', script.read_text(encoding="utf-8")))
     with override(language):
-        texts = {text: gettext(text) for text in sorted({text for texts in found for text in texts})}
-    changed = {text: form for text, form in texts.items() if form != text}
-    return _write("script", f"const TEXTS = {orjson.dumps(changed).decode()};")
+        catalog = {message: gettext(message) for message in sorted(messages) if gettext(message) != message}
+    return _render_inline("script", f"const TEXTS = {orjson.dumps(catalog).decode()};")
 
 
-def _write(element: str, text: str) -> SafeString:
+def _render_inline(element: str, text: str) -> SafeString:
     inline_sources[element].append(f"'sha256-{b64encode(sha256(text.encode()).digest()).decode()}'")
-    return mark_safe(f"<{element}>{text}</{element}>")  # noqa: S308  files of ours
+    return mark_safe(f"<{element}>{text}</{element}>")  # noqa: S308  trusted content

@@ -1,5 +1,6 @@
-"""The application that gunicorn serves, and the system checks that refuse unsafe settings before it listens."""
+"""The WSGI application that gunicorn serves, and the WSGI middleware that reads request bodies."""
 
+import gc
 import io
 import os
 import sys
@@ -18,43 +19,57 @@ from django.db import close_old_connections, reset_queries
 from gunicorn.http.errors import ParseException
 from rest_framework.exceptions import APIException, ParseError
 
-from common.api import exceptions
+from common.api.exceptions import APIProblem, BodyTooLarge, Overloaded, WrappedAPIError
 from common.api.limits import MAX_BODY_BYTES, MAX_CALENDAR_BYTES
-
-
-def load_application(settings_module: str) -> Callable[..., Iterable[bytes]]:
-    """Return the application. Exit with a message if the settings are invalid."""
-    os.environ.setdefault("DJANGO_SETTINGS_MODULE", settings_module)
-    try:
-        application = get_wsgi_application()
-    except ImproperlyConfigured as fault:
-        sys.exit(str(fault))
-    # There are no database connections, and Redis connections stay open. Checking takes a seventh of a small request.
-    for receiver in (reset_queries, close_old_connections):
-        request_started.disconnect(receiver)
-    for receiver in (close_old_connections, close_caches):
-        request_finished.disconnect(receiver)
-    # The checks load all views. Do it before gunicorn forks, so that workers share the memory.
-    checks = sorted(run_checks(), key=lambda fault: fault.id or "")  # Django runs them in any order
-    if faults := [f"{fault.msg} {fault.hint or ''}".rstrip() for fault in checks if fault.is_serious()]:
-        sys.exit("\n".join(["This service does not start:", *faults]))
-
-    return BodyReader(application)
-
 
 Environ = dict[str, Any]
 Application = Callable[..., Iterable[bytes]]
+
 CHUNK_BYTES = 64 * 1024
-# Memory for all bodies of a worker together. The first piece of each body does not count.
+# The memory for all request bodies of a worker together. The first chunk of each body is exempt.
 MAX_BYTES_IN_FLIGHT = 4 * MAX_CALENDAR_BYTES
-_TOO_LARGE = "A body can have at most {} bytes."
-_INCOMPLETE = "The body ended before its announced length."
+# Serializers and their fields form reference cycles. Collecting them less often saves about 3 % of CPU time.
+GC_THRESHOLD = 20_000
+
+_TOO_LARGE_MESSAGE = "A body can have at most {} bytes."
+_INCOMPLETE_MESSAGE = "The body ended before its announced length."
+
+
+def load_application(settings_module: str) -> Application:
+    """Return the WSGI application. Exit with a message if the settings are invalid."""
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", settings_module)
+    try:
+        application = get_wsgi_application()
+    except ImproperlyConfigured as exc:
+        sys.exit(str(exc))
+    _disconnect_database_signals()
+    # The checks import all views. This happens before gunicorn forks, so that the workers share that memory.
+    _exit_if_checks_fail()
+    gc.set_threshold(GC_THRESHOLD)
+    return BodyReader(application)
+
+
+def _disconnect_database_signals() -> None:
+    # There is no database, and Redis connections stay open. These receivers take a seventh of a small request.
+    request_started.disconnect(reset_queries)
+    request_started.disconnect(close_old_connections)
+    request_finished.disconnect(close_old_connections)
+    request_finished.disconnect(close_caches)
+
+
+def _exit_if_checks_fail() -> None:
+    errors = [message for message in run_checks() if message.is_serious()]
+    if errors:
+        errors.sort(key=lambda error: error.id or "")  # Django runs the checks in arbitrary order
+        lines = [f"{error.msg} {error.hint or ''}".rstrip() for error in errors]
+        sys.exit("\n".join(["This service does not start:", *lines]))
 
 
 class BodyReader:
-    """WSGI middleware (PEP 3333) that passes on whole bodies with their length, also those sent in chunks.
+    """WSGI middleware (PEP 3333) that buffers the request body, within time and size limits.
 
-    A problem with the body (400, 408, 413, 415, 503) is raised when the view reads it, and becomes the response.
+    A slow upload thus occupies no other resource, and Django also sees chunked bodies. An error in the body (400,
+    408, 413, 415, 503) is raised only when the view reads it, so that it is rendered like any other error.
     """
 
     def __init__(self, application: Application) -> None:
@@ -63,64 +78,71 @@ class BodyReader:
 
     def __call__(self, environ: Environ, start_response: Callable[..., Any]) -> Iterable[bytes]:
         if content_type := environ.setdefault("CONTENT_TYPE", ""):
-            # All bodies are UTF-8 (RFC 8259, section 8.1), and Django would accept any codec.
-            parts = [part for part in content_type.split(";") if not part.strip().lower().startswith("charset")]
-            environ["CONTENT_TYPE"] = ";".join(parts)
+            environ["CONTENT_TYPE"] = _remove_charset(content_type)
         if "HTTP_TRANSFER_ENCODING" not in environ and not environ.get("CONTENT_LENGTH"):
             return self._application(environ, start_response)
-        with io.BytesIO() as content:
+        with io.BytesIO() as buffer:
             try:
-                self._read(environ, content)
-                environ["wsgi.input"], length = content, content.tell()
-                content.seek(0)
-            except APIException as fault:
-                environ["wsgi.input"], length = UnreadableBody(fault), 1
-            finally:
-                held = max(0, content.getbuffer().nbytes - CHUNK_BYTES)
-            environ["CONTENT_LENGTH"] = str(length)
+                self._read_body(environ, buffer)
+                environ["wsgi.input"] = buffer
+                environ["CONTENT_LENGTH"] = str(buffer.tell())
+                buffer.seek(0)
+            except APIException as exc:
+                environ["wsgi.input"] = UnreadableBody(exc)
+                environ["CONTENT_LENGTH"] = "1"  # Django would not read an empty body
+            counted_bytes = max(0, buffer.getbuffer().nbytes - CHUNK_BYTES)
             environ.pop("HTTP_TRANSFER_ENCODING", None)
             try:
                 return self._application(environ, start_response)
             finally:
-                self._bytes_in_flight -= held
+                self._bytes_in_flight -= counted_bytes
 
-    def _read(self, environ: Environ, content: io.BytesIO) -> None:
-        if environ.get("HTTP_CONTENT_ENCODING", "").strip().lower() not in ("", "identity"):
-            detail = "Compressed bodies are not supported. Send the body without a Content-Encoding."
-            fault = exceptions.APIProblem(detail, "unsupported-encoding", HTTPStatus.UNSUPPORTED_MEDIA_TYPE)
-            fault.headers = {"Accept-Encoding": "identity"}  # RFC 9110, section 15.5.16
-            raise fault
-        announced = int(environ.get("CONTENT_LENGTH") or 0)
-        is_file = environ["CONTENT_TYPE"].strip().lower().startswith(("text/calendar", "multipart/form-data"))
-        limit = MAX_CALENDAR_BYTES if is_file else MAX_BODY_BYTES
-        if announced > limit:
-            raise exceptions.BodyTooLarge(_TOO_LARGE.format(limit))
+    def _read_body(self, environ: Environ, buffer: io.BytesIO) -> None:
+        _validate_content_encoding(environ)
+        content_length = int(environ.get("CONTENT_LENGTH") or 0)
+        is_upload = environ["CONTENT_TYPE"].strip().lower().startswith(("text/calendar", "multipart/form-data"))
+        limit = MAX_CALENDAR_BYTES if is_upload else MAX_BODY_BYTES
+        if content_length > limit:
+            raise BodyTooLarge(_TOO_LARGE_MESSAGE.format(limit))
         try:
             with gevent.Timeout(settings.BODY_SECONDS, TimeoutError):
-                while piece := environ["wsgi.input"].read(CHUNK_BYTES):
-                    if content.tell():
-                        if self._bytes_in_flight + len(piece) > MAX_BYTES_IN_FLIGHT:
-                            raise exceptions.Overloaded
-                        self._bytes_in_flight += len(piece)
-                    content.write(piece)
-                    if content.tell() > limit:
-                        raise exceptions.BodyTooLarge(_TOO_LARGE.format(limit))
+                while chunk := environ["wsgi.input"].read(CHUNK_BYTES):
+                    if buffer.tell():
+                        if self._bytes_in_flight + len(chunk) > MAX_BYTES_IN_FLIGHT:
+                            raise Overloaded
+                        self._bytes_in_flight += len(chunk)
+                    buffer.write(chunk)
+                    if buffer.tell() > limit:
+                        raise BodyTooLarge(_TOO_LARGE_MESSAGE.format(limit))
         except TimeoutError:
             detail = f"The body did not arrive within {settings.BODY_SECONDS:g} s."
-            raise exceptions.APIProblem(detail, "request-timeout", HTTPStatus.REQUEST_TIMEOUT) from None
+            raise APIProblem(detail, "request-timeout", HTTPStatus.REQUEST_TIMEOUT) from None
         except (OSError, ParseException):
-            raise ParseError(_INCOMPLETE) from None
-        if content.tell() < announced:
-            raise ParseError(_INCOMPLETE)
+            raise ParseError(_INCOMPLETE_MESSAGE) from None
+        if buffer.tell() < content_length:
+            raise ParseError(_INCOMPLETE_MESSAGE)
+
+
+def _remove_charset(content_type: str) -> str:
+    # All bodies must be UTF-8 (RFC 8259, section 8.1), but Django would accept any codec.
+    return ";".join(part for part in content_type.split(";") if not part.strip().lower().startswith("charset"))
+
+
+def _validate_content_encoding(environ: Environ) -> None:
+    if environ.get("HTTP_CONTENT_ENCODING", "").strip().lower() not in ("", "identity"):
+        detail = "Compressed bodies are not supported. Send the body without a Content-Encoding."
+        error = APIProblem(detail, "unsupported-encoding", HTTPStatus.UNSUPPORTED_MEDIA_TYPE)
+        error.headers = {"Accept-Encoding": "identity"}  # RFC 9110, section 15.5.16
+        raise error
 
 
 class UnreadableBody:
-    """Replaces a body that could not be read. Reading it raises RequestFaultError."""
+    """Replaces a request body that could not be read. Reading it raises WrappedAPIError."""
 
-    def __init__(self, fault: APIException) -> None:
-        self._fault = fault
+    def __init__(self, error: APIException) -> None:
+        self._error = error
 
     def read(self, size: int = -1) -> bytes:
-        raise exceptions.WrappedAPIError(self._fault)
+        raise WrappedAPIError(self._error)
 
     readline = read

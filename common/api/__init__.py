@@ -1,1 +1,1 @@
-"""REST framework as W2Meet uses it: strict input, problem documents, OpenAPI."""
+"""Extensions of REST framework: strict validation, problem documents (RFC 9457) and OpenAPI."""

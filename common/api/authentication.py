@@ -1,8 +1,4 @@
-"""Bearer tokens (RFC 6750): read from requests, passed on to the next service, and audited.
-
-Only user-service checks them. The audit log has a line for each refusal, and for each action on another user's record,
-with the id of the token and the route, never a token or an email.
-"""
+"""Bearer tokens (RFC 6750). Only user-service verifies them; the other services forward them downstream."""
 
 import re
 from contextvars import ContextVar
@@ -15,26 +11,25 @@ from rest_framework.authentication import BaseAuthentication
 from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated, PermissionDenied
 from rest_framework.request import Request
 
-from common import downstream
+from common.downstream import get_downstream_client
 
 AUTH_HEADER = "Authorization"
 AUTH_SCHEME = "Bearer"
 SESSION_COOKIE = "w2meet_session"
-MAX_TOKEN_LENGTH = 16 * 1024  # characters: Entra ID lists the groups of a person in its tokens
+MAX_TOKEN_LENGTH = 16 * 1024  # Entra ID lists all groups of a user in its tokens
 
-_TOKEN = re.compile(r"[A-Za-z0-9._~+/-]+=*")  # RFC 6750, section 2.1
-_UNREADABLE = (
+_TOKEN_PATTERN = re.compile(r"[A-Za-z0-9._~+/-]+=*")  # RFC 6750, section 2.1
+_MALFORMED_HEADER_MESSAGE = (
     f"Send one {AUTH_HEADER} header: {AUTH_SCHEME}, a space, and a token of at most {MAX_TOKEN_LENGTH} characters."
 )
-_FORGED = "Cross-origin request refused: changes under a session cookie must come from this site."
+_CROSS_ORIGIN_MESSAGE = "Cross-origin request refused: changes under a session cookie must come from this site."
+_NO_TOKEN_ID = "-"  # noqa: S105
 
-_NO_TOKEN = "-"  # noqa: S105
-
-# The token of the current request. Clients of other services send it along.
-current_token: ContextVar[str | None] = ContextVar("bearer", default=None)
-# For the audit log: the id of the request's token, and whether it acts on another user's record.
-audit_token_id: ContextVar[str] = ContextVar("token id", default=_NO_TOKEN)
-acts_on_other_user: ContextVar[bool] = ContextVar("is for another", default=False)
+# The token of the current request. ServiceClient forwards it.
+current_token: ContextVar[str | None] = ContextVar("current_token", default=None)
+# For the audit log: the id of the request's token, and whether the request acts on another user's data.
+audit_token_id: ContextVar[str] = ContextVar("audit_token_id", default=_NO_TOKEN_ID)
+acts_on_other_user: ContextVar[bool] = ContextVar("acts_on_other_user", default=False)
 
 
 class BearerAuthentication(BaseAuthentication):
@@ -45,29 +40,52 @@ class BearerAuthentication(BaseAuthentication):
         return f'{AUTH_SCHEME} realm="w2meet"{error}'
 
 
-def get_request_token(request: HttpRequest) -> str | None:
-    """Return the token of the Authorization header, else of the session cookie, else None.
+class RelayAuthentication(BearerAuthentication):
+    """Accepts any well-formed token. If it is invalid, the first request to the downstream service fails."""
 
-    Raise AuthenticationFailed for a malformed or repeated header, and PermissionDenied for a cross-origin change under
-    a session cookie.
+    def authenticate(self, request: Request) -> tuple[SimpleNamespace, str] | None:
+        token = get_request_token(request)
+        current_token.set(token)
+        if token is None:
+            return None
+        if request.method == "OPTIONS":
+            fetch_caller()  # OPTIONS makes no other downstream request that would verify the token
+        return SimpleNamespace(is_authenticated=True), token
+
+
+def reset_auth_context() -> None:
+    """Clear the context variables, which would otherwise carry over to the next request on the same connection."""
+    current_token.set(None)
+    audit_token_id.set(_NO_TOKEN_ID)
+    acts_on_other_user.set(False)
+
+
+def get_request_token(request: HttpRequest) -> str | None:
+    """Return the token from the Authorization header or, without that header, from the session cookie.
+
+    Raises:
+        AuthenticationFailed: The header is malformed or repeated.
+        PermissionDenied: A cross-origin request with an unsafe method relies on the session cookie.
+
     """
     header: str | None = request.META.get("HTTP_AUTHORIZATION")
     if header is not None:
-        scheme, _, token = header.partition(" ")
-        # Two headers arrive as one, joined by a comma, which no token has.
-        if scheme.lower() != AUTH_SCHEME.lower() or not is_well_formed_token(token.strip()):
-            raise AuthenticationFailed(_UNREADABLE)
-        return token.strip()
-    session: str | None = request.COOKIES.get(SESSION_COOKIE)
-    if not session or not is_well_formed_token(session):
+        scheme, _, credentials = header.partition(" ")
+        token = credentials.strip()
+        # Repeated headers arrive joined by a comma, which a well-formed token cannot contain.
+        if scheme.lower() != AUTH_SCHEME.lower() or not is_well_formed_token(token):
+            raise AuthenticationFailed(_MALFORMED_HEADER_MESSAGE)
+        return token
+    session_token: str | None = request.COOKIES.get(SESSION_COOKIE)
+    if not session_token or not is_well_formed_token(session_token):
         return None
     if request.method not in ("GET", "HEAD", "OPTIONS") and not is_same_origin(request):
-        raise PermissionDenied(_FORGED)
-    return session
+        raise PermissionDenied(_CROSS_ORIGIN_MESSAGE)
+    return session_token
 
 
 def is_well_formed_token(text: str) -> bool:
-    return len(text) <= MAX_TOKEN_LENGTH and _TOKEN.fullmatch(text) is not None
+    return len(text) <= MAX_TOKEN_LENGTH and _TOKEN_PATTERN.fullmatch(text) is not None
 
 
 def is_same_origin(request: HttpRequest) -> bool:
@@ -79,31 +97,25 @@ def is_same_origin(request: HttpRequest) -> bool:
 
 
 def set_cookie(request: HttpRequest, response: HttpResponseBase, name: str, value: str, **options: Any) -> None:
-    """Set a cookie that is hidden from scripts. Links of other sites send it, also redirects, but not their forms."""
+    """Set an HttpOnly cookie. With SameSite=Lax, links and redirects from other sites send it, but not their forms."""
     response.set_cookie(name, value, secure=request.is_secure(), httponly=True, samesite="Lax", **options)
 
 
-class RelayAuthentication(BearerAuthentication):
-    """Accept any well-formed token. The first request to the downstream service fails if it is not valid."""
-
-    def authenticate(self, request: Request) -> tuple[SimpleNamespace, str] | None:
-        token = get_request_token(request)
-        current_token.set(token)
-        if token is None:
-            return None
-        if request.method == "OPTIONS":
-            fetch_caller()  # OPTIONS sends no other request downstream
-        return SimpleNamespace(is_authenticated=True), token
-
-
 def fetch_caller() -> dict[str, Any]:
-    """Return the answer of the downstream service to GET /me. Raise Relayed if the token is not valid."""
-    answer: dict[str, Any] = downstream.get_downstream_client().request("GET", "/me")
-    return answer
+    """Return the downstream service's response to GET /me. Raise DownstreamClientError if the token is invalid."""
+    caller: dict[str, Any] = get_downstream_client().request("GET", "/me")
+    return caller
 
 
 def authenticate_page(request: HttpRequest) -> None:
-    """Set `request.user` for a page, except with ACCESS=open. Raise NotAuthenticated, PermissionDenied or Relayed."""
+    """Set `request.user` for an HTML page. With ACCESS=open, do nothing.
+
+    Raises:
+        NotAuthenticated: The request has no token.
+        PermissionDenied: The request is a cross-origin change.
+        DownstreamClientError: The token is invalid.
+
+    """
     if settings.IS_OPEN:
         return
     current_token.set(get_request_token(request))

@@ -1,4 +1,4 @@
-"""Expected errors, each with its status, code and text, and the problem document (RFC 9457) that answers it."""
+"""API exceptions that several services raise, and helpers that read the details of an exception."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus
@@ -11,13 +11,15 @@ from rest_framework.exceptions import APIException
 
 PROBLEM_MEDIA_TYPE = "application/problem+json"
 PROBLEM_TYPE_PREFIX = "urn:w2meet:problem:"
-MAX_NAMES_SHOWN = 5  # people in a detail
+MAX_NAMES_SHOWN = 5
+
+_STANDARD_MEMBERS = frozenset({"type", "title", "status", "detail", "instance", "request_id"})
 
 
 class APIProblem(APIException):
-    """An expected error. `extra` become members of the problem document.
+    """The base of our API exceptions. `extra` becomes additional members of the problem document (RFC 9457).
 
-    One that nothing catches needs no class of its own: pass its `code` and, unless the class has it, its `status`.
+    An error that nothing catches needs no subclass: pass its `code` and, if it differs from the class's, its `status`.
     """
 
     headers: Mapping[str, str] = {}
@@ -26,12 +28,13 @@ class APIProblem(APIException):
         self, detail: str | None = None, code: str | None = None, status: int | None = None, /, **extra: Any
     ) -> None:
         super().__init__(detail, code)
-        self.default_code, self.status_code = code or self.default_code, status or self.status_code
+        self.default_code = code or self.default_code
+        self.status_code = status or self.status_code
         self.extra = extra
 
 
 class InvalidRequest(APIProblem):
-    """The request was refused before it reached a view."""
+    """The request was rejected before it reached a view."""
 
     status_code = HTTPStatus.BAD_REQUEST
     default_code = "bad-request"
@@ -46,7 +49,7 @@ class Conflict(APIProblem):
 
 
 class UnknownAttendees(APIProblem):
-    """Some attendees are not users; `unknown_attendees` lists them all."""
+    """Some attendees are not users. The member `unknown_attendees` lists all of them."""
 
     status_code = HTTPStatus.NOT_FOUND
     default_code = "unknown-attendees"
@@ -56,7 +59,7 @@ class UnknownAttendees(APIProblem):
 
 
 class UnknownEvent(APIProblem):
-    """There is no event under this link."""
+    """No event has this id."""
 
     status_code = HTTPStatus.NOT_FOUND
     default_code = "unknown-event"
@@ -64,7 +67,7 @@ class UnknownEvent(APIProblem):
 
 
 class PreconditionFailed(APIProblem):
-    """`If-Match` names a version that is no longer the current one (RFC 9110, section 13.1.1)."""
+    """`If-Match` names a version that is no longer current (RFC 9110, section 13.1.1)."""
 
     status_code = HTTPStatus.PRECONDITION_FAILED
     default_code = "precondition-failed"
@@ -72,19 +75,11 @@ class PreconditionFailed(APIProblem):
 
 
 class BodyTooLarge(APIProblem):
-    """The body is too large."""
+    """The request body exceeds its size limit."""
 
     status_code = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
     default_code = "body-too-large"
     advice = gettext_lazy("This is too large to be sent. Choose a smaller file, or write less.")
-
-
-class WrappedAPIError(BadRequest):
-    """Carries the `fault` of a request to `handler400`. Django's forms and middleware know no APIException."""
-
-    def __init__(self, fault: APIException) -> None:
-        super().__init__(str(fault.detail))
-        self.fault = fault
 
 
 class BadGateway(APIProblem):
@@ -95,9 +90,9 @@ class BadGateway(APIProblem):
 
 
 class ServiceUnavailable(APIProblem):
-    """Redis or the downstream service cannot be reached. Try again.
+    """Redis or the downstream service cannot be reached. The client should retry.
 
-    Pages show `advice`, if there is any, in place of the detail and of when to try again.
+    If `advice` is set, pages show it instead of the detail and the retry delay.
     """
 
     advice: str | Promise = ""
@@ -107,7 +102,7 @@ class ServiceUnavailable(APIProblem):
 
 
 class Overloaded(ServiceUnavailable):
-    """The server is overloaded."""
+    """The worker has no capacity for this request."""
 
     default_code = "overloaded"
     default_detail = "The server is overloaded. Try again shortly."
@@ -115,58 +110,71 @@ class Overloaded(ServiceUnavailable):
 
 
 class GatewayTimeout(APIProblem):
-    """The downstream service did not answer in time."""
+    """The downstream service did not respond in time."""
 
     status_code = HTTPStatus.GATEWAY_TIMEOUT
     default_code = "gateway-timeout"
 
 
 class DownstreamClientError(APIProblem):
-    """An error that the downstream service found in the caller's request, such as an unknown attendee."""
+    """A 4xx error of the downstream service, such as an unknown attendee. It is passed on to our caller unchanged."""
 
     def __init__(self, status: int, problem: Mapping[str, Any], headers: Mapping[str, str]) -> None:
         self.status_code = status
         self.headers = dict(headers)
         self.default_code = str(problem.get("type", "")).removeprefix(PROBLEM_TYPE_PREFIX) or "error"
-        own = {"type", "title", "status", "detail", "instance", "request_id"}
-        super().__init__(str(problem.get("detail", "")), **{k: v for k, v in problem.items() if k not in own})
+        extra = {name: value for name, value in problem.items() if name not in _STANDARD_MEMBERS}
+        super().__init__(str(problem.get("detail", "")), **extra)
 
 
-def format_names(people: Sequence[str]) -> str:
-    """Return the first MAX_NAMED people as text, and how many more there are."""
-    more = len(people) - MAX_NAMES_SHOWN
-    return ", ".join(people[:MAX_NAMES_SHOWN]) + (f" and {more} more" if more > 0 else "")
+class WrappedAPIError(BadRequest):
+    """Carries an APIException to `handler400`, from forms and middleware, where REST framework cannot catch it."""
+
+    def __init__(self, error: APIException) -> None:
+        super().__init__(str(error.detail))
+        self.error = error
 
 
-def get_retry_after(fault: APIException) -> int | None:
-    """Return the seconds of Retry-After, if the error has any."""
-    # REST framework's Throttled has them in `wait`.
-    text = str(getattr(fault, "wait", None) or getattr(fault, "headers", {}).get("Retry-After", ""))
-    return int(text) if text.isascii() and text.isdecimal() else None
+def format_names(names: Sequence[str]) -> str:
+    """Return the first MAX_NAMES_SHOWN names and the number of the others, such as `a, b, c, d, e and 2 more`."""
+    text = ", ".join(names[:MAX_NAMES_SHOWN])
+    omitted = len(names) - MAX_NAMES_SHOWN
+    return f"{text} and {omitted} more" if omitted > 0 else text
 
 
-def is_problem_document(answer: object) -> bool:
-    return isinstance(answer, Mapping) and str(answer.get("type", "")).startswith(PROBLEM_TYPE_PREFIX)
+def get_retry_after(exc: APIException) -> int | None:
+    """Return the seconds of the exception's Retry-After header, if it has one."""
+    # REST framework's Throttled stores them in `wait`.
+    seconds = str(getattr(exc, "wait", None) or getattr(exc, "headers", {}).get("Retry-After", ""))
+    return int(seconds) if seconds.isascii() and seconds.isdecimal() else None
+
+
+def is_problem_document(data: object) -> bool:
+    return isinstance(data, Mapping) and str(data.get("type", "")).startswith(PROBLEM_TYPE_PREFIX)
 
 
 def flatten_errors(detail: Any, field: str = "") -> Iterator[dict[str, str]]:
     """Flatten the nested detail of a ValidationError into {field, message, code}, with fields such as `a.b[2]`."""
     if isinstance(detail, Mapping):
-        for name, inner in detail.items():
-            if isinstance(name, int):
-                place = f"{field}[{name}]"
-            elif name == "non_field_errors":
-                place = field
-            else:
-                place = f"{field}.{name}" if field and not name.startswith("[") else f"{field}{name}"
-            yield from flatten_errors(inner, place)
+        for key, nested_detail in detail.items():
+            yield from flatten_errors(nested_detail, _join_field_path(field, key))
     elif isinstance(detail, list):
-        for inner in detail:
-            yield from flatten_errors(inner, field)
+        for nested_detail in detail:
+            yield from flatten_errors(nested_detail, field)
     else:
         yield {"field": field, "message": str(detail), "code": getattr(detail, "code", "invalid")}
 
 
-def format_error(fault: Mapping[str, str]) -> str:
-    """Return an item of `flatten_errors` as text, after its field."""
-    return f"{fault['field']}: {fault['message']}" if fault["field"] else fault["message"]
+def _join_field_path(path: str, key: str | int) -> str:
+    if isinstance(key, int):
+        return f"{path}[{key}]"
+    if key == "non_field_errors":
+        return path
+    if not path or key.startswith("["):
+        return f"{path}{key}"
+    return f"{path}.{key}"
+
+
+def format_error(error: Mapping[str, str]) -> str:
+    """Format an item of `flatten_errors` as `field: message`."""
+    return f"{error['field']}: {error['message']}" if error["field"] else error["message"]

@@ -1,4 +1,4 @@
-"""Fields about meetings that several calls have: when they are, how they repeat, and the ids of events and bookings."""
+"""Serializer fields. They are stricter than REST framework's: a JSON value must have the documented type."""
 
 import re
 import unicodedata
@@ -20,43 +20,46 @@ from common.domain import timezones, window
 from common.domain.recurrence import FREQUENCIES
 from common.domain.yielding import yield_often
 
-MAX_DURATION_MINUTES = 1440  # of a meeting
+MAX_EMAILS_WITHOUT_YIELD = 50  # these take a few milliseconds at most
+MAX_DURATION_MINUTES = 1440
 MAX_BUFFER_MINUTES = 1440
 BOOKING_ID_PATTERN = "[!-.0-~]{1,100}"
-EVENT_ID_PATTERN = "[0-9A-Za-z]{16}"  # capitals are read as small letters
+EVENT_ID_PATTERN = "[0-9A-Za-z]{16}"  # case-insensitive
 
 
-_INTEGER = re.compile(r"[+-]?[0-9]{1,18}")
-_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
+_INTEGER_PATTERN = re.compile(r"[+-]?[0-9]{1,18}")
+_CONTROL_CHARACTERS = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 # Explicit directional formatting (Unicode, UAX #9). Windows adds it to copied names.
-_DIRECTIONS = re.compile("[\u202a-\u202e\u2066-\u2069]")
-_BLANK = re.compile(r"[\u115f\u1160\u2800\u3164\uffa0]")  # letters and symbols by category, but invisible
+_BIDI_CONTROLS = re.compile("[\u202a-\u202e\u2066-\u2069]")
+_BLANK_CHARACTERS = re.compile(r"[\u115f\u1160\u2800\u3164\uffa0]")  # letters and symbols by category, but invisible
 _BOOLEANS = {"true": True, "1": True, "false": False, "0": False}
 
 
-def describe(field: serializers.Field[Any, Any, Any, Any]) -> str:
-    """Return the help text of a field, with its range and its default."""
-    has_default = not field.required and field.default not in (empty, None) and not callable(field.default)
-    default = ", ".join(map(str, field.default)) if isinstance(field.default, list) else field.default
-    numbers = ""
+def format_help_text(field: serializers.Field[Any, Any, Any, Any]) -> str:
+    """Return the help text of a field, followed by its range and its default."""
+    sentences = [str(field.help_text or "")]
     if isinstance(field, IntegerField):
         if field.choices:
-            numbers = f" One of {', '.join(map(str, field.choices))}."
+            sentences.append(f"One of {', '.join(map(str, field.choices))}.")
         elif field.max_value is not None:
-            numbers = f" {field.min_value} to {field.max_value}."
-    return f"{field.help_text or ''}{numbers}{f' Default: {default}.' if has_default else ''}".strip()
+            sentences.append(f"{field.min_value} to {field.max_value}.")
+    if not field.required and field.default not in (empty, None) and not callable(field.default):
+        default = ", ".join(map(str, field.default)) if isinstance(field.default, list) else field.default
+        sentences.append(f"Default: {default}.")
+    return " ".join(sentences).strip()
 
 
 class ParsedField(serializers.Field[Any, Any, Any, Any]):
-    """A value that one function parses. For long lists this is much faster than a field for each item.
+    """A value that is parsed by a single function. For long lists, this is much faster than a child field.
 
-    `parse` raises AttributeError, OverflowError, TypeError or ValueError for invalid data. `expected` is the error
-    message.
+    For invalid data, `parse` must raise AttributeError, OverflowError, TypeError or ValueError. `expected` is the
+    error message.
     """
 
     def __init__(self, parse: Callable[[Any], Any], expected: str, **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        self.parse, self.expected = parse, expected
+        self.parse = parse
+        self.expected = expected
 
     def to_internal_value(self, data: Any) -> Any:
         try:
@@ -65,13 +68,14 @@ class ParsedField(serializers.Field[Any, Any, Any, Any]):
             raise ValidationError(self.expected, code="invalid") from None
 
 
+# BRIDGE: a plain subclass with the decorator extend_schema_field
 def described(schema: dict[str, Any], field: type[Any] = serializers.Field) -> type[Any]:
     """Return a kind of field that the OpenAPI document describes by this schema."""
     return extend_schema_field(schema)(type("DescribedField", (field,), {}))
 
 
 class TextField(serializers.CharField):
-    """A visible text without control characters. It is trimmed, and loses characters that change its direction."""
+    """Visible text without control characters. Outer whitespace and bidirectional controls are removed."""
 
     default_error_messages = {
         "unprintable": gettext_lazy("Remove the control characters, such as line breaks."),
@@ -83,51 +87,55 @@ class TextField(serializers.CharField):
             self.fail("invalid")
         if self.max_length is not None and len(data) > self.max_length:
             self.fail("max_length", max_length=self.max_length)
-        value = super().to_internal_value(_DIRECTIONS.sub("", data))
-        if _CONTROL.search(value):
+        value = super().to_internal_value(_BIDI_CONTROLS.sub("", data))
+        if _CONTROL_CHARACTERS.search(value):
             self.fail("unprintable")
-        if all(unicodedata.category(letter)[0] in "CMZ" for letter in _BLANK.sub("", value)):
+        if all(unicodedata.category(character)[0] in "CMZ" for character in _BLANK_CHARACTERS.sub("", value)):
             self.fail("invisible")
         return value
 
 
 class ListField(serializers.ListField):
-    """A list that is refused at once if it is too long, and after MAX_FAULTS errors in its items."""
+    """A list whose length is validated before its items. Validation stops after MAX_ERRORS errors."""
 
     def to_internal_value(self, data: Any) -> Any:
         if isinstance(data, list):
-            super().run_validators(data)  # of the shortest and the longest length
+            super().run_validators(data)  # min_length and max_length
         return super().to_internal_value(data)
 
     def run_validators(self, value: Any) -> None:
-        """Do nothing: the length was checked before the items, which may have become something else than a list."""
+        """Do nothing. The validators have already run, and a subclass may have converted the list to another type."""
 
     def run_child_validation(self, data: Any) -> list[Any]:
         items = []
         errors: dict[Any, Any] = {}
-        faults = 0
+        error_count = 0
         for index, item in enumerate(data):
             try:
                 items.append(self.child.run_validation(item))
-            except ValidationError as error:
-                errors[index] = error.detail
-                faults += _count_faults(error.detail)
-                if faults >= MAX_ERRORS:
+            except ValidationError as exc:
+                errors[index] = exc.detail
+                error_count += _count_errors(exc.detail)
+                if error_count >= MAX_ERRORS:
                     break
         if errors:
             raise ValidationError(errors)
         return items
 
 
-def _count_faults(detail: Any) -> int:
+def _count_errors(detail: Any) -> int:
     if isinstance(detail, Mapping):
         detail = list(detail.values())
-    return sum(map(_count_faults, detail)) if isinstance(detail, list) else 1
+    return sum(map(_count_errors, detail)) if isinstance(detail, list) else 1
 
 
 @extend_schema_field({"type": "string", "examples": ["Europe/Berlin"]}, component_name="TimeZone")
 class TimeZoneField(serializers.CharField):
-    """The name of an IANA time zone. Only one that `allow_legacy_names` is EST or MST, as in earlier releases."""
+    """The name of an IANA time zone.
+
+    EST and MST are rejected because they have no DST. `allow_legacy_names` accepts them, for values that an earlier
+    release may have stored.
+    """
 
     def __init__(self, *, allow_legacy_names: bool = False, **kwargs: Any) -> None:
         super().__init__(help_text="An IANA time zone, such as Europe/Berlin.", **kwargs)
@@ -136,20 +144,21 @@ class TimeZoneField(serializers.CharField):
     def to_internal_value(self, data: Any) -> str:
         if not isinstance(data, str):
             self.fail("invalid")
+        parse = timezones.get_timezone if self.allow_legacy_names else timezones.parse_timezone
         try:
-            return (timezones.get_timezone if self.allow_legacy_names else timezones.parse_timezone)(data).key
-        except ValueError as unknown:
-            raise ValidationError(str(unknown), code="unknown_timezone") from None
+            return parse(data).key
+        except ValueError as exc:
+            raise ValidationError(str(exc), code="unknown_timezone") from None
 
 
 class ChoiceField(serializers.ChoiceField):
-    """One of some words, in any case. The value is in lower case."""
+    """A case-insensitive choice. The validated value is in lower case."""
 
     def to_internal_value(self, data: Any) -> str:
-        word = data.lower() if isinstance(data, str) else ""
-        if word not in self.choices:
+        choice = data.lower() if isinstance(data, str) else ""
+        if choice not in self.choices:
             raise ValidationError(f"One of {', '.join(self.choices)}.", code="invalid_choice")
-        return word
+        return choice
 
 
 class IntegerField(serializers.IntegerField):
@@ -160,7 +169,7 @@ class IntegerField(serializers.IntegerField):
 
     def get_value(self, dictionary: Mapping[Any, Any]) -> Any:
         value = super().get_value(dictionary)
-        if is_html_input(dictionary) and isinstance(value, str) and _INTEGER.fullmatch(value):
+        if is_html_input(dictionary) and isinstance(value, str) and _INTEGER_PATTERN.fullmatch(value):
             return int(value)
         return value
 
@@ -199,12 +208,9 @@ class OffsetDateTimeField(serializers.DateTimeField):
         return value.isoformat()
 
 
-MAX_EMAILS_WITHOUT_YIELD = 50  # these take some milliseconds at most
-
-
 @extend_schema_field({"type": "string", "format": "idn-email", "maxLength": EMAIL_MAX_LENGTH})
 class EmailField(serializers.EmailField):
-    """An email. The value is as `parse_email` returns it."""
+    """An email address, normalized by `parse_email`."""
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(max_length=EMAIL_MAX_LENGTH, **kwargs)
@@ -216,9 +222,9 @@ class EmailField(serializers.EmailField):
 
 
 class EmailListField(serializers.ListField):
-    """The distinct emails of people to look up, sorted. In a query string, commas may separate them.
+    """Emails to look up, deduplicated and sorted. In a query string, they may be separated by commas.
 
-    One function reads the whole list: a field for each item would take a second for 10,000 emails.
+    The items bypass the child field, which would take a second for 10,000 emails.
     """
 
     child = EmailField()
@@ -230,11 +236,14 @@ class EmailListField(serializers.ListField):
         texts = super().get_value(dictionary)
         if not is_html_input(dictionary) or not isinstance(texts, list):
             return texts
-        # A quoted local part may have a comma.
-        parts = (
-            [text] if is_valid_email(text) else list(filter(str.strip, text.split(","))) or [text] for text in texts
-        )
-        return [email for part in parts for email in part]
+        emails = []
+        for text in texts:
+            if is_valid_email(text):  # a quoted local part may contain a comma
+                emails.append(text)
+            else:
+                parts = [part for part in text.split(",") if part.strip()]
+                emails.extend(parts or [text])
+        return emails
 
     def to_internal_value(self, data: Any) -> list[str]:
         if not isinstance(data, list):
@@ -249,8 +258,8 @@ class EmailListField(serializers.ListField):
         for index, text in enumerate(data if len(data) <= MAX_EMAILS_WITHOUT_YIELD else yield_often(data)):
             try:
                 emails.add(parse_stored_email(text) if isinstance(text, str) else self.child.to_internal_value(text))
-            except ValidationError as error:
-                errors[index] = error.detail
+            except ValidationError as exc:
+                errors[index] = exc.detail
                 if len(errors) == MAX_ERRORS:
                     break
         if errors:
@@ -259,7 +268,7 @@ class EmailListField(serializers.ListField):
 
 
 class RepeatField(ChoiceField):
-    """How often a group wants to meet."""
+    """The frequency of a recurring meeting."""
 
     def __init__(self) -> None:
         super().__init__(
@@ -284,13 +293,13 @@ class DateOrDateTimeField(serializers.CharField):
         self.allow_naive = allow_naive
 
     def to_internal_value(self, data: Any) -> window.DateOrDateTime:  # type: ignore[override]
-        """Return a date or a datetime, which is aware unless it `allow_naive`."""
+        """Return a date or a datetime, which can be naive only with `allow_naive`."""
         if not isinstance(data, str):
             self.fail("invalid")
         try:
             return window.parse_date_or_datetime(data, allow_naive=self.allow_naive, format_hint=self.format_hint)
-        except ValueError as fault:
-            raise serializers.ValidationError(str(fault), code="invalid_time") from None
+        except ValueError as exc:
+            raise serializers.ValidationError(str(exc), code="invalid_time") from None
 
 
 @extend_schema_field(OpenApiTypes.DATETIME)
@@ -300,15 +309,15 @@ class RFC3339Field(DateOrDateTimeField):
     format_hint = "Write a time with its offset, such as 2026-11-23T09:00:00+01:00."
 
     def to_internal_value(self, data: Any) -> datetime:  # type: ignore[override]
-        moment = super().to_internal_value(data)
-        if not isinstance(moment, datetime):
+        value = super().to_internal_value(data)
+        if not isinstance(value, datetime):
             raise serializers.ValidationError(self.format_hint, code="date")
-        return moment
+        return value
 
 
 @extend_schema_field(TimeZoneField)
 class QueryTimeZoneField(TimeZoneField):
-    """The time zone of a question and its answer."""
+    """The time zone of a query and its result."""
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
@@ -333,7 +342,7 @@ class EventIdField(serializers.RegexField):
 
 @extend_schema_field({"type": "string", "pattern": f"^{BOOKING_ID_PATTERN}$"})
 class BookingIdField(serializers.RegexField):
-    """The id that a program has chosen for a booking."""
+    """The id of a booking, which the API client chooses."""
 
     default_error_messages = {"invalid": "Use up to 100 ASCII letters, digits and signs, without spaces and slashes."}
 
@@ -341,13 +350,15 @@ class BookingIdField(serializers.RegexField):
         super().__init__(rf"^{BOOKING_ID_PATTERN}\Z", trim_whitespace=False, **kwargs)
 
     def to_internal_value(self, data: Any) -> str:
-        """Return the id. Refuse numbers, which REST framework would take for texts."""
-        return super().to_internal_value(data if isinstance(data, str) else self.fail("invalid"))
+        """Reject numbers, which REST framework would convert to strings."""
+        if not isinstance(data, str):
+            self.fail("invalid")
+        return super().to_internal_value(data)
 
 
 class BufferField(IntegerField):
-    """The time between two meetings."""
+    """The minimum gap between two meetings."""
 
     def __init__(self) -> None:
-        text = "Minutes that people need between this meeting and others in their calendars."
+        text = "Minutes that attendees need between this meeting and others in their calendars."
         super().__init__(default=0, min_value=0, max_value=MAX_BUFFER_MINUTES, help_text=text)

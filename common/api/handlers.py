@@ -33,66 +33,72 @@ from common.api.limits import MAX_ERRORS
 from common.api.negotiation import wants_html
 from common.api.renderers import JSONRenderer
 
+_MAX_ERRORS_IN_DETAIL = 5
 
-def problem_exception_handler(error: Exception, context: dict[str, Any]) -> Response | None:
-    """Answer an expected error of a view. Return None for a bug, which `handler500` answers."""
-    if isinstance(error, WrappedAPIError):
-        error = error.fault
-    response = exception_handler(error, context)
+
+def problem_exception_handler(exc: Exception, context: dict[str, Any]) -> Response | None:
+    """Render an expected exception of a view. Return None for any other, which leaves it to `handler500`."""
+    if isinstance(exc, WrappedAPIError):
+        exc = exc.error
+    response = exception_handler(exc, context)
     if response is None:
         return None
     request = context["request"]
-    fault = _name_remedy(error, context["view"])
-    response.data = build_problem_document(request, fault)
-    for name, value in getattr(fault, "headers", {}).items():
+    api_exception = _add_remedy(exc, context["view"])
+    response.data = build_problem_document(request, api_exception)
+    for name, value in getattr(api_exception, "headers", {}).items():
         response.headers[name] = value
     if not wants_html(request):
-        request.accepted_renderer, request.accepted_media_type = JSONRenderer(), JSONRenderer.media_type
+        request.accepted_renderer = JSONRenderer()
+        request.accepted_media_type = JSONRenderer.media_type
         response.content_type = PROBLEM_MEDIA_TYPE
     return response
 
 
-def relaying_exception_handler(error: Exception, context: dict[str, Any]) -> Response | None:
-    """Verify the token before reporting any other error, so that a 401 always wins."""
-    is_checked = (
-        isinstance(error, (AuthenticationFailed, NotAuthenticated, DownstreamClientError))
-        or authentication.current_token.get() is None
-    )
-    status = getattr(error, "status_code", HTTPStatus.BAD_REQUEST)
-    if not is_checked and status < HTTPStatus.INTERNAL_SERVER_ERROR:
+def relaying_exception_handler(exc: Exception, context: dict[str, Any]) -> Response | None:
+    """Have user-service verify the token before reporting another client error, so that a 401 takes precedence."""
+    has_token = authentication.current_token.get() is not None
+    is_token_checked = isinstance(exc, (AuthenticationFailed, NotAuthenticated, DownstreamClientError))
+    is_client_error = getattr(exc, "status_code", HTTPStatus.BAD_REQUEST) < HTTPStatus.INTERNAL_SERVER_ERROR
+    if has_token and is_client_error and not is_token_checked:
         try:
             authentication.fetch_caller()
-        except APIException as refusal:
-            error = refusal
-    return problem_exception_handler(error, context)
+        except APIException as auth_error:
+            exc = auth_error
+    return problem_exception_handler(exc, context)
 
 
-def _name_remedy(error: Exception, view: APIView) -> APIException:
-    """Return the error, or a better text for one of Django or REST framework that names no remedy."""
-    if isinstance(error, Http404):  # only content negotiation raises it: our views raise NotFound
+def _add_remedy(exc: Exception, view: APIView) -> APIException:
+    """Replace a generic exception of Django or REST framework by one whose message names the remedy."""
+    if isinstance(exc, Http404):  # only content negotiation raises it: our views raise NotFound
         formats = ", ".join(sorted(str(renderer.format) for renderer in view.get_renderers()))
         return NotFound(f"Unknown format. Known formats: {formats}.")
-    if type(error) is NotAuthenticated:
+    if type(exc) is NotAuthenticated:
         return NotAuthenticated("Log in at /login, or send the header Authorization: Bearer TOKEN.")
-    if isinstance(error, UnsupportedMediaType):
-        types = [parser.media_type for parser in view.get_parsers() if not isinstance(parser, MultiPartParser)]
-        return UnsupportedMediaType("", f"Send the body with the header Content-Type: {' or '.join(types)}.")
-    return error if isinstance(error, APIException) else PermissionDenied()
+    if isinstance(exc, UnsupportedMediaType):
+        media_types = [parser.media_type for parser in view.get_parsers() if not isinstance(parser, MultiPartParser)]
+        return UnsupportedMediaType("", f"Send the body with the header Content-Type: {' or '.join(media_types)}.")
+    if isinstance(exc, APIException):
+        return exc
+    return PermissionDenied()  # Django's own, the only other exception that REST framework handles
 
 
-def build_problem_document(request: HttpRequest, error: APIException) -> dict[str, Any]:
-    """Return the problem document of an error, for the current request."""
-    if isinstance(error, ValidationError):
-        errors = list(islice(flatten_errors(error.detail), MAX_ERRORS))
-        code, detail, extra = "invalid", "; ".join(map(format_error, errors[:5])), {"errors": errors}
+def build_problem_document(request: HttpRequest, exc: APIException) -> dict[str, Any]:
+    """Return the problem document for an exception, and record its code for the access log."""
+    if isinstance(exc, ValidationError):
+        errors = list(islice(flatten_errors(exc.detail), MAX_ERRORS))
+        code = "invalid"
+        detail = "; ".join(map(format_error, errors[:_MAX_ERRORS_IN_DETAIL]))
+        extra = {"errors": errors}
     else:
-        code, detail = str(error.default_code).replace("_", "-"), str(error.detail)
-        extra = getattr(error, "extra", {})
+        code = str(exc.default_code).replace("_", "-")
+        detail = str(exc.detail)
+        extra = getattr(exc, "extra", {})
     request_context.problem_code.set(code)
     return {
         "type": PROBLEM_TYPE_PREFIX + code,
-        "title": HTTPStatus(error.status_code).phrase,
-        "status": int(error.status_code),
+        "title": HTTPStatus(exc.status_code).phrase,
+        "status": int(exc.status_code),
         "detail": detail,
         "instance": escape_uri_path(request.path),
         "request_id": request_context.request_id.get(),
@@ -100,7 +106,11 @@ def build_problem_document(request: HttpRequest, error: APIException) -> dict[st
     }
 
 
-def problem_response(request: HttpRequest, fault: APIException) -> JsonResponse:
-    """Answer an error outside of REST framework's views, as JSON."""
-    document, headers = build_problem_document(request, fault), getattr(fault, "headers", {})
-    return JsonResponse(document, status=fault.status_code, content_type=PROBLEM_MEDIA_TYPE, headers=headers)
+def problem_response(request: HttpRequest, exc: APIException) -> JsonResponse:
+    """Render an exception as JSON outside of REST framework's views."""
+    return JsonResponse(
+        build_problem_document(request, exc),
+        status=exc.status_code,
+        content_type=PROBLEM_MEDIA_TYPE,
+        headers=getattr(exc, "headers", {}),
+    )

@@ -19,51 +19,62 @@ MAX_DEPTH = 32
 
 
 class JSONParser(parsers.JSONParser):
-    """JSON (RFC 8259) in UTF-8, at most 2 MiB and 32 levels deep. Duplicate keys are errors."""
+    """Parses JSON (RFC 8259) in UTF-8, up to 2 MiB and 32 levels deep. Duplicate keys are errors."""
 
     def parse(self, stream: IO[Any], *args: Any, **kwargs: Any) -> Any:
         body = read_limited(stream, "body", MAX_BODY_BYTES)
         try:
-            value = orjson.loads(body)
-        except orjson.JSONDecodeError as fault:
-            raise ParseError(f"Invalid JSON: {fault}.") from None
-        # Code that recurses later, such as a message that quotes the value, can bear less than the parser.
-        level = [value]
-        for _ in range(MAX_DEPTH + 1):
-            nested = (each for each in level if isinstance(each, (list, dict)))
-            level = [inner for each in nested for inner in (each.values() if isinstance(each, dict) else each)]
-            if not level:
-                break
-        else:
-            raise ParseError(f"JSON may be nested at most {MAX_DEPTH} levels deep.")
-        # orjson keeps the last of two values with the same key. Only the standard parser shows both.
+            data = orjson.loads(body)
+        except orjson.JSONDecodeError as exc:
+            raise ParseError(f"Invalid JSON: {exc}.") from None
+        _validate_depth(data)
+        # orjson keeps the last of two values with the same key. Only the standard parser exposes both.
         json.loads(body, object_pairs_hook=_reject_duplicate_keys, parse_int=str)
-        return value
+        return data
 
 
 def read_limited(stream: IO[Any], name: str, limit: int) -> bytes:
-    """Return the whole body. Raise BodyTooLarge, with `name` for what it is, if it has more bytes than the limit."""
+    """Read a stream to its end. Raise BodyTooLarge, which calls it `name`, if it exceeds `limit` bytes."""
     body: bytes = stream.read(limit + 1)
     if len(body) > limit:
         raise BodyTooLarge(f"A {name} can have at most {limit} bytes.")
     return body
 
 
+def _validate_depth(data: Any) -> None:
+    # orjson accepts deeper nesting than later recursive code can handle, such as a message that quotes the value.
+    level = [data]
+    for _ in range(MAX_DEPTH + 1):
+        children: list[Any] = []
+        for value in level:
+            if isinstance(value, dict):
+                children.extend(value.values())
+            elif isinstance(value, list):
+                children.extend(value)
+        if not children:
+            return
+        level = children
+    raise ParseError(f"JSON may be nested at most {MAX_DEPTH} levels deep.")
+
+
 def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> None:
-    names = set()
-    for name, _ in pairs:
-        if name in names:
-            raise ParseError(f"The name {json.dumps(name[:MAX_NAME_LENGTH])} occurs twice in one object.")
-        names.add(name)
+    seen = set()
+    for key, _ in pairs:
+        if key in seen:
+            raise ParseError(f"The name {json.dumps(key[:MAX_NAME_LENGTH])} occurs twice in one object.")
+        seen.add(key)
 
 
 class FormParser(parsers.MultiPartParser):
-    """Parse forms of our own pages for the view's serializer."""
+    """Parses the forms of the browsable API.
+
+    Only same-origin requests are accepted, because browsers submit forms to any site without a CORS preflight.
+    """
 
     def parse(
         self, stream: IO[Any], media_type: str | None = None, parser_context: Mapping[str, Any] | None = None
     ) -> "parsers.DataAndFiles[Any, Any]":
-        """Return the fields that are not empty. Raise UnsupportedMediaType for a form of another site."""
+        """Return the non-empty fields. Raise UnsupportedMediaType for a cross-origin request."""
         assert parser_context is not None
         if not is_same_origin(parser_context["request"]):
             remedy = "Send JSON, with the header Content-Type: application/json."
@@ -72,15 +83,20 @@ class FormParser(parsers.MultiPartParser):
         return parsers.DataAndFiles(clean_form_data(form.data, parser_context["view"].serializer_class), form.files)
 
 
-def clean_form_data(sent: QueryDict, serializer: type[StrictSerializer]) -> QueryDict:
-    """Return the fields that are not empty. A list is one text, with its items separated by spaces."""
-    fields = serializer().fields
-    filled = QueryDict(mutable=True)
-    for name, texts in sent.lists():
-        is_list = isinstance(fields.get(name), serializers.ListField)
-        values = [value for text in texts for value in (text.split() if is_list else [text]) if value]
-        if len(values) > MAX_EMAILS:  # too long for any list; drawing 100,000 items again would take a second
+def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
+    """Drop the empty fields of a submitted form, and split the text of each list field at whitespace."""
+    fields = serializer_class().fields
+    cleaned = QueryDict(mutable=True)
+    for name, texts in form_data.lists():
+        if name == "csrfmiddlewaretoken":  # REST framework's template adds it to every form
+            continue
+        if isinstance(fields.get(name), serializers.ListField):
+            values = [item for text in texts for item in text.split()]
+        else:
+            values = [text for text in texts if text]
+        if len(values) > MAX_EMAILS:
+            # No list may be this long. Join the excess, because rendering 100,000 items would take a second.
             values[MAX_EMAILS:] = [" ".join(values[MAX_EMAILS:])]
-        if values and name != "csrfmiddlewaretoken":  # in every form of REST framework's template
-            filled.setlist(name, values)
-    return filled
+        if values:
+            cleaned.setlist(name, values)
+    return cleaned

@@ -1,4 +1,4 @@
-"""How the OpenAPI documents of all services are written."""
+"""OpenAPI: shared parameters, decorators for views and serializers, and extensions of drf-spectacular."""
 
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
@@ -21,19 +21,19 @@ from common.api.fields import TextField
 from common.api.serializers import StrictSerializer
 from common.api.views import PublicView, ServiceView
 
-_TOKEN = "token"  # noqa: S105  the name of the security scheme
-_NAMES = {"type": "array", "items": {"type": "string"}}
-_PROBLEM = {
+_SECURITY_SCHEME = "token"
+_STRING_LIST = {"type": "array", "items": {"type": "string"}}
+_PROBLEM_SCHEMA = {
     "type": "object",
     "description": "An error (RFC 9457).",
     "required": ["type", "title", "status", "detail", "instance", "request_id"],
     "properties": {
-        "type": {"type": "string", "format": "uri", "description": "Which error it is, for programs."},
+        "type": {"type": "string", "format": "uri", "description": "The machine-readable error type."},
         "title": {"type": "string"},
         "status": {"type": "integer"},
-        "detail": {"type": "string", "description": "The mistake and the remedy, for people."},
+        "detail": {"type": "string", "description": "A human-readable explanation, with the remedy."},
         "instance": {"type": "string", "description": "The path of the request."},
-        "request_id": {"type": "string", "description": "Find the request by this in the logs of all three services."},
+        "request_id": {"type": "string", "description": "Identifies the request in the logs of all three services."},
         "errors": {
             "type": "array",
             "description": "For invalid input: one item for each error.",
@@ -43,24 +43,26 @@ _PROBLEM = {
                 "properties": {name: {"type": "string"} for name in ("field", "message", "code")},
             },
         },
-        "unknown_attendees": _NAMES | {"description": "The attendees who are not users, if that is the error."},
-        "hidden_attendees": _NAMES | {"description": "The users who do not share their week, if that is the error."},
-        "people": _NAMES | {"description": "Who is not free at the agreed time of an event, if that is the error."},
+        "unknown_attendees": _STRING_LIST | {"description": "The attendees who are not users, if that is the error."},
+        "hidden_attendees": _STRING_LIST
+        | {"description": "The users who do not share their availability, if that is the error."},
+        "people": _STRING_LIST
+        | {"description": "The participants who are busy at the scheduled time, if that is the error."},
         "absences": {
             "type": "object",
-            "description": "On which dates of a series people are not free, if that is the error.",
+            "description": "The dates of a series on which participants are unavailable, if that is the error.",
             "additionalProperties": {"type": "array", "items": {"type": "string", "format": "date"}},
         },
         "slot": {
             "type": "object",
-            "description": "The agreed time of an event, if it takes no answers for that reason.",
+            "description": "The scheduled time of an event, if that is why it accepts no responses.",
             "required": ["start", "end"],
-            "properties": {side: {"type": "string", "format": "date-time"} for side in ("start", "end")},
+            "properties": {name: {"type": "string", "format": "date-time"} for name in ("start", "end")},
         },
     },
 }
-# The people of `seed_demo`, so that "Try it out" in /docs answers without typing.
-_PARAMETERS = {
+# These users are created by `seed_demo`, so that "Try it out" in /docs works without typing.
+_PARAMETER_EXAMPLES = {
     ("path", "email"): "ann@example.org",
     ("query", "email"): ["ann@example.org", "bob@example.org"],
     ("query", "attendees"): ["ann@example.org", "bob@example.org"],
@@ -68,8 +70,8 @@ _PARAMETERS = {
     ("query", "from"): "2030-12-24",
     ("query", "to"): "2030-12-31",
 }
-_NOT_A_ZONE = "'Berlin' is not an IANA time zone. Did you mean 'Europe/Berlin'?"
-_ANY_ERROR = {
+_EXAMPLE_MESSAGE = "'Berlin' is not an IANA time zone. Did you mean 'Europe/Berlin'?"
+_ERROR_RESPONSE = {
     "description": "Any error.",
     "headers": {"Retry-After": {"schema": {"type": "integer"}, "description": "Seconds, with 429 and 503."}},
     "content": {
@@ -79,10 +81,10 @@ _ANY_ERROR = {
                 "type": "urn:w2meet:problem:invalid",
                 "title": "Bad Request",
                 "status": 400,
-                "detail": f"timezone: {_NOT_A_ZONE}",
+                "detail": f"timezone: {_EXAMPLE_MESSAGE}",
                 "instance": "/users",
                 "request_id": "5f2d8c1e9a7b4c60",
-                "errors": [{"field": "timezone", "message": _NOT_A_ZONE, "code": "unknown_timezone"}],
+                "errors": [{"field": "timezone", "message": _EXAMPLE_MESSAGE, "code": "unknown_timezone"}],
             },
         }
     },
@@ -95,42 +97,44 @@ ETAG_HEADER = OpenApiParameter(
     "ETag", location=OpenApiParameter.HEADER, response=[200, 201, 304], description="The version of the response."
 )
 # RFC 9110, sections 8.8.3 and 13.1.1.
-_TAG = '(W/)?"[!#-~]*"'
-_TAGS = {"type": "string", "pattern": rf"^(\*|{_TAG}( *, *{_TAG})*)$"}
+_ETAG_PATTERN = '(W/)?"[!#-~]*"'
+_ETAG_LIST = {"type": "string", "pattern": rf"^(\*|{_ETAG_PATTERN}( *, *{_ETAG_PATTERN})*)$"}
 _IF_NONE_MATCH = "If-None-Match"
-_READ = [
+_READ_HEADERS = [
     ETAG_HEADER,
     OpenApiParameter(_IF_NONE_MATCH, location=OpenApiParameter.HEADER, description="304 if this is the current ETag."),
 ]
-_CHANGE = [
+_WRITE_HEADERS = [
     ETAG_HEADER,
-    OpenApiParameter("If-Match", _TAGS, OpenApiParameter.HEADER, description="412 unless this is the current ETag."),
+    OpenApiParameter(
+        "If-Match", _ETAG_LIST, OpenApiParameter.HEADER, description="412 unless this is the current ETag."
+    ),
     OpenApiParameter(
         _IF_NONE_MATCH, location=OpenApiParameter.HEADER, description="412 if this is the current ETag. `*` means any."
     ),
 ]
-_PLACES = (OpenApiParameter.PATH, OpenApiParameter.QUERY, OpenApiParameter.HEADER)
+_LOCATION_ORDER = (OpenApiParameter.PATH, OpenApiParameter.QUERY, OpenApiParameter.HEADER)
 
-Described = TypeVar("Described", bound=type[Any])
+_Class = TypeVar("_Class", bound=type[Any])
 
 
-def path_parameter(name: str, pattern: str, description: str, **more: Any) -> OpenApiParameter:
-    """Describe a part of the path, which matches a pattern as a whole."""
-    schema = {"type": "string", "pattern": f"^{pattern}$", **more}
+def path_parameter(name: str, pattern: str, description: str, **extra: Any) -> OpenApiParameter:
+    """Document a path parameter that must fully match `pattern`. `extra` is added to its schema."""
+    schema = {"type": "string", "pattern": f"^{pattern}$", **extra}
     return OpenApiParameter(name, schema, OpenApiParameter.PATH, description=description)
 
 
-def with_etag(*path: OpenApiParameter) -> Callable[[Described], Described]:
-    """Describe a view with these variables in its path, and an ETag on which reading and changing can depend."""
+def with_etag(*path: OpenApiParameter) -> Callable[[_Class], _Class]:
+    """Document a view's path parameters, its ETag, and the headers for conditional requests."""
 
-    def describe(view: Described) -> Described:
-        view = extend_schema(methods=["GET"], parameters=[*path, *_READ])(view)
-        return extend_schema(methods=["POST", "PUT", "PATCH", "DELETE"], parameters=[*path, *_CHANGE])(view)
+    def decorator(view: _Class) -> _Class:
+        view = extend_schema(methods=["GET"], parameters=[*path, *_READ_HEADERS])(view)
+        return extend_schema(methods=["POST", "PUT", "PATCH", "DELETE"], parameters=[*path, *_WRITE_HEADERS])(view)
 
-    return describe
+    return decorator
 
 
-def with_examples(examples: Mapping[str, Any]) -> Callable[[Described], Described]:
+def with_examples(examples: Mapping[str, Any]) -> Callable[[_Class], _Class]:
     return extend_schema_serializer(examples=[OpenApiExample(title, value) for title, value in examples.items()])
 
 
@@ -139,25 +143,34 @@ def no_content(description: str) -> dict[int, OpenApiResponse]:
 
 
 class ServiceAutoSchema(AutoSchema):
-    """The schema of one method of a view. The first line of its docstring is the summary, the rest the description."""
+    """The schema of an operation. The first line of its docstring is the summary, the rest the description."""
 
     def get_override_parameters(self) -> list[Any]:
-        parameters = self.view.get_query_serializer_class() if isinstance(self.view, ServiceView) else None
-        return [parameters] if parameters else []
+        if isinstance(self.view, ServiceView) and (serializer_class := self.view.get_query_serializer_class()):
+            return [serializer_class]
+        return []
 
     def get_operation(self, *args: Any) -> dict[str, Any] | None:
-        """Add the parameter that selects another format than JSON.
+        """Add the `format` parameter if the view has formats other than JSON.
 
-        The content of the response stays JSON alone. With a second type, openapi-fetch would take each response for
-        either of them, and programs that read JSON would not compile.
+        The response documents only JSON. With a second media type, openapi-fetch would type every response as a union,
+        and clients that expect JSON would not compile.
         """
         operation: dict[str, Any] | None = super().get_operation(*args)
-        formats = {str(each.format): each.media_type for each in self.view.get_renderers() if each.format != "api"}
+        formats = {
+            str(renderer.format): renderer.media_type
+            for renderer in self.view.get_renderers()
+            if renderer.format != "api"
+        }
         if operation and len(formats) > 1 and self.method in ("GET", "POST"):
             text = "; ".join(f"`{name}` returns {media_type}" for name, media_type in formats.items())
-            parameter = {"in": "query", "name": "format", "description": f"{text}. Default: json."}
-            schema = {"type": "string", "enum": [*formats]}
-            operation["parameters"] = [*operation.get("parameters", []), parameter | {"schema": schema}]
+            parameter = {
+                "in": "query",
+                "name": "format",
+                "description": f"{text}. Default: json.",
+                "schema": {"type": "string", "enum": [*formats]},
+            }
+            operation["parameters"] = [*operation.get("parameters", []), parameter]
         return operation
 
     def get_summary(self) -> str | None:
@@ -167,20 +180,20 @@ class ServiceAutoSchema(AutoSchema):
         return super().get_description().partition("\n\n")[2]
 
     def get_auth(self) -> list[dict[str, list[str]]]:
-        """Return that the call needs a token, may have one, or ignores it."""
+        """Return whether the operation requires a token, accepts one, or ignores it."""
         if isinstance(self.view, PublicView):
             return []
         is_optional = settings.IS_OPEN or self.view.permission_classes != APIView.permission_classes
-        return [{_TOKEN: []}, {}] if is_optional else [{_TOKEN: []}]
+        return [{_SECURITY_SCHEME: []}, {}] if is_optional else [{_SECURITY_SCHEME: []}]
 
 
-# drf-spectacular finds the extensions below by their base classes.
+# drf-spectacular registers an extension when its class is defined.
 
 
 class StrictSerializerExtension(OpenApiSerializerExtension):  # type: ignore[no-untyped-call]
-    """Declares that unknown fields are refused, and moves defaults to the descriptions.
+    """Declares that unknown fields are rejected, and moves defaults to the descriptions.
 
-    Generators for TypeScript treat a field with a default as required.
+    TypeScript client generators treat a field with a default as required.
     """
 
     target_class = StrictSerializer
@@ -198,7 +211,7 @@ class StrictSerializerExtension(OpenApiSerializerExtension):  # type: ignore[no-
 
 
 class TextFieldExtension(OpenApiSerializerFieldExtension):  # type: ignore[no-untyped-call]
-    """Omits the pattern of a TextField, which few generators can read."""
+    """Omits the pattern of a TextField, which few client generators can parse."""
 
     target_class = TextField
     match_subclasses = True
@@ -208,21 +221,21 @@ class TextFieldExtension(OpenApiSerializerFieldExtension):  # type: ignore[no-un
 
 
 def add_problem_responses(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
-    """Add a problem document as the default response, and make bodies required. A hook of drf-spectacular."""
+    """Postprocessing hook: add the default error response, 304 responses and examples, and require bodies."""
     components = result["components"]
-    components["schemas"]["Problem"] = _PROBLEM
-    components["responses"] = {"Error": _ANY_ERROR}
-    components["securitySchemes"] = {_TOKEN: {"type": "http", "scheme": "bearer"}}
+    components["schemas"]["Problem"] = _PROBLEM_SCHEMA
+    components["responses"] = {"Error": _ERROR_RESPONSE}
+    components["securitySchemes"] = {_SECURITY_SCHEME: {"type": "http", "scheme": "bearer"}}
     for path in result["paths"].values():
         for method, operation in path.items():
             if "requestBody" in operation and method != "patch":  # an empty PATCH changes nothing
                 operation["requestBody"]["required"] = True
             parameters, responses = operation.get("parameters", []), operation["responses"]
-            parameters.sort(key=lambda parameter: _PLACES.index(parameter["in"]))
+            parameters.sort(key=lambda parameter: _LOCATION_ORDER.index(parameter["in"]))
             for parameter in parameters:
-                place = (parameter["in"], parameter["name"])
-                if place in _PARAMETERS:
-                    parameter["example"] = _PARAMETERS[place]
+                key = (parameter["in"], parameter["name"])
+                if key in _PARAMETER_EXAMPLES:
+                    parameter["example"] = _PARAMETER_EXAMPLES[key]
                 if method == "get" and parameter["name"] == _IF_NONE_MATCH:
                     responses["304"] = {"headers": responses["200"]["headers"], "description": "Nothing has changed."}
             responses["default"] = {"$ref": "#/components/responses/Error"}

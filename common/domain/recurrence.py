@@ -1,4 +1,4 @@
-"""Dates that repeat."""
+"""The dates and start times of recurring meetings."""
 
 from collections.abc import Iterator
 from datetime import date, datetime
@@ -7,29 +7,30 @@ from zoneinfo import ZoneInfo
 from common.domain.timezones import DAY, from_local, to_local
 
 FREQUENCIES = WEEKLY, FORTNIGHTLY, MONTHLY = "weekly", "fortnightly", "monthly"
-MAX_WEEKDAY_ORDINAL = 4  # in each month
-_WEEK = 7
+MAX_WEEKDAY_ORDINAL = 4  # not every month has a fifth Monday
+_DAYS_PER_WEEK = 7
 
 
 def weekday_ordinal(day: date) -> int:
-    """Return which one of its weekday a date is in its month, from 1."""
-    return (day.day - 1) // _WEEK + 1
+    """Return n, from 1 to 5, for the nth occurrence of the date's weekday in its month."""
+    return (day.day - 1) // _DAYS_PER_WEEK + 1
 
 
-def iter_series_dates(first: date, last: date, repeat: str) -> Iterator[date]:
-    """Yield the first date, and those until the last on which it repeats. Monthly means such as the second Tuesday."""
-    number = weekday_ordinal(first)
-    for days in range(0, (last - first) // DAY + 1, 2 * _WEEK if repeat == FORTNIGHTLY else _WEEK):
+def iter_series_dates(first: date, last: date, frequency: str) -> Iterator[date]:
+    """Yield the dates from `first` to `last` inclusive. MONTHLY repeats a weekday, such as the second Tuesday."""
+    ordinal = weekday_ordinal(first)
+    step = 2 * _DAYS_PER_WEEK if frequency == FORTNIGHTLY else _DAYS_PER_WEEK
+    for days in range(0, (last - first) // DAY + 1, step):
         day = first + days * DAY
-        if repeat != MONTHLY or weekday_ordinal(day) == number:
+        if frequency != MONTHLY or weekday_ordinal(day) == ordinal:
             yield day
 
 
-def iter_series_starts(first: int, last: date, repeat: str, zone: ZoneInfo) -> Iterator[int]:
-    """Yield the minutes at which meetings start. Leave out a time that a clock change skips."""
-    begin = to_local(first, zone)
-    for day in iter_series_dates(begin.date(), last, repeat):
-        shown = datetime.combine(day, begin.time())
-        minute = first if shown == begin else from_local(shown, zone)
-        if to_local(minute, zone) == shown:
-            yield minute
+def iter_series_starts(first: int, last: date, frequency: str, tz: ZoneInfo) -> Iterator[int]:
+    """Yield the start of each meeting, at the local time of `first`. Omit times that a DST transition skips."""
+    first_local_start = to_local(first, tz)
+    for day in iter_series_dates(first_local_start.date(), last, frequency):
+        local_start = datetime.combine(day, first_local_start.time())
+        start = first if local_start == first_local_start else from_local(local_start, tz)
+        if to_local(start, tz) == local_start:
+            yield start

@@ -1,7 +1,7 @@
-"""How complete the calendars of people are: what is known about each, and about a group.
+"""The sync status of calendars, which tells whether the busy time of a user or a group may be incomplete.
 
-A calendar is stale if it could not be read lately, unread if it never was, and partial if an event of it could not be
-read, or one of the calendars of an account. It is read from the minute `as_of`, and ends at the minute `until`.
+A calendar is *stale* if its recent syncs failed, *unread* if it was never synced, and *partial* if one of its events,
+or one calendar of its account, could not be read. `as_of` is the time of its last sync, `until` its coverage's end.
 """
 
 from collections.abc import Mapping
@@ -11,11 +11,11 @@ from zoneinfo import ZoneInfo
 from common.domain.timezones import format_rfc3339
 
 SYNC_ISSUES = ("stale", "unread", "beyond", "partial")
-ANONYMOUS_PARTICIPANT = "/someone"  # stands between services for a person of an event: no name has a slash
+ANONYMOUS_PARTICIPANT = "/someone"  # stands for an event's participant between services; no name has a slash
 
 
 class CalendarSyncStatus(NamedTuple):
-    """What is known about all calendars of one person: the oldest read, and the first end, if there are any."""
+    """Combined sync status of a user's calendars: oldest sync and earliest end of coverage."""
 
     as_of: int | None = None
     is_stale: bool = False
@@ -28,27 +28,30 @@ class CalendarSyncStatus(NamedTuple):
         return self.is_stale or self.is_unread or self.is_partial or (self.until is not None and self.until < end)
 
 
-def encode_sync_statuses(known: Mapping[str, CalendarSyncStatus]) -> dict[str, Any]:
-    """Return what user-service says about the calendars of people, by email."""
-    # Releases before `partial` expect exactly four values.
-    partial = [email for email, each in known.items() if each.is_partial]
-    return {"calendars": {email: each[:4] for email, each in known.items()}} | ({"partial": partial} if partial else {})
+def encode_sync_statuses(statuses: Mapping[str, CalendarSyncStatus]) -> dict[str, Any]:
+    """Encode the statuses by email for a response of user-service."""
+    # Older releases expect exactly four values per user, so `is_partial` has its own key.
+    partial = [email for email, status in statuses.items() if status.is_partial]
+    data: dict[str, Any] = {"calendars": {email: status[:4] for email, status in statuses.items()}}
+    if partial:
+        data["partial"] = partial
+    return data
 
 
-def decode_sync_statuses(answer: Mapping[str, Any]) -> dict[str, CalendarSyncStatus]:
-    """Read the result of `encode_sync_statuses`. Raise TypeError or ValueError for another document."""
-    partial = set(answer.get("partial", ()))
+def decode_sync_statuses(data: Mapping[str, Any]) -> dict[str, CalendarSyncStatus]:
+    """Decode the result of `encode_sync_statuses`. Raise TypeError or ValueError for another document."""
+    partial = set(data.get("partial", ()))
     return {
         email: CalendarSyncStatus(as_of, is_stale, is_unread, until, email in partial)
-        for email, (as_of, is_stale, is_unread, until) in answer.get("calendars", {}).items()
+        for email, (as_of, is_stale, is_unread, until) in data.get("calendars", {}).items()
     }
 
 
 class GroupSyncStatus(NamedTuple):
-    """The oldest read behind an answer, and the people whose busy time may be incomplete.
+    """The oldest sync behind a query result, and the attendees whose busy time may be incomplete.
 
-    Those in `beyond` have a calendar that ends before the window. `readings` has `as_of` and `until` of the people in
-    the first three lists.
+    Attendees in `beyond` have a calendar whose coverage ends before the window does. `readings` has `as_of` and `until`
+    for the attendees in `stale`, `unread` and `beyond`.
     """
 
     as_of: int | None
@@ -60,15 +63,16 @@ class GroupSyncStatus(NamedTuple):
 
     def encode(self) -> dict[str, Any]:
         """Return the JSON that `decode` reads."""
-        return {"calendars": self[:5], "partial": self.partial}  # releases before `partial` expect exactly five values
+        return {"calendars": self[:5], "partial": self.partial}  # older releases expect exactly five values
 
     @classmethod
-    def decode(cls, answer: Mapping[str, Any]) -> Self:
-        """Read the result of `encode`. Raise AttributeError, TypeError or ValueError for another document."""
-        as_of, stale, unread, beyond, readings = answer["calendars"]
-        known = {email: (read, until) for email, (read, until) in readings.items()}
-        return cls(as_of, stale, unread, beyond, known, answer.get("partial", []))
+    def decode(cls, data: Mapping[str, Any]) -> Self:
+        """Decode the result of `encode`. Raise AttributeError, TypeError or ValueError for another document."""
+        as_of, stale, unread, beyond, readings = data["calendars"]
+        readings = {email: (synced_at, until) for email, (synced_at, until) in readings.items()}
+        return cls(as_of, stale, unread, beyond, readings, data.get("partial", []))
 
+    # BRIDGE: an output serializer in the package scheduling
     def represent(self, zone: ZoneInfo, *, has_names: bool) -> dict[str, Any]:
 
         def write(minute: int | None) -> str | None:
@@ -82,16 +86,18 @@ class GroupSyncStatus(NamedTuple):
         return {"as_of": write(self.as_of), **people, **({"readings": readings} if readings else {})}
 
 
-def summarize_sync_statuses(known: Mapping[str, CalendarSyncStatus], end: int) -> GroupSyncStatus:
+def summarize_sync_statuses(statuses: Mapping[str, CalendarSyncStatus], end: int) -> GroupSyncStatus:
     """Summarize the calendars of a group for a window that ends at the minute `end`."""
-    stale = sorted(email for email, each in known.items() if each.is_stale)
-    unread = sorted(email for email, each in known.items() if each.is_unread)
-    beyond = sorted(email for email, each in known.items() if each.until is not None and each.until < end)
+    stale = sorted(email for email, status in statuses.items() if status.is_stale)
+    unread = sorted(email for email, status in statuses.items() if status.is_unread)
+    beyond = sorted(email for email, status in statuses.items() if status.until is not None and status.until < end)
     return GroupSyncStatus(
-        as_of=min((each.as_of for each in known.values() if each.as_of is not None), default=None),
+        as_of=min((status.as_of for status in statuses.values() if status.as_of is not None), default=None),
         stale=stale,
         unread=unread,
         beyond=beyond,
-        readings={email: (known[email].as_of, known[email].until) for email in sorted({*stale, *unread, *beyond})},
-        partial=sorted(email for email, each in known.items() if each.is_partial),
+        readings={
+            email: (statuses[email].as_of, statuses[email].until) for email in sorted({*stale, *unread, *beyond})
+        },
+        partial=sorted(email for email, status in statuses.items() if status.is_partial),
     )

@@ -1,16 +1,16 @@
-"""Pauses in long computations: without them, a worker answers nobody else meanwhile."""
+"""Cooperative yielding in long computations. Without it, a gevent worker serves no other request meanwhile."""
 
 import time
 from collections.abc import Iterable, Iterator
 from typing import TypeVar
 
-YIELD_INTERVAL_SECONDS = 0.005  # without a pause
+YIELD_INTERVAL_SECONDS = 0.005
 
 Item = TypeVar("Item")
 
 
 class YieldingList(list[Item]):
-    """A list that pauses like `yield_often` in every loop over it, also in one of a template."""
+    """A list that is always iterated with `yield_often`, also by templates."""
 
     def __iter__(self) -> Iterator[Item]:
         return yield_often(super().__iter__())
@@ -18,9 +18,9 @@ class YieldingList(list[Item]):
 
 def yield_often(items: Iterable[Item]) -> Iterator[Item]:
     """Iterate over the items, and pause every few milliseconds, so that gevent can switch to other requests."""
-    since = time.monotonic()
+    resumed_at = time.monotonic()
     for item in items:
         yield item
-        if time.monotonic() - since > YIELD_INTERVAL_SECONDS:
-            time.sleep(1e-6)  # after a sleep of 0, gevent would go on without checking its sockets
-            since = time.monotonic()
+        if time.monotonic() - resumed_at > YIELD_INTERVAL_SECONDS:
+            time.sleep(1e-6)  # after a sleep of 0, gevent would resume without polling its sockets
+            resumed_at = time.monotonic()

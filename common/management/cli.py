@@ -10,11 +10,12 @@ from django.core.management import ManagementUtility, get_commands
 from common import __version__
 
 # Most of Django's other commands need a database.
-_FOR_DEVELOPERS = ("check", "collectstatic", "diffsettings", "shell", "spectacular")
+_DEVELOPER_COMMANDS = ("check", "collectstatic", "diffsettings", "shell", "spectacular")
+_THIRD_PARTY_PREFIXES = ("django", "drf_", "rest_")
 
 
-class Utility(ManagementUtility):
-    """Django's utility, with the version of W2Meet. Its help lists only the commands that are of use here."""
+class ServiceUtility(ManagementUtility):
+    """Django's utility, with the version of W2Meet. Its help lists only the commands that are useful here."""
 
     def execute(self) -> None:
         if self.argv[1:] in (["--version"], ["version"]):
@@ -23,21 +24,21 @@ class Utility(ManagementUtility):
             super().execute()
 
     def main_help_text(self, commands_only: bool = False) -> str:
-        own = sorted(name for name, app in get_commands().items() if not app.startswith(("django", "drf_", "rest_")))
+        commands = sorted(name for name, app in get_commands().items() if not app.startswith(_THIRD_PARTY_PREFIXES))
         if commands_only:
-            return "\n".join([*own, *_FOR_DEVELOPERS])
+            return "\n".join([*commands, *_DEVELOPER_COMMANDS])
         lines = [f"usage: {self.prog_name} COMMAND ...", ""]
-        for name in own:
+        for name in commands:
             module = import_module(self.fetch_command(name).__module__)
             lines.append(f"  {name:<17}{module.__doc__}")
-        developers = f"For developers: {', '.join(_FOR_DEVELOPERS)}"
+        developers = f"For developers: {', '.join(_DEVELOPER_COMMANDS)}"
         return "\n".join([*lines, "", developers, f"`{self.prog_name} COMMAND --help` explains a command."])
 
 
 def main(settings_module: str, argv: list[str] | None = None) -> None:
-    """Run a management command. A bad setting ends the program with one line."""
+    """Run a management command. An invalid setting exits with a one-line message."""
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", settings_module)
     try:
-        Utility(argv).execute()
-    except ImproperlyConfigured as fault:
-        sys.exit(str(fault))
+        ServiceUtility(argv).execute()
+    except ImproperlyConfigured as exc:
+        sys.exit(str(exc))

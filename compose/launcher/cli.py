@@ -8,7 +8,7 @@ from urllib.request import getproxies
 from django.core.exceptions import ImproperlyConfigured
 
 from common import __version__
-from common.management.cli import Utility
+from common.management.cli import ServiceUtility
 from compose.launcher import config, data_dir, run
 
 EXAMPLES = """\
@@ -29,7 +29,7 @@ def main() -> None:
         if service in config.SERVICES:
             data_dir.use_ports_of_running_system()
             os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
-            Utility([f"w2meet {service}", *sys.argv[2:]]).execute()
+            ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()
         else:
             _build_parser().parse_args()
             run.main()

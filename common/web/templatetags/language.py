@@ -6,7 +6,7 @@ from django import template
 from django.utils.html import escape, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
-from common.api.fields import describe
+from common.api.fields import format_help_text
 from common.web.formatting import format_day, format_hour, format_time_of_day
 from common.web.i18n import translate_message
 
@@ -14,7 +14,7 @@ register = template.Library()
 register.filter("day", format_day)
 register.filter("time_of_day", format_time_of_day)
 register.filter("hour", format_hour)
-register.filter("field_help", describe)
+register.filter("field_help", format_help_text)
 register.filter("translated", translate_message)
 
 

@@ -4,7 +4,7 @@ from typing import Any
 
 from django.core.management.base import CommandParser
 
-from common.api.fields import IntegerField, describe
+from common.api.fields import IntegerField, format_help_text
 from common.api.serializers import validate
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
@@ -34,7 +34,7 @@ class Command(ServiceCommand):
             if name != "title":
                 kind = int if isinstance(field, IntegerField) else str
                 option = f"--{name.replace('_', '-')}"
-                parser.add_argument(option, required=field.required, type=kind, help=describe(field))
+                parser.add_argument(option, required=field.required, type=kind, help=format_help_text(field))
         parser.add_argument("--closes-at", metavar="TIME", help="Such as 2030-01-07T18:00:00+01:00. Default: never.")
 
     def answer(self, values: dict[str, Any]) -> dict[str, Any]:
