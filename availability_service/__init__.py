@@ -1,1 +1,1 @@
-"""Finds out when a group can meet."""
+"""Computes the times at which a group can meet."""

@@ -1,207 +1,255 @@
-"""When the people of a group are available together, in any number of time zones. Pure functions.
+"""Compute when the attendees of a group are available together, in any number of time zones. Pure functions.
 
-Times are minutes of UTC since 1970. A slot of a week covers every minute at which local time is in it: a clock change
-may skip, shorten or repeat it.
+Times are minutes since 1970 in UTC. A set of attendees is an integer with one bit for each attendee. A cell of the
+weekly availability covers every minute whose local time is in it, so a DST change may skip, shorten or repeat a cell.
 """
 
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from functools import lru_cache, reduce
+from functools import lru_cache
 from itertools import chain, cycle, pairwise
-from operator import or_
-from types import MappingProxyType
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
-from common.domain import group as groups
-from common.domain.intervals import CompactIntervals, Interval, Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
+from availability_service.models import NO_OVERRIDES, Attendee, Timeline
+from common.domain.group import (
+    CALENDAR,
+    DATE,
+    NO_AVAILABILITY,
+    NO_OVERLAP,
+    UNSET,
+    WEEK,
+    AttendeeIndex,
+    EmptyReason,
+    Quorum,
+    Segment,
+)
+from common.domain.intervals import Interval, Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
 from common.domain.timezones import EPOCH
 from common.domain.week import ALL_DAY, DAYS, SLOTS
 
-NO_OVERRIDES: Mapping[date, int] = MappingProxyType({})
 _WEEK_SECONDS = 7 * 24 * 3600
-_EPOCH_DAY = DAYS.index("thursday")
-# Collect overrides and busy time of so many people at a time: each change of an integer with 10,000 bits copies a kB.
-_GROUP = 2000
+_EPOCH_WEEKDAY = DAYS.index("thursday")
+# Overrides and busy time are collected in batches, because each change to an integer of 10,000 bits copies a kilobyte.
+_BATCH_SIZE = 2000
 
-Flips = dict[int, int]  # for each minute the people who enter or leave a set
+# By minute, the attendees who enter or leave a set. XOR applies a toggle.
+BitToggles = defaultdict[int, int]
+UtcOffsets = tuple[UtcOffset, ...]
 
 
-class Person(NamedTuple):
-    """The availability of a person: `week` has one bit for each of its `slots`, in the local time of `zone`.
+class _DatedToggles(NamedTuple):
+    """The changes that depend on the date: who has an override, who is free in it, and who is busy."""
 
-    `overrides` are quarters of single dates, which replace the week there. `busy` intervals, in order, are subtracted.
+    has_override: BitToggles
+    free_in_override: BitToggles
+    busy: BitToggles
+
+    @classmethod
+    def empty(cls) -> "_DatedToggles":
+        return cls(defaultdict(int), defaultdict(int), defaultdict(int))
+
+
+def build_timeline(
+    attendees: Sequence[Attendee], start: int, end: int, hours: Sequence[Interval] | None = None
+) -> Timeline:
+    """Return who is available from `start` to `end`, exclusive. With `hours`, nobody is available at other times.
+
+    Attendees with the same UTC offsets and cell size form a cohort and are processed together, so the cost depends
+    mostly on the number of cohorts.
     """
+    offsets_by_tz = {tz: get_utc_offsets(tz, start, end) for tz in {attendee.tz for attendee in attendees}}
+    cohorts: dict[tuple[UtcOffsets, int], list[Attendee]] = {}
+    for attendee in attendees:
+        cohorts.setdefault((offsets_by_tz[attendee.tz], attendee.cells), []).append(attendee)
+    ordered_attendees = list(chain.from_iterable(cohorts.values()))
 
-    email: str
-    zone: ZoneInfo
-    week: int
-    slots: int = SLOTS
-    overrides: Mapping[date, int] = NO_OVERRIDES
-    busy: CompactIntervals | Intervals = ()
-
-
-class Timeline(NamedTuple):
-    """The segments in which the same people are available, without gaps. A segment may have no one."""
-
-    people: groups.AttendeeIndex
-    segments: list[groups.Segment]
+    weekly_toggles = _collect_weekly_toggles(cohorts)
+    dated_toggles = _collect_dated_toggles(ordered_attendees, offsets_by_tz)
+    segments = _apply_toggles(weekly_toggles, dated_toggles, start, end)
+    if hours is not None:
+        segments = limit_to_hours(segments, hours)
+    return Timeline(AttendeeIndex(tuple(attendee.email for attendee in ordered_attendees)), segments)
 
 
-def build_timeline(people: Sequence[Person], start: int, end: int, hours: Sequence[Interval] | None = None) -> Timeline:
-    """Build the timeline of these people from the minute `start` to the minute `end`, exclusive.
-
-    With the `hours` of an event, no one is available at other times.
-
-    People whose local time is the same throughout the window are handled together, so the cost depends on the number of
-    different clocks rather than people. Weeks of hours are handled apart from those of quarters.
-    """
-    clocks: dict[tuple[tuple[UtcOffset, ...], int], list[Person]] = {}
-    runs = {zone: get_utc_offsets(zone, start, end) for zone in {person.zone for person in people}}
-    for person in people:
-        clocks.setdefault((runs[person.zone], person.slots), []).append(person)
-    by_week: Flips = defaultdict(int)
-    below = len(people)
-    for (clock, slots), members in clocks.items():
-        below -= len(members)
-        # Transpose a matrix of bits, by slicing text: from a week for each person to a set of people for each slot.
-        digits = f"0{slots}b"
-        rows = "".join([format(member.week, digits) for member in members])
-        columns = [int(rows[slot::slots], 2) << below for slot in range(slots)]
-        before = 0
-        for minute, slot in slot_changes(clock, slots):
-            if (after := columns[slot]) != before:
-                by_week[minute] ^= before ^ after
-                before = after
-    ordered = [person for members in clocks.values() for person in members]
-    segments = _combine(by_week, _collect_own(ordered, runs), start, end)
-    order = groups.AttendeeIndex(tuple(person.email for person in ordered))
-    return Timeline(order, segments if hours is None else limit_to_hours(segments, hours))
+def _collect_weekly_toggles(cohorts: Mapping[tuple[UtcOffsets, int], Sequence[Attendee]]) -> BitToggles:
+    """Return the changes in weekly availability. The first attendee of the first cohort is the highest bit."""
+    toggles: BitToggles = defaultdict(int)
+    shift = sum(map(len, cohorts.values()))
+    for (utc_offsets, cells), members in cohorts.items():
+        shift -= len(members)
+        # Transpose the bit matrix by slicing a string: from a week for each attendee to the attendees of each cell.
+        bit_format = f"0{cells}b"
+        matrix = "".join([format(member.week, bit_format) for member in members])
+        attendees_by_cell = [int(matrix[cell::cells], 2) << shift for cell in range(cells)]
+        previous = 0
+        for minute, cell in iter_cell_starts(utc_offsets, cells):
+            current = attendees_by_cell[cell]
+            if current != previous:
+                toggles[minute] ^= previous ^ current
+                previous = current
+    return toggles
 
 
-def _collect_own(
-    people: Sequence[Person], runs: Mapping[ZoneInfo, tuple[UtcOffset, ...]]
-) -> tuple[Flips, Flips, Flips]:
-    """Return who has an override, who is available in it, and who is busy. The first person is the highest bit."""
-    own: tuple[Flips, Flips, Flips] = defaultdict(int), defaultdict(int), defaultdict(int)
-    for first in range(0, len(people), _GROUP):
-        group = people[first : first + _GROUP]
-        flips: tuple[Flips, Flips, Flips] = defaultdict(int), defaultdict(int), defaultdict(int)
-        for place, person in enumerate(group, 1):
-            if not (person.overrides or person.busy):
-                continue
-            bit = 1 << len(group) - place
-            dated = _find_dates(runs[person.zone], tuple(person.overrides.items())) if person.overrides else ((), ())
-            by_kind: tuple[Iterable[tuple[int, int]], ...] = (*dated, person.busy)
-            for flipped, intervals in zip(flips, by_kind, strict=True):
-                for minute in chain.from_iterable(intervals):
-                    flipped[minute] ^= bit
-        for all_flips, of_group in zip(own, flips, strict=True):
-            for minute, bits in of_group.items():
-                all_flips[minute] ^= bits << len(people) - first - len(group)
-    return own
+def iter_cell_starts(utc_offsets: Sequence[UtcOffset], cells: int = SLOTS) -> Iterator[tuple[int, int]]:
+    """Yield (minute, cell) whenever local time enters another cell of the week, and at each change of the offset."""
+    cell_seconds = _WEEK_SECONDS // cells
+    epoch_cell = _EPOCH_WEEKDAY * cells // len(DAYS)
+    for since, until, offset_seconds in utc_offsets:
+        cells_since_epoch = (since * 60 + offset_seconds) // cell_seconds
+        yield since, (epoch_cell + cells_since_epoch) % cells
+        next_start = -((offset_seconds - (cells_since_epoch + 1) * cell_seconds) // 60)  # rounded up
+        next_cell = (epoch_cell + cells_since_epoch + 1) % cells
+        starts = range(next_start, until, cell_seconds // 60)
+        yield from zip(starts, chain(range(next_cell, cells), cycle(range(cells))), strict=False)
 
 
-@lru_cache(maxsize=1 << 10)  # many people are away on the same days
-def _find_dates(clock: tuple[UtcOffset, ...], overrides: tuple[tuple[date, int], ...]) -> tuple[Intervals, Intervals]:
-    """Return when it is one of these dates, and when that is available time."""
-    rows = {(day - EPOCH.date()).days: free for day, free in overrides}
-    return to_utc_intervals(clock, dict.fromkeys(rows, ALL_DAY)), to_utc_intervals(clock, rows)
+def _collect_dated_toggles(
+    attendees: Sequence[Attendee], offsets_by_tz: Mapping[ZoneInfo, UtcOffsets]
+) -> _DatedToggles:
+    """Return the changes from overrides and busy time. The first attendee is the highest bit."""
+    toggles = _DatedToggles.empty()
+    for first in range(0, len(attendees), _BATCH_SIZE):
+        batch = attendees[first : first + _BATCH_SIZE]
+        shift = len(attendees) - first - len(batch)
+        for combined, of_batch in zip(toggles, _collect_batch(batch, offsets_by_tz), strict=True):
+            for minute, bits in of_batch.items():
+                combined[minute] ^= bits << shift
+    return toggles
 
 
-def _combine(by_week: Flips, own: tuple[Flips, Flips, Flips], start: int, end: int) -> list[groups.Segment]:
-    """Return the segments of a timeline: people are available by override or else by week, unless they are busy."""
-    dated, free, busy = own
-    segments: list[groups.Segment] = []
-    since, shown = start, 0
-    in_week = on_date = in_override = taken = 0
-    for minute in sorted({*by_week, *dated, *free, *busy}):
-        present = in_week = in_week ^ by_week.get(minute, 0)
-        if dated or busy:
-            on_date ^= dated.get(minute, 0)
-            in_override ^= free.get(minute, 0)
-            taken ^= busy.get(minute, 0)
-            present = (in_week & ~on_date | in_override) & ~taken
-        if present != shown and minute < end:
-            if minute > since:
-                segments.append(groups.Segment(since, minute, shown))
-                since = minute
-            shown = present
-    return [*segments, groups.Segment(since, end, shown)]
+def _collect_batch(attendees: Sequence[Attendee], offsets_by_tz: Mapping[ZoneInfo, UtcOffsets]) -> _DatedToggles:
+    toggles = _DatedToggles.empty()
+    for position, attendee in enumerate(attendees, 1):
+        if not (attendee.overrides or attendee.busy):
+            continue
+        bit = 1 << (len(attendees) - position)
+        if attendee.overrides:
+            days, free = _expand_overrides(offsets_by_tz[attendee.tz], tuple(attendee.overrides.items()))
+            _toggle(toggles.has_override, days, bit)
+            _toggle(toggles.free_in_override, free, bit)
+        _toggle(toggles.busy, attendee.busy, bit)
+    return toggles
 
 
-def slot_changes(clock: Sequence[UtcOffset], slots: int = SLOTS) -> Iterator[tuple[int, int]]:
-    """Yield (minute, slot) for each minute at which local time enters a new slot of the week.
-
-    Also at clock changes, which may skip or repeat slots.
-    """
-    seconds, of_epoch = _WEEK_SECONDS // slots, _EPOCH_DAY * slots // len(DAYS)
-    for since, until, ahead in clock:
-        number = (since * 60 + ahead) // seconds  # of the slot, counted from 1970
-        yield since, (number + of_epoch) % slots
-        starts = range(-((ahead - (number + 1) * seconds) // 60), until, seconds // 60)
-        yield from zip(starts, chain(range((number + 1 + of_epoch) % slots, slots), cycle(range(slots))), strict=False)
+def _toggle(toggles: BitToggles, intervals: Iterable[Interval], bit: int) -> None:
+    for minute in chain.from_iterable(intervals):
+        toggles[minute] ^= bit
 
 
-def limit_to_hours(segments: Iterable[groups.Segment], hours: Sequence[tuple[int, int]]) -> list[groups.Segment]:
-    """Return the segments with no one available outside of the hours, which are in order, with gaps between them."""
-    borders = list(chain.from_iterable(hours))
-    limited: list[groups.Segment] = []
+@lru_cache(maxsize=1 << 10)  # many attendees are away on the same days
+def _expand_overrides(utc_offsets: UtcOffsets, overrides: tuple[tuple[date, int], ...]) -> tuple[Intervals, Intervals]:
+    """Return the intervals that the overridden dates cover, and the free intervals among them."""
+    quarters_by_day = {(day - EPOCH.date()).days: quarters for day, quarters in overrides}
+    return to_utc_intervals(utc_offsets, dict.fromkeys(quarters_by_day, ALL_DAY)), to_utc_intervals(
+        utc_offsets, quarters_by_day
+    )
+
+
+def _apply_toggles(weekly: BitToggles, dated: _DatedToggles, start: int, end: int) -> list[Segment]:
+    """Return the segments of a timeline. An override replaces the weekly availability, and busy time wins over both."""
+    has_dated_toggles = bool(dated.has_override or dated.busy)
+    segments: list[Segment] = []
+    segment_start, segment_present = start, 0
+    free_in_week = has_override = free_in_override = busy = 0
+    for minute in sorted({*weekly, *dated.has_override, *dated.free_in_override, *dated.busy}):
+        free_in_week ^= weekly.get(minute, 0)
+        present = free_in_week
+        if has_dated_toggles:
+            has_override ^= dated.has_override.get(minute, 0)
+            free_in_override ^= dated.free_in_override.get(minute, 0)
+            busy ^= dated.busy.get(minute, 0)
+            present = ((free_in_week & ~has_override) | free_in_override) & ~busy
+        if present != segment_present and minute < end:
+            if minute > segment_start:
+                segments.append(Segment(segment_start, minute, segment_present))
+                segment_start = minute
+            segment_present = present
+    segments.append(Segment(segment_start, end, segment_present))
+    return segments
+
+
+def limit_to_hours(segments: Iterable[Segment], hours: Sequence[Interval]) -> list[Segment]:
+    """Return the segments with nobody available outside `hours`, which must be sorted and must not touch."""
+    boundaries = list(chain.from_iterable(hours))
+    limited: list[Segment] = []
     for start, end, present in segments:
-        place = bisect_right(borders, start)
-        inside = borders[place : bisect_right(borders, end - 1, place)]
-        for number, (since, until) in enumerate(pairwise([start, *inside, end]), place):
-            shown = present if number % 2 else 0  # after an odd number of borders
-            if limited and limited[-1].present == shown:
-                limited[-1] = groups.Segment(limited[-1].start, until, shown)
+        first = bisect_right(boundaries, start)
+        inner_boundaries = boundaries[first : bisect_right(boundaries, end - 1, first)]
+        for boundaries_passed, (part_start, part_end) in enumerate(pairwise([start, *inner_boundaries, end]), first):
+            is_within_hours = boundaries_passed % 2 == 1
+            part_present = present if is_within_hours else 0
+            if limited and limited[-1].present == part_present:
+                limited[-1] = Segment(limited[-1].start, part_end, part_present)
             else:
-                limited.append(groups.Segment(since, until, shown))
+                limited.append(Segment(part_start, part_end, part_present))
     return limited
 
 
-def agree(
-    segments: Sequence[groups.Segment], quorums: Iterable[groups.Quorum]
-) -> tuple[list[groups.Segment], groups.EmptyReason | None]:
-    """Return the segments in which each quorum is available, or the reason if there are none.
+def filter_by_quorum(
+    segments: Sequence[Segment], quorums: Iterable[Quorum]
+) -> tuple[list[Segment], EmptyReason | None]:
+    """Return the segments that meet every quorum or, if there are none, the reason.
 
-    The reason is about the first quorum that is not available where the others are. With `no_availability`, the
-    blockers are the people without any time in the window. With `no_overlap`, they are the fewest people to remove so
-    that common time exists; among equal choices, those that leave the soonest.
+    The reason is about the first quorum that is never met in the segments that meet the earlier ones.
     """
-    found = list(segments)
-    for members, fewest in quorums:
-        if common := [segment for segment in found if (segment.present & members).bit_count() >= fewest]:
-            found = common
-            continue
-        ever = members & reduce(or_, (segment.present for segment in found), 0)
-        if ever.bit_count() < fewest:
-            within = found[0].start, found[-1].end
-            return [], groups.EmptyReason(groups.NO_AVAILABILITY, members & ~ever, within=within)
-        best = max(found, key=lambda segment: (segment.present & members).bit_count())
-        missing = members & ~best.present
-        # Name only as many of the missing people as the quorum lacks.
-        while missing.bit_count() > fewest - (best.present & members).bit_count():
-            missing &= missing - 1
-        return [], groups.EmptyReason(groups.NO_OVERLAP, missing, within=(best.start, best.end))
-    return found, None
+    remaining = list(segments)
+    for members, minimum in quorums:
+        matching = [segment for segment in remaining if (segment.present & members).bit_count() >= minimum]
+        if not matching:
+            return [], _find_blockers(remaining, members, minimum)
+        remaining = matching
+    return remaining, None
+
+
+def _find_blockers(segments: Sequence[Segment], members: int, minimum: int) -> EmptyReason:
+    """Return why no segment has `minimum` of the `members`.
+
+    With `no_availability`, the blockers are the members who are never available. With `no_overlap`, they are the
+    fewest members whose removal would leave common time; a tie goes to the earliest common time.
+    """
+    ever_available = members & _union(segments)
+    if ever_available.bit_count() < minimum:
+        return EmptyReason(NO_AVAILABILITY, members & ~ever_available, within=(segments[0].start, segments[-1].end))
+    best = max(segments, key=lambda segment: (segment.present & members).bit_count())
+    shortfall = minimum - (best.present & members).bit_count()
+    blockers = members & ~best.present
+    while blockers.bit_count() > shortfall:
+        blockers &= blockers - 1  # clears the lowest bit
+    return EmptyReason(NO_OVERLAP, blockers, within=(best.start, best.end))
+
+
+def _union(segments: Iterable[Segment]) -> int:
+    """Return the attendees who are available in at least one of the segments."""
+    attendees = 0
+    for segment in segments:
+        attendees |= segment.present
+    return attendees
 
 
 def explain_blockers(
-    people: Sequence[Person], blockers: Iterable[str], unset: Collection[str], within: tuple[int, int]
+    attendees: Sequence[Attendee], blockers: Iterable[str], unset: Collection[str], within: Interval
 ) -> dict[str, str]:
-    """Return the cause for each blocker between two minutes.
+    """Return why each blocker is not available within an interval, by email.
 
-    CALENDAR if they would be available without their busy time, DATE if they would be without their overrides, and
-    else WEEK, or UNSET for people who have never stored a week.
+    The cause is CALENDAR if they would be available without their busy time, or else DATE if they would be without
+    their overrides too. Otherwise it is WEEK, or UNSET if they have never stored their weekly availability.
     """
-    reasons = {email: groups.UNSET if email in unset else groups.WEEK for email in blockers}
-    own = [person for person in people if person.email in reasons and (person.overrides or person.busy)]
-    not_busy = [person._replace(busy=()) for person in own]
-    by_week = [person._replace(overrides=NO_OVERRIDES) for person in not_busy]
-    for cause, group in ((groups.DATE, by_week), (groups.CALENDAR, not_busy)) if own else ():
-        order, segments = build_timeline(group, *within)
-        ever = reduce(or_, (segment.present for segment in segments), 0)
-        reasons |= dict.fromkeys(order.names(ever), cause)
-    return reasons
+    causes = {email: UNSET if email in unset else WEEK for email in blockers}
+    without_busy = [
+        attendee._replace(busy=())
+        for attendee in attendees
+        if attendee.email in causes and (attendee.overrides or attendee.busy)
+    ]
+    if without_busy:
+        weekly_only = [attendee._replace(overrides=NO_OVERRIDES) for attendee in without_busy]
+        causes.update(dict.fromkeys(_find_ever_available(weekly_only, within), DATE))
+        causes.update(dict.fromkeys(_find_ever_available(without_busy, within), CALENDAR))
+    return causes
+
+
+def _find_ever_available(attendees: Sequence[Attendee], within: Interval) -> list[str]:
+    timeline = build_timeline(attendees, *within)
+    return timeline.attendee_index.names(_union(timeline.segments))

@@ -1,1 +1,1 @@
-"""Suggests a slot for a group."""
+"""Suggests meeting times for a group."""

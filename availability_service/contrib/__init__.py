@@ -1,1 +1,1 @@
-"""Additions to availability-service. They use the core, which never imports them."""
+"""Optional apps of availability-service. They import the core, which never imports them."""

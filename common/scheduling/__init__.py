@@ -1,1 +1,1 @@
-"""The question about a group, which availability-service and suggestion-service answer."""
+"""The availability query and its result, shared by availability-service and suggestion-service."""

@@ -1,61 +1,73 @@
-"""The base of the commands `common` and `suggest`."""
+"""The base of the management commands `common` and `suggest`."""
 
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from datetime import datetime
 from http import HTTPStatus
-from typing import Any, ClassVar
 
 from django.core.management.base import CommandError
 
 from common import env
 from common.api import authentication
 from common.api.exceptions import DownstreamClientError
+from common.domain.group import EmptyReason, Segment
+from common.domain.timezones import weekday_name
 from common.management.base import ServiceCommand
-from common.scheduling.formatting import explain, explain_blockers
-
-# The members with a column. `available` has none: these are all others.
-_COLUMNS = ("day", "start", "end", "minutes", "available_count", "missing")
-_SIDES = ("start", "end")
+from common.scheduling.formatting import format_blockers, format_empty_reason, to_datetime
+from common.scheduling.models import CommonTime
 
 
-class GroupCommand(ServiceCommand):
-    """Asks about a group and prints the intervals, which are in the member `intervals` of the answer."""
-
-    positional = "attendees"
-    intervals: ClassVar[str]
-
-    def work(self, options: dict[str, Any]) -> None:
-        token = env.string("W2MEET_TOKEN", "")
-        if token and not authentication.is_well_formed_token(token):
-            raise CommandError("W2MEET_TOKEN is not a valid token.")
-        authentication.current_token.set(token or None)
-        try:
-            super().work(options)
-        except DownstreamClientError as fault:
-            if fault.status_code != HTTPStatus.UNAUTHORIZED:
-                raise
-            detail = fault.detail if token else "A token is required."
-            raise CommandError(f"{detail} Set W2MEET_TOKEN to a valid token.") from None
-
-    def show(self, answer: dict[str, Any]) -> None:
-        found = answer[self.intervals]
-        if not found:
-            self.write(explain(answer))
-            if blockers := explain_blockers(answer, {}):
-                people = (f"{email} ({why})" if why else email for email, why in blockers)
-                self.write(f"In the way: {', '.join(people)}")
-            return
-        known = [name for name in _COLUMNS if name in found[0]]
-        # On a terminal, print the time zone once instead of an offset in each cell.
-        offsets = {datetime.fromisoformat(one[side]).utcoffset() for one in found for side in _SIDES}
-        brief = self.screen.is_terminal and len(offsets) == 1
-        if brief:
-            self.write(f"Times in {answer['timezone']}:")
-        rows = [[_cell(name, stretch[name], brief=brief) for name in known] for stretch in found]
-        self.write_table(["free" if name == "available_count" else name for name in known], rows)
+@contextmanager
+def use_token_from_env() -> Iterator[None]:
+    """Authenticate requests to other services with W2MEET_TOKEN. Report a 401 as a CommandError that names it."""
+    token = env.string("W2MEET_TOKEN", "")
+    if token and not authentication.is_well_formed_token(token):
+        raise CommandError("W2MEET_TOKEN is not a valid token.")
+    authentication.current_token.set(token or None)
+    try:
+        yield
+    except DownstreamClientError as exc:
+        if exc.status_code != HTTPStatus.UNAUTHORIZED:
+            raise
+        detail = exc.detail if token else "A token is required."
+        raise CommandError(f"{detail} Set W2MEET_TOKEN to a valid token.") from None
 
 
-def _cell(name: str, value: Any, *, brief: bool) -> str:
-    if name in _SIDES:
-        moment = datetime.fromisoformat(value)
-        return f"{moment:%Y-%m-%d %H:%M}" if brief else moment.isoformat(timespec="minutes")
-    return ", ".join(value) if isinstance(value, list) else str(value)
+class QueryCommand(ServiceCommand):
+    """A command that prints the result of an availability query."""
+
+    def write_empty_reason(self, common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> None:
+        """Print why nothing was found, and which attendees prevent common time."""
+        self.write(format_empty_reason(reason, align))
+        blockers = [f"{email} ({cause})" if cause else email for email, cause in format_blockers(common_time, {})]
+        if blockers:
+            self.write(f"In the way: {', '.join(blockers)}")
+
+    def write_intervals(
+        self, common_time: CommonTime, intervals: Sequence[Segment], *, show_minutes: bool, show_attendance: bool
+    ) -> None:
+        """Print a table with a row for each interval."""
+        tz, index = common_time.query.window.zone, common_time.attendee_index
+        starts = [to_datetime(interval.start, tz) for interval in intervals]
+        ends = [to_datetime(interval.end, tz) for interval in intervals]
+        # On a terminal, print the time zone once instead of the same offset in each cell.
+        omit_offset = self.screen.is_terminal and len({time.utcoffset() for time in starts + ends}) == 1
+        if omit_offset:
+            self.write(f"Times in {tz.key}:")
+
+        columns = {
+            "day": [weekday_name(interval.start, tz) for interval in intervals],
+            "start": [_format_time(start, omit_offset=omit_offset) for start in starts],
+            "end": [_format_time(end, omit_offset=omit_offset) for end in ends],
+        }
+        if show_minutes:
+            columns["minutes"] = [str(interval.end - interval.start) for interval in intervals]
+        if show_attendance:
+            columns["free"] = [str(interval.present.bit_count()) for interval in intervals]
+        if show_attendance and common_time.query.include_names:
+            columns["missing"] = [", ".join(index.names(index.everyone & ~interval.present)) for interval in intervals]
+        self.write_table(list(columns), list(zip(*columns.values(), strict=True)))
+
+
+def _format_time(time: datetime, *, omit_offset: bool) -> str:
+    return f"{time:%Y-%m-%d %H:%M}" if omit_offset else time.isoformat(timespec="minutes")

@@ -1,176 +1,140 @@
-"""The parts that all answers about a group share: what their JSON contains, and the same in words.
-
-The serializers only describe: `SettledQuestion` writes the answers, which is three times as fast.
-"""
+"""Query results as text, for pages and management commands."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any
+from typing import NamedTuple
+from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext, gettext_noop
-from rest_framework import serializers
 
-from common.api.fields import described
 from common.domain import group
-from common.domain.week import DAYS
-from common.scheduling.views import PoolSerializer
+from common.domain.group import EmptyReason
+from common.domain.sync_status import ANONYMOUS_PARTICIPANT
+from common.domain.timezones import format_rfc3339
+from common.scheduling.models import CommonTime
 from common.web.formatting import format_day, format_time_of_day, join_words
 from common.web.i18n import BRITISH
 
-MOST_JOINED = 4  # people in a heading
-MOST_NAMED = 5  # people in a list of notes
+MAX_NAMES_IN_HEADING = 4
+MAX_NAMES_IN_NOTES = 5
 
-_EMPTY = {
+_EMPTY_REASONS = {
     group.NO_AVAILABILITY: gettext_noop("Nothing found: someone has no free time then."),
     group.NO_OVERLAP: gettext_noop("Nothing found: everyone has free time, but not at the same time."),
     group.TOO_SHORT: gettext_noop("Nothing found: the longest common time, %(longest_minutes)s minutes, is too short."),
 }
-_TOO_SHORT_ALIGNED = gettext_noop(
+_TOO_SHORT_WHEN_ALIGNED = gettext_noop(
     "Nothing found: counted from a start on a multiple of %(align)s minutes, the longest common time, "
     "%(longest_minutes)s minutes, is too short."
 )
-_BECAUSE = {
+_BLOCKER_REASONS = {
     group.UNSET: gettext_noop("has not entered any free time yet"),
     group.WEEK: gettext_noop("usually not free then"),
     group.DATE: gettext_noop("not free on these dates"),
     group.CALENDAR: gettext_noop("busy in their calendar"),
 }
-# About the calendar of one person, and about those of several.
-_CALENDARS = {
-    "stale": (
-        gettext_noop("A calendar of %(name)s could not be read lately. It is known as of %(as_of)s."),
-        gettext_noop("People with a calendar that could not be read lately: %(count)s."),
-    ),
-    "unread": (
-        gettext_noop("A calendar of %(name)s has not been read yet."),
-        gettext_noop("People with a calendar that has not been read yet: %(count)s."),
-    ),
-    "beyond": (
-        gettext_noop("A calendar of %(name)s is known until %(until)s only."),
-        gettext_noop("People with a calendar that is not known until the end: %(count)s."),
-    ),
-    "partial": (
-        gettext_noop("A calendar of %(name)s could be read only in part."),
-        gettext_noop("People with a calendar that could be read only in part: %(count)s."),
-    ),
-}
 
 
-class PeopleField(serializers.ListField):
-    """Emails. The people of an event have names instead."""
+class _CalendarNote(NamedTuple):
+    """The messages for one kind of incomplete calendar: one that names an attendee, and one that counts them."""
 
-    child = serializers.CharField()
-
-
-class IntervalSerializer(serializers.Serializer[Any]):
-    """An interval, and who is available."""
-
-    start = serializers.DateTimeField()
-    end = serializers.DateTimeField(help_text="Exclusive.")
-    day = serializers.ChoiceField(choices=DAYS, help_text="Weekday of the start, in the answer's time zone.")
-    available_count = serializers.IntegerField()
-    available = PeopleField(required=False, help_text="Unless names=false.")
-    missing = PeopleField(required=False, help_text="Unless names=false.")
+    named: str
+    counted: str
 
 
-# Emails, sorted; with names=false their number.
-PeopleOrCountField = described({"oneOf": [{"type": "array", "items": {"type": "string"}}, {"type": "integer"}]})
+_STALE_NOTE = _CalendarNote(
+    gettext_noop("A calendar of %(name)s could not be read lately. It is known as of %(as_of)s."),
+    gettext_noop("People with a calendar that could not be read lately: %(count)s."),
+)
+_UNREAD_NOTE = _CalendarNote(
+    gettext_noop("A calendar of %(name)s has not been read yet."),
+    gettext_noop("People with a calendar that has not been read yet: %(count)s."),
+)
+_BEYOND_NOTE = _CalendarNote(
+    gettext_noop("A calendar of %(name)s is known until %(until)s only."),
+    gettext_noop("People with a calendar that is not known until the end: %(count)s."),
+)
+_PARTIAL_NOTE = _CalendarNote(
+    gettext_noop("A calendar of %(name)s could be read only in part."),
+    gettext_noop("People with a calendar that could be read only in part: %(count)s."),
+)
 
 
-class ReadingSerializer(serializers.Serializer[Any]):
-    """How up to date the calendars of one person are."""
-
-    as_of = serializers.DateTimeField(allow_null=True, help_text="The oldest read.")
-    until = serializers.DateTimeField(allow_null=True, help_text="When the first of their calendars ends.")
+def to_datetime(minute: int, tz: ZoneInfo) -> datetime:
+    """Return a minute as the API shows it: with a fixed UTC offset, which `%Z` formats as `UTC+01:00`."""
+    return datetime.fromisoformat(format_rfc3339(minute, tz))
 
 
-class CalendarsSerializer(serializers.Serializer[Any]):
-    """How complete the busy time behind an answer is."""
-
-    as_of = serializers.DateTimeField(allow_null=True, help_text="The oldest read. Null if there is none.")
-    stale = PeopleOrCountField(help_text="People with a calendar that could not be read lately.")
-    unread = PeopleOrCountField(help_text="People with a calendar that was never read.")
-    beyond = PeopleOrCountField(help_text="People with a calendar that ends before the window does.")
-    partial = PeopleOrCountField(help_text="People with an account or a calendar of which a part could not be read.")
-    readings = serializers.DictField(
-        child=ReadingSerializer(),
-        required=False,
-        help_text="Details about the people in `stale`, `unread` and `beyond`, by email. Unless names=false.",
-    )
-
-
-class GroupAnswerSerializer(serializers.Serializer[Any]):
-    """The question as it was understood, and why there is no time, if so."""
-
-    event = serializers.CharField(required=False, help_text="The id of the event, if the question is about one.")
-    attendees = PeopleField(help_text="Emails, or the names of the people of the event.")
-    optional_attendees = PeopleField(required=False)
-    pools = PoolSerializer(many=True, required=False, help_text="If the request has any.")
-    buffer = serializers.IntegerField(required=False, help_text="If the request has any.")
-    booking = serializers.CharField(required=False, help_text="If the request has one.")
-    timezone = serializers.CharField()
-    start = serializers.DateTimeField(help_text="Start of the window.")
-    end = serializers.DateTimeField(help_text="End of the window, exclusive.")
-    empty_reason = serializers.ChoiceField(
-        choices=[group.NO_AVAILABILITY, group.NO_OVERLAP], allow_null=True, help_text="Why there is no common time."
-    )
-    blockers_count = serializers.IntegerField(required=False, help_text="Without common time: how many are in the way.")
-    blockers = PeopleField(required=False, help_text="Without common time: who is in the way. Unless names=false.")
-    because = serializers.DictField(
-        child=serializers.ChoiceField(choices=group.BLOCKER_REASONS),
-        required=False,
-        help_text="Why each blocker is not available.",
-    )
-    calendars = CalendarsSerializer(
-        allow_null=True, help_text="How complete the busy time behind the answer is. Null without calendars."
-    )
-
-
-def name_people(emails: Iterable[str], names: Mapping[str, str]) -> dict[str, str]:
-    """Return the names of people by email, in alphabetical order. Those without a name have their email."""
-    named = {email: names.get(email, email) for email in emails}
-    return dict(sorted(named.items(), key=lambda each: group.name_sort_key(each[1].casefold()))) if names else named
+def get_display_names(emails: Iterable[str], names: Mapping[str, str]) -> dict[str, str]:
+    """Return display names by email, sorted by name. An attendee who is not in `names` is shown by email."""
+    display_names = {email: names.get(email, email) for email in emails}
+    if not names:
+        return display_names
+    return dict(sorted(display_names.items(), key=lambda item: group.name_sort_key(item[1].casefold())))
 
 
 def join_names(names: Sequence[str]) -> str:
-    """Return names for a heading, such as `Ann, Ben and Cleo`, or only the number of many people."""
-    return gettext("%(count)s people") % {"count": len(names)} if len(names) > MOST_JOINED else join_words(names)
+    """Return names for a heading, such as `Ann, Ben and Cleo`. A larger group is only counted."""
+    if len(names) > MAX_NAMES_IN_HEADING:
+        return gettext("%(count)s people") % {"count": len(names)}
+    return join_words(names)
 
 
-def explain(answer: Mapping[str, Any]) -> str:
-    code = answer["empty_reason"]
-    words = _TOO_SHORT_ALIGNED if code == group.TOO_SHORT and "align" in answer else _EMPTY[code]
-    return gettext(words) % answer
+def format_attendees(emails: Iterable[str], names: Mapping[str, str]) -> str:
+    """Return the display names of attendees for a heading. Without attendees, return an empty string."""
+    display_names = list(get_display_names(emails, names).values())
+    return join_names(display_names) if display_names else ""
 
 
-def explain_blockers(answer: Mapping[str, Any], names: Mapping[str, str]) -> list[tuple[str, str]]:
-    """Return each blocker by name, and why they are not available: an empty text if the answer does not say."""
-    blockers, because = name_people(answer.get("blockers", []), names), answer.get("because", {})
-    return [(name, gettext(_BECAUSE[because[email]]) if email in because else "") for email, name in blockers.items()]
+def format_empty_reason(reason: EmptyReason, align: int | None = None) -> str:
+    """Return why nothing was found. `align` is the alignment of start times, if the request has one."""
+    message = _TOO_SHORT_WHEN_ALIGNED if reason.code == group.TOO_SHORT and align else _EMPTY_REASONS[reason.code]
+    return gettext(message) % {"longest_minutes": reason.longest_minutes, "align": align}
 
 
-def explain_calendars(answer: Mapping[str, Any], names: Mapping[str, str], language: str = BRITISH) -> list[str]:
-    """Return a sentence for each way in which the busy time behind an answer may be incomplete.
+def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[tuple[str, str]]:
+    """Return the name of each attendee who prevents common time, with the reason or, if unknown, an empty string."""
+    reason = common_time.empty_reason
+    if reason is None or not common_time.query.include_names:
+        return []
+    blockers = []
+    for email, name in get_display_names(common_time.attendee_index.names(reason.blockers), names).items():
+        cause = reason.because.get(email)
+        blockers.append((name, gettext(_BLOCKER_REASONS[cause]) if cause else ""))
+    return blockers
 
-    `names` maps emails to names, as far as they are known. If there are many people, the last sentence counts all.
-    """
-    calendars = answer["calendars"] or {}
+
+def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> list[str]:
+    """Return warnings about calendars whose busy time may be missing from the result."""
+    calendars = common_time.calendars
+    if calendars is None:
+        return []
+    stale = calendars.stale
+    if common_time.query.include_names:
+        # A calendar that has never been synced has no time to show. The note about unread calendars covers it.
+        stale = [email for email in stale if calendars.readings[email][0] is not None]
+    partial = ["someone" if email == ANONYMOUS_PARTICIPANT else email for email in calendars.partial]
+    notes = {_STALE_NOTE: stale, _UNREAD_NOTE: calendars.unread, _BEYOND_NOTE: calendars.beyond, _PARTIAL_NOTE: partial}
+
+    tz = common_time.query.window.zone
+    max_names = MAX_NAMES_IN_NOTES if common_time.query.include_names else 0
     sentences = []
-    for note, (of_one, of_several) in _CALENDARS.items():
-        people = calendars.get(note, 0)
-        if isinstance(people, list):
-            readings = calendars.get("readings", {})
-            if note == "stale":  # a calendar that was never read is among the unread ones
-                people = [email for email in people if readings[email]["as_of"]]
-            for email, name in [*name_people(people, names).items()][:MOST_NAMED]:
-                times = {
-                    side: f"{format_day(moment, language)} {moment.year}, {format_time_of_day(moment, language)}"
-                    for side, text in readings.get(email, {}).items()
-                    if text
-                    for moment in [datetime.fromisoformat(text)]
-                }
-                sentences.append(gettext(of_one) % ({"name": name} | times))
-            people = len(people) if len(people) > MOST_NAMED else 0
-        if people:
-            sentences.append(gettext(of_several) % {"count": people})
+    for note, emails in notes.items():
+        for email, name in list(get_display_names(emails, common_time.names).items())[:max_names]:
+            as_of, until = calendars.readings.get(email, (None, None))
+            values = {
+                "name": name,
+                "as_of": _format_time(as_of, tz, language),
+                "until": _format_time(until, tz, language),
+            }
+            sentences.append(gettext(note.named) % values)
+        if len(emails) > max_names:
+            sentences.append(gettext(note.counted) % {"count": len(emails)})
     return sentences
+
+
+def _format_time(minute: int | None, tz: ZoneInfo, language: str) -> str:
+    if minute is None:
+        return ""
+    time = to_datetime(minute, tz)
+    return f"{format_day(time, language)} {time.year}, {format_time_of_day(time, language)}"

@@ -1,1 +1,1 @@
-"""Additions to suggestion-service. They use the core, which never imports them."""
+"""Optional apps of suggestion-service. They import the core, which never imports them."""

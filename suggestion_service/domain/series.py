@@ -1,182 +1,343 @@
-"""Choose the local times at which a group can best meet again and again. Pure functions."""
+"""Find the local times at which a group can best meet regularly, and summarize the attendance of such a series."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping, Sequence
-from functools import reduce
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import date, datetime
 from math import isqrt
-from operator import and_
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
-from common.domain.group import Quorum, Segment, meets_quorums
+from common.domain.group import AttendeeIndex, Quorum, Segment, meets_quorums
 from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
 from common.domain.recurrence import FORTNIGHTLY, WEEKLY
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, to_local
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, format_rfc3339, to_local
 from common.domain.window import Window
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
-from suggestion_service.domain.selection import Criteria, attend
+from suggestion_service.domain.attendance import attendance_by_start
+from suggestion_service.models import Criteria, SeriesSuggestion, SeriesSummary
 
-_CYCLES = {WEEKLY: 7, FORTNIGHTLY: 14}  # days
-_MORNING, _EVENING = 9 * 60, 19 * 60  # it is a burden to start earlier or to end later
+_CYCLE_DAYS = {WEEKLY: 7, FORTNIGHTLY: 14}
+_DAYS_IN_EVERY_MONTH = 28
+# Minutes of a meeting outside these local times count as inconvenient.
+_WORKDAY_START = 9 * 60
+_WORKDAY_END = 19 * 60
+_ABSENCE_LEVELS = 50  # smaller differences in absences are ignored
 
-_STEPS = 50  # in which the share of absences counts
+
+class _Candidate(NamedTuple):
+    """The occurrences of a possible series. `cycle_day` identifies its day in the week, fortnight or month."""
+
+    cycle_day: int
+    starts: list[int]
 
 
-class FoundSeries(NamedTuple):
-    """Meetings at the same local time, each with the people who can come. On the `skipped` dates, these are too few.
+class _AttendanceRank(NamedTuple):
+    """The main criteria for a series, in order of importance. Lower is better.
 
-    All can be up to `later` minutes later, for the same people each time. Only known with `stretches`.
+    Absences are squared for each attendee, so that one attendee does not miss most meetings for the sake of the others.
     """
 
-    meetings: list[Segment]
-    skipped: list[Segment]
-    later: int = 0
-
-    def limit(self, present: int, pools: int) -> int:
-        """Return the same people, without those of the pools who cannot come each time."""
-        return reduce(and_, (meeting.present for meeting in self.meetings), present) | present & ~pools
+    required_absences: int
+    if_needed_share: float
 
 
-def find_series(common_time: CommonTime, criteria: Criteria) -> list[FoundSeries]:
-    """Return the best series of each day of the week, fortnight or month, the best one first.
+class _Rank(NamedTuple):
+    """All criteria for a series, in order of importance. Lower is better."""
 
-    The best one has the fewest absences. They are squared for each person, so that one person does not miss most
-    meetings for the sake of the others. Differences below one in 50 are ignored. Then the fewest "if needed" times win,
-    then the smallest burden of early and late hours, measured on the clock that has the largest.
-    """
-    people, window = common_time.people, common_time.question.window
-    pools = [Quorum(people.bits(pool.attendees), pool.min_attendees) for pool in common_time.question.pools]
-    others = people.everyone & ~common_time.question.find_pools(people)
-    required = people.bits(common_time.question.attendees) or people.everyone
-    clocks: defaultdict[tuple[UtcOffset, ...], int] = defaultdict(int)  # hundreds of time zones share a few dozen
-    for zone, members in common_time.zones.items():
-        clocks[get_utc_offsets(zone, window.start, window.end)] |= members
-    burdens = {each.seconds: _list_burdens(each.seconds, criteria.duration) for clock in clocks for each in clock}
-    found = _list_starts(criteria, window)
-    if criteria.first_meeting is not None:
-        found = [(day, same_time) for day, same_time in found if criteria.first_meeting in same_time]
-    times = [
+    attendance: _AttendanceRank
+    inconvenient_minutes: float
+    all_absences: float
+    first_start: int
+
+
+def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSuggestion]:
+    """Return the best series for each day of the week, fortnight or month, best first. `_Rank` defines the order."""
+    window = common_time.query.window
+    candidates = _list_candidates(criteria, window)
+    occurrences = [
         (start, compute_meeting_end(start, criteria.duration, window.zone))
-        for _, same_time in found
-        for start in same_time
+        for candidate in candidates
+        for start in candidate.starts
     ]
-    attended = attend(common_time.segments, times)
-    preferred = attend(common_time.preferred, times) if common_time.preferred else attended
-    quorums = common_time.question.list_quorums(people, common_time.must)
-    possible = {start for start, meeting in attended.items() if meets_quorums(meeting.present, quorums)}
-    best: dict[int, tuple[tuple[float, ...], FoundSeries]] = {}
-    for day, same_time in yield_often(found):
-        meetings = [attended[start] for start in same_time if start in possible]
-        for pool in pools:
-            meetings = _serve(meetings, pool)
-        if not meetings:
+    evaluator = _SeriesEvaluator(common_time, criteria.duration, occurrences)
+
+    best_ranks: dict[int, _Rank] = {}
+    best_series: dict[int, SeriesSuggestion] = {}
+    for cycle_day, starts in yield_often(candidates):
+        series = evaluator.build_series(starts)
+        if series is None:
             continue
-        held = {meeting.start for meeting in meetings}
-        skipped = [attended[start] for start in same_time if start not in held]
-        missing = [others & ~meeting.present for meeting in meetings] + [people.everyone] * len(skipped)
-        count = len(same_time)
-        squares = _square_absences(absent & required for absent in missing)
-        missed = isqrt(_STEPS**2 * squares // (required.bit_count() * count**2))
-        reluctant = sum((meeting.present & ~preferred[meeting.start].present).bit_count() for meeting in meetings)
-        if day in best and (missed, reluctant / count) > best[day][0][:2]:
-            continue
-        burden = max(
-            sum(
-                burdens[seconds][start % DAY_MINUTES]
-                for since, until, seconds in clock
-                for start, _, present in meetings
-                if since <= start < until and present & members
-            )
-            for clock, members in clocks.items()
-        )
-        rank = (missed, reluctant / count, burden / count, _square_absences(missing) / count**2, same_time[0])
-        ranked = rank, FoundSeries(meetings, skipped)
-        best[day] = min(best.get(day, ranked), ranked)
-    chosen = [series for _, series in sorted(best.values())[: criteria.limit]]
-    if not criteria.stretches:
-        return chosen
-    align, stretches, covered = criteria.align or 1, [], set[int]()
-    for series in chosen:
-        # An evening that goes on after midnight is also the early morning of the next day.
-        if covered.isdisjoint(meeting.start for meeting in series.meetings):
-            later = _find_later(series, attended, align, window.zone)
-            covered |= {start + more for start, _, _ in series.meetings for more in range(0, later + 1, align)}
-            stretches.append(series._replace(later=later))
-    return stretches
+        best_rank = best_ranks.get(cycle_day)
+        attendance_rank = evaluator.rank_attendance(series)
+        if best_rank and attendance_rank > best_rank.attendance:
+            continue  # saves computing the rest of the rank
+        rank = evaluator.rank(series, attendance_rank, first_start=starts[0])
+        if best_rank is None or rank < best_rank:
+            best_ranks[cycle_day], best_series[cycle_day] = rank, series
+
+    best_days = sorted(best_ranks, key=best_ranks.__getitem__)[: criteria.limit]
+    selected = [best_series[cycle_day] for cycle_day in best_days]
+    if criteria.as_ranges:
+        return _extend_to_ranges(selected, evaluator.attendance, criteria.align or 1, window.zone)
+    return selected
 
 
-def _serve(meetings: Sequence[Segment], pool: Quorum) -> list[Segment]:
-    """Return the meetings for which the same people of a pool have time: first the one who has it most often."""
-    members, left = pool.members, list(meetings)
-    for _ in range(pool.fewest):
-        digits: list[int] = []  # of how often each member has time, in the binary system
-        for meeting in left:
-            carry = meeting.present & members
-            for place, digit in enumerate(digits):
-                digits[place], carry = digit ^ carry, digit & carry
-            digits += [carry] if carry else []
-        best = members
-        for digit in reversed(digits):
-            best = best & digit or best
-        chosen = 1 << best.bit_length() - 1
-        members &= ~chosen
-        left = [meeting for meeting in left if meeting.present & chosen]
-    return left
+def _list_candidates(criteria: Criteria, window: Window) -> list[_Candidate]:
+    """Return every possible series.
 
-
-def _find_later(series: FoundSeries, attended: Mapping[int, Segment], align: int, zone: ZoneInfo) -> int:
-    """Return how many minutes later the same people can meet each time. More than 24 hours end at midnight."""
-    meetings = sorted([*series.meetings, *series.skipped])
-    first, length = meetings[0].start, meetings[0].end - meetings[0].start
-
-    def is_same(later: int) -> bool:  # the window may end before the last of these meetings
-        at = ((attended.get(start + later), present) for start, _, present in meetings)
-        return first + later in attended and all(each is None or each.present == present for each, present in at)
-
-    for later in range(0, DAY_MINUTES - length + 1, align):
-        if not is_same(later + align):
-            return later
-    moment = to_local(first, zone)
-    return max(0, DAY_MINUTES - length - moment.hour * 60 - moment.minute) // align * align
-
-
-def _list_starts(criteria: Criteria, window: Window) -> list[tuple[int, list[int]]]:
-    """Return the starts of every possible series, each with the number of its day.
-
-    A clock change may skip a start. If it repeats one, the first counts (RFC 5545, section 3.3.5).
+    A DST change may skip a local time. If it repeats one, the first counts (RFC 5545, section 3.3.5).
     """
-    align, end = criteria.align or 1, window.end - criteria.duration + 1
-    series: dict[tuple[int | None, int], dict[int, int]] = {}
-    if criteria.is_about_days:
+    starts_by_series: dict[tuple[int, int], dict[int, int]] = {}
+    for day_number, time_of_day, start in _iter_local_starts(criteria, window):
+        cycle_day = _get_cycle_day(day_number, criteria.repeat)
+        if cycle_day is not None:
+            starts_by_series.setdefault((cycle_day, time_of_day), {}).setdefault(day_number, start)
+    candidates = [_Candidate(cycle_day, list(starts.values())) for (cycle_day, _), starts in starts_by_series.items()]
+    if criteria.first_meeting is not None:
+        return [candidate for candidate in candidates if criteria.first_meeting in candidate.starts]
+    return candidates
+
+
+def _iter_local_starts(criteria: Criteria, window: Window) -> Iterator[tuple[int, int, int]]:
+    """Yield (local date in days since 1970, local minute of the day, start) for each meeting that fits the window."""
+    if criteria.is_all_day:
         for day, (start, _) in iter_whole_days(window.zone, window.start, window.end):
-            date = (day - EPOCH.date()).days
-            series.setdefault((_find_day(date, criteria.repeat), 0), {})[date] = start
-    for since, until, seconds in (
-        () if criteria.is_about_days else get_utc_offsets(window.zone, window.start, window.end)
-    ):
-        ahead = seconds // 60
-        for shown in range(since + ahead + -(since + ahead) % align, min(until, end) + ahead, align):
-            date, time = divmod(shown, DAY_MINUTES)
-            series.setdefault((_find_day(date, criteria.repeat), time), {}).setdefault(date, shown - ahead)
-    return [(day, list(starts.values())) for (day, _), starts in series.items() if day is not None]
+            yield (day - EPOCH.date()).days, 0, start
+        return
+    align = criteria.align or 1
+    last_start = window.end - criteria.duration
+    for since, until, offset_seconds in get_utc_offsets(window.zone, window.start, window.end):
+        offset = offset_seconds // 60
+        first_start = since + -(since + offset) % align
+        for start in range(first_start, min(until, last_start + 1), align):
+            day_number, time_of_day = divmod(start + offset, DAY_MINUTES)
+            yield day_number, time_of_day, start
 
 
-def _find_day(date: int, repeat: str | None) -> int | None:
-    """Return the number of a date, counted from 1970, in its week or fortnight, or such as the second Tuesday."""
-    if repeat in _CYCLES:
-        return date % _CYCLES[repeat]
-    day = (EPOCH + date * DAY).day - 1
-    return day // 7 * 7 + date % 7 if day < 28 else None  # some months have no fifth Tuesday
+def _get_cycle_day(day_number: int, repeat: str | None) -> int | None:
+    """Return a number that the dates of a series share, such as all second Tuesdays of a month.
+
+    Return None for the fifth Tuesday, for example, because not every month has one.
+    """
+    if repeat in _CYCLE_DAYS:
+        return day_number % _CYCLE_DAYS[repeat]
+    day_of_month = (EPOCH + day_number * DAY).day
+    if day_of_month > _DAYS_IN_EVERY_MONTH:
+        return None
+    week_of_month = (day_of_month - 1) // 7
+    return week_of_month * 7 + day_number % 7
 
 
-def _square_absences(missing: Iterable[int]) -> int:
-    """Return the sum of the squares of everyone's absences: for each pair of meetings, how many people miss both."""
-    absent = Counter(missing).items()
-    return sum((one & other).bit_count() * times * again for one, times in absent for other, again in absent)
+class _SeriesEvaluator:
+    """Builds and ranks the candidates of one query."""
+
+    def __init__(self, common_time: CommonTime, duration: int, occurrences: Sequence[tuple[int, int]]) -> None:
+        query, index = common_time.query, common_time.attendee_index
+        self._everyone = index.everyone
+        self._required = index.bits(query.attendees) or index.everyone
+        self._not_in_pools = index.everyone & ~index.bits(query.pool_attendees)
+        self._pools = [Quorum(index.bits(pool.attendees), pool.min_attendees) for pool in query.pools]
+
+        self.attendance = attendance_by_start(common_time.segments, occurrences)
+        self._preferred = self.attendance
+        if common_time.preferred:
+            self._preferred = attendance_by_start(common_time.preferred, occurrences)
+        quorums = common_time.build_quorums()
+        self._feasible = {
+            start for start, meeting in self.attendance.items() if meets_quorums(meeting.present, quorums)
+        }
+
+        # Hundreds of time zones share a few dozen sequences of UTC offsets.
+        self._attendees_by_offsets: defaultdict[tuple[UtcOffset, ...], int] = defaultdict(int)
+        for tz, members in common_time.zones.items():
+            self._attendees_by_offsets[get_utc_offsets(tz, query.window.start, query.window.end)] |= members
+        all_offsets = {offset.seconds for utc_offsets in self._attendees_by_offsets for offset in utc_offsets}
+        self._inconvenience = {seconds: _tabulate_inconvenience(seconds, duration) for seconds in all_offsets}
+
+    def build_series(self, starts: Sequence[int]) -> SeriesSuggestion | None:
+        """Return the series with these occurrences, or None if none of them has enough attendees."""
+        meetings = [self.attendance[start] for start in starts if start in self._feasible]
+        for pool in self._pools:
+            meetings = _assign_pool(meetings, pool)
+        if not meetings:
+            return None
+        meeting_starts = {meeting.start for meeting in meetings}
+        return SeriesSuggestion(meetings, [self.attendance[start] for start in starts if start not in meeting_starts])
+
+    def rank_attendance(self, series: SeriesSuggestion) -> _AttendanceRank:
+        count = len(series.meetings) + len(series.skipped)
+        squares = _sum_squared_absences(absent & self._required for absent in self._list_absent(series))
+        # The root mean square of the share of meetings that each required attendee misses, in levels.
+        required_absences = isqrt(_ABSENCE_LEVELS**2 * squares // (self._required.bit_count() * count**2))
+        if_needed = sum(
+            (meeting.present & ~self._preferred[meeting.start].present).bit_count() for meeting in series.meetings
+        )
+        return _AttendanceRank(required_absences, if_needed / count)
+
+    def rank(self, series: SeriesSuggestion, attendance_rank: _AttendanceRank, first_start: int) -> _Rank:
+        count = len(series.meetings) + len(series.skipped)
+        # Inconvenience is measured in the time zone that is hit hardest.
+        inconvenient_minutes = max(
+            self._sum_inconvenience(series.meetings, utc_offsets, members)
+            for utc_offsets, members in self._attendees_by_offsets.items()
+        )
+        all_absences = _sum_squared_absences(self._list_absent(series))
+        return _Rank(attendance_rank, inconvenient_minutes / count, all_absences / count**2, first_start)
+
+    def _list_absent(self, series: SeriesSuggestion) -> list[int]:
+        """Return who misses each occurrence. Everyone misses a skipped one, and pool members miss no other."""
+        absent = [self._not_in_pools & ~meeting.present for meeting in series.meetings]
+        return absent + [self._everyone] * len(series.skipped)
+
+    def _sum_inconvenience(self, meetings: Sequence[Segment], utc_offsets: Sequence[UtcOffset], members: int) -> int:
+        return sum(
+            self._inconvenience[offset_seconds][start % DAY_MINUTES]
+            for since, until, offset_seconds in utc_offsets
+            for start, _, present in meetings
+            if since <= start < until and present & members
+        )
 
 
-def _list_burdens(seconds: int, duration: int) -> list[int]:
-    """Return how many minutes of a meeting are before 9:00 or after 19:00, for each minute of the day in UTC."""
-    times = [(minute + seconds // 60) % DAY_MINUTES for minute in range(DAY_MINUTES)]
-    return [max(_MORNING - time, 0) + max(time + duration - _EVENING, 0) for time in times]
+def _tabulate_inconvenience(offset_seconds: int, duration: int) -> list[int]:
+    """Return how many minutes a meeting starts too early or ends too late, by its minute of the day in UTC."""
+    local_starts = [(minute + offset_seconds // 60) % DAY_MINUTES for minute in range(DAY_MINUTES)]
+    return [max(_WORKDAY_START - start, 0) + max(start + duration - _WORKDAY_END, 0) for start in local_starts]
+
+
+def _sum_squared_absences(absent_sets: Iterable[int]) -> int:
+    """Return the sum of each attendee's squared number of absences.
+
+    This equals the number of attendees who miss both meetings, summed over all pairs of meetings.
+    """
+    counts = Counter(absent_sets).items()
+    return sum(
+        (first & second).bit_count() * first_count * second_count
+        for first, first_count in counts
+        for second, second_count in counts
+    )
+
+
+def _assign_pool(meetings: Sequence[Segment], pool: Quorum) -> list[Segment]:
+    """Return the meetings that the same members of a pool can attend. Members are picked greedily, one by one."""
+    unassigned, needed = pool
+    remaining = list(meetings)
+    for _ in range(needed):
+        member = _find_most_available(remaining, unassigned)
+        unassigned &= ~member
+        remaining = [meeting for meeting in remaining if meeting.present & member]
+    return remaining
+
+
+def _find_most_available(meetings: Iterable[Segment], members: int) -> int:
+    """Return the bit of the member who can attend the most meetings. A tie goes to the highest bit."""
+    # Count for all members at once: item n holds binary digit n of each member's count.
+    count_digits: list[int] = []
+    for meeting in meetings:
+        carry = meeting.present & members
+        for position, digit in enumerate(count_digits):
+            count_digits[position], carry = digit ^ carry, digit & carry
+        if carry:
+            count_digits.append(carry)
+    leaders = members
+    for digit in reversed(count_digits):
+        if leaders & digit:
+            leaders &= digit
+    return 1 << (leaders.bit_length() - 1)
+
+
+def _extend_to_ranges(
+    selected: Iterable[SeriesSuggestion], attendance: Mapping[int, Segment], align: int, tz: ZoneInfo
+) -> list[SeriesSuggestion]:
+    """Add the slack to each series, and drop a series that lies within the range of a better one."""
+    ranges = []
+    covered_starts: set[int] = set()
+    for series in selected:
+        # A range that continues after midnight also covers the early morning of the next day.
+        if covered_starts.isdisjoint(meeting.start for meeting in series.meetings):
+            slack = _find_slack(series, attendance, align, tz)
+            for meeting in series.meetings:
+                covered_starts.update(range(meeting.start, meeting.start + slack + 1, align))
+            ranges.append(series._replace(slack=slack))
+    return ranges
+
+
+def _find_slack(series: SeriesSuggestion, attendance: Mapping[int, Segment], align: int, tz: ZoneInfo) -> int:
+    """Return how many minutes later the same attendees can meet. A range of more than 24 hours ends at midnight."""
+    occurrences = sorted([*series.meetings, *series.skipped])
+    first = occurrences[0]
+    duration = first.end - first.start
+
+    def has_same_attendees(delay: int) -> bool:
+        # The window may end before the last of the delayed occurrences.
+        return first.start + delay in attendance and all(
+            attendance[start + delay].present == present
+            for start, _, present in occurrences
+            if start + delay in attendance
+        )
+
+    for slack in range(0, DAY_MINUTES - duration + 1, align):
+        if not has_same_attendees(slack + align):
+            return slack
+    local_start = to_local(first.start, tz)
+    until_midnight = DAY_MINUTES - duration - local_start.hour * 60 - local_start.minute
+    return max(0, until_midnight) // align * align
+
+
+# Summaries
+
+
+def summarize_series(series: SeriesSuggestion, common_time: CommonTime) -> SeriesSummary:
+    query, index, meetings = common_time.query, common_time.attendee_index, series.meetings
+    tz = query.window.zone
+    required = index.bits(query.attendees)
+    absent_sets = [index.everyone & ~meeting.present for meeting in meetings]
+    first = meetings[0]
+    return SeriesSummary(
+        first_meeting=Segment(
+            first.start, first.end + series.slack, first.present & get_series_attendees(series, common_time)
+        ),
+        until=max(_get_date(occurrence, tz) for occurrence in [*meetings, *series.skipped]),
+        meetings_count=len(meetings),
+        complete_count=sum(not absent & required for absent in absent_sets),
+        skipped=[_get_date(occurrence, tz) for occurrence in series.skipped],
+        absences_count=sum(absent.bit_count() for absent in absent_sets),
+        absences=_list_absences(meetings, index, tz) if query.include_names else {},
+        skipped_absences=_list_absences(series.skipped, index, tz) if query.include_names else {},
+        local_times={attendee_tz: _list_time_changes(meetings, attendee_tz) for attendee_tz in common_time.zones},
+    )
+
+
+def get_series_attendees(series: SeriesSuggestion, common_time: CommonTime) -> int:
+    """Return all attendees, except the members of pools who cannot attend every meeting."""
+    index = common_time.attendee_index
+    always_present = index.everyone
+    for meeting in series.meetings:
+        always_present &= meeting.present
+    return always_present | (index.everyone & ~index.bits(common_time.query.pool_attendees))
+
+
+def _get_date(meeting: Segment, tz: ZoneInfo) -> date:
+    """Return the date of the meeting's start, as the API shows that start."""
+    return datetime.fromisoformat(format_rfc3339(meeting.start, tz)).date()
+
+
+def _list_absences(meetings: Iterable[Segment], index: AttendeeIndex, tz: ZoneInfo) -> dict[str, list[date]]:
+    absences: dict[str, list[date]] = {}
+    for meeting in meetings:
+        day = _get_date(meeting, tz)
+        for email in index.names(index.everyone & ~meeting.present):
+            absences.setdefault(email, []).append(day)
+    return dict(sorted(absences.items()))
+
+
+def _list_time_changes(meetings: Iterable[Segment], tz: ZoneInfo) -> list[int]:
+    """Return the start of the first meeting, and of each meeting whose local time differs from the previous one."""
+    starts = []
+    previous_time = None
+    for meeting in meetings:
+        time_of_day = datetime.fromisoformat(format_rfc3339(meeting.start, tz)).time()
+        if time_of_day != previous_time:
+            starts.append(meeting.start)
+        previous_time = time_of_day
+    return starts

@@ -15,7 +15,7 @@ def test_a_browser_gets_the_browsable_api(store_user: StoreUser, client: APIClie
     assert answer.status_code == 200
     assert answer["Content-Type"] == "text/html; charset=utf-8"
     assert "2026-11-23T09:00:00+00:00" in answer.text
-    assert "When a group can meet." in answer.text
+    assert "Find the times at which a group can meet." in answer.text
 
 
 def test_the_root_links_to_all_that_there_is(client: APIClient) -> None:

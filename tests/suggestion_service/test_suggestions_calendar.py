@@ -7,7 +7,7 @@ from urllib.parse import unquote
 
 import pytest
 
-from suggestion_service import ical
+from suggestion_service import formatting
 from tests.support import ical_parsers
 from tests.support.commands import run
 from tests.support.factories import ALWAYS, StoreUser
@@ -101,7 +101,7 @@ def test_several_suggestions_are_not_an_invitation(two, client):
     ],
 )
 def test_title_names_up_to_four_people(names, title):
-    assert ical.name_meeting(names) == title
+    assert formatting.format_title(names) == title
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 from common.api.validators import get_order_errors
 from common.domain import week
 from common.domain.sync_status import encode_sync_statuses
-from common.scheduling.models import NAMED_BY_DEFAULT
+from common.scheduling.models import MAX_NAMED_BY_DEFAULT
 from user_service.fields import (
     FIRST_MINUTE,
     GRID_HELP,
@@ -223,7 +223,7 @@ class AvailabilityBatchSerializer(ServiceSerializer):
             data["overrides"] = overrides
         if unset := [user.email for user in users if not user.has_week]:
             data["unset"] = unset
-        if has_window and len(users) <= NAMED_BY_DEFAULT:
+        if has_window and len(users) <= MAX_NAMED_BY_DEFAULT:
             data["names"] = {user.email: user.name for user in users if user.name}
         sync_statuses = {user.email: user.calendars for user in users if user.calendars}
         if has_window and sync_statuses:

@@ -1,20 +1,32 @@
-"""The layout of a heat map as a picture. Lengths are pixels."""
+"""The layout of a heat map as an SVG image. Lengths are pixels."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from availability_service.contrib.heatmap import services
+from django.utils.html import format_html, format_html_join
+from django.utils.safestring import SafeString
+
+from availability_service.contrib.heatmap import grid
+from availability_service.contrib.heatmap.models import Heatmap
 from common.domain.yielding import yield_often
 
-ROW, LEFT, HEAD, FOOT = 20, 40, 36, 14
-WIDTH, LEGEND, NOTE = 392, 56, 16
-_WIDEST = 88
-_SWATCH_WIDTH = 28
+IMAGE_WIDTH = 392
+LEFT_MARGIN = 40
+HEADER_HEIGHT = 36
+ROW_HEIGHT = 20
+FOOTER_HEIGHT = 14
+LEGEND_HEIGHT = 56
+NOTE_HEIGHT = 16
+MAX_COLUMN_WIDTH = 88
+SWATCH_WIDTH = 28
+DIGIT_WIDTH = 7
+MIN_HEIGHT_FOR_TEXT = 6
+MIN_HEIGHT_FOR_LARGE_TEXT = 13
 
 
 class Label(NamedTuple):
-    """A text beside the hours, centered at `x`. A time of day ends there."""
+    """A text in the margin. A time of day ends at `x`; any other text is centered on it."""
 
     x: float
     y: float
@@ -23,73 +35,112 @@ class Label(NamedTuple):
 
 
 class Box(NamedTuple):
-    """The place of an hour."""
+    """The rectangle of a cell."""
 
     x: float
     y: float
     width: float
     height: float
-    cell: services.Cell
+    cell: grid.Cell
 
 
-class Picture(NamedTuple):
-    """All parts of the picture. `legend_y` is the top of the legend.
+class Swatch(NamedTuple):
+    """A color of the legend, and the number of attendees below it."""
 
-    `swatches` are the colors of the legend: left edge, center, level, and the number of people.
-    """
+    x: float
+    center: float
+    level: int
+    text: str
+
+
+class Layout(NamedTuple):
+    """All parts of the image. `legend_y` is the top of the legend."""
 
     width: float
     height: float
     legend_y: float
     labels: list[Label]
     boxes: list[Box]
-    swatches: list[tuple[float, float, int, str]]
+    swatches: list[Swatch]
 
 
-def draw_picture(heatmap: services.Heatmap, *, has_note: bool) -> Picture:
-    """Lay out the hours of the day in which anyone is free, with room for a note below the legend."""
-    days = services.build_cells(heatmap)
-    first, last = services.find_free_hours(days)
-    shown = range(first, last + 1)
-    weeks = services.split_into_weeks(days)
-    height = HEAD + len(shown) * ROW + FOOT
-    width = min(_WIDEST, (WIDTH - LEFT) / len(weeks[0]))
+def build_layout(heatmap: Heatmap, *, has_note: bool) -> Layout:
+    """Lay out the weeks one below the other. With `has_note`, leave room for a line below the legend."""
+    days = grid.build_cells(heatmap)
+    visible_hours = grid.get_visible_hours(days)
+    weeks = grid.split_into_weeks(days)
+    week_height = HEADER_HEIGHT + len(visible_hours) * ROW_HEIGHT + FOOTER_HEIGHT
+    column_width = min(MAX_COLUMN_WIDTH, (IMAGE_WIDTH - LEFT_MARGIN) / len(weeks[0]))
+
     labels: list[Label] = []
     boxes: list[Box] = []
-    for line, week in enumerate(weeks):
-        y = line * height
-        labels += [
-            Label(LEFT - 5, y + HEAD + row * ROW + 13, f"{hour:02d}:00", is_time=True) for row, hour in enumerate(shown)
-        ]
+    for week_number, week in enumerate(weeks):
+        top = week_number * week_height
+        midnight_y = top + HEADER_HEIGHT - visible_hours.start * ROW_HEIGHT
+        labels.extend(
+            Label(LEFT_MARGIN - 5, midnight_y + hour * ROW_HEIGHT + 13, f"{hour:02d}:00", is_time=True)
+            for hour in visible_hours
+        )
         for column, cells in enumerate(yield_often(week)):
-            x = LEFT + column * width
-            middle, day = round(x + width / 2, 2), cells[0].start
-            labels += [Label(middle, y + 14, f"{day:%a}"), Label(middle, y + 28, f"{day:%-d %b}")]
-            boxes += _draw_day([cell for cell in cells if cell.start.hour in shown], x, y + HEAD - first * ROW, width)
-    legend_y = len(weeks) * height
-    swatches: list[tuple[float, float, int, str]] = []
-    people = len(heatmap.group.people.emails)
-    for nth, (level, fewest, most) in enumerate(services.list_levels(people)):
-        left = LEFT + nth * _SWATCH_WIDTH
-        # Where a color stands for several numbers, only the first and the last are shown.
-        words = str(most) if most in (fewest, people) else str(fewest) if fewest == 1 else ""
-        swatches.append((left, left + _SWATCH_WIDTH / 2, level, words))
-    return Picture(WIDTH, legend_y + LEGEND + NOTE * has_note, legend_y, labels, boxes, swatches)
+            left = LEFT_MARGIN + column * column_width
+            center, day = round(left + column_width / 2, 2), cells[0].start
+            labels += [Label(center, top + 14, f"{day:%a}"), Label(center, top + 28, f"{day:%-d %b}")]
+            visible_cells = [cell for cell in cells if cell.start.hour in visible_hours]
+            boxes.extend(_lay_out_day(visible_cells, left, midnight_y, column_width))
+
+    legend_y = len(weeks) * week_height
+    height = legend_y + LEGEND_HEIGHT + (NOTE_HEIGHT if has_note else 0)
+    swatches = _lay_out_legend(len(heatmap.common_time.attendee_index.emails))
+    return Layout(IMAGE_WIDTH, height, legend_y, labels, boxes, swatches)
 
 
-def _draw_day(cells: list[services.Cell], left: float, top: float, width: float) -> Iterator[Box]:
-    """Yield the hours of a day in a column. Midnight is at `top`.
-
-    A shorter hour is drawn lower. Hours with the same number share a row.
-    """
+def _lay_out_day(cells: Sequence[grid.Cell], left: float, midnight_y: float, width: float) -> Iterator[Box]:
+    """Yield the boxes of one column. A shorter hour gets a lower box, and a repeated hour shares its row."""
     for _, group in groupby(cells, key=lambda cell: cell.start.hour):
-        same = list(group)
-        for nth, cell in enumerate(same):
-            minute = cell.start.minute
+        row = list(group)
+        for position, cell in enumerate(row):
+            minutes = min(cell.hour.end - cell.hour.start, 60 - cell.start.minute)
             yield Box(
-                x=round(left + nth * width / len(same), 2),
-                y=round(top + (cell.start.hour + minute / 60) * ROW, 2),
-                width=round(width / len(same) - 1, 2),
-                height=round(max(min(cell.hour.end - cell.hour.start, 60 - minute) / 60 * ROW - 1, 0.5), 2),
+                x=round(left + position * width / len(row), 2),
+                y=round(midnight_y + (cell.start.hour + cell.start.minute / 60) * ROW_HEIGHT, 2),
+                width=round(width / len(row) - 1, 2),
+                height=round(max(minutes / 60 * ROW_HEIGHT - 1, 0.5), 2),
                 cell=cell,
             )
+
+
+def _lay_out_legend(attendee_count: int) -> list[Swatch]:
+    swatches = []
+    for position, (level, min_count, max_count) in enumerate(grid.list_levels(attendee_count)):
+        # If colors stand for ranges of numbers, only both ends of the scale are labeled.
+        if max_count in (min_count, attendee_count):
+            text = str(max_count)
+        elif min_count == 1:
+            text = "1"
+        else:
+            text = ""
+        left = LEFT_MARGIN + position * SWATCH_WIDTH
+        swatches.append(Swatch(left, left + SWATCH_WIDTH / 2, level, text))
+    return swatches
+
+
+def render_boxes(boxes: Sequence[Box]) -> SafeString:
+    """Return the markup of the cells. A template would take ten times as long for the 2,208 hours of 92 days."""
+    return format_html_join("\n", "{}", ((_render_box(box),) for box in yield_often(boxes)))
+
+
+def _render_box(box: Box) -> SafeString:
+    """Return a rectangle with the cell's text, if that fits. The best hours get a frame."""
+    x, y, width, height, cell = box
+    shapes = f'<rect x="{x}" y="{y}" width="{width}" height="{height}" rx="2"/>'
+    if cell.text and height >= MIN_HEIGHT_FOR_TEXT:
+        if cell.is_best:
+            frame_width, frame_height = round(width - 5, 2), round(height - 5, 2)
+            corner = f"{round(x + 2.5, 2)} {round(y + 2.5, 2)}"
+            shapes += f'<path d="M{corner}h{frame_width}v{frame_height}h-{frame_width}z"/>'
+        is_small = height < MIN_HEIGHT_FOR_LARGE_TEXT or len(cell.text) * DIGIT_WIDTH > width - 1
+        baseline = round(y + height / 2 + (3 if is_small else 4.5), 2)
+        class_attribute = ' class="small"' if is_small else ""
+        shapes += f'<text{class_attribute} x="{round(x + width / 2, 2)}" y="{baseline}">{cell.text}</text>'
+    # Only the label needs escaping. Everything else is numbers and constants.
+    return format_html(f'<g class="{cell.css_classes}"><title>{{}}</title>{shapes}</g>', cell.label)

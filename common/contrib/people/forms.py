@@ -18,8 +18,8 @@ from common.contrib.people.fields import MultiEmailField
 from common.contrib.people.widgets import DateInput, LastDayInput, TimeZoneSelect
 from common.domain import timezones
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS, MAX_WINDOW_DAYS
-from common.scheduling.models import Question
-from common.scheduling.views import MAX_ATTENDEES_IN_QUERY, QuestionSerializer
+from common.scheduling.models import AvailabilityQuery
+from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer
 from common.web.i18n import translate_message
 from common.web.views import format_exception
 
@@ -130,7 +130,7 @@ class AvailabilityQueryForm(SerializerForm):
     `clean` converts it to the API's exclusive `end`.
     """
 
-    serializer_class: ClassVar[type[QuestionSerializer]] = QuestionSerializer
+    serializer_class: ClassVar[type[AvailabilityQuerySerializer]] = AvailabilityQuerySerializer
     field_name_map = {"end": "last_day"}
     field_order = ("attendees", "start", "last_day", "timezone")  # the remaining fields follow
 
@@ -188,9 +188,9 @@ class AvailabilityQueryForm(SerializerForm):
         return cls(initial={name: value for name, value in values.items() if value})
 
     @property
-    def query(self) -> Question:
+    def query(self) -> AvailabilityQuery:
         """The query of a valid form."""
-        return Question.from_validated(self.validated_data)
+        return AvailabilityQuery.from_validated(self.validated_data)
 
     def to_query_dict(self) -> QueryDict:
         """Return the query of a valid form as parameters for the API and for other pages."""
@@ -229,7 +229,7 @@ def build_query_string(form: AvailabilityQueryForm) -> str:
     return query_string if len(query_string) <= MAX_QUERY_STRING_LENGTH else ""
 
 
-def build_modified_query_string(form: AvailabilityQueryForm, query: Question, **overrides: str) -> str:
+def build_modified_query_string(form: AvailabilityQueryForm, query: AvailabilityQuery, **overrides: str) -> str:
     """Return the query string of a valid form, but with the attendees and quorum of `query`, and with `overrides`."""
     params = form.to_query_dict()
     params.setlist("attendees", pack_emails(query.attendees))
@@ -245,7 +245,7 @@ def build_modified_query_string(form: AvailabilityQueryForm, query: Question, **
 
 def pack_emails(emails: list[str]) -> list[str]:
     """Return the values of a query parameter. A long list is joined, because Django parses at most 1,000 parameters."""
-    return emails if len(emails) <= MAX_ATTENDEES_IN_QUERY else [", ".join(emails)]
+    return emails if len(emails) <= MAX_ATTENDEES_IN_URL else [", ".join(emails)]
 
 
 def encode_params(params: QueryDict) -> str:

@@ -17,7 +17,7 @@ from common.contrib.people.forms import (
     encode_params,
 )
 from common.middleware import CSP_SELF, set_security_headers
-from common.scheduling.models import Question
+from common.scheduling.models import AvailabilityQuery
 from common.web.links import NEXT_PARAM, get_page_url, get_public_origins
 from common.web.views import PageView, format_exception
 
@@ -56,14 +56,14 @@ class AvailabilityQueryView(PageView):
     def get_form(self, request: HttpRequest) -> AvailabilityQueryForm:
         return self.form_class.from_query(request.GET)
 
-    def get_result_context(self, form: Any, query: Question) -> dict[str, Any]:
+    def get_result_context(self, form: Any, query: AvailabilityQuery) -> dict[str, Any]:
         """Run a query, and return the template context for its result. May raise `Problem`.
 
         `form` is a valid instance of `form_class`. `query` is its query, possibly without some unknown attendees.
         """
         return self.answer(form, query)  # BRIDGE: raise NotImplementedError
 
-    def answer(self, form: Any, question: Question) -> dict[str, Any]:  # BRIDGE: get_result_context
+    def answer(self, form: Any, question: AvailabilityQuery) -> dict[str, Any]:  # BRIDGE: get_result_context
         raise NotImplementedError
 
     def _run_query(self, form: AvailabilityQueryForm) -> dict[str, Any]:

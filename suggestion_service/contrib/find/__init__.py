@@ -1,1 +1,1 @@
-"""Find a time: the page for suggestions."""
+"""The page "Find a time", which shows suggestions."""

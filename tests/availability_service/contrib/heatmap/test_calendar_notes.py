@@ -9,7 +9,7 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from availability_service import services
+from availability_service import clients
 from tests.availability_service.test_common import WEEK
 from tests.support.factories import ALWAYS, StoreUser, email
 from tests.support.reference_model import minute
@@ -30,7 +30,7 @@ def ask(stub_server: StubServer, client: APIClient, monkeypatch: pytest.MonkeyPa
 
     The state comes from a stand-in for user-service: making a real calendar fail after it was read takes long.
     """
-    monkeypatch.setattr(services.users, "base_url", stub_server.url)
+    monkeypatch.setattr(clients.user_client, "base_url", stub_server.url)
 
     def read(known: Known, kind: str = "html", partial: Sequence[str] = (), **parameters: Any) -> str:
         timezones = {"UTC": dict.fromkeys(known, FREE)}

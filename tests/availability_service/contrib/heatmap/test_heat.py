@@ -7,12 +7,15 @@ from zoneinfo import ZoneInfo
 from hypothesis import given
 from hypothesis import strategies as st
 
-from availability_service.contrib.heatmap.services import HourSegment, split_into_hours
-from availability_service.domain import Person, build_timeline
+from availability_service.contrib.heatmap.models import Hour
+from availability_service.contrib.heatmap.services import split_into_hours
+from availability_service.domain import build_timeline
+from availability_service.models import Attendee
 from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
-from tests.support.reference_model import DAY, ZONES, Attendee, dst_transitions, local_time, minute, presence, queries
+from tests.support.reference_model import DAY, ZONES, dst_transitions, local_time, minute, presence, queries
+from tests.support.reference_model import Attendee as Someone
 
 ANN, BOB = 0b10, 0b01
 PEOPLE = AttendeeIndex(("ann", "bob"))
@@ -23,7 +26,7 @@ def window(name: str, start: str, end: str) -> Window:
     return Window(minute(start), minute(end), get_timezone(name))
 
 
-def hours_of(where: Window) -> list[HourSegment]:
+def hours_of(where: Window) -> list[Hour]:
     return split_into_hours([Segment(where.start, where.end, 0)], where, [Quorum(0, 1)])
 
 
@@ -66,13 +69,13 @@ def test_clock_change_of_30_minutes_adds_a_half_hour() -> None:
 
 @given(queries(max_days=5), st.sampled_from(ZONES), st.data())
 def test_hours_match_a_count_of_every_minute(
-    question: tuple[list[Attendee], int, int], name: str, data: st.DataObject
+    question: tuple[list[Someone], int, int], name: str, data: st.DataObject
 ) -> None:
     people, start, end = question
     emails = [person.email for person in people]
     required = frozenset(data.draw(st.sets(st.sampled_from(emails), min_size=1)))
     quorum = data.draw(st.integers(1, len(required)))
-    order, segments = build_timeline([Person(*person) for person in people], start, end)
+    order, segments = build_timeline([Attendee(*person) for person in people], start, end)
     free = presence(people, start, end)
 
     found = split_into_hours(segments, Window(start, end, get_timezone(name)), [Quorum(order.bits(required), quorum)])

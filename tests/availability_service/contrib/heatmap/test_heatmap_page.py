@@ -11,19 +11,19 @@ from django.http import QueryDict
 from django.test import override_settings
 from rest_framework.test import APIClient
 
-from availability_service.contrib.heatmap.services import (
-    FEWEST_NAMES,
-    MOST_NAMES,
-    NAMES,
-    Heatmap,
+from availability_service.contrib.heatmap.grid import (
+    MAX_NAMES_PER_LIST,
+    MAX_NAMES_PER_PAGE,
+    MIN_NAMES_PER_LIST,
     build_cells,
-    list_details,
-    split_into_hours,
+    build_details,
 )
+from availability_service.contrib.heatmap.models import Heatmap
+from availability_service.contrib.heatmap.services import split_into_hours
 from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
-from common.scheduling.models import CommonTime, SettledQuestion
+from common.scheduling.models import CommonTime, ResolvedQuery
 from tests.availability_service.test_common import WEEK
 from tests.support.factories import ALWAYS, StoreUser
 from tests.support.pages import BROWSER, find_loaded_urls, read_markup
@@ -240,19 +240,19 @@ def test_the_number_of_names_on_a_page_is_limited() -> None:
     def most_names(hours: int) -> int:
         emails = [f"p{number:04}@example.org" for number in range(100)]
         window = Window(0, 60 * hours, get_timezone("UTC"))
-        question = SettledQuestion(emails, [], 100, window, names=True, detailed=False)
+        question = ResolvedQuery(emails, [], 100, window, include_names=True, include_attendance=False)
         # Each hour has different people, but never the first fifty.
         segments = [Segment(60 * nth, 60 * nth + 60, nth) for nth in range(hours)]
         group = CommonTime(question, AttendeeIndex(tuple(emails)), segments, None, None)
         heatmap = Heatmap(group, split_into_hours(segments, window, [Quorum(0, 1)]))
-        details = list_details(heatmap, chain.from_iterable(build_cells(heatmap)))
+        details = build_details(heatmap, chain.from_iterable(build_cells(heatmap)))
         assert len(details) == hours
         absent = details["who-0"][-1]
-        assert (absent.names, absent.more) == (emails[: len(absent.names)], 100 - len(absent.names))
+        assert (absent.names, absent.omitted_count) == (emails[: len(absent.names)], 100 - len(absent.names))
         return len(absent.names)
 
-    assert (most_names(1), most_names(2208)) == (MOST_NAMES, FEWEST_NAMES)
-    assert most_names(500) == NAMES // 1000
+    assert (most_names(1), most_names(2208)) == (MAX_NAMES_PER_LIST, MIN_NAMES_PER_LIST)
+    assert most_names(500) == MAX_NAMES_PER_PAGE // 1000
 
 
 def test_a_page_of_92_days_has_less_than_500_kb(store_user: StoreUser, client: APIClient) -> None:

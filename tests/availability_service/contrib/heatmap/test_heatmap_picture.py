@@ -13,7 +13,7 @@ import pytest
 from rest_framework.test import APIClient
 
 import common.contrib.people
-from availability_service.contrib.heatmap.svg import HEAD, LEFT, ROW
+from availability_service.contrib.heatmap.svg import HEADER_HEIGHT, LEFT_MARGIN, ROW_HEIGHT
 from tests.availability_service.test_common import WEEK
 from tests.support.factories import ALWAYS, StoreUser
 from tests.support.servers import Service
@@ -48,7 +48,7 @@ def areas(drawn: ET.Element) -> list[tuple[float, float, float, float]]:
     found = []
     for group in hours(drawn):
         sides = {name: float(value) for name, value in group.find("rect").attrib.items()}  # type: ignore[union-attr]
-        found.append((sides["x"] - LEFT, sides["y"] - HEAD, sides["width"] + 1, sides["height"] + 1))
+        found.append((sides["x"] - LEFT_MARGIN, sides["y"] - HEADER_HEIGHT, sides["width"] + 1, sides["height"] + 1))
     return found
 
 
@@ -110,7 +110,7 @@ def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
 ) -> None:
     drawn = draw(store_user("ann", *ALWAYS), start=date, end=end, timezone="Europe/Berlin")
 
-    rows = Counter(round(top / ROW) for _, top, _, _ in areas(drawn))
+    rows = Counter(round(top / ROW_HEIGHT) for _, top, _, _ in areas(drawn))
     assert rows.total() == cells
     assert rows[row] == cells - 23
     assert all(count == 1 for hour, count in rows.items() if hour != row)
@@ -144,7 +144,7 @@ def test_times_near_a_clock_change_include_their_offset(
 def test_partial_hour_fills_a_part_of_its_row(store_user: StoreUser, draw: Draw) -> None:
     drawn = draw(store_user("ann"), start="2026-11-23T08:00Z", end="2026-11-23T10:00Z", timezone="Asia/Kathmandu")
 
-    found = [(top / ROW, height / ROW) for _, top, _, height in areas(drawn)]
+    found = [(top / ROW_HEIGHT, height / ROW_HEIGHT) for _, top, _, height in areas(drawn)]
     assert found == [(0.75, 0.25), (1, 1), (2, 0.75)]
 
 
@@ -175,7 +175,10 @@ def test_picture_fits_a_phone_and_shows_all_days(store_user: StoreUser, draw: Dr
     width, height = float(drawn.attrib["width"]), float(drawn.attrib["height"])
     assert width <= 400
     assert len(hours(drawn)) == days * 24
-    assert all(x + LEFT + across <= width + 1 and y + HEAD + down <= height for x, y, across, down in areas(drawn))
+    assert all(
+        x + LEFT_MARGIN + across <= width + 1 and y + HEADER_HEIGHT + down <= height
+        for x, y, across, down in areas(drawn)
+    )
     assert len(ET.tostring(drawn)) < 1_000_000
 
 

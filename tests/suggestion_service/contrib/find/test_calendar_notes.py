@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from suggestion_service import services
+from suggestion_service import clients
 from tests.suggestion_service.contrib.find.test_find import WEEK, words
 from tests.support.factories import email
 from tests.support.reference_model import minute
@@ -33,7 +33,7 @@ def test_the_page_lists_calendars_that_may_be_out_of_date(
 ) -> None:
     readings = {ANN: [MONDAY, TUESDAY], BOB: [None, None]}
     with StubServer() as neighbour:
-        monkeypatch.setattr(services.availability, "base_url", neighbour.url)
+        monkeypatch.setattr(clients.availability_client, "base_url", neighbour.url)
         neighbour.behave = respond_with(answer | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
         outdated = words(find(attendees=[ANN, BOB]))
         neighbour.behave = respond_with(answer | {"calendars": [MONDAY, [], [], [], {}]})

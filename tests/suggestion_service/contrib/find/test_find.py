@@ -14,7 +14,7 @@ import time_machine
 from django.test import Client
 from pytest_django import Settings
 
-from suggestion_service import services
+from suggestion_service import clients
 from tests.support import ical_parsers
 from tests.support.factories import ALWAYS, StoreUser, email, emails
 from tests.support.pages import find_loaded_urls, read_markup
@@ -381,7 +381,7 @@ def test_a_question_without_a_time_zone_is_marked_for_the_script(two: list[str],
 
 
 def test_the_question_is_kept_while_availability_service_is_down(find: Find, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(services.availability, "base_url", f"http://{HOST}:{free_port()}")
+    monkeypatch.setattr(clients.availability_client, "base_url", f"http://{HOST}:{free_port()}")
 
     page = find(503, attendees=f"{ANN}, {BOB}", duration=45, **WEEK)
 

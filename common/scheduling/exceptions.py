@@ -1,0 +1,24 @@
+"""Errors of availability queries."""
+
+from http import HTTPStatus
+
+from rest_framework.exceptions import ErrorDetail
+
+from common.api.exceptions import APIProblem
+from common.domain.window import WindowError
+
+TIMEZONE_REQUIRED_MESSAGE = (
+    "The attendees have different time zones. Name the one in which the meetings keep their time."
+)
+
+
+class TooManyNames(APIProblem):
+    """The response would list too many attendees."""
+
+    status_code = HTTPStatus.BAD_REQUEST
+    default_code = "too-many-names"
+
+
+def get_window_errors(exc: WindowError) -> dict[str, list[ErrorDetail]]:
+    """Return an invalid window as the detail of a ValidationError."""
+    return {exc.field: [ErrorDetail(str(exc), code="invalid_window")]}

@@ -1,0 +1,184 @@
+"""The template context for the result of the page "Find a time"."""
+
+import math
+from collections.abc import Sequence
+from datetime import date
+from typing import Any, NamedTuple
+
+from django.utils.translation import gettext
+
+from common.domain import timezones
+from common.domain.group import Segment
+from common.domain.timezones import format_rfc3339, to_local
+from common.scheduling.formatting import (
+    format_attendees,
+    format_blockers,
+    format_calendar_notes,
+    format_empty_reason,
+    get_display_names,
+    to_datetime,
+)
+from common.scheduling.models import CommonTime, ResolvedQuery
+from common.web.formatting import format_date, format_day, format_day_and_time, format_slot, format_time_of_day
+from suggestion_service import formatting
+from suggestion_service.contrib.find import links
+from suggestion_service.contrib.find.forms import FindForm
+from suggestion_service.domain.series import summarize_series
+from suggestion_service.models import SeriesSummary, Suggestions
+
+# Within this distance of a DST change, times are shown with their offset. No change is longer than one hour.
+DST_MARGIN_MINUTES = 120
+MAX_ABSENTEES_SHOWN = 10
+
+
+class Visitor(NamedTuple):
+    """Who views the page. `email` and `timezone` are empty if they are unknown."""
+
+    email: str
+    timezone: str
+    language: str
+
+
+def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visitor) -> dict[str, Any]:
+    common_time, criteria, reason = suggestions.common_time, suggestions.criteria, suggestions.empty_reason
+    query, window, names = common_time.query, common_time.query.window, common_time.names
+    title = form.validated_data.get("title") or _build_default_title(common_time, visitor)
+    summaries = [summarize_series(series, common_time) for series in suggestions.series]
+    return {
+        "query": query,
+        "criteria": criteria,
+        "people": format_attendees(query.attendees, names),
+        "optional": format_attendees(query.optional_attendees, names),
+        "timezone_name": window.zone.key,
+        "visitor_timezone": visitor.timezone,
+        "start": to_local(window.start, window.zone),
+        "end": to_local(window.end, window.zone),
+        "last_day": to_local(window.end - 1, window.zone),
+        "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
+        "series_list": [_build_series(form, suggestions, summary, title, visitor.language) for summary in summaries],
+        "reason": format_empty_reason(reason, criteria.align) if reason else "",
+        "blockers": format_blockers(common_time, names),
+        "alternatives": [
+            {
+                "difference": formatting.format_alternative(alternative, suggestions, names),
+                "start": format_day_and_time(to_local(alternative.start, window.zone), visitor.language),
+                "query_string": links.build_alternative_query_string(form, common_time, alternative),
+            }
+            for alternative in suggestions.alternatives
+        ],
+        "calendar_notes": format_calendar_notes(common_time, visitor.language),
+    }
+
+
+def _build_default_title(common_time: CommonTime, visitor: Visitor) -> str:
+    display_names = get_display_names(common_time.query.all_attendees, common_time.names)
+    other_names = [name for email, name in display_names.items() if email != visitor.email]
+    return formatting.format_title(other_names or ["me"])
+
+
+def _build_range(
+    form: FindForm, suggestions: Suggestions, time_range: Segment, title: str, visitor: Visitor
+) -> dict[str, Any]:
+    """Return the context for a range of time in which the same attendees can meet.
+
+    The links are for its first start. A script updates them when the visitor picks another of the `starts`.
+    """
+    common_time, criteria, language = suggestions.common_time, suggestions.criteria, visitor.language
+    query, tz = common_time.query, common_time.query.window.zone
+    start, end, present = time_range
+    nearby = (start - DST_MARGIN_MINUTES, start, end, end + DST_MARGIN_MINUTES)
+    show_offset = len({to_datetime(minute, tz).utcoffset() for minute in nearby}) > 1
+
+    def format_minute(minute: int) -> str:
+        time = to_datetime(minute, tz)
+        text = format_time_of_day(time, language)
+        return f"{text} ({time:%Z})" if show_offset else text  # a range could otherwise go "from 02:00 to 02:00"
+
+    first_day, last_day = format_day(to_local(start, tz), language), format_day(to_local(end, tz), language)
+    starts = range(start, end - criteria.duration + 1, math.lcm(criteria.step, criteria.align or 1))
+    first_end = start + criteria.duration
+    schedule = {"start": format_rfc3339(start, tz), "end": format_rfc3339(first_end, tz)}
+    attendees = common_time.attendee_index.names(present)
+    return {
+        "day": first_day,
+        "start": format_minute(start),
+        "end": format_minute(end) if last_day == first_day else f"{last_day}, {format_minute(end)}",
+        "iso_start": format_rfc3339(start, tz),
+        "iso_end": format_rfc3339(end, tz),
+        "visitor_time": _format_visitor_time(time_range, query, visitor),
+        "starts": [(format_rfc3339(minute, tz), format_minute(minute)) for minute in starts],
+        "available_count": present.bit_count(),
+        "missing": _list_missing(common_time, present),
+        # A window as long as the meeting can contain no other meeting, even if the attendees' availability changes.
+        "calendar_url": links.build_calendar_url(form, query, start, first_end, title=title),
+        "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
+    }
+
+
+def _format_visitor_time(time_range: Segment, query: ResolvedQuery, visitor: Visitor) -> str:
+    """Return the range in the visitor's time zone, or an empty string if that reads the same or is unknown."""
+    if not visitor.timezone:
+        return ""
+    interval = time_range.start, time_range.end
+    visitor_time = format_slot(interval, timezones.get_timezone(visitor.timezone), visitor.language)
+    return "" if visitor_time == format_slot(interval, query.window.zone, visitor.language) else visitor_time
+
+
+def _list_missing(common_time: CommonTime, present: int) -> list[str]:
+    index, optional_attendees = common_time.attendee_index, common_time.query.optional_attendees
+    display_names = get_display_names(index.names(index.everyone & ~present), common_time.names)
+    return [
+        gettext("%(name)s (optional)") % {"name": name} if email in optional_attendees else name
+        for email, name in display_names.items()
+    ]
+
+
+def _build_series(
+    form: FindForm, suggestions: Suggestions, series: SeriesSummary, title: str, language: str
+) -> dict[str, Any]:
+    query, repeat = suggestions.common_time.query, suggestions.criteria.repeat
+    assert repeat is not None
+    window, tz = query.window, query.window.zone
+    start = format_rfc3339(series.first_meeting.start, tz)
+    schedule = {
+        "repeat": repeat,
+        "start": start,
+        "end": format_rfc3339(series.first_meeting.end, tz),
+        "until": series.until.isoformat(),
+        "skipped": [day.isoformat() for day in series.skipped],
+    }
+    attendees = [email for email in query.all_attendees if len(series.absences.get(email, ())) < series.meetings_count]
+    absentees = list(get_display_names(series.absences, suggestions.common_time.names).items())[:MAX_ABSENTEES_SHOWN]
+    return {
+        "schedule": formatting.format_series_schedule(series, repeat, tz, language),
+        "attendance": formatting.format_series_attendance(series),
+        "is_complete": series.complete_count == series.meetings_count,
+        "absences": [_build_absence(form, query, series, absentee, language) for absentee in absentees],
+        "skipped": _link_dates(form, query, series.skipped, language),
+        "local_times": formatting.format_local_times(series, tz, language),
+        # `first_meeting` keeps identifying this series even if its rank changes.
+        "calendar_url": links.build_calendar_url(
+            form, query, window.start, window.end, title=title, first_meeting=start
+        ),
+        "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
+    }
+
+
+def _build_absence(
+    form: FindForm, query: ResolvedQuery, series: SeriesSummary, absentee: tuple[str, str], language: str
+) -> dict[str, Any]:
+    """Return the dates that an attendee misses or, if a required one misses all, a search for a second series."""
+    email, name = absentee
+    days = series.absences[email]
+    if len(days) == series.meetings_count and email in query.attendees:
+        return {"name": name, "second_series_query_string": links.build_second_series_query_string(form, query, email)}
+    omitted_count = max(len(days) - formatting.MAX_DATES_SHOWN, 0)
+    return {"name": name, "dates": _link_dates(form, query, days, language), "omitted_count": omitted_count}
+
+
+def _link_dates(form: FindForm, query: ResolvedQuery, days: Sequence[date], language: str) -> list[tuple[str, str]]:
+    """Return the first few dates as text, each with the query string of a search in its week."""
+    return [
+        (format_date(day, language), links.build_week_query_string(form, query, day))
+        for day in days[: formatting.MAX_DATES_SHOWN]
+    ]

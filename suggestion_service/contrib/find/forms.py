@@ -1,0 +1,96 @@
+"""The form of the page "Find a time"."""
+
+from dataclasses import replace
+
+from django import forms
+from django.http import QueryDict
+from django.utils import timezone
+from django.utils.translation import gettext, gettext_lazy
+
+from common.api.fields import MAX_DURATION_MINUTES
+from common.contrib.people.forms import AvailabilityQueryForm
+from common.domain.timezones import next_full_hour
+from suggestion_service.models import RequestedCriteria
+from suggestion_service.serializers import DEFAULT_RANGE_STEP, SuggestionRequestSerializer, build_criteria
+
+PREFERENCE_CHOICES = [
+    ("best", gettext_lazy("Most people first")),
+    ("first", gettext_lazy("Soonest first")),
+    ("last", gettext_lazy("Latest first")),
+    ("random", gettext_lazy("Random")),
+]
+ALIGN_CHOICES = [
+    ("", gettext_lazy("At any minute")),
+    ("5", gettext_lazy("Every 5 minutes")),
+    ("10", gettext_lazy("Every 10 minutes")),
+    ("15", gettext_lazy("At quarters of an hour")),
+    ("30", gettext_lazy("At full and half hours")),
+    ("60", gettext_lazy("At full hours")),
+]
+REPEAT_CHOICES = [
+    ("", gettext_lazy("Once")),
+    ("weekly", gettext_lazy("Every week")),
+    ("fortnightly", gettext_lazy("Every second week")),
+    ("monthly", gettext_lazy("Every month")),
+]
+
+
+class FindForm(AvailabilityQueryForm):
+    """An availability query with the criteria for a meeting. Its window never starts in the past."""
+
+    serializer_class = SuggestionRequestSerializer
+
+    duration = forms.IntegerField(
+        label=gettext_lazy("How many minutes?"),
+        min_value=1,
+        max_value=MAX_DURATION_MINUTES,
+        required=False,
+        widget=forms.NumberInput(attrs={"inputmode": "numeric", "list": "durations", "autocomplete": "off"}),
+    )
+    repeat = forms.CharField(
+        label=gettext_lazy("How often?"),
+        required=False,
+        widget=forms.Select(choices=REPEAT_CHOICES, attrs={"autocomplete": "off"}),
+    )
+    prefer = forms.CharField(
+        label=gettext_lazy("Sort by"), required=False, widget=forms.Select(choices=PREFERENCE_CHOICES)
+    )
+    align = forms.IntegerField(label=gettext_lazy("Starts"), required=False, widget=forms.Select(choices=ALIGN_CHOICES))
+    # These can only be set in the URL.
+    step = forms.IntegerField(required=False, widget=forms.HiddenInput)
+    limit = forms.IntegerField(required=False, widget=forms.HiddenInput)
+    seed = forms.IntegerField(required=False, widget=forms.HiddenInput)
+    title = forms.CharField(required=False, widget=forms.HiddenInput)
+
+    @property
+    def has_advanced_errors(self) -> bool:
+        """Whether a field under "More options" has an error."""
+        return bool(self.errors.keys() - {"attendees", "duration", "repeat"})
+
+    @property
+    def criteria(self) -> RequestedCriteria:
+        """The criteria of a valid form. Single meetings are shown as ranges, in which the visitor picks the start."""
+        criteria = build_criteria(self.validated_data)
+        step = criteria.step if "step" in self.api_params else DEFAULT_RANGE_STEP
+        return replace(criteria, as_ranges=not criteria.repeat, step=step)
+
+    def to_query_dict(self) -> QueryDict:
+        """Return parameters that reproduce the same result."""
+        params = super().to_query_dict()
+        if self.validated_data["prefer"] == "random":
+            params["seed"] = str(self.validated_data["seed"])
+        params.setdefault("align", "")  # otherwise the page's default would apply
+        return params
+
+    def clean(self) -> None:
+        if self.cleaned_data.get("repeat"):
+            self.cleaned_data["prefer"] = "best"  # series have no other order
+        super().clean()
+        if self.errors:
+            return
+        window = self.validated_data["window"]
+        start = max(window.start, next_full_hour(timezone.now(), window.zone))
+        if start < window.end:
+            self.validated_data["window"] = replace(window, start=start)
+        else:
+            self.add_error("last_day", gettext("That day is over. Choose another one."))

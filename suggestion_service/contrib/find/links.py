@@ -1,0 +1,79 @@
+"""The links from a suggestion: to book it, to download it, and to related searches."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+from typing import Any
+from urllib.parse import urlencode
+
+from django.http import QueryDict
+from django.urls import reverse
+from rest_framework.settings import api_settings
+
+from common import ical
+from common.contrib.people.forms import MAX_QUERY_STRING_LENGTH, build_modified_query_string, encode_params
+from common.domain.group import Segment
+from common.domain.timezones import DAY, format_rfc3339
+from common.scheduling.models import CommonTime, ResolvedQuery
+from common.scheduling.serializers import MAX_ATTENDEES_IN_URL
+from suggestion_service.contrib.find.forms import FindForm
+
+
+def build_booking_query_string(
+    form: FindForm, query: ResolvedQuery, attendees: Sequence[str], schedule: dict[str, Any]
+) -> str:
+    """Return the query string for the booking page, or "" if it is too long. `schedule` has the API's fields."""
+    params = {"attendees": attendees, **schedule, "timezone": query.window.zone.key, "buffer": query.buffer}
+    if "title" in form.validated_data:
+        params["title"] = form.validated_data["title"]
+    return _omit_if_too_long(urlencode(params, doseq=True, safe="@:/"))
+
+
+def build_calendar_url(form: FindForm, query: ResolvedQuery, start: int, end: int, **overrides: str) -> str:
+    """Return the URL of a calendar file for the window from `start` to `end`, or "" for too many attendees."""
+    if len(query.all_attendees) > MAX_ATTENDEES_IN_URL:
+        return ""
+    params = QueryDict(build_modified_query_string(form, query, **overrides), mutable=True)
+    params["start"] = format_rfc3339(start, query.window.zone)
+    params["end"] = format_rfc3339(end, query.window.zone)
+    if not params["align"]:  # the API rejects an empty parameter
+        del params["align"]
+    params["names"] = "false"  # otherwise the file would list the missing attendees in English
+    params[str(api_settings.URL_FORMAT_OVERRIDE)] = ical.FORMAT
+    return f"{reverse('suggestions')}?{encode_params(params)}"
+
+
+def build_alternative_query_string(form: FindForm, common_time: CommonTime, alternative: Segment) -> str:
+    """Return the search that finds an alternative: with its duration, and its missing attendees as optional ones."""
+    query = common_time.query
+    present = set(common_time.attendee_index.names(alternative.present))
+    if missing := [email for email in query.attendees if email not in present]:
+        attendees = [email for email in query.attendees if email in present]
+        optional_attendees = sorted([*query.optional_attendees, *missing])
+        query = replace(query, attendees=attendees, optional_attendees=optional_attendees, quorum=len(attendees))
+    return _omit_if_too_long(
+        build_modified_query_string(form, query, duration=str(alternative.end - alternative.start))
+    )
+
+
+def build_week_query_string(form: FindForm, query: ResolvedQuery, day: date) -> str:
+    """Return the search for a single meeting of all attendees in the week of `day`."""
+    monday = day - day.weekday() * DAY
+    query_string = build_modified_query_string(
+        form, query, start=monday.isoformat(), end=(monday + 7 * DAY).isoformat()
+    )
+    params = QueryDict(query_string, mutable=True)
+    del params["repeat"], params["min_attendees"]
+    return encode_params(params)
+
+
+def build_second_series_query_string(form: FindForm, query: ResolvedQuery, email: str) -> str:
+    """Return the search for a fortnightly series that suits one attendee, with all others as optional attendees."""
+    others = sorted(set(query.all_attendees) - {email})
+    return build_modified_query_string(
+        form, replace(query, attendees=[email], optional_attendees=others, quorum=1), repeat="fortnightly"
+    )
+
+
+def _omit_if_too_long(query_string: str) -> str:
+    return query_string if len(query_string) <= MAX_QUERY_STRING_LENGTH else ""
