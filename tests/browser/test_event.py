@@ -1,25 +1,25 @@
-"""Events: people without an account create one, answer it, and agree on a time."""
+"""Events: guests without an account create one, respond to it, and schedule it."""
 
 from datetime import timedelta
 
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.accessibility import assert_accessible, double_text
-from tests.browser.conftest import PHONE, ZONE, Fingers, Open, center
-from tests.browser.events import DAY, Event, answer, hour
+from tests.support.accessibility import assert_accessible, double_text_size
+from tests.support.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center
+from tests.support.event_page import DAY, Event, hour_cell, respond
 from tests.support.servers import System
 
 
-def test_two_strangers_agree_on_a_time(open_page: Open, system: System) -> None:
-    ann = open_page(f"{system.users}/start", timezone_id=ZONE, **PHONE)
+def test_two_guests_schedule_a_meeting(open_page: OpenPage, system: System) -> None:
+    ann = open_page(f"{system.users}/start", timezone_id=TIMEZONE, **PHONE)
     ann.get_by_label(f"{DAY:%A %-d %B}").check()
     ann.get_by_role("button", name="Create the link").click()
     link = ann.get_by_label("Link for everyone").input_value()
-    answer(ann, "Ann", "10:00", "11:00")
+    respond(ann, "Ann", "10:00", "11:00")
 
-    ben = open_page(link, timezone_id=ZONE, **PHONE)
-    answer(ben, "Ben", "11:00", "12:00")
+    ben = open_page(link, timezone_id=TIMEZONE, **PHONE)
+    respond(ben, "Ben", "11:00", "12:00")
     ann.reload()
     expect(ann.locator("#best li").first).to_contain_text("Both people who answered can come")
     ann.get_by_role("button", name="Agree", exact=True).first.click()
@@ -29,14 +29,14 @@ def test_two_strangers_agree_on_a_time(open_page: Open, system: System) -> None:
 
 
 @pytest.mark.long
-def test_times_are_shown_in_the_time_zone_of_each_person(open_page: Open, system: System) -> None:
+def test_times_are_shown_in_each_participants_time_zone(open_page: OpenPage, system: System) -> None:
     link = Event(system, timezone="UTC", start="12:00", end="16:00", duration=15).link
     hours = {"Asia/Kathmandu": "18:45", "America/Bogota": "08:00"}  # both can come at 13:00 in UTC
-    pages = {zone: open_page(link, timezone_id=zone) for zone in hours}
+    pages = {tz_name: open_page(link, timezone_id=tz_name) for tz_name in hours}
 
-    for zone, page in pages.items():
+    for tz_name, page in pages.items():
         expect(page.locator("main")).to_contain_text("Show UTC time")
-        answer(page, zone.partition("/")[2], hours[zone])
+        respond(page, tz_name.partition("/")[2], hours[tz_name])
         expect(page.locator("main")).to_contain_text("Show UTC time")
 
     kathmandu, bogota = pages.values()
@@ -46,40 +46,40 @@ def test_times_are_shown_in_the_time_zone_of_each_person(open_page: Open, system
         expect(best).to_contain_text(f"{DAY:%a %-d %b}, {shown}")
         expect(best).to_contain_text("Both people who answered can come")
     bogota.get_by_role("link", name="Show UTC time").click()
-    expect(hour(bogota, "13:00")).to_have_attribute("aria-selected", "true")
+    expect(hour_cell(bogota, "13:00")).to_have_attribute("aria-selected", "true")
 
 
 @pytest.mark.long
-def test_page_says_until_when_people_can_answer(open_page: Open, system: System) -> None:
+def test_page_shows_the_response_deadline(open_page: OpenPage, system: System) -> None:
     event = Event(system, closes_at=f"{DAY - timedelta(days=1)}T12:00:00Z")
     page = open_page(event.link, timezone_id="Asia/Kolkata")
 
     expect(page.get_by_text(f"Answer until {DAY - timedelta(days=1):%a %-d %b}, 17:30")).to_be_visible()
 
 
-def test_personal_link_opens_the_answer_in_another_browser(open_page: Open, system: System) -> None:
-    page = open_page(Event(system).link, timezone_id=ZONE)
-    answer(page, "Ben", "10:00")
+def test_personal_link_opens_the_response_in_another_browser(open_page: OpenPage, system: System) -> None:
+    page = open_page(Event(system).link, timezone_id=TIMEZONE)
+    respond(page, "Ben", "10:00")
     link = page.get_by_label("Your personal link", exact=True).first.input_value()
 
-    other = open_page(link, timezone_id=ZONE)
+    other = open_page(link, timezone_id=TIMEZONE)
 
     expect(other.get_by_label("Your name", exact=True)).to_have_value("Ben")
     assert "#" not in other.url
-    expect(hour(other, "10:00")).to_have_attribute("aria-selected", "true")
+    expect(hour_cell(other, "10:00")).to_have_attribute("aria-selected", "true")
 
 
 @pytest.mark.long
-def test_scrolling_by_touch_marks_no_hours(open_page: Open, system: System) -> None:
-    page = open_page(Event(system, start="00:00", end="24:00").link, timezone_id=ZONE, **PHONE)
+def test_scrolling_by_touch_marks_no_hours(open_page: OpenPage, system: System) -> None:
+    page = open_page(Event(system, start="00:00", end="24:00").link, timezone_id=TIMEZONE, **PHONE)
     page.clock.install()
     page.clock.pause_at("2100-01-01")
-    cell = hour(page, "12:00")
+    cell = hour_cell(page, "12:00")
     cell.scroll_into_view_if_needed()
     before = page.evaluate("scrollY")
-    fingers = Fingers(page)
+    fingers = Touchscreen(page)
 
-    fingers.put(center(cell))
+    fingers.put(get_center(cell))
     fingers.move(3, -200)
     fingers.lift()
 
@@ -88,11 +88,11 @@ def test_scrolling_by_touch_marks_no_hours(open_page: Open, system: System) -> N
 
 
 @pytest.mark.long
-def test_times_marked_if_needed_come_last(open_page: Open, system: System) -> None:
-    page = open_page(Event(system).link, timezone_id=ZONE)
-    hour(page, "11:00").click()
+def test_times_marked_if_needed_rank_last(open_page: OpenPage, system: System) -> None:
+    page = open_page(Event(system).link, timezone_id=TIMEZONE)
+    hour_cell(page, "11:00").click()
     page.get_by_label("If needed", exact=True).check()
-    answer(page, "Ben", "10:00")
+    respond(page, "Ben", "10:00")
 
     expect(page.locator("#best li").first).to_contain_text("11:00 to 12:00")
     expect(page.locator("#best li").nth(1)).to_contain_text("10:00 to 11:00")
@@ -100,15 +100,15 @@ def test_times_marked_if_needed_come_last(open_page: Open, system: System) -> No
 
 @pytest.mark.long
 @pytest.mark.parametrize("is_large", [pytest.param(False, id="text"), pytest.param(True, id="text at 200 %")])
-def test_every_state_of_an_event_is_accessible(open_page: Open, system: System, is_large: bool) -> None:
+def test_every_state_of_an_event_is_accessible(open_page: OpenPage, system: System, is_large: bool) -> None:
     event = Event(system, dates=[str(DAY + timedelta(days=number)) for number in range(10)])
-    event.answer("Ann", "10:00", "12:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
-    addresses = [f"{system.users}/event/new", f"{event.link}?person=Ann", f"{event.link}/change"]
+    event.respond("Ann", "10:00", "12:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    urls = [f"{system.users}/event/new", f"{event.link}?person=Ann", f"{event.link}/change"]
     if is_large:
-        double_text(page)
-    for address in addresses:
-        page.goto(address)
+        double_text_size(page)
+    for url in urls:
+        page.goto(url)
         assert_accessible(page)
 
     page.goto(event.link)
@@ -121,10 +121,10 @@ def test_every_state_of_an_event_is_accessible(open_page: Open, system: System, 
 
 
 @pytest.mark.long
-def test_save_stays_on_the_screen_of_a_phone_with_large_text(open_page: Open, system: System) -> None:
-    page = open_page(Event(system).link, timezone_id=ZONE, **PHONE)
-    double_text(page)
+def test_save_button_stays_visible_on_a_phone_with_large_text(open_page: OpenPage, system: System) -> None:
+    page = open_page(Event(system).link, timezone_id=TIMEZONE, **PHONE)
+    double_text_size(page)
 
-    hour(page, "12:00").scroll_into_view_if_needed()
+    hour_cell(page, "12:00").scroll_into_view_if_needed()
 
     expect(page.get_by_role("button", name="Save", exact=True)).to_be_in_viewport(ratio=1)

@@ -1,4 +1,4 @@
-"""What organizers do on the page of an event, and what they are asked before."""
+"""The organizer's actions on the event page, and their confirmations."""
 
 import csv
 import re
@@ -9,9 +9,9 @@ import pytest
 import requests
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.conftest import PHONE, SWITCH_TAB, ZONE, Open, center
-from tests.browser.events import DAY, Event, answer, choose_start, now, stop_updates, take_clock
 from tests.support import factories
+from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage, get_center
+from tests.support.event_page import DAY, Event, choose_start, install_fake_clock, now, respond, stop_updates
 from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.long
@@ -23,13 +23,13 @@ def event(system: System) -> Event:
     return Event(system)
 
 
-def test_new_answers_appear_without_a_reload(open_page: Open, event: Event) -> None:
-    page = open_page(event.organizer_link, timezone_id=ZONE)
-    answer(page, "Ann", "10:00", "11:00")
+def test_new_responses_appear_without_a_reload(open_page: OpenPage, event: Event) -> None:
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    respond(page, "Ann", "10:00", "11:00")
     expect(page.locator("#best li").first).to_contain_text("10:00 to 12:00")
 
-    event.answer("Ben", "11:00", "13:00")
-    page.evaluate(SWITCH_TAB)  # as on coming back to the tab
+    event.respond("Ben", "11:00", "13:00")
+    page.evaluate(SWITCH_TAB)  # as when returning to the tab
 
     expect(page.get_by_role("heading", name="2 people have answered")).to_be_visible()
     expect(page.locator("#best li").first).to_contain_text("11:00 to 12:00")
@@ -37,47 +37,47 @@ def test_new_answers_appear_without_a_reload(open_page: Open, event: Event) -> N
     expect(page.locator(".agreed")).to_contain_text("11:00 to 12:00")
 
 
-def test_new_answers_keep_the_week_that_the_heat_map_shows(open_page: Open, system: System) -> None:
+def test_new_responses_preserve_the_visible_week_of_the_heatmap(open_page: OpenPage, system: System) -> None:
     days = [DAY + timedelta(days=number) for number in range(21)]
     event = Event(system, dates=[str(day) for day in days])
-    event.answer("Ann", "10:00", "12:00", days[-1])
-    page = open_page(event.link, timezone_id=ZONE)
+    event.respond("Ann", "10:00", "12:00", days[-1])
+    page = open_page(event.link, timezone_id=TIMEZONE)
     later = page.locator("#heatmap").get_by_role("button", name="Later days")
     later.click()
     while later.is_enabled():
         later.click()
-    page.get_by_role("heading", level=1).click()  # the page waits while a part is in use
+    page.get_by_role("heading", level=1).click()  # a section is not updated while it is in use
 
-    event.answer("Ben", "10:00", "12:00", days[-1])
+    event.respond("Ben", "10:00", "12:00", days[-1])
     page.evaluate(SWITCH_TAB)
 
     both = page.locator("#heatmap").get_by_role("button", name=re.compile("2 of 2 who have answered can come"))
     expect(both.first).to_be_visible()
 
 
-def test_new_answers_keep_the_time_that_an_organizer_types(open_page: Open, system: System) -> None:
+def test_new_responses_preserve_a_typed_time(open_page: OpenPage, system: System) -> None:
     event = Event(system, min_attendees=5)
-    event.answer("Ben", "10:00", "12:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+    event.respond("Ben", "10:00", "12:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Agree on another time").click()
     start = page.locator("#id_begin")
     start.fill(f"{DAY}T18:00")
     page.get_by_role("heading", level=1).click()
 
-    event.answer("Cleo", "10:00", "12:00")
+    event.respond("Cleo", "10:00", "12:00")
     page.evaluate(SWITCH_TAB)
 
     expect(page.get_by_text("2 have answered so far")).to_be_visible()
     expect(start).to_have_value(f"{DAY}T18:00")
 
 
-def test_new_answers_keep_the_start_that_an_organizer_has_chosen(open_page: Open, event: Event) -> None:
-    event.answer("Ben", "09:00", "17:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
-    take_clock(page)
+def test_new_responses_preserve_the_selected_start(open_page: OpenPage, event: Event) -> None:
+    event.respond("Ben", "09:00", "17:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    install_fake_clock(page)
     choose_start(page, "11:15")
 
-    event.answer("Cleo", "10:00", "13:00")
+    event.respond("Cleo", "10:00", "13:00")
     page.clock.fast_forward(90_000)
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
     expect(page.get_by_role("radio", name="11:15").first).to_be_checked()
@@ -86,11 +86,11 @@ def test_new_answers_keep_the_start_that_an_organizer_has_chosen(open_page: Open
     expect(page.locator(".agreed .time")).to_contain_text("11:15 to 12:15")
 
 
-def test_start_is_chosen_with_one_tap_or_by_keys(open_page: Open, system: System) -> None:
+def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system: System) -> None:
     event = Event(system, dates=[str(DAY), str(DAY + timedelta(days=1))], start="18:00", end="23:00", duration=120)
-    event.answer("Ben", "18:00", "23:00")
-    event.answer("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
-    page = open_page(event.organizer_link, timezone_id=ZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
+    event.respond("Ben", "18:00", "23:00")
+    event.respond("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
     first, second = (page.locator("#best li").nth(number) for number in range(2))
     agree = page.get_by_role("button", name="Agree", exact=True)
     expect(first.locator(agree)).to_be_visible()
@@ -99,51 +99,51 @@ def test_start_is_chosen_with_one_tap_or_by_keys(open_page: Open, system: System
     assert len({box["y"] for box in map(Locator.bounding_box, first.locator("label").all()[:7]) if box}) == 2
     start = second.get_by_role("radio", name="20:00")
     start.scroll_into_view_if_needed()
-    _, height = center(start)
+    _, height = get_center(start)
 
     start.tap()
 
     expect(second.locator(agree)).to_be_visible()
     expect(agree).to_have_count(1)
-    assert center(start)[1] == pytest.approx(height, abs=1)
+    assert get_center(start)[1] == pytest.approx(height, abs=1)
     page.keyboard.press("ArrowRight")
     expect(second.get_by_role("radio", name="20:30")).to_be_checked()
     agree.click()
     expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {DAY + timedelta(days=1):%a %-d %b}, 20:30 to 22:30")
 
 
-def find_blue(page: Page) -> list[str]:
-    """Return the names of the buttons that stand out."""
+def get_primary_buttons(page: Page) -> list[str]:
+    """Return the labels of the primary buttons."""
     buttons = page.locator("main button:visible:not(.link, table *, details *)")
     return buttons.evaluate_all(
         "all => all.filter(each => getComputedStyle(each).color === 'rgb(255, 255, 255)').map(each => each.textContent)"
     )
 
 
-def test_only_the_next_step_is_blue(open_page: Open, event: Event) -> None:
-    page = open_page(event.organizer_link, timezone_id=ZONE)
-    answer(page, "Ann", "10:00")
+def test_only_the_next_step_is_a_primary_button(open_page: OpenPage, event: Event) -> None:
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    respond(page, "Ann", "10:00")
     page.reload()
-    eventually(lambda: find_blue(page) == ["Copy link"], "one blue button")
+    eventually(lambda: get_primary_buttons(page) == ["Copy link"], "one blue button")
 
-    event.answer("Ben", "09:00", "17:00")
+    event.respond("Ben", "09:00", "17:00")
     page.reload()
-    eventually(lambda: find_blue(page) == ["Agree"], "one blue button")
+    eventually(lambda: get_primary_buttons(page) == ["Agree"], "one blue button")
     page.get_by_role("button", name="Agree", exact=True).click()
-    eventually(lambda: find_blue(page) == ["Tell everyone"], "one blue button")
+    eventually(lambda: get_primary_buttons(page) == ["Tell everyone"], "one blue button")
 
 
-def test_new_answers_keep_unsaved_ticks_with_their_people(open_page: Open, event: Event) -> None:
+def test_new_responses_preserve_unsaved_required_checkboxes(open_page: OpenPage, event: Event) -> None:
     for name in ("Ben", "Cleo", "Dan"):
-        event.answer(name, "10:00", "12:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
-    take_clock(page)
+        event.respond(name, "10:00", "12:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    install_fake_clock(page)
     page.get_by_text("Who must come", exact=True).click()
     for name in ("Cleo", "Dan"):
         page.get_by_label(name, exact=True).check()
 
     for name in ("Anna", "Eve"):
-        event.answer(name, "10:00", "12:00")
+        event.respond(name, "10:00", "12:00")
     removed = requests.delete(f"{event.api}/people/Dan", headers={"Authorization": f"Bearer {event.key}"}, timeout=30)
     assert removed.status_code == 204
     page.clock.fast_forward(90_000)
@@ -154,16 +154,16 @@ def test_new_answers_keep_unsaved_ticks_with_their_people(open_page: Open, event
     expect(page.locator("#answers [checked]")).to_have_value("Cleo")
 
 
-def test_part_in_use_holds_back_no_other_one_and_only_for_a_minute(open_page: Open, event: Event) -> None:
+def test_section_in_use_delays_only_its_own_update_for_a_minute(open_page: OpenPage, event: Event) -> None:
     for name in ("Ann", "Ben"):
-        event.answer(name, "10:00", "12:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
-    take_clock(page)
+        event.respond(name, "10:00", "12:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    install_fake_clock(page)
     expect(page.locator("#best li").first).to_be_visible()
     page.get_by_text("Who must come", exact=True).click()
     page.get_by_label("Ann", exact=True).check()
 
-    event.answer("Cleo", "11:00", "13:00")
+    event.respond("Cleo", "11:00", "13:00")
     page.evaluate(SWITCH_TAB)
 
     expect(page.locator("#best li").first).to_contain_text("All 3 people who answered can come")
@@ -173,30 +173,30 @@ def test_part_in_use_holds_back_no_other_one_and_only_for_a_minute(open_page: Op
 
 
 @pytest.mark.parametrize("is_weekly", [False, True])
-def test_organizer_is_asked_about_people_whose_answer_was_not_shown(
-    open_page: Open, system: System, is_weekly: bool
+def test_scheduling_needs_confirmation_if_a_response_was_not_shown(
+    open_page: OpenPage, system: System, is_weekly: bool
 ) -> None:
     event = Event(system, **({"dates": None, "weekdays": ["monday"]} if is_weekly else {}))
     day = "monday" if is_weekly else DAY
-    event.answer("Ben", "10:00", "12:00", day)
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+    event.respond("Ben", "10:00", "12:00", day)
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_be_visible()
     stop_updates(page, event)
-    event.answer("Cleo", "14:00", "15:00", day)
+    event.respond("Cleo", "14:00", "15:00", day)
 
     page.get_by_role("button", name="Agree", exact=True).first.click()
 
-    question = "Not everyone can come then" if is_weekly else "Cleo can’t come then"
-    expect(page.get_by_role("heading", name=question)).to_be_visible()
+    prompt = "Not everyone can come then" if is_weekly else "Cleo can’t come then"
+    expect(page.get_by_role("heading", name=prompt)).to_be_visible()
     expect(page.get_by_role("main")).to_contain_text("Cleo")
 
 
-def test_old_tab_asks_before_it_changes_the_agreed_time(open_page: Open, event: Event) -> None:
-    event.answer("Ben", "09:00", "17:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+def test_stale_tab_needs_confirmation_to_reschedule(open_page: OpenPage, event: Event) -> None:
+    event.respond("Ben", "09:00", "17:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_be_visible()
     stop_updates(page, event)
-    event.agree("11:00", "12:00")
+    event.schedule("11:00", "12:00")
 
     page.get_by_role("button", name="Agree", exact=True).first.click()
 
@@ -206,13 +206,13 @@ def test_old_tab_asks_before_it_changes_the_agreed_time(open_page: Open, event: 
 
 
 @pytest.mark.parametrize("device", [pytest.param(PHONE, id="phone"), pytest.param({}, id="desktop")])
-def test_agreed_time_stays_until_another_one_is_confirmed(
-    open_page: Open, event: Event, device: dict[str, Any]
+def test_scheduled_time_stays_until_another_is_confirmed(
+    open_page: OpenPage, event: Event, device: dict[str, Any]
 ) -> None:
-    event.answer("Ben", "09:00", "17:00")
-    event.agree("11:00", "12:00")
+    event.respond("Ben", "09:00", "17:00")
+    event.schedule("11:00", "12:00")
     agreed = requests.get(event.api, timeout=30).json()["slot"]
-    page = open_page(event.organizer_link, timezone_id=ZONE, **device)
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE, **device)
 
     page.get_by_role("link", name="Choose another time").click()
     expect(page.get_by_role("button", name="Agree", exact=True)).to_be_in_viewport()
@@ -232,25 +232,25 @@ def test_agreed_time_stays_until_another_one_is_confirmed(
     assert requests.get(event.api, timeout=30).json()["state"] == "open"
 
 
-def test_organizer_is_told_who_is_busy_by_now(open_page: Open, event: Event) -> None:
-    key = event.answer("Ben", "09:00", "12:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+def test_organizer_is_warned_about_new_conflicts(open_page: OpenPage, event: Event) -> None:
+    key = event.respond("Ben", "09:00", "12:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_be_visible()
     stop_updates(page, event)
-    event.answer("Ben", "15:00", "16:00", key=key)
+    event.respond("Ben", "15:00", "16:00", key=key)
 
     page.get_by_role("button", name="Agree", exact=True).first.click()
 
     expect(page.get_by_role("heading")).to_have_text("Ben can’t come then")
     page.get_by_role("button", name="Agree anyway").click()
     expect(page.locator(".agreed")).to_contain_text("09:00 to 10:00")
-    page.go_back()  # not to the question, which would have to be sent again
+    page.go_back()  # not to the confirmation page, which would resubmit the form
     expect(page).to_have_url(event.link)
 
 
 @pytest.fixture
 def monday() -> date:
-    """The next Monday. Shortly before it begins, wait for it: then the page would name another one."""
+    """The next Monday. If it is about to begin, wait until it has, or the page would show a different date."""
     eventually(lambda: f"{now():%a %H:%M}" not in {"Sun 23:58", "Sun 23:59"}, "midnight", 130, 1)
     return now().date() + timedelta(days=7 - now().weekday())
 
@@ -259,24 +259,24 @@ def monday() -> date:
 def practice(system: System, bob: str, monday: date) -> Event:
     """A practice on weekdays. Ann and Bob can come on Mondays from 10 to 12, but Bob is away on the next one."""
     event = Event(system, dates=None, weekdays=["monday", "tuesday"])
-    event.answer("Ann", "09:00", "12:00", "monday")
-    event.answer("Cleo", "09:00", "12:00", "tuesday")
+    event.respond("Ann", "09:00", "12:00", "monday")
+    event.respond("Cleo", "09:00", "12:00", "tuesday")
     day_off = requests.put(f"{system.users}/users/{bob}/overrides/{monday}", json={"intervals": []}, timeout=30)
     joined = requests.put(f"{event.api}/people/Bob", json={"email": bob}, timeout=30)
     assert (day_off.status_code, joined.status_code) == (201, 201)
     return event
 
 
-def test_organizer_agrees_on_every_monday_in_a_few_taps(open_page: Open, practice: Event, monday: date) -> None:
+def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, practice: Event, monday: date) -> None:
     """A day off does not hide the best weekday."""
-    page = open_page(practice.organizer_link, timezone_id=ZONE, **PHONE)
+    page = open_page(practice.organizer_link, timezone_id=TIMEZONE, **PHONE)
     best = page.locator("#best li").first
     expect(best).to_contain_text("Mondays, 10:00 to 12:00")
     expect(best).to_contain_text(
         f"2 can come, but not Cleo\nNot each time: Bob ({monday:%a %-d %b})", use_inner_text=True
     )
     heads = page.get_by_role("columnheader")
-    expect(heads).to_have_text(["Mon", "Tue"] * 2)  # one's own grid, and the map
+    expect(heads).to_have_text(["Mon", "Tue"] * 2)  # the response grid and the heat map
     expect(page.get_by_text(f"The week from {monday:%a %-d %b}")).to_be_visible()
 
     page.get_by_role("button", name="Agree", exact=True).first.click()
@@ -295,9 +295,9 @@ def test_organizer_agrees_on_every_monday_in_a_few_taps(open_page: Open, practic
     expect(page.get_by_text("No meeting on")).to_have_count(0)
 
 
-def test_organizer_chooses_the_first_date_of_a_series(open_page: Open, practice: Event, monday: date) -> None:
+def test_organizer_chooses_the_first_date_of_a_series(open_page: OpenPage, practice: Event, monday: date) -> None:
     tomorrow, later = now().date() + timedelta(days=1), monday + timedelta(days=14)
-    page = open_page(practice.organizer_link, timezone_id=ZONE)
+    page = open_page(practice.organizer_link, timezone_id=TIMEZONE)
     expect(page.get_by_label("Starting on")).to_have_value(re.compile(f"{tomorrow}|{tomorrow + timedelta(days=1)}"))
 
     page.get_by_label("Starting on").fill(str(later))
@@ -307,8 +307,8 @@ def test_organizer_chooses_the_first_date_of_a_series(open_page: Open, practice:
     expect(page.locator(".agreed .time")).to_contain_text(f"Agreed: {later:%a %-d %b}")
 
 
-def test_weekdays_can_also_have_a_single_time(open_page: Open, practice: Event) -> None:
-    page = open_page(practice.organizer_link, timezone_id=ZONE)
+def test_weekday_event_can_be_scheduled_as_a_single_meeting(open_page: OpenPage, practice: Event) -> None:
+    page = open_page(practice.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Agree on another time").click()
     expect(page.locator("#repeated")).to_have_text("Every week")
     page.get_by_label("Repeat").focus()
@@ -316,7 +316,7 @@ def test_weekdays_can_also_have_a_single_time(open_page: Open, practice: Event) 
     expect(page.locator("#repeated")).to_have_text("Only once")
     expect(page.locator("#best li").first).not_to_contain_text("Mondays")
 
-    practice.answer("Dan", "10:30", "12:00", "monday")
+    practice.respond("Dan", "10:30", "12:00", "monday")
     page.evaluate(SWITCH_TAB)
 
     expect(page.locator("#best li").first).to_contain_text("10:30 to 12:00")
@@ -331,15 +331,15 @@ def test_weekdays_can_also_have_a_single_time(open_page: Open, practice: Event) 
     expect(page.locator(".agreed .time")).to_have_text(re.compile("^Agreed: Mon .+, 10:45 to 11:45$"))
 
 
-def test_evening_of_each_week_may_start_after_midnight(open_page: Open, system: System, monday: date) -> None:
-    """A date without a meeting is then the next one, too."""
+def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: System, monday: date) -> None:
+    """The skipped dates then also move to the next day."""
     event = Event(system, dates=None, weekdays=["sunday", "monday"], start="20:00", end="02:00")
-    night = factories.create_user(system.users, "owl", "sunday 20-24", "monday 00-02", timezone=ZONE)
+    night = factories.create_user(system.users, "owl", "sunday 20-24", "monday 00-02", timezone=TIMEZONE)
     away = monday + timedelta(days=14)
     for day in (away - timedelta(days=1), away):
         requests.put(f"{system.users}/users/{night}/overrides/{day}", json={"intervals": []}, timeout=30)
     assert requests.put(f"{event.api}/people/Owl", json={"email": night}, timeout=30).ok
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best b")).to_have_text(["Sundays, 20:00 to 02:00"])
     choose_start(page, "00:30")
 
@@ -348,12 +348,12 @@ def test_evening_of_each_week_may_start_after_midnight(open_page: Open, system: 
     expect(page.locator(".agreed")).to_contain_text(f"No meeting on {away:%a %-d %b}")
 
 
-def test_whole_days_are_named_by_their_date(open_page: Open, system: System) -> None:
+def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> None:
     days = [date(2030, 10, 26), date(2030, 10, 27)]  # the second one has 25 hours
     event = Event(system, dates=list(map(str, days)), start="00:00", end="24:00", duration=1440)
     free = [{"date": str(day), "start": "00:00", "end": "24:00"} for day in days]
     assert requests.put(f"{event.api}/people/Ann", json={"intervals": free}, timeout=30).ok
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best b")).to_have_text([f"{day:%a %-d %b}" for day in days])
     expect(page.locator("#best b").first).to_be_visible()
 
@@ -362,48 +362,50 @@ def test_whole_days_are_named_by_their_date(open_page: Open, system: System) -> 
 
     expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {days[1]:%a %-d %b}")
     weekly = Event(system, dates=None, weekdays=["saturday"], start="00:00", end="24:00", duration=1440)
-    weekly.answer("Ann", "00:00", "24:00", "saturday")
+    weekly.respond("Ann", "00:00", "24:00", "saturday")
     page.goto(weekly.link)
     expect(page.locator("#best b")).to_have_text(["Saturday"])
     expect(page.locator("#best li")).to_contain_text(re.compile("From Sat [0-9]+ [A-Z][a-z]+Ann can come"))
 
 
-def test_quorum_that_is_not_reached_is_named(open_page: Open, system: System) -> None:
+def test_unmet_quorum_is_reported(open_page: OpenPage, system: System) -> None:
     event = Event(system, min_attendees=5)
-    event.answer("Ann", "09:00", "12:00")
-    event.answer("Ben", "09:00", "12:00")
+    event.respond("Ann", "09:00", "12:00")
+    event.respond("Ben", "09:00", "12:00")
 
-    page = open_page(event.link, timezone_id=ZONE)
+    page = open_page(event.link, timezone_id=TIMEZONE)
 
     expect(page.get_by_text("5 people are needed, and 2 have answered so far.")).to_be_visible()
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
 
 
-def test_long_list_of_those_who_are_missing_is_cut(open_page: Open, event: Event) -> None:
+def test_long_list_of_missing_participants_is_truncated(open_page: OpenPage, event: Event) -> None:
     for number in range(14):
-        event.answer(f"P{number:02}", *(("10:00", "12:00") if number < 2 else ("15:00", "15:30")))
+        event.respond(f"P{number:02}", *(("10:00", "12:00") if number < 2 else ("15:00", "15:30")))
 
-    page = open_page(event.link, timezone_id=ZONE)
+    page = open_page(event.link, timezone_id=TIMEZONE)
 
     expect(page.locator("#best li").first).to_contain_text("2 can come, but not P02, P03, P04")
     expect(page.locator("#best li").first).to_contain_text("P11 and 2 more")
 
 
-def test_everyone_can_come_once_all_needed_people_have_answered(open_page: Open, system: System) -> None:
+def test_everyone_can_come_is_shown_once_all_required_participants_responded(
+    open_page: OpenPage, system: System
+) -> None:
     event = Event(system, min_attendees=2)
-    event.answer("Ann", "09:00", "12:00")
-    page = open_page(event.link, timezone_id=ZONE)
+    event.respond("Ann", "09:00", "12:00")
+    page = open_page(event.link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_contain_text("Ann can come. No one else has answered yet")
 
-    event.answer("Ben", "09:00", "12:00")
+    event.respond("Ben", "09:00", "12:00")
     page.reload()
 
     expect(page.locator("#best li").first).to_contain_text("Everyone can come")
 
 
-def test_organizer_changes_and_deletes_the_event(open_page: Open, event: Event) -> None:
-    event.answer("Ben", "09:00", "12:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event) -> None:
+    event.respond("Ben", "09:00", "12:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_role("link", name="Change the event").click()
     page.get_by_label("What for?").fill("Long lunch")
     page.get_by_label("How long?").select_option("120")
@@ -421,9 +423,9 @@ def test_organizer_changes_and_deletes_the_event(open_page: Open, event: Event) 
     assert requests.get(event.api, timeout=30).status_code == 404
 
 
-def test_table_has_the_separator_of_the_language(open_page: Open, event: Event) -> None:
-    event.answer("Ben", "09:00", "10:00")
-    page = open_page(event.link, timezone_id=ZONE, locale="de-DE")
+def test_csv_delimiter_follows_the_language(open_page: OpenPage, event: Event) -> None:
+    event.respond("Ben", "09:00", "10:00")
+    page = open_page(event.link, timezone_id=TIMEZONE, locale="de-DE")
     page.get_by_text("Wer wann kommen kann").click()
 
     with page.expect_download() as download:
@@ -432,12 +434,12 @@ def test_table_has_the_separator_of_the_language(open_page: Open, event: Event) 
     assert download.value.path().read_text(encoding="utf-8-sig").startswith('"Name";"')
 
 
-def test_table_keeps_names_as_text_in_a_spreadsheet(open_page: Open, event: Event) -> None:
-    event.answer('=HYPERLINK("http:evil.example")', "09:00", "10:00")
-    event.answer("Ben, the first;=1+1;", "10:30", "11:00")
+def test_csv_escapes_names_that_look_like_formulas(open_page: OpenPage, event: Event) -> None:
+    event.respond('=HYPERLINK("http:evil.example")', "09:00", "10:00")
+    event.respond("Ben, the first;=1+1;", "10:30", "11:00")
     unsure = {"date": str(DAY), "start": "09:00", "end": "10:00", "if_needed": True}
     assert requests.put(f"{event.api}/people/Cleo", json={"intervals": [unsure]}, timeout=30).ok
-    page = open_page(event.link, timezone_id=ZONE)
+    page = open_page(event.link, timezone_id=TIMEZONE)
     expect(page.get_by_role("button", name=re.compile(r"Cleo \(if needed\)"))).to_have_count(1)
     page.get_by_text("Who can come when").click()
 
@@ -459,14 +461,14 @@ def test_table_keeps_names_as_text_in_a_spreadsheet(open_page: Open, event: Even
     expect(page.get_by_text("Remind those who are missing:")).to_be_hidden()
 
 
-def test_table_stays_open_when_answers_arrive(open_page: Open, event: Event) -> None:
-    event.answer("Ben", "09:00", "10:00")
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+def test_participant_table_stays_open_when_responses_arrive(open_page: OpenPage, event: Event) -> None:
+    event.respond("Ben", "09:00", "10:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Who can come when").click()
     expect(page.locator(".who tbody th")).to_have_text(["Ben"])
     page.get_by_role("heading", level=1).click()
 
-    event.answer("constructor", "11:00", "12:00")  # what each object of JavaScript has
+    event.respond("constructor", "11:00", "12:00")  # a property of every JavaScript object
     page.evaluate(SWITCH_TAB)
 
     expect(page.locator(".who tbody th")).to_have_text(["Ben", "constructor"])
@@ -474,12 +476,14 @@ def test_table_stays_open_when_answers_arrive(open_page: Open, event: Event) -> 
 
 
 @pytest.mark.parametrize("device", [pytest.param(PHONE, id="phone"), pytest.param({}, id="desktop")])
-def test_next_meeting_begins_from_the_last_one(system: System, open_page: Open, device: dict[str, Any]) -> None:
+def test_next_event_is_prefilled_from_the_previous_one(
+    system: System, open_page: OpenPage, device: dict[str, Any]
+) -> None:
     event = Event(system, title="Choir & tea", place="Hall <2>", start="18:00", end="22:00", duration=90)
-    event.answer("Ben", "18:00", "22:00")
+    event.respond("Ben", "18:00", "22:00")
     page = open_page(event.organizer_link, timezone_id="Asia/Tokyo", **device)
     expect(page.get_by_role("link", name="Ask the same people again")).to_have_count(0)
-    event.agree("18:00", "19:30")
+    event.schedule("18:00", "19:30")
     page.reload()
 
     page.get_by_role("link", name="Ask the same people again").click()
@@ -507,12 +511,12 @@ def test_next_meeting_begins_from_the_last_one(system: System, open_page: Open, 
     expect(page.get_by_role("button", name="Share")).to_be_visible()
 
 
-def test_people_are_listed_in_the_order_of_their_names(open_page: Open, event: Event) -> None:
+def test_participants_are_sorted_by_name(open_page: OpenPage, event: Event) -> None:
     for name in ("Zoe", "Élodie", "ben", "Frank", "Anna"):
-        event.answer(name, "10:00", "11:00")
+        event.respond(name, "10:00", "11:00")
     ordered = ["Anna", "ben", "Élodie", "Frank", "Zoe"]
 
-    page = open_page(event.organizer_link, timezone_id=ZONE)
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     expect(page.locator("#answers li bdi")).to_have_text(ordered)
     page.get_by_text("Who can come when").click()
@@ -521,12 +525,12 @@ def test_people_are_listed_in_the_order_of_their_names(open_page: Open, event: E
     expect(page.locator(".details")).to_contain_text(", ".join(ordered))
 
 
-def test_times_that_suit_few_are_shown_only_if_there_is_no_better_one(open_page: Open, event: Event) -> None:
+def test_low_attendance_times_are_shown_only_if_there_is_no_better_one(open_page: OpenPage, event: Event) -> None:
     for name in ("Ann", "Ben", "Cleo", "Dan", "Eve"):
-        event.answer(name, "10:00", "12:00")
-    event.answer("Fay", "14:00", "16:00")
+        event.respond(name, "10:00", "12:00")
+    event.respond("Fay", "14:00", "16:00")
 
-    page = open_page(event.link, timezone_id=ZONE)
+    page = open_page(event.link, timezone_id=TIMEZONE)
 
     expect(page.locator("#best li")).to_have_count(1)
     expect(page.locator("#best li")).to_contain_text("5 can come, but not Fay")

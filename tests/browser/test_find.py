@@ -8,9 +8,9 @@ import pytest
 import requests
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import PHONE, Open
 from tests.support import ical_parsers
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import PHONE, OpenPage
 from tests.support.servers import System
 
 pytestmark = pytest.mark.long
@@ -21,13 +21,13 @@ BOTH = "Mon 7 Jan, 10:00 to 12:00"
 
 
 @pytest.fixture
-def address(system: System, ann: str, bob: str) -> str:
-    """The URL of the page, with Ann and Bob stored."""
+def find_url(system: System, ann: str, bob: str) -> str:
+    """The URL of the page, after Ann and Bob have been created."""
     return f"{system.suggestions}/find"
 
 
 def first_suggestion(page: Page) -> Locator:
-    """Return when the first suggestion is."""
+    """Return the element with the time of the first suggestion."""
     return page.locator(".meetings h2").first
 
 
@@ -41,8 +41,8 @@ def tab_to(page: Page, name: str) -> None:
 
 
 @pytest.mark.parametrize("has_script", [True, False])
-def test_a_time_is_found_on_a_phone_and_added_to_a_calendar(address: str, open_page: Open, has_script: bool) -> None:
-    page = open_page(address, java_script_enabled=has_script, **PHONE)
+def test_time_is_found_on_a_phone_and_added_to_a_calendar(find_url: str, open_page: OpenPage, has_script: bool) -> None:
+    page = open_page(find_url, java_script_enabled=has_script, **PHONE)
     page.get_by_role("textbox", name="Who must come?").fill(f"Ann Albers <{ANN}>;\n{BOB}")
     page.get_by_text("More options").tap()
     page.get_by_label("First day").fill("2030-01-07")
@@ -59,8 +59,8 @@ def test_a_time_is_found_on_a_phone_and_added_to_a_calendar(address: str, open_p
     assert event.dtstart.value.isoformat() == "2030-01-07T09:00:00+00:00"  # 10:00 in Berlin
 
 
-def test_the_chosen_start_is_the_one_in_the_calendar_and_in_the_booking(address: str, open_page: Open) -> None:
-    page = open_page(f"{address}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
+def test_selected_start_is_used_for_the_calendar_and_the_booking(find_url: str, open_page: OpenPage) -> None:
+    page = open_page(f"{find_url}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
     page.get_by_label("Start, Mon 7 Jan").select_option("10:45")
 
     with page.expect_download() as download:
@@ -72,8 +72,8 @@ def test_the_chosen_start_is_the_one_in_the_calendar_and_in_the_booking(address:
     expect(page.get_by_role("heading", name="Mon 7 Jan, 10:45 to 11:45")).to_be_visible()
 
 
-def test_the_url_has_the_question_and_the_form_keeps_it(address: str, open_page: Open) -> None:
-    page = open_page(f"{address}?attendees={ANN}&attendees={BOB}&duration=90&{WEEK}")
+def test_url_contains_the_query_and_the_form_keeps_it(find_url: str, open_page: OpenPage) -> None:
+    page = open_page(f"{find_url}?attendees={ANN}&attendees={BOB}&duration=90&{WEEK}")
     expect(first_suggestion(page)).to_have_text(BOTH)
 
     page.get_by_label("How many minutes?").fill("60")
@@ -89,8 +89,8 @@ def test_the_url_has_the_question_and_the_form_keeps_it(address: str, open_page:
     expect(page.get_by_label("How many minutes?")).to_have_value("90")
 
 
-def test_the_page_works_with_the_keyboard(address: str, open_page: Open) -> None:
-    page = open_page(f"{address}?{WEEK}")
+def test_page_works_with_the_keyboard(find_url: str, open_page: OpenPage) -> None:
+    page = open_page(f"{find_url}?{WEEK}")
     tab_to(page, "attendees")
     page.keyboard.type(f"{ANN}, {BOB}")
     tab_to(page, "duration")
@@ -101,23 +101,23 @@ def test_the_page_works_with_the_keyboard(address: str, open_page: Open) -> None
     tab_to(page, "Book: Mon 7 Jan, 10:00")
 
 
-def test_times_are_in_the_time_zone_of_the_browser_by_default(address: str, open_page: Open) -> None:
-    question = f"attendees={ANN}&attendees={BOB}&start=2030-01-07&end=2030-01-14"
-    page = open_page(f"{address}?{question}", timezone_id="America/New_York")
+def test_times_are_in_the_time_zone_of_the_browser_by_default(find_url: str, open_page: OpenPage) -> None:
+    query_string = f"attendees={ANN}&attendees={BOB}&start=2030-01-07&end=2030-01-14"
+    page = open_page(f"{find_url}?{query_string}", timezone_id="America/New_York")
 
     expect(first_suggestion(page)).to_have_text("Mon 7 Jan, 04:00 to 06:00")
     assert parse_qs(urlsplit(page.url).query)["timezone"] == ["America/New_York"]
 
 
-def test_visitors_with_the_same_local_time_see_it_once(address: str, open_page: Open) -> None:
-    page = open_page(f"{address}?attendees={ANN}&attendees={BOB}&{WEEK}&limit=1", timezone_id="Europe/Vienna")
+def test_visitors_with_the_same_local_time_see_it_once(find_url: str, open_page: OpenPage) -> None:
+    page = open_page(f"{find_url}?attendees={ANN}&attendees={BOB}&{WEEK}&limit=1", timezone_id="Europe/Vienna")
 
     expect(first_suggestion(page)).to_have_text(BOTH)
     expect(page.locator(".meetings .help")).to_have_count(0)
 
 
-def test_a_field_with_an_error_has_the_focus_and_keeps_its_text(address: str, open_page: Open) -> None:
-    page = open_page(f"{address}?{WEEK}")
+def test_field_with_an_error_has_the_focus_and_keeps_its_text(find_url: str, open_page: OpenPage) -> None:
+    page = open_page(f"{find_url}?{WEEK}")
     page.get_by_role("textbox", name="Who must come?").fill(f"{ANN}, bob")
     page.get_by_role("button", name="Find a time").click()
 
@@ -127,12 +127,12 @@ def test_a_field_with_an_error_has_the_focus_and_keeps_its_text(address: str, op
     expect(wrong).to_have_accessible_description(re.compile("“bob” is not an email address."))
 
 
-def test_a_calendar_that_was_not_read_yet_is_mentioned(address: str, system: System, open_page: Open) -> None:
+def test_unsynced_calendar_is_mentioned(find_url: str, system: System, open_page: OpenPage) -> None:
     calendar = f"{system.users}/users/{ANN}/calendars/broken"
     requests.put(calendar, b"BEGIN:VCALENDAR", headers={"Content-Type": "text/calendar"}, timeout=30).raise_for_status()
 
-    for where in (address, f"{system.availability}/heatmap"):
-        page = open_page(f"{where}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
+    for page_url in (find_url, f"{system.availability}/heatmap"):
+        page = open_page(f"{page_url}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
         page.get_by_text("Some calendars may be out of date").tap()
         expect(page.get_by_text("A calendar of Ann has not been read yet.")).to_be_visible()
         assert_accessible(page)

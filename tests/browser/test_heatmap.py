@@ -3,21 +3,21 @@
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.conftest import PHONE, Open
+from tests.support.browser import PHONE, OpenPage
 from tests.support.servers import System
 
 ANN, BOB = "ann@example.org", "bob@example.org"
-WHO = f"attendees={ANN}&attendees={BOB}&timezone=Europe/Berlin"
-QUESTION = f"{WHO}&start=2026-11-23&end=2026-11-30"
+ATTENDEES = f"attendees={ANN}&attendees={BOB}&timezone=Europe/Berlin"
+QUERY = f"{ATTENDEES}&start=2026-11-23&end=2026-11-30"
 DARKEST, LIGHTEST = "rgb(3, 60, 54)", "rgb(179, 250, 222)"
 
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def address(system: System, ann: str, bob: str) -> str:
+def heatmap_url(system: System, ann: str, bob: str) -> str:
     """The URL of the heat map of a week."""
-    return f"{system.availability}/heatmap?{QUESTION}"
+    return f"{system.availability}/heatmap?{QUERY}"
 
 
 def hour(page: Page, label: str) -> Locator:
@@ -25,7 +25,7 @@ def hour(page: Page, label: str) -> Locator:
     return page.locator(f'table.heat a[aria-label^="{label}"]')
 
 
-def where(hour: Locator) -> list[float]:
+def get_position(hour: Locator) -> list[float]:
     """Return the position of an hour in the window."""
     return [float(number) for number in hour.evaluate("hour => Object.values(hour.getBoundingClientRect().toJSON())")]
 
@@ -46,11 +46,11 @@ def expect_panel(page: Page, *texts: str) -> None:
     expect(page.locator("#told > *")).to_have_text(list(texts))
 
 
-def test_a_click_or_enter_shows_who_is_free_without_moving_the_map(address: str, open_page: Open) -> None:
-    page = open_page(address, viewport={"width": 1280, "height": 700})
+def test_click_or_enter_shows_who_is_free_without_moving_the_map(heatmap_url: str, open_page: OpenPage) -> None:
+    page = open_page(heatmap_url, viewport={"width": 1280, "height": 700})
     clicked, entered = hour(page, "Mon 23 Nov 09:00"), hour(page, "Mon 23 Nov 10:00")
     clicked.scroll_into_view_if_needed()
-    before = where(clicked)
+    before = get_position(clicked)
 
     clicked.click()
     expect_panel(page, "Mon 23 Nov 09:00 to 10:00", "1 of 2 free: Ann", "Not free: Bob")
@@ -58,8 +58,8 @@ def test_a_click_or_enter_shows_who_is_free_without_moving_the_map(address: str,
     entered.press("Enter")
     expect_panel(page, "Mon 23 Nov 10:00 to 11:00", "2 of 2 free: Ann, Bob")
 
-    assert where(clicked) == before
-    assert page.url == address
+    assert get_position(clicked) == before
+    assert page.url == heatmap_url
     box, panel = page.locator(".weeks").bounding_box(), page.locator(".told").bounding_box()
     assert box is not None
     assert panel is not None
@@ -68,29 +68,29 @@ def test_a_click_or_enter_shows_who_is_free_without_moving_the_map(address: str,
 
 @pytest.mark.parametrize("width", [390, 400])
 @pytest.mark.parametrize("label", ["Mon 23 Nov 09:00", "Sun 29 Nov 13:00"])
-def test_a_tap_on_a_phone_neither_moves_nor_hides_the_hour(
-    address: str, open_page: Open, width: int, label: str
+def test_tap_on_a_phone_neither_moves_nor_hides_the_hour(
+    heatmap_url: str, open_page: OpenPage, width: int, label: str
 ) -> None:
-    page = open_page(address, **PHONE | {"viewport": {"width": width, "height": 844}})
+    page = open_page(heatmap_url, **PHONE | {"viewport": {"width": width, "height": 844}})
     tapped = hour(page, label)
     # As far down as it can be tapped: right above the panel.
     tapped.evaluate("""hour => scrollBy(0, hour.getBoundingClientRect().bottom
         - document.querySelector('.told').getBoundingClientRect().top)""")
-    before = where(tapped)
+    before = get_position(tapped)
     assert is_uncovered(tapped)
 
     # At fixed coordinates, because Playwright's `tap` of an element scrolls first.
     page.touchscreen.tap(before[0] + 10, before[1] + 10)
 
     expect(page.locator("#told h2")).to_contain_text(label)
-    assert where(tapped) == before
+    assert get_position(tapped) == before
     assert is_uncovered(tapped)
     expect(page.locator("#told")).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") <= width
 
 
-def test_an_hour_is_large_enough_for_a_finger(address: str, open_page: Open) -> None:
-    page = open_page(address, **PHONE)
+def test_hour_is_large_enough_for_a_finger(heatmap_url: str, open_page: OpenPage) -> None:
+    page = open_page(heatmap_url, **PHONE)
 
     sizes = page.locator("table.heat a").evaluate_all(
         "hours => hours.map(hour => [hour.offsetWidth, hour.offsetHeight])"
@@ -100,8 +100,8 @@ def test_an_hour_is_large_enough_for_a_finger(address: str, open_page: Open) -> 
     assert min(min(size) for size in sizes) >= 24
 
 
-def test_the_arrow_keys_move_from_hour_to_hour(system: System, address: str, open_page: Open) -> None:
-    page = open_page(f"{system.availability}/heatmap?{WHO}&start=2026-11-23T10:00:00%2B01:00&end=2026-12-05")
+def test_arrow_keys_move_from_hour_to_hour(system: System, heatmap_url: str, open_page: OpenPage) -> None:
+    page = open_page(f"{system.availability}/heatmap?{ATTENDEES}&start=2026-11-23T10:00:00%2B01:00&end=2026-12-05")
     stops = page.locator('table.heat a[tabindex="0"]')
     expect(stops).to_have_count(1)
     stops.focus()
@@ -125,8 +125,8 @@ def test_the_arrow_keys_move_from_hour_to_hour(system: System, address: str, ope
     expect(stops).to_have_count(1)
 
 
-def test_the_panel_follows_the_mouse(address: str, open_page: Open) -> None:
-    page = open_page(address)
+def test_panel_follows_the_mouse(heatmap_url: str, open_page: OpenPage) -> None:
+    page = open_page(heatmap_url)
 
     hour(page, "Mon 23 Nov 09:00").hover()
     expect_panel(page, "Mon 23 Nov 09:00 to 10:00", "1 of 2 free: Ann", "Not free: Bob")
@@ -140,8 +140,8 @@ def test_the_panel_follows_the_mouse(address: str, open_page: Open) -> None:
 
 
 @pytest.mark.parametrize("width", [390, 1280])
-def test_an_hour_shows_who_is_free_without_javascript(address: str, open_page: Open, width: int) -> None:
-    page = open_page(address, java_script_enabled=False, viewport={"width": width, "height": 844})
+def test_hour_shows_who_is_free_without_javascript(heatmap_url: str, open_page: OpenPage, width: int) -> None:
+    page = open_page(heatmap_url, java_script_enabled=False, viewport={"width": width, "height": 844})
     clicked = hour(page, "Mon 23 Nov 10:00")
     clicked.scroll_into_view_if_needed()
     before = clicked.bounding_box()
@@ -154,8 +154,8 @@ def test_an_hour_shows_who_is_free_without_javascript(address: str, open_page: O
     assert clicked.bounding_box() == before
 
 
-def test_the_best_hours_are_marked_and_listed(address: str, open_page: Open) -> None:
-    page = open_page(address)
+def test_best_hours_are_marked_and_listed(heatmap_url: str, open_page: OpenPage) -> None:
+    page = open_page(heatmap_url)
 
     expect(page.locator("table.heat a.best")).to_have_count(2)
     expect(page.locator("h2 + ul li")).to_have_text(
@@ -163,7 +163,7 @@ def test_the_best_hours_are_marked_and_listed(address: str, open_page: Open) -> 
     )
 
 
-def test_the_form_leads_to_a_url_with_the_question(system: System, ann: str, bob: str, open_page: Open) -> None:
+def test_form_redirects_to_a_url_with_the_query(system: System, ann: str, bob: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.availability}/heatmap", timezone_id="Europe/Helsinki")
     expect(page.get_by_label("Time zone")).to_have_value("Europe/Helsinki")
     page.get_by_label("Time zone").select_option("Asia/Kathmandu")
@@ -186,18 +186,18 @@ def test_the_form_leads_to_a_url_with_the_question(system: System, ann: str, bob
 
 
 @pytest.mark.parametrize(("scheme", "colour"), [("light", DARKEST), ("dark", LIGHTEST)])
-def test_the_map_has_its_colors_in_the_page_and_in_the_picture(
-    system: System, address: str, open_page: Open, scheme: str, colour: str
+def test_map_has_its_colors_in_the_page_and_in_the_picture(
+    system: System, heatmap_url: str, open_page: OpenPage, scheme: str, colour: str
 ) -> None:
-    page = open_page(address, color_scheme=scheme)
-    alone = open_page(f"{system.availability}/availability/heatmap?{QUESTION}&format=svg", color_scheme=scheme)
+    page = open_page(heatmap_url, color_scheme=scheme)
+    alone = open_page(f"{system.availability}/availability/heatmap?{QUERY}&format=svg", color_scheme=scheme)
 
     cell, rectangle = page.locator("table.heat a.best.h9").first, alone.locator("g.best.h9 rect").first
     assert cell.evaluate("cell => getComputedStyle(cell).backgroundColor") == colour
     assert rectangle.evaluate("rectangle => getComputedStyle(rectangle).fill") == colour
 
 
-def test_other_pages_can_embed_the_picture(address: str, system: System, open_page: Open) -> None:
+def test_other_pages_can_embed_the_picture(heatmap_url: str, system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.availability}/?format=api")
     width = page.evaluate(
         """async address => {
@@ -206,7 +206,7 @@ def test_other_pages_can_embed_the_picture(address: str, system: System, open_pa
             await image.decode()
             return image.naturalWidth
         }""",
-        f"{system.availability}/availability/heatmap?{QUESTION}&format=svg",
+        f"{system.availability}/availability/heatmap?{QUERY}&format=svg",
     )
 
     assert width == 392

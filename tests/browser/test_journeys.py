@@ -8,9 +8,9 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import PHONE, Open
 from tests.support import factories
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import PHONE, OpenPage
 from tests.support.servers import System
 
 DESKTOP = {"viewport": {"width": 1280, "height": 900}}
@@ -29,7 +29,7 @@ def _newcomers(system: System) -> Iterator[None]:
 
 @pytest.fixture
 def team(system: System) -> Iterator[list[str]]:
-    """Store four people who can meet on Mondays, and Fay, who is never free."""
+    """Create four users who can meet on Mondays, and Fay, who is never free."""
     evenings = {name: ["monday 18-20"] for name in ("gus", "hal", "ida", "jan")} | {"fay": []}
     yield [
         factories.create_user(system.users, name, *hours, timezone="Europe/Berlin") for name, hours in evenings.items()
@@ -39,21 +39,21 @@ def team(system: System) -> Iterator[list[str]]:
 
 
 @pytest.mark.long
-def test_an_invited_user_gets_back_to_the_suggestions(system: System, open_page: Open, device: dict[str, Any]) -> None:
-    mine = open_page(f"{system.users}/start", **device, timezone_id="Europe/Berlin")
-    mine.get_by_role("link", name="My week").last.click()
-    mine.locator("#id_email").fill(CYD)
-    mine.get_by_label("Name").fill("Cyd")
-    mine.get_by_role("button", name="Continue").click()
-    mine.get_by_role("button", name="Mon", exact=True).click()
-    mine.get_by_role("button", name="Save").click()
-    mine.get_by_role("link", name="Find a time with others").click()
-    expect(mine.get_by_role("heading", name="Who else is coming?")).to_be_visible()
-    expect(mine.get_by_role("textbox", name="Who must come?")).to_be_focused()
-    mine.keyboard.type(DAN)  # the cursor is behind the visitor's own address
-    mine.get_by_role("button", name="Find a time").click()
-    expect(mine.get_by_role("alert")).to_contain_text(f"{DAN} hasn’t joined yet.")
-    invitation = mine.get_by_label("Invitation").input_value()
+def test_invited_user_gets_back_to_the_suggestions(system: System, open_page: OpenPage, device: dict[str, Any]) -> None:
+    own_page = open_page(f"{system.users}/start", **device, timezone_id="Europe/Berlin")
+    own_page.get_by_role("link", name="My week").last.click()
+    own_page.locator("#id_email").fill(CYD)
+    own_page.get_by_label("Name").fill("Cyd")
+    own_page.get_by_role("button", name="Continue").click()
+    own_page.get_by_role("button", name="Mon", exact=True).click()
+    own_page.get_by_role("button", name="Save").click()
+    own_page.get_by_role("link", name="Find a time with others").click()
+    expect(own_page.get_by_role("heading", name="Who else is coming?")).to_be_visible()
+    expect(own_page.get_by_role("textbox", name="Who must come?")).to_be_focused()
+    own_page.keyboard.type(DAN)  # the cursor is after the visitor's own email
+    own_page.get_by_role("button", name="Find a time").click()
+    expect(own_page.get_by_role("alert")).to_contain_text(f"{DAN} hasn’t joined yet.")
+    invitation = own_page.get_by_label("Invitation").input_value()
 
     friend = open_page(invitation, **device, timezone_id="Europe/Berlin")
     expect(friend.locator("#id_email")).to_have_value(DAN)
@@ -64,23 +64,23 @@ def test_an_invited_user_gets_back_to_the_suggestions(system: System, open_page:
 
     expect(friend.get_by_text("Both can come").first).to_be_visible()
     expect(friend.locator(".meetings h2").first).to_contain_text("10:00 to 11:00")
-    mine.get_by_role("link", name="Check again").click()
-    expect(mine.get_by_text("Both can come").first).to_be_visible()
-    mine.get_by_role("link", name="My week").click()
-    expect(mine.get_by_text("Cyd · Europe/Berlin")).to_be_visible()  # the browser remembers the user
+    own_page.get_by_role("link", name="Check again").click()
+    expect(own_page.get_by_text("Both can come").first).to_be_visible()
+    own_page.get_by_role("link", name="My week").click()
+    expect(own_page.get_by_text("Cyd · Europe/Berlin")).to_be_visible()  # the browser remembers the user
 
 
 def test_shared_link_shows_the_local_time_of_each_visitor(
-    system: System, open_page: Open, device: dict[str, Any]
+    system: System, open_page: OpenPage, device: dict[str, Any]
 ) -> None:
     factories.create_user(system.users, "cyd", "monday 18-20", timezone="Asia/Kathmandu")
     factories.create_user(system.users, "dan", "monday 07-09", timezone="America/New_York")
-    question = f"{system.suggestions}/find?attendees={CYD}&attendees={DAN}&duration=30&start=2030-01-07&end=2030-01-14"
+    query_url = f"{system.suggestions}/find?attendees={CYD}&attendees={DAN}&duration=30&start=2030-01-07&end=2030-01-14"
 
-    cyd = open_page(question, **device, timezone_id="Asia/Kathmandu")
+    cyd = open_page(query_url, **device, timezone_id="Asia/Kathmandu")
     expect(cyd.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 18:00 to 19:45")
     link = cyd.get_by_label("Link to these times").input_value()
-    # Some browsers let no page write to the clipboard.
+    # Some browsers deny all access to the clipboard.
     cyd.evaluate("navigator.clipboard.writeText = () => Promise.reject(); document.execCommand = () => false")
     cyd.get_by_role("button", name="Copy").click()
     expect(cyd.get_by_role("button", name="Not copied")).to_be_visible()
@@ -92,8 +92,8 @@ def test_shared_link_shows_the_local_time_of_each_visitor(
 
 
 @pytest.mark.long
-def test_a_team_of_six_finds_a_time_without_two_of_them(
-    system: System, open_page: Open, device: dict[str, Any], team: list[str]
+def test_team_of_six_finds_a_time_without_two_of_them(
+    system: System, open_page: OpenPage, device: dict[str, Any], team: list[str]
 ) -> None:
     week = "start=2030-01-07&end=2030-01-14"
     page = open_page(f"{system.suggestions}/find?{week}", **device, timezone_id="Europe/Berlin")

@@ -1,4 +1,4 @@
-"""At the limits of an event, a new guest can still open its page, answer and save. Fifty people find a time."""
+"""At the limits of an event, a new guest can still open its page and save a response. Fifty users find a time."""
 
 import re
 from collections.abc import Iterator
@@ -9,24 +9,24 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.browser.conftest import PHONE, ZONE, Open, center
-from tests.browser.events import DAY, Event, answer, save
 from tests.support import factories
+from tests.support.browser import PHONE, TIMEZONE, OpenPage, get_center
+from tests.support.event_page import DAY, Event, respond, save
 from tests.support.servers import System
 
-PAPER: Any = {"width": 718, "height": 1047}  # A4 without its margins, in pixels of CSS
+PAPER: Any = {"width": 718, "height": 1047}  # A4 without its margins, in CSS pixels
 DATES = [DAY + timedelta(days=number) for number in range(60)]
 
 pytestmark = pytest.mark.long
 
 
-def test_guest_can_come_at_each_hour_of_sixty_days(open_page: Open, system: System) -> None:
-    zone = "UTC"  # where each day has 24 hours
-    ann = open_page(f"{system.users}/event/new", timezone_id=zone, viewport={"width": 1200, "height": 1200})
+def test_guest_can_mark_every_hour_of_sixty_days(open_page: OpenPage, system: System) -> None:
+    tz_name = "UTC"  # where each day has 24 hours
+    ann = open_page(f"{system.users}/event/new", timezone_id=tz_name, viewport={"width": 1200, "height": 1200})
     ann.locator("summary", has_text="Later dates").click()
-    ann.mouse.move(*center(ann.get_by_label(f"{DATES[0]:%A %-d %B}")))
+    ann.mouse.move(*get_center(ann.get_by_label(f"{DATES[0]:%A %-d %B}")))
     ann.mouse.down()
-    ann.mouse.move(*center(ann.get_by_label(f"{DATES[-1]:%A %-d %B}")), steps=5)
+    ann.mouse.move(*get_center(ann.get_by_label(f"{DATES[-1]:%A %-d %B}")), steps=5)
     ann.mouse.up()
     ann.get_by_label("What for?").fill("Ü" * 200)
     ann.get_by_text("Place, time zone and more").click()
@@ -35,7 +35,7 @@ def test_guest_can_come_at_each_hour_of_sixty_days(open_page: Open, system: Syst
     ann.get_by_label("How long?").select_option("60")
     ann.get_by_role("button", name="Create the link").click()
 
-    ben = open_page(ann.get_by_label("Link for everyone").input_value(), timezone_id=zone, **PHONE)
+    ben = open_page(ann.get_by_label("Link for everyone").input_value(), timezone_id=tz_name, **PHONE)
     ben.get_by_label("Your name", exact=True).fill("Ü" * 100)
     ben.get_by_role("button", name="All", exact=True).click()
     save(ben)
@@ -44,19 +44,19 @@ def test_guest_can_come_at_each_hour_of_sixty_days(open_page: Open, system: Syst
     assert ben.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
-def test_last_guest_answers_and_prints_and_the_next_one_is_told(open_page: Open, system: System) -> None:
+def test_last_guest_responds_and_prints_and_the_next_is_rejected(open_page: OpenPage, system: System) -> None:
     event = Event(system, dates=[str(day) for day in DATES], start="00:00", end="24:00")
     for number in range(249):
-        event.answer(f"Guest {number}", "00:00", "24:00", DATES[number % len(DATES)])
-    late = open_page(event.link, timezone_id=ZONE, **PHONE)
+        event.respond(f"Guest {number}", "00:00", "24:00", DATES[number % len(DATES)])
+    late = open_page(event.link, timezone_id=TIMEZONE, **PHONE)
 
-    ben = open_page(event.link, timezone_id=ZONE, **PHONE)
-    answer(ben, "Ben", "10:00")
+    ben = open_page(event.link, timezone_id=TIMEZONE, **PHONE)
+    respond(ben, "Ben", "10:00")
     late.get_by_label("Your name", exact=True).fill("Cleo")
     late.get_by_role("button", name="Save", exact=True).click()
 
     late.get_by_text("An event has at most 250 people").wait_for()
-    assert len(event.people) == 250
+    assert len(event.participant_names) == 250
     ben.get_by_text("Who can come when").click()
     ben.emulate_media(media="print")
     ben.set_viewport_size(PAPER)
@@ -68,15 +68,17 @@ def test_last_guest_answers_and_prints_and_the_next_one_is_told(open_page: Open,
 
 @pytest.fixture
 def fifty(system: System) -> Iterator[list[str]]:
-    """The emails of fifty people with long names, who are always free."""
+    """The emails of fifty users with long names, who are always free."""
     emails = [factories.create_user(system.users, f"{number:x<64}", *factories.ALWAYS) for number in range(50)]
     yield emails
     for email in emails:
         requests.delete(f"{system.users}/users/{email}", timeout=30)
 
 
-def test_fifty_people_find_a_time_and_add_it_to_a_calendar(open_page: Open, system: System, fifty: list[str]) -> None:
-    page = open_page(f"{system.suggestions}/find", timezone_id=ZONE)
+def test_fifty_people_find_a_time_and_add_it_to_a_calendar(
+    open_page: OpenPage, system: System, fifty: list[str]
+) -> None:
+    page = open_page(f"{system.suggestions}/find", timezone_id=TIMEZONE)
     page.get_by_role("textbox", name="Who must come?").fill("\n".join(fifty))
     page.get_by_role("button", name="Find a time").click()
     expect(page.get_by_text("All 50 can come").first).to_be_visible()

@@ -12,10 +12,9 @@ import requests
 from playwright.sync_api import Browser, Page, expect
 
 from common.api import authentication
-from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import Open
-from tests.browser.test_week import interval
 from tests.support import commands
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import OpenPage, weekly_interval
 from tests.support.factories import email
 from tests.support.real_provider import MISSING, RealProvider, needs_node
 from tests.support.servers import Service, System, free_port
@@ -26,7 +25,7 @@ ANN, BOB, CYD, NEW, EVE = (email(name) for name in ("ann", "bob", "cyd", "new", 
 # A cookie belongs to one host name, whatever the port.
 HOST, ADDRESS = "localhost", "127.0.0.1"
 
-Issue = Callable[[str], str]
+IssueToken = Callable[[str], str]
 
 
 @pytest.fixture(scope="module")
@@ -61,11 +60,11 @@ def system(
             running.urls["provider"] = provider.issuer
         people = [
             {
-                "email": each,
-                "name": each[:3].title(),
-                "availability": {"intervals": [interval("monday", "09:00", "12:00")]},
+                "email": item,
+                "name": item[:3].title(),
+                "availability": {"intervals": [weekly_interval("monday", "09:00", "12:00")]},
             }
-            for each in (ANN, BOB, CYD)
+            for item in (ANN, BOB, CYD)
         ]
         lines = "".join(f"{json.dumps(person)}\n" for person in people)
         stored = commands.run("user_service", "import_users", "-", stdin=lines, REDIS_URL=running.redis_url)
@@ -74,20 +73,20 @@ def system(
 
 
 @pytest.fixture(scope="module")
-def issue(system: System) -> Issue:
+def issue(system: System) -> IssueToken:
     """Return a function that creates a token for a stored user, as an administrator does."""
 
     def issue(email: str) -> str:
-        made = commands.run("user_service", "create_token", email, REDIS_URL=system.redis_url)
-        assert made.code == 0, made.err
-        return made.out.strip()
+        created = commands.run("user_service", "create_token", email, REDIS_URL=system.redis_url)
+        assert created.code == 0, created.err
+        return created.out.strip()
 
     return issue
 
 
 @pytest.fixture(scope="module")
-def token(issue: Issue) -> str:
-    """A token of Ann's."""
+def token(issue: IssueToken) -> str:
+    """Ann's token."""
     return issue(ANN)
 
 
@@ -99,9 +98,11 @@ def log_in(page: Page, token: str) -> None:
 
 def get_json(system: System, path: str, token: str) -> Any:
     """Return a resource of user-service, read with a token."""
-    answer = requests.get(f"{system.users}{path}", headers={authentication.AUTH_HEADER: f"Bearer {token}"}, timeout=30)
-    assert answer.ok, answer.text
-    return answer.json()
+    response = requests.get(
+        f"{system.users}{path}", headers={authentication.AUTH_HEADER: f"Bearer {token}"}, timeout=30
+    )
+    assert response.ok, response.text
+    return response.json()
 
 
 def paint(page: Page, *hours: str) -> None:
@@ -112,14 +113,14 @@ def paint(page: Page, *hours: str) -> None:
     expect(page.locator("#saved")).to_be_visible()
 
 
-def find_session(page: Page) -> Any:
+def get_session_cookie(page: Page) -> Any:
     """Return the session cookie, or None."""
     return next(
         (dict(cookie) for cookie in page.context.cookies() if cookie.get("name") == authentication.SESSION_COOKIE), None
     )
 
 
-def test_one_session_works_for_all_services_until_logout(system: System, token: str, open_page: Open) -> None:
+def test_one_session_works_for_all_services_until_logout(system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/week")
     assert page.url == f"{system.users}/login?next=%2Fweek"
     expect(page.get_by_text("Please log in to see this page.")).to_be_visible()
@@ -128,9 +129,9 @@ def test_one_session_works_for_all_services_until_logout(system: System, token: 
     page.wait_for_url(f"{system.users}/week/{ANN}")
     paint(page, "Sunday 08:00", "Monday 10:00")
     assert get_json(system, f"/users/{ANN}/availability", token)["intervals"] == [
-        interval("monday", "09:00", "10:00"),
-        interval("monday", "11:00", "12:00"),
-        interval("sunday", "08:00", "09:00"),
+        weekly_interval("monday", "09:00", "10:00"),
+        weekly_interval("monday", "11:00", "12:00"),
+        weekly_interval("sunday", "08:00", "09:00"),
     ]
 
     page.get_by_role("link", name="Find a time with others").click()
@@ -146,19 +147,19 @@ def test_one_session_works_for_all_services_until_logout(system: System, token: 
     expect(page.get_by_text(f"You are {ANN}.")).to_be_visible()
     page.get_by_role("button", name="Log out").click()
     expect(page.get_by_role("heading", name="Log in", exact=True)).to_be_visible()
-    assert find_session(page) is None
-    for address in (
+    assert get_session_cookie(page) is None
+    for page_url in (
         f"{system.users}/week/{ANN}",
         f"{system.suggestions}/find",
         f"{system.availability}/heatmap",
     ):
-        page.goto(address)
+        page.goto(page_url)
         assert page.url.startswith(f"{system.users}/login?next=")
 
 
 @pytest.mark.parametrize("name", [HOST, ADDRESS])
-def test_a_login_works_for_all_services_under_each_host_name(
-    name: str, system: System, token: str, open_page: Open
+def test_login_works_for_all_services_under_each_host_name(
+    name: str, system: System, token: str, open_page: OpenPage
 ) -> None:
     find = system.suggestions.replace(HOST, name)
     system.urls |= {f"{service} by name": url.replace(HOST, name) for service, url in system.urls.items()}
@@ -174,7 +175,9 @@ def test_a_login_works_for_all_services_under_each_host_name(
         expect(page.get_by_role("heading", level=1)).not_to_have_text("Log in")
 
 
-def test_unsaved_hours_survive_a_new_login_after_the_session_ended(system: System, token: str, open_page: Open) -> None:
+def test_unsaved_hours_survive_a_new_login_after_the_session_ended(
+    system: System, token: str, open_page: OpenPage
+) -> None:
     page = open_page(f"{system.users}/week")
     log_in(page, token)
     page.get_by_role("gridcell", name="Saturday 12:00").click()
@@ -187,11 +190,14 @@ def test_unsaved_hours_survive_a_new_login_after_the_session_ended(system: Syste
     page.get_by_role("button", name="Save", exact=True).click()
 
     expect(page.locator("#saved")).to_be_visible()
-    assert interval("saturday", "12:00", "13:00") in get_json(system, f"/users/{ANN}/availability", token)["intervals"]
+    assert (
+        weekly_interval("saturday", "12:00", "13:00")
+        in get_json(system, f"/users/{ANN}/availability", token)["intervals"]
+    )
 
 
 @pytest.mark.parametrize("has_script", [True, False])
-def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token: str, open_page: Open) -> None:
+def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/week", java_script_enabled=has_script)
     log_in(page, token)
     page.get_by_text("Who can see when I’m free: Everyone who has logged in").click()
@@ -214,17 +220,17 @@ def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "everyone", "people": []}
 
 
-def test_the_session_cookie_is_protected(system: System, token: str, open_page: Open) -> None:
+def test_session_cookie_is_protected(system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/login")
     log_in(page, token)
     page.wait_for_url(f"{system.users}/start")
 
-    session = find_session(page)
+    session = get_session_cookie(page)
     assert (session["httpOnly"], session["sameSite"], session["domain"]) == (True, "Lax", HOST)
     assert page.evaluate("document.cookie").split("=")[0] == "w2meet_zone"
 
 
-def test_the_browsable_api_works_under_a_session(system: System, issue: Issue, open_page: Open) -> None:
+def test_browsable_api_works_under_a_session(system: System, issue: IssueToken, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/users/{CYD}")
     expect(page.get_by_text("HTTP 401 Unauthorized")).to_be_visible()
     page.get_by_role("link", name="Log in").click()
@@ -239,17 +245,17 @@ def test_the_browsable_api_works_under_a_session(system: System, issue: Issue, o
     page.locator("#post-object-form").get_by_label("Name").fill("My script")
     page.get_by_role("button", name="POST").click()
     expect(page.get_by_text("HTTP 201 Created")).to_be_visible()
-    answer = page.locator(".response-info").inner_text()
-    made = dict(re.findall(r'"(id|token)": "(\w+)"', answer))
-    assert get_json(system, "/me", made["token"])["name"] == "Sid"
+    response_text = page.locator(".response-info").inner_text()
+    created = dict(re.findall(r'"(id|token)": "(\w+)"', response_text))
+    assert get_json(system, "/me", created["token"])["name"] == "Sid"
     page.goto(f"{system.users}/tokens")
-    page.get_by_role("link", name=f"/tokens/{made['id']}").click()
+    page.get_by_role("link", name=f"/tokens/{created['id']}").click()
     expect(page.locator(".response-info")).to_contain_text('"name": "My script"')
     page.get_by_role("button", name="DELETE", exact=True).click()
     page.get_by_role("button", name="Delete", exact=True).click()
     expect(page.get_by_text("HTTP 204 No Content")).to_be_visible()
     ended = requests.get(
-        f"{system.users}/me", headers={authentication.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30
+        f"{system.users}/me", headers={authentication.AUTH_HEADER: f"Bearer {created['token']}"}, timeout=30
     )
     assert ended.status_code == 401
 
@@ -278,7 +284,7 @@ class Blank(BaseHTTPRequestHandler):
 
 @pytest.fixture(scope="module")
 def foreign() -> Iterator[str]:
-    """The address of a page on another port of the same host."""
+    """The URL of a page on another port of the same host."""
     with ThreadingHTTPServer((ADDRESS, free_port()), Blank) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield f"http://{HOST}:{server.server_port}/"
@@ -300,7 +306,7 @@ FORMS = [
     ("/tokens", {"name": "Evil"}, "multipart/form-data"),
     ("/logout", {}, "application/x-www-form-urlencoded"),
 ]
-FETCHED = [
+FETCH_REQUESTS = [
     ("/users", json.dumps({"email": EVE, "name": "Eve"})),
     ("/tokens", json.dumps({"name": "Evil"})),
     ("/tokens", ""),
@@ -338,7 +344,7 @@ def test_pages_of_other_ports_cannot_change_anything(
         page.goto(f"{system.users}/login")
         log_in(page, token)
         page.wait_for_url(f"{system.users}/start")
-        names = [each["name"] for each in get_json(system, "/tokens", token)["results"]]
+        names = [item["name"] for item in get_json(system, "/tokens", token)["results"]]
 
         for path, fields, encoding in FORMS:
             page.goto(origin)
@@ -346,15 +352,15 @@ def test_pages_of_other_ports_cannot_change_anything(
                 page.evaluate(SUBMIT, [system.users + path, fields, encoding])
             assert shown.value.status == 403, path
         page.goto(origin)
-        for path, body in FETCHED:
-            with page.expect_response(system.users + path) as answered:
+        for path, body in FETCH_REQUESTS:
+            with page.expect_response(system.users + path) as response_event:
                 page.evaluate(FETCH, [system.users + path, body])
-            assert answered.value.status == 403, path
+            assert response_event.value.status == 403, path
         for method in ("PUT", "PATCH", "DELETE"):
             assert page.evaluate(FETCH_OTHERS, [f"{system.users}/users/{ANN}", method]) == "blocked"
 
         assert [get_json(system, path, token) for path in (f"/users/{ANN}", f"/users/{ANN}/availability")] == before
-        assert [each["name"] for each in get_json(system, "/tokens", token)["results"]] == names
+        assert [item["name"] for item in get_json(system, "/tokens", token)["results"]] == names
         page.goto(f"{system.users}/me?format=json")
         assert json.loads(page.inner_text("body"))["email"] == ANN
         page.goto(f"{system.users}/week/{EVE}")
@@ -367,15 +373,15 @@ def issuer(system: System) -> str:
     return f"Log in at {system.urls['provider'].removeprefix('http://')}"
 
 
-def go_to_provider(page: Page, issuer: str, who: str) -> None:
+def go_to_provider(page: Page, issuer: str, login_email: str) -> None:
     """Log in at the provider, which redirects the browser back."""
     page.get_by_role("link", name=issuer).click()
-    page.get_by_label("Email").fill(who)
+    page.get_by_label("Email").fill(login_email)
     page.get_by_role("button", name="Log in").click()
 
 
 @needs_node
-def test_a_new_user_with_the_same_email_inherits_nothing(system: System, issuer: str, open_page: Open) -> None:
+def test_new_user_with_the_same_email_inherits_nothing(system: System, issuer: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/week", timezone_id="Europe/Berlin")
     go_to_provider(page, issuer, "New@Example.org")
     page.wait_for_url(f"{system.users}/week/{NEW}")
@@ -383,12 +389,12 @@ def test_a_new_user_with_the_same_email_inherits_nothing(system: System, issuer:
     page.get_by_label("Name").fill("New")
     page.get_by_role("button", name="Continue").click()
     paint(page, "Tuesday 09:00")
-    made = page.evaluate("fetch('/tokens', {method: 'POST'}).then(answer => answer.json())")
-    assert get_json(system, f"/users/{NEW}/availability", made["token"])["intervals"] == [
-        interval("tuesday", "09:00", "10:00")
+    created = page.evaluate("fetch('/tokens', {method: 'POST'}).then(response => response.json())")
+    assert get_json(system, f"/users/{NEW}/availability", created["token"])["intervals"] == [
+        weekly_interval("tuesday", "09:00", "10:00")
     ]
 
-    assert page.evaluate(f"fetch('/users/{NEW}', {{method: 'DELETE'}}).then(answer => answer.status)") == 204
+    assert page.evaluate(f"fetch('/users/{NEW}', {{method: 'DELETE'}}).then(response => response.status)") == 204
     page.goto(f"{system.users}/week")
     page.get_by_role("link", name=issuer).click()  # the provider still has its session
     page.wait_for_url(f"{system.users}/week/{NEW}")
@@ -400,44 +406,46 @@ def test_a_new_user_with_the_same_email_inherits_nothing(system: System, issuer:
     page.goto(f"{system.users}/tokens?format=json")
     (session,) = json.loads(page.inner_text("body"))["results"]
     assert session["is_session"]
-    refused = requests.get(
-        f"{system.users}/me", headers={authentication.AUTH_HEADER: f"Bearer {made['token']}"}, timeout=30
+    rejected = requests.get(
+        f"{system.users}/me", headers={authentication.AUTH_HEADER: f"Bearer {created['token']}"}, timeout=30
     )
-    assert refused.status_code == 401
+    assert rejected.status_code == 401
 
 
 @needs_node
-def test_an_unverified_email_cannot_log_in(system: System, issuer: str, open_page: Open) -> None:
+def test_unverified_email_cannot_log_in(system: System, issuer: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/login")
     go_to_provider(page, issuer, "unverified@example.org")
 
     expect(page.get_by_role("alert")).to_contain_text("does not confirm your email address")
     expect(page.get_by_role("link", name=issuer)).to_be_visible()
-    assert find_session(page) is None
+    assert get_session_cookie(page) is None
 
 
 @needs_node
-def test_a_callback_works_once_and_in_one_browser(system: System, issuer: str, open_page: Open) -> None:
+def test_callback_works_once_and_in_one_browser(system: System, issuer: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/login")
     visited: list[str] = []
     page.on("request", lambda request: visited.append(request.url))
     go_to_provider(page, issuer, ANN)
     page.wait_for_url(f"{system.users}/start")
     (callback,) = [url for url in visited if "/login/callback?" in url]
-    session = find_session(page)
+    session = get_session_cookie(page)
 
     page.goto(callback)
     expect(page.get_by_role("alert")).to_contain_text("Try again.")
     expect(page.get_by_text(f"You are {ANN}.")).to_be_visible()
-    assert find_session(page) == session
+    assert get_session_cookie(page) == session
     other = open_page(callback)
     expect(other.get_by_role("alert")).to_contain_text("Try again.")
     expect(other.get_by_role("link", name=issuer)).to_be_visible()
-    assert find_session(other) is None
+    assert get_session_cookie(other) is None
 
 
 @needs_node
-def test_a_frozen_provider_shows_an_error(system: System, provider: RealProvider, issuer: str, open_page: Open) -> None:
+def test_unresponsive_provider_shows_an_error(
+    system: System, provider: RealProvider, issuer: str, open_page: OpenPage
+) -> None:
     page = open_page(f"{system.users}/login")
     sent = page.context.request.get(f"{system.users}/login/provider", max_redirects=0)
     callback = provider.log_in(sent.headers["location"], ANN)
@@ -448,10 +456,10 @@ def test_a_frozen_provider_shows_an_error(system: System, provider: RealProvider
         provider.thaw()
     expect(page.get_by_role("alert")).to_contain_text("Your login provider does not answer")
     expect(page.get_by_role("link", name=issuer)).to_be_visible()
-    assert find_session(page) is None
+    assert get_session_cookie(page) is None
 
 
-def test_every_state_of_the_login_page_is_accessible(system: System, token: str, open_page: Open) -> None:
+def test_every_state_of_the_login_page_is_accessible(system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/login?next=%2Fweek")
     assert_accessible(page)
     log_in(page, "nonsense")
@@ -475,8 +483,8 @@ def test_every_state_of_the_login_page_is_accessible(system: System, token: str,
 
 
 @pytest.mark.parametrize(("access", "text"), [("open", "You don’t need to log in here."), ("token", "Token")])
-def test_the_login_page_without_a_provider_is_accessible(
-    access: str, text: str, system: System, open_page: Open
+def test_login_page_without_a_provider_is_accessible(
+    access: str, text: str, system: System, open_page: OpenPage
 ) -> None:
     with Service("user-service", ACCESS=access, WEB_CONCURRENCY="1") as service:
         system.urls["alone"] = service.url

@@ -1,4 +1,4 @@
-"""The most important journeys in Firefox, in the engine of Safari, and in a browser that lacks what iOS 15 lacks."""
+"""The most important journeys in Firefox, in WebKit, and in Chromium without the features that iOS 15 lacks."""
 
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack
@@ -7,57 +7,57 @@ import pytest
 import requests
 from selenium.webdriver import Remote
 
-from tests.browser.conftest import ZONE, Open
-from tests.browser.events import DAY, Event
-from tests.browser.visitors import ChromiumVisitor, SeleniumVisitor, Visitor, button, field, hour, link, text
 from tests.support import chromium, firefox, webkit
+from tests.support.browser import TIMEZONE, OpenPage
+from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, Visitor, button, field, hour, link, text
+from tests.support.event_page import DAY, Event
 from tests.support.servers import System, eventually
 
-Arrive = Callable[[str], Visitor]
+OpenBrowser = Callable[[str], Visitor]
 
 pytestmark = pytest.mark.long
 
 
-def open_by_selenium(open_browser: Callable[[str], AbstractContextManager[Remote]]) -> Iterator[Arrive]:
+def open_by_selenium(open_browser: Callable[[str], AbstractContextManager[Remote]]) -> Iterator[OpenBrowser]:
     with ExitStack() as browsers:
 
-        def arrive(address: str) -> Visitor:
-            visitor = SeleniumVisitor(browsers.enter_context(open_browser(ZONE)))
-            visitor.open(address)
+        def open_visitor(url: str) -> Visitor:
+            visitor = SeleniumVisitor(browsers.enter_context(open_browser(TIMEZONE)))
+            visitor.open(url)
             return visitor
 
-        yield arrive
+        yield open_visitor
 
 
 @pytest.fixture
-def _safari() -> Iterator[Arrive]:
+def _safari() -> Iterator[OpenBrowser]:
     yield from open_by_selenium(webkit.open_browser)
 
 
 @pytest.fixture
-def _firefox() -> Iterator[Arrive]:
+def _firefox() -> Iterator[OpenBrowser]:
     yield from open_by_selenium(firefox.open_browser)
 
 
 @pytest.fixture
-def _ios_15(open_page: Open) -> Arrive:
-    def arrive(address: str) -> Visitor:
-        page = open_page("about:blank", timezone_id=ZONE, locale="en-US")
+def _ios_15(open_page: OpenPage) -> OpenBrowser:
+    def open_visitor(url: str) -> Visitor:
+        page = open_page("about:blank", timezone_id=TIMEZONE, locale="en-US")
         chromium.emulate_ios_15(page.context)
-        page.goto(address)
+        page.goto(url)
         return ChromiumVisitor(page)
 
-    return arrive
+    return open_visitor
 
 
 @pytest.fixture(params=["_safari", "_firefox", "_ios_15"])
-def arrive(request: pytest.FixtureRequest) -> Arrive:
-    """Return a function that opens a page in a browser of its own."""
-    found: Arrive = request.getfixturevalue(request.param)
-    return found
+def open_visitor(request: pytest.FixtureRequest) -> OpenBrowser:
+    """Return a function that opens a page in a new browser."""
+    opener: OpenBrowser = request.getfixturevalue(request.param)
+    return opener
 
 
-def answer(visitor: Visitor, name: str, first: str, last: str) -> None:
+def respond(visitor: Visitor, name: str, first: str, last: str) -> None:
     """Paint some hours, and save them under a name."""
     visitor.write(field("Your name"), name)
     assert visitor.drag(hour(first), hour(last)) == ""
@@ -65,31 +65,31 @@ def answer(visitor: Visitor, name: str, first: str, last: str) -> None:
     visitor.see(text("Saved."))
 
 
-def test_group_agrees_on_a_time(arrive: Arrive, system: System) -> None:
-    ann = arrive(f"{system.users}/event/new")
+def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) -> None:
+    ann = open_visitor(f"{system.users}/event/new")
     ann.click(f"//input[@aria-label='{DAY:%A %-d %B}']")
     ann.click(button("Create the link"))
-    address = ann.read(field("Link for everyone"))
-    answer(ann, "Ann", "10 AM", "12 PM")
-    ben = arrive(address)
+    url = ann.read(field("Link for everyone"))
+    respond(ann, "Ann", "10 AM", "12 PM")
+    ben = open_visitor(url)
     ben.write(field("Your name"), "Ben")
     assert ben.drag(hour("11 AM"), hour("2 PM")) == ""
-    ben.see("//*[@data-state][normalize-space()='Saved']")  # by itself
+    ben.see("//*[@data-state][normalize-space()='Saved']")  # autosaved
 
-    ann.open(address)
+    ann.open(url)
     ann.see(text("Both people who answered can come"))
     ann.see(f"//*[@id='heatmap']//table[.//button]//th[contains(., '{DAY:%b %-d}')]")
     ann.click(button("Agree"))
     agreed = text(f"Agreed: {DAY:%a, %b %-d}, 11:00 AM to 12:00 PM")
     ann.see(agreed)
-    ben.open(address)
+    ben.open(url)
     ben.see(agreed)
     ben.open(f"{system.users}/start")
-    ben.see(f"//*[@id='events']//a[@href='{address.removeprefix(system.users)}']")
+    ben.see(f"//*[@id='events']//a[@href='{url.removeprefix(system.users)}']")
 
 
-def test_dragging_over_days_selects_no_text(arrive: Arrive, system: System) -> None:
-    ann = arrive(f"{system.users}/event/new")
+def test_dragging_over_days_selects_no_text(open_visitor: OpenBrowser, system: System) -> None:
+    ann = open_visitor(f"{system.users}/event/new")
 
     assert ann.drag("(//*[@class='calendar']//input)[9]", "(//*[@class='calendar']//input)[11]") == ""
 
@@ -98,19 +98,19 @@ def test_dragging_over_days_selects_no_text(arrive: Arrive, system: System) -> N
     assert len(event["dates"]) == 3
 
 
-def test_grid_begins_at_half_past(arrive: Arrive, system: System) -> None:
+def test_grid_begins_at_half_past(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system, start="18:30", end="21:30")
-    ben = arrive(event.link)
+    ben = open_visitor(event.link)
 
-    answer(ben, "Ben", "6:30 PM", "7 PM")
+    respond(ben, "Ben", "6:30 PM", "7 PM")
 
     eventually(lambda: event.hours("Ben") == ["18:30-19:30"], "the answer")
 
 
-def test_name_of_another_person_is_a_question(arrive: Arrive, system: System) -> None:
+def test_different_name_needs_confirmation(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
-    ann = arrive(event.link)
-    answer(ann, "Ann", "10 AM", "12 PM")
+    ann = open_visitor(event.link)
+    respond(ann, "Ann", "10 AM", "12 PM")
     ann.write(field("Your name"), "Carl")
     ann.click(hour("9 AM"))
     ann.see(text("Is Ann now called Carl?"))
@@ -119,14 +119,14 @@ def test_name_of_another_person_is_a_question(arrive: Arrive, system: System) ->
     ann.see(button("I’m Ann"))
     ann.see("//*[@data-state][normalize-space()='Not saved yet']")
     assert ann.read(field("Your name")) == "Carl"
-    assert event.people == ["Ann"]
+    assert event.participant_names == ["Ann"]
     assert event.hours("Ann") == ["10:00-13:00"]
 
 
-def test_tab_of_a_removed_answer_never_becomes_that_of_another_person(arrive: Arrive, system: System) -> None:
+def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
-    ann = arrive(event.link)
-    answer(ann, "Ann", "10 AM", "12 PM")
+    ann = open_visitor(event.link)
+    respond(ann, "Ann", "10 AM", "12 PM")
     with ann.use_tab(event.link):
         ann.click(button("Answer as someone else"))
         ann.see(button("I’m Ann"))
@@ -143,16 +143,16 @@ def test_tab_of_a_removed_answer_never_becomes_that_of_another_person(arrive: Ar
 
     ann.see(f"{hour('10 AM')}[@aria-selected='false']")
     assert ann.read(field("Your name")) == ""
-    answer(ann, "Ann", "11 AM", "12 PM")
+    respond(ann, "Ann", "11 AM", "12 PM")
 
-    eventually(lambda: event.people == ["Ann", "Carl"], "a new answer of Ann")
+    eventually(lambda: event.participant_names == ["Ann", "Carl"], "a new answer of Ann")
     assert event.hours("Ann") == ["11:00-13:00"]
     assert event.hours("Carl") == ["14:00-15:00"]
 
 
-def test_answer_is_whole_after_the_back_button(arrive: Arrive, system: System) -> None:
+def test_response_is_intact_after_the_back_button(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
-    ann = arrive(event.link)
+    ann = open_visitor(event.link)
     ann.write(field("Your name"), "Ann")
     assert ann.drag(hour("10 AM"), hour("12 PM")) == ""
     ann.click("//nav//a[normalize-space()='New event']")
@@ -166,12 +166,12 @@ def test_answer_is_whole_after_the_back_button(arrive: Arrive, system: System) -
     ann.open(event.link)
 
     assert ann.read(field("Your name")) == "Ann"
-    assert event.people == ["Ann"]
+    assert event.participant_names == ["Ann"]
     assert event.hours("Ann") == ["09:00-13:00"]
 
 
-def test_back_button_leads_to_a_list_with_the_new_event(arrive: Arrive, system: System) -> None:
-    ann = arrive(f"{system.users}/start")
+def test_back_button_leads_to_a_list_with_the_new_event(open_visitor: OpenBrowser, system: System) -> None:
+    ann = open_visitor(f"{system.users}/start")
     ann.click(f"//input[@aria-label='{DAY:%A %-d %B}']")
     ann.click(button("Create the link"))
     ann.see(field("Link for everyone"))
@@ -181,14 +181,16 @@ def test_back_button_leads_to_a_list_with_the_new_event(arrive: Arrive, system: 
 
 @pytest.fixture
 def newcomer(system: System) -> Iterator[str]:
-    """The email of somebody who is not stored yet."""
+    """An email for which there is no user yet."""
     email = "cyd@example.org"
     yield email
     requests.delete(f"{system.users}/users/{email}", timeout=30)
 
 
-def test_new_user_paints_a_week_and_finds_a_time(arrive: Arrive, system: System, bob: str, newcomer: str) -> None:
-    cyd = arrive(f"{system.users}/week")
+def test_new_user_paints_a_week_and_finds_a_time(
+    open_visitor: OpenBrowser, system: System, bob: str, newcomer: str
+) -> None:
+    cyd = open_visitor(f"{system.users}/week")
     cyd.write(field("Email"), newcomer)
     cyd.write(field("Name"), "Cyd")
     cyd.click(button("Continue"))
@@ -202,10 +204,12 @@ def test_new_user_paints_a_week_and_finds_a_time(arrive: Arrive, system: System,
     cyd.see("//h2[starts-with(normalize-space(), 'Mon, ')]")
 
 
-def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(arrive: Arrive, system: System, ann: str) -> None:
+def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(
+    open_visitor: OpenBrowser, system: System, ann: str
+) -> None:
     week = f"{system.users}{ann.replace('/users/', '/week/')}"
     sunday = "//td[@aria-label='Sunday 10:00']"
-    carl = arrive(week)
+    carl = open_visitor(week)
     carl.click(sunday)
     carl.confirm(link("Not Ann?"))
     carl.see(text("New here?"))
@@ -218,10 +222,12 @@ def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(arrive: Arrive, sys
     carl.see("//*[@data-away][@hidden]/parent::form")
 
 
-def test_meeting_is_booked_and_one_says_no(arrive: Arrive, system: System, ann: str, bob: str) -> None:
-    ben = arrive(f"{system.users}/week/{bob}")
+def test_meeting_is_booked_and_an_attendee_declines(
+    open_visitor: OpenBrowser, system: System, ann: str, bob: str
+) -> None:
+    ben = open_visitor(f"{system.users}/week/{bob}")
     ben.click(button("Save"))  # this browser is Bob's now
-    visitor = arrive(f"{system.suggestions}/find")
+    visitor = open_visitor(f"{system.suggestions}/find")
     visitor.write("//textarea[@name='attendees']", f"{ann.removeprefix('/users/')} {bob}")
     visitor.click(button("Find a time"))
     visitor.click(link("Book"))
@@ -229,13 +235,13 @@ def test_meeting_is_booked_and_one_says_no(arrive: Arrive, system: System, ann: 
     visitor.click(button("Book"))
     visitor.see("//h2[normalize-space()='Who is invited']")
     visitor.click("//summary[normalize-space()='Your personal link']")
-    address = visitor.read(field("Your personal link")).partition("#")[0]
+    url = visitor.read(field("Your personal link")).partition("#")[0]
 
-    ben.open(address)
+    ben.open(url)
     ben.click(button("I can’t come"))
     ben.see(text("You are free again then"))
     ben.click(button("I can’t come"))
     ben.see(text("The organizer sees that you can’t come."))
 
-    visitor.open(address)
+    visitor.open(url)
     visitor.see(text("Can’t come any more:"))

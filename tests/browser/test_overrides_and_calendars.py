@@ -9,14 +9,14 @@ import pytest
 import requests
 from playwright.sync_api import Page, expect
 
-from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import PHONE, ZONE, Open
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import PHONE, TIMEZONE, OpenPage
 from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.long
 
 TOO_LARGE = 10 * 1024 * 1024 + 1
-SUMMER = date.today() + timedelta(days=200)  # noqa: DTZ011  what matters is that it lies ahead
+SUMMER = date.today() + timedelta(days=200)  # noqa: DTZ011  any future date will do
 FILE = b"""BEGIN:VCALENDAR
 VERSION:2.0
 PRODID:-//test//EN
@@ -36,15 +36,15 @@ def week(system: System, ann: str) -> str:
     return system.users + ann.replace("/users/", "/week/")
 
 
-def fetch(system: System, ann: str, what: str) -> Any:
+def fetch(system: System, ann: str, resource: str) -> Any:
     """Return Ann's overrides or calendars from the API."""
-    return requests.get(f"{system.users}{ann}/{what}", timeout=30).json()[what]
+    return requests.get(f"{system.users}{ann}/{resource}", timeout=30).json()[resource]
 
 
-def wait_until_read(system: System, ann: str, state: str) -> None:
-    """Wait until a calendar of Ann's has this state."""
+def wait_for_sync_state(system: System, ann: str, state: str) -> None:
+    """Wait until one of Ann's calendars has this sync state."""
     eventually(
-        lambda: state in [each["state"] for each in fetch(system, ann, "calendars")], f"a calendar that is {state}"
+        lambda: state in [item["state"] for item in fetch(system, ann, "calendars")], f"a calendar that is {state}"
     )
 
 
@@ -54,8 +54,8 @@ def expect_saved(page: Page) -> None:
 
 
 @pytest.mark.parametrize("has_script", [True, False])
-def test_a_holiday_is_added_and_removed_on_a_phone(
-    system: System, ann: str, week: str, open_page: Open, has_script: bool
+def test_holiday_is_added_and_removed_on_a_phone(
+    system: System, ann: str, week: str, open_page: OpenPage, has_script: bool
 ) -> None:
     page = open_page(week, java_script_enabled=has_script, **PHONE)
     page.get_by_role("link", name="Exceptions", exact=True).tap()
@@ -65,15 +65,15 @@ def test_a_holiday_is_added_and_removed_on_a_phone(
 
     expect_saved(page)
     expect(page.get_by_role("listitem").filter(has_text="(21 days)")).to_contain_text("Away all day")
-    assert [each["intervals"] for each in fetch(system, ann, "overrides")] == [[]] * 21
+    assert [item["intervals"] for item in fetch(system, ann, "overrides")] == [[]] * 21
     page.get_by_role("button", name=re.compile("^Remove")).tap()
 
     expect(page.get_by_text("No exceptions yet.")).to_be_visible()
     assert fetch(system, ann, "overrides") == []
 
 
-def test_exceptions_are_accessible_with_and_without_errors(
-    system: System, ann: str, week: str, open_page: Open
+def test_overrides_are_accessible_with_and_without_errors(
+    system: System, ann: str, week: str, open_page: OpenPage
 ) -> None:
     body = {"from": "2020-12-24", "to": "2020-12-26", "intervals": []}
     requests.post(f"{system.users}{ann}/overrides", json=body, timeout=30)
@@ -83,7 +83,7 @@ def test_exceptions_are_accessible_with_and_without_errors(
     page.get_by_label("Times", exact=True).fill("9-12 and 14:00 to 15:30")
     page.get_by_role("button", name="Save").click()
     expect(page.get_by_text("Free 09:00 to 12:00, 14:00 to 15:30")).to_be_visible()
-    expect(page.get_by_text(ZONE)).to_be_visible()
+    expect(page.get_by_text(TIMEZONE)).to_be_visible()
     page.get_by_text("Past exceptions", exact=True).click()
     assert_accessible(page)
 
@@ -98,8 +98,8 @@ def test_exceptions_are_accessible_with_and_without_errors(
     assert_accessible(page)
 
 
-def test_a_calendar_file_is_uploaded_and_removed(
-    system: System, ann: str, week: str, open_page: Open, tmp_path: Path
+def test_calendar_file_is_uploaded_and_removed(
+    system: System, ann: str, week: str, open_page: OpenPage, tmp_path: Path
 ) -> None:
     file = tmp_path / "my.ics"
     file.write_bytes(FILE)
@@ -111,19 +111,21 @@ def test_a_calendar_file_is_uploaded_and_removed(
     page.get_by_role("button", name="Add", exact=True).tap()
     expect_saved(page)
 
-    wait_until_read(system, ann, "ok")
+    wait_for_sync_state(system, ann, "ok")
     page.get_by_role("link", name="Check again").tap()
     expect(page.get_by_text("Uploaded file")).to_be_visible()
     page.get_by_label("Remove: Old file", exact=True).tap()
     expect(page.get_by_text("This removes its busy time too.")).to_be_visible()
-    assert [each["name"] for each in fetch(system, ann, "calendars")] == ["Old file"]
+    assert [item["name"] for item in fetch(system, ann, "calendars")] == ["Old file"]
     page.get_by_role("button", name="Yes, remove: Old file").tap()
 
     expect_saved(page)
     assert fetch(system, ann, "calendars") == []
 
 
-def test_calendars_are_accessible_with_and_without_errors(system: System, ann: str, week: str, open_page: Open) -> None:
+def test_calendars_are_accessible_with_and_without_errors(
+    system: System, ann: str, week: str, open_page: OpenPage
+) -> None:
     calendars = f"{system.users}{ann}/calendars"
     for name, body in (
         ("Robot", {"kind": "busy", "intervals": []}),
@@ -131,7 +133,7 @@ def test_calendars_are_accessible_with_and_without_errors(system: System, ann: s
     ):
         assert requests.put(f"{calendars}/{name}", json=body, timeout=30).ok
     page = open_page(f"{week}/calendars")
-    wait_until_read(system, ann, "refused")
+    wait_for_sync_state(system, ann, "refused")
     page.reload()
     expect(page.get_by_text("Refused. To try again")).to_be_visible()
     page.get_by_label("Remove: Work", exact=True).click()
@@ -149,7 +151,7 @@ def test_calendars_are_accessible_with_and_without_errors(system: System, ann: s
     assert_accessible(page)
 
 
-def test_a_file_over_the_limit_shows_a_page(week: str, open_page: Open, tmp_path: Path) -> None:
+def test_oversized_file_shows_an_error_page(week: str, open_page: OpenPage, tmp_path: Path) -> None:
     file = tmp_path / "my.ics"
     file.write_bytes(FILE.ljust(TOO_LARGE))
     page = open_page(f"{week}/calendars")

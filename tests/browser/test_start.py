@@ -1,18 +1,18 @@
-"""The start page, and the way to it."""
+"""The start page, and the links and redirects to it."""
 
 import pytest
 from playwright.sync_api import Request, expect
 
-from tests.browser.accessibility import double_text
-from tests.browser.conftest import PHONE, Fingers, Open, center
-from tests.browser.events import Event
+from tests.support.accessibility import double_text_size
+from tests.support.browser import PHONE, OpenPage, Touchscreen, get_center
+from tests.support.event_page import Event
 from tests.support.servers import System
 
 
 @pytest.mark.long
-def test_the_plain_address_leads_to_the_start_page(system: System, open_page: Open) -> None:
-    for address in system.urls.values():
-        page = open_page(address)
+def test_root_url_redirects_to_the_start_page(system: System, open_page: OpenPage) -> None:
+    for url in system.urls.values():
+        page = open_page(url)
         expect(page.get_by_role("heading", name="Find a time that suits everyone")).to_be_visible()
 
     page.goto(f"{system.users}/users")
@@ -21,17 +21,17 @@ def test_the_plain_address_leads_to_the_start_page(system: System, open_page: Op
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("locale", "way"), [("de-DE", "Zur Startseite"), ("es-MX", "Ir a la página de inicio")])
-def test_an_address_of_the_api_leads_on_in_the_visitors_language(
-    system: System, open_page: Open, locale: str, way: str
+@pytest.mark.parametrize(("locale", "link_text"), [("de-DE", "Zur Startseite"), ("es-MX", "Ir a la página de inicio")])
+def test_api_error_page_links_to_the_start_page_in_the_visitors_language(
+    system: System, open_page: OpenPage, locale: str, link_text: str
 ) -> None:
     page = open_page(f"{system.users}/users/nix", locale=locale)
-    page.get_by_role("link", name=way).click()
+    page.get_by_role("link", name=link_text).click()
     expect(page).to_have_url(f"{system.users}/start")
     expect(page.locator("html")).to_have_attribute("lang", locale[:2])
 
 
-def test_the_first_page_is_light_and_has_the_calendar(system: System, open_page: Open) -> None:
+def test_start_page_is_small_and_has_the_calendar(system: System, open_page: OpenPage) -> None:
     page = open_page("about:blank", timezone_id="UTC", **PHONE)
     loaded: list[Request] = []
     page.on("requestfinished", loaded.append)
@@ -47,7 +47,7 @@ def test_the_first_page_is_light_and_has_the_calendar(system: System, open_page:
 
 
 @pytest.mark.long
-def test_events_that_an_earlier_release_has_listed_stay_listed(system: System, open_page: Open) -> None:
+def test_legacy_event_list_is_migrated(system: System, open_page: OpenPage) -> None:
     old = [Event(system, title=title).link.removeprefix(system.users) for title in ("Lunch", "Dinner")]
     page = open_page(f"{system.users}/start")
     page.evaluate("old => localStorage.setItem('w2meet-events', JSON.stringify(old.map(path => ({ path }))))", old)
@@ -62,13 +62,13 @@ def test_events_that_an_earlier_release_has_listed_stay_listed(system: System, o
 
 
 @pytest.mark.long
-def test_menu_stays_in_place_and_in_sight(system: System, open_page: Open) -> None:
+def test_menu_stays_in_place_and_visible(system: System, open_page: OpenPage) -> None:
     wide, phone = open_page("about:blank", viewport={"width": 1280, "height": 900}), open_page("about:blank", **PHONE)
-    double_text(phone)
+    double_text_size(phone)
     edges = set()
-    for address in (f"{system.users}/start", f"{system.users}/week", f"{system.suggestions}/find"):
+    for url in (f"{system.users}/start", f"{system.users}/week", f"{system.suggestions}/find"):
         for page in (wide, phone):
-            page.goto(address)
+            page.goto(url)
         edges.add(
             wide.evaluate("['h1', 'nav'].map((name) => document.querySelector(name).getBoundingClientRect().x).join()")
         )
@@ -78,7 +78,7 @@ def test_menu_stays_in_place_and_in_sight(system: System, open_page: Open) -> No
 
 
 @pytest.mark.long
-def test_time_zone_of_a_new_event_stands_below_its_hours(system: System, open_page: Open) -> None:
+def test_time_zone_of_a_new_event_is_shown_below_its_hours(system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/start", timezone_id="Asia/Tokyo")
     expect(page.locator(".zone")).to_have_text("Asia/Tokyo time", use_inner_text=True)
 
@@ -93,7 +93,7 @@ def test_time_zone_of_a_new_event_stands_below_its_hours(system: System, open_pa
 
 
 @pytest.mark.long
-def test_end_of_a_new_event_moves_along_with_its_start(system: System, open_page: Open) -> None:
+def test_end_of_a_new_event_moves_along_with_its_start(system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/start", timezone_id="UTC")
     start, end = page.get_by_label("From", exact=True), page.get_by_label("To", exact=True)
 
@@ -107,11 +107,11 @@ def test_end_of_a_new_event_moves_along_with_its_start(system: System, open_page
     expect(end).to_have_value("23:00")
 
 
-def test_finger_marks_days_across_weeks_and_scrolls_up_and_down(system: System, open_page: Open) -> None:
+def test_touch_selects_days_across_weeks_and_scrolls_vertically(system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/start", timezone_id="UTC", **PHONE)
     second, third = (page.locator(".calendar tbody tr").nth(week).locator("input") for week in (1, 2))
-    (x, y), (to_x, to_y) = center(second.nth(5)), center(third.nth(0))
-    fingers = Fingers(page)
+    (x, y), (to_x, to_y) = get_center(second.nth(5)), get_center(third.nth(0))
+    fingers = Touchscreen(page)
 
     fingers.put((x, y))
     fingers.move(to_x - x, to_y - y)

@@ -1,4 +1,4 @@
-"""My week: the painted table, by mouse, finger and keyboard."""
+"""The page "My week": painting the grid by mouse, touch and keyboard."""
 
 import re
 from typing import Any
@@ -7,8 +7,8 @@ import pytest
 import requests
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import PHONE, SWITCH_TAB, Fingers, Open, center
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import PHONE, SWITCH_TAB, OpenPage, Touchscreen, get_center, weekly_interval
 from tests.support.servers import Service, System, eventually
 
 long = pytest.mark.long
@@ -18,10 +18,6 @@ NOT_SAVED = "Not saved yet"
 AWAY = "Saved while you were away."
 
 
-def interval(day: str, start: str, end: str) -> dict[str, str]:
-    return {"day": day, "start": start, "end": end}
-
-
 @pytest.fixture
 def week(system: System, ann: str) -> str:
     """The URL of Ann's week."""
@@ -29,8 +25,8 @@ def week(system: System, ann: str) -> str:
 
 
 @pytest.fixture
-def read_intervals(system: System, ann: str) -> Any:
-    """Read Ann's week from the API."""
+def fetch_intervals(system: System, ann: str) -> Any:
+    """Fetch Ann's weekly availability from the API."""
     return lambda: requests.get(f"{system.users}{ann}/availability", timeout=30).json()["intervals"]
 
 
@@ -47,7 +43,7 @@ def drag(page: Page, *names: str) -> None:
     """Press the mouse on the first hour, move it over the others, and release it."""
     hour(page, names[0]).scroll_into_view_if_needed()
     for number, name in enumerate(names):
-        page.mouse.move(*center(hour(page, name)), steps=3)
+        page.mouse.move(*get_center(hour(page, name)), steps=3)
         if number == 0:
             page.mouse.down()
     page.mouse.up()
@@ -60,7 +56,7 @@ def save(page: Page) -> None:
 
 
 @pytest.mark.long
-def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
 
     drag(page, "Wednesday 08:00", "Thursday 09:00", "Friday 10:00")
@@ -69,16 +65,16 @@ def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: Open, read
     expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
     save(page)
 
-    assert read_intervals() == [
-        interval("monday", "11:00", "12:00"),
-        *(interval(day, "08:00", "11:00") for day in ("wednesday", "thursday", "friday")),
-        interval("sunday", "21:00", "22:00"),
+    assert fetch_intervals() == [
+        weekly_interval("monday", "11:00", "12:00"),
+        *(weekly_interval(day, "08:00", "11:00") for day in ("wednesday", "thursday", "friday")),
+        weekly_interval("sunday", "21:00", "22:00"),
     ]
     assert_accessible(page)
 
 
 @long
-def test_half_hours_and_quarters_can_be_painted(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_half_hours_and_quarters_can_be_painted(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
 
     page.get_by_label("Rows of").select_option("30 min")
@@ -87,9 +83,9 @@ def test_half_hours_and_quarters_can_be_painted(week: str, open_page: Open, read
     hour(page, "Monday 11:45").click()
     save(page)
 
-    assert read_intervals() == [
-        interval("monday", "09:00", "11:45"),
-        interval("tuesday", "08:30", "10:30"),
+    assert fetch_intervals() == [
+        weekly_interval("monday", "09:00", "11:45"),
+        weekly_interval("tuesday", "08:30", "10:30"),
     ]
     # The page opens with the largest step that shows all boundaries.
     expect(hour(page, "Monday 11:45")).to_have_attribute("aria-selected", "false")
@@ -98,7 +94,7 @@ def test_half_hours_and_quarters_can_be_painted(week: str, open_page: Open, read
 
 
 @long
-def test_headings_select_whole_days_and_hours(week: str, open_page: Open) -> None:
+def test_headings_select_whole_days_and_hours(week: str, open_page: OpenPage) -> None:
     page = open_page(week)
 
     page.get_by_role("button", name="Mon", exact=True).click()
@@ -112,7 +108,7 @@ def test_headings_select_whole_days_and_hours(week: str, open_page: Open) -> Non
 
 
 @long
-def test_early_and_late_hours_are_folded_until_they_are_used(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_early_and_late_hours_are_collapsed_until_used(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     expect(hour(page, "Monday 06:00")).to_have_count(0)
 
@@ -124,15 +120,15 @@ def test_early_and_late_hours_are_folded_until_they_are_used(week: str, open_pag
 
     expect(hour(page, "Monday 05:00")).to_be_visible()
     expect(hour(page, "Monday 04:00")).to_have_count(0)
-    assert read_intervals() == [
-        interval("monday", "05:00", "06:00"),
+    assert fetch_intervals() == [
+        weekly_interval("monday", "05:00", "06:00"),
         NINE_TO_TWELVE,
-        interval("monday", "23:00", "24:00"),
+        weekly_interval("monday", "23:00", "24:00"),
     ]
 
 
 @long
-def test_strokes_are_undone_one_by_one(week: str, open_page: Open) -> None:
+def test_strokes_are_undone_one_by_one(week: str, open_page: OpenPage) -> None:
     page = open_page(week)
     undo = page.get_by_role("button", name="Undo")
     expect(undo).to_be_disabled()
@@ -151,7 +147,7 @@ def test_strokes_are_undone_one_by_one(week: str, open_page: Open) -> None:
 
 
 @long
-def test_hours_can_be_painted_with_the_keyboard(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_hours_can_be_painted_with_the_keyboard(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     page.get_by_role("button", name="Earlier hours").focus()
 
@@ -164,15 +160,15 @@ def test_hours_can_be_painted_with_the_keyboard(week: str, open_page: Open, read
     page.get_by_role("button", name="Save", exact=True).press("Enter")
     expect(page.locator("#saved")).to_be_focused()
 
-    assert read_intervals() == [
+    assert fetch_intervals() == [
         NINE_TO_TWELVE,
-        interval("tuesday", "10:00", "12:00"),
-        interval("wednesday", "10:00", "12:00"),
+        weekly_interval("tuesday", "10:00", "12:00"),
+        weekly_interval("wednesday", "10:00", "12:00"),
     ]
 
 
 @long
-def test_save_without_a_connection_keeps_the_hours(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_saving_offline_keeps_the_hours(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     hour(page, "Tuesday 13:00").click()
     page.context.set_offline(True)
@@ -183,18 +179,18 @@ def test_save_without_a_connection_keeps_the_hours(week: str, open_page: Open, r
     page.get_by_role("button", name="Save").click()
 
     expect(page.get_by_text("Your week is saved.")).to_be_visible()
-    assert interval("tuesday", "13:00", "14:00") in read_intervals()
+    assert weekly_interval("tuesday", "13:00", "14:00") in fetch_intervals()
 
 
 @long
-def test_a_swipe_scrolls_and_explains_how_to_paint(week: str, open_page: Open) -> None:
+def test_swipe_scrolls_and_explains_how_to_paint(week: str, open_page: OpenPage) -> None:
     page = open_page(week, **PHONE)
     page.clock.install()
     page.clock.pause_at("2030-01-01")
-    fingers = Fingers(page)
+    fingers = Touchscreen(page)
     expect(page.locator("[data-how]")).to_have_text("Press and hold, then drag to paint.")
 
-    fingers.put(center(hour(page, "Wednesday 09:00")))
+    fingers.put(get_center(hour(page, "Wednesday 09:00")))
     fingers.move(0, -300)
     fingers.lift()
 
@@ -203,44 +199,44 @@ def test_a_swipe_scrolls_and_explains_how_to_paint(week: str, open_page: Open) -
 
 
 @long
-@pytest.mark.parametrize("way", ["tap", "sideways", "press and hold", "Paint"])
-def test_hours_can_be_painted_by_touch(week: str, open_page: Open, way: str) -> None:
-    page = open_page(week, **PHONE | {"viewport": {"width": 390, "height": 560}})  # too low for the whole table
-    fingers = Fingers(page)
+@pytest.mark.parametrize("gesture", ["tap", "sideways", "press and hold", "Paint"])
+def test_hours_can_be_painted_by_touch(week: str, open_page: OpenPage, gesture: str) -> None:
+    page = open_page(week, **PHONE | {"viewport": {"width": 390, "height": 560}})  # too short for the whole table
+    fingers = Touchscreen(page)
     start = hour(page, "Tuesday 13:00")
     start.evaluate("cell => cell.scrollIntoView({ block: 'center' })")
-    (x, y), (right, down) = center(start), center(hour(page, "Thursday 15:00"))
-    if way == "Paint":
+    (x, y), (right, down) = get_center(start), get_center(hour(page, "Thursday 15:00"))
+    if gesture == "Paint":
         page.get_by_role("button", name="Paint", exact=True).tap()
         page.evaluate("() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
 
     fingers.put((x, y))
-    if way == "sideways":
+    if gesture == "sideways":
         fingers.move(right - x, 0)
         fingers.move(0, down - y)
-    elif way != "tap":
+    elif gesture != "tap":
         expect(start).to_have_attribute("aria-selected", "true")
         fingers.move(right - x, down - y)
     fingers.lift()
 
-    expect(selected(page)).to_have_count(3 + (1 if way == "tap" else 9))
+    expect(selected(page)).to_have_count(3 + (1 if gesture == "tap" else 9))
 
 
 @long
 @pytest.mark.parametrize("is_touch", [True, False])
-def test_dragging_to_the_edge_scrolls_the_table(week: str, open_page: Open, is_touch: bool) -> None:
+def test_dragging_to_the_edge_scrolls_the_table(week: str, open_page: OpenPage, is_touch: bool) -> None:
     size = {"viewport": {"width": 390 if is_touch else 1280, "height": 500}}
     page = open_page(week, **PHONE | size if is_touch else size)
     page.locator("#week thead").scroll_into_view_if_needed()
     start = hour(page, "Tuesday 08:00")
     start.scroll_into_view_if_needed()
-    x, y = center(start)
+    x, y = get_center(start)
     bar = page.locator(".painter-bar")
     expect(bar).to_be_in_viewport()
     edge = bar.bounding_box()
     assert edge
     if is_touch:
-        fingers = Fingers(page)
+        fingers = Touchscreen(page)
         fingers.put((x, y))
         expect(start).to_have_attribute("aria-selected", "true")
         fingers.move(0, edge["y"] - 5 - y)
@@ -258,20 +254,20 @@ def test_dragging_to_the_edge_scrolls_the_table(week: str, open_page: Open, is_t
 
 
 @long
-def test_only_a_new_name_is_lost_by_leaving_and_asks_first(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_leaving_warns_only_about_an_unsaved_name(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
-    asked: list[str] = []
+    prompts: list[str] = []
 
     def stay(dialog: Any) -> None:
-        asked.append(dialog.type)
+        prompts.append(dialog.type)
         dialog.dismiss()
 
     page.on("dialog", stay)
     hour(page, "Sunday 10:00").click()
     page.get_by_role("link", name="W2Meet").click()
     page.wait_for_url("**/start")
-    eventually(lambda: read_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN], "the hours of the page that was left")
-    assert asked == []
+    eventually(lambda: fetch_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN], "the hours of the page that was left")
+    assert prompts == []
 
     page.goto(week)
     expect(page.get_by_text(AWAY)).to_be_visible()
@@ -279,35 +275,35 @@ def test_only_a_new_name_is_lost_by_leaving_and_asks_first(week: str, open_page:
     page.get_by_label("Name").fill("Carl")
     with page.expect_event("dialog"):
         page.get_by_role("link", name="W2Meet").click(no_wait_after=True)
-    assert asked == ["beforeunload"]
+    assert prompts == ["beforeunload"]
 
 
 @long
-def test_hidden_page_stores_painted_hours(week: str, open_page: Open, read_intervals: Any) -> None:
-    """On phones, nothing asks before a page is left."""
+def test_hiding_the_page_saves_painted_hours(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
+    """Phones do not warn before leaving a page."""
     page = open_page(week, **PHONE)
     hour(page, "Sunday 10:00").tap()
     expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
 
     hide(page)
     expect(page.locator("[data-state]")).to_have_text("")
-    assert read_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
+    assert fetch_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
     hour(page, "Sunday 10:00").tap()
     expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
     hide(page)
     expect(page.locator("[data-state]")).to_have_text("")
 
-    assert read_intervals() == [NINE_TO_TWELVE]
+    assert fetch_intervals() == [NINE_TO_TWELVE]
 
 
 @long
-def test_hours_painted_without_a_connection_are_there_on_the_next_visit(
-    system: System, ann: str, bob: str, browser: Browser, read_intervals: Any
+def test_hours_painted_offline_are_restored_on_the_next_visit(
+    system: System, ann: str, bob: str, browser: Browser, fetch_intervals: Any
 ) -> None:
     with Service("user-service", REDIS_URL=system.redis_url, WEB_CONCURRENCY="1") as server:
         week = f"{server.url}{ann.replace('/users/', '/week/')}"
         page = browser.new_page(locale="en-GB", **PHONE)
-        page.on("dialog", lambda dialog: dialog.accept())  # a phone does not ask
+        page.on("dialog", lambda dialog: dialog.accept())  # a phone does not warn
         page.goto(week)
         hour(page, "Sunday 10:00").tap()
         server.stop()
@@ -321,27 +317,25 @@ def test_hours_painted_without_a_connection_are_there_on_the_next_visit(
         expect(page.get_by_text("Your changes are still here, but not saved yet.")).to_be_visible()
         expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
         expect(hour(page, "Sunday 10:00")).to_have_attribute("aria-selected", "true")
-        assert read_intervals() == [NINE_TO_TWELVE]
+        assert fetch_intervals() == [NINE_TO_TWELVE]
         save(page)
-        assert read_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
-        for address in (f"{server.url}/start", week):
-            page.goto(address)
+        assert fetch_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
+        for url in (f"{server.url}/start", week):
+            page.goto(url)
         expect(page.locator("[data-state]")).to_have_text("")
         expect(page.locator("#kept")).to_be_hidden()
         page.close()
 
 
 def hide(page: Page, is_hidden: str = "true") -> None:
-    """Have the page believe that another one is in front of it, or is not any more."""
+    """Simulate that the page's tab becomes hidden, or visible again."""
     page.evaluate(f"Object.defineProperty(document, 'hidden', {{ value: {is_hidden}, configurable: true }})")
     page.evaluate(SWITCH_TAB)
 
 
 @long
-@pytest.mark.parametrize("is_loaded_again", [False, True])
-def test_what_was_stored_while_away_can_be_undone(
-    week: str, open_page: Open, read_intervals: Any, is_loaded_again: bool
-) -> None:
+@pytest.mark.parametrize("is_reloaded", [False, True])
+def test_autosave_can_be_undone(week: str, open_page: OpenPage, fetch_intervals: Any, is_reloaded: bool) -> None:
     """On a shared tablet, Carl marks his hours in Ann's week, and opens another app."""
     page = open_page(week, **PHONE)
     page.get_by_role("button", name="Clear").tap()
@@ -351,8 +345,8 @@ def test_what_was_stored_while_away_can_be_undone(
         expect(page.locator("[data-state]")).to_have_text("")
         hide(page, "false")
         expect(page.get_by_text(AWAY)).to_be_in_viewport()
-    assert read_intervals() == [interval("sunday", "10:00", "12:00")]
-    if is_loaded_again:  # by a tablet that needed the memory
+    assert fetch_intervals() == [weekly_interval("sunday", "10:00", "12:00")]
+    if is_reloaded:  # by a tablet that needed the memory
         hour(page, "Sunday 12:00").tap()
         hide(page)
         expect(page.locator("[data-state]")).to_have_text("")
@@ -363,12 +357,14 @@ def test_what_was_stored_while_away_can_be_undone(
 
     expect(page.get_by_text(AWAY)).to_be_hidden()
     expect(page.locator("[data-state]")).to_have_text("")
-    assert read_intervals() == [NINE_TO_TWELVE]
+    assert fetch_intervals() == [NINE_TO_TWELVE]
     expect(selected(page)).to_have_count(3)
 
 
 @long
-def test_another_name_is_a_question(system: System, ann: str, week: str, open_page: Open, read_intervals: Any) -> None:
+def test_renaming_needs_confirmation(
+    system: System, ann: str, week: str, open_page: OpenPage, fetch_intervals: Any
+) -> None:
     page = open_page(week, **PHONE)
     page.get_by_text("Edit", exact=True).tap()
     page.get_by_label("Name").fill("Carl")
@@ -384,13 +380,13 @@ def test_another_name_is_a_question(system: System, ann: str, week: str, open_pa
     page.once("dialog", lambda dialog: dialog.accept())  # the marked hour is not saved
     page.get_by_role("link", name="No, I\N{RIGHT SINGLE QUOTATION MARK}m someone else").tap()
     expect(page.get_by_role("heading", name="New here?")).to_be_visible()
-    assert read_intervals() == [NINE_TO_TWELVE]
+    assert fetch_intervals() == [NINE_TO_TWELVE]
     assert requests.get(system.users + ann, timeout=30).json()["name"] == "Ann"
 
 
 @long
-def test_marked_hours_are_discarded_for_another_person_only_if_that_is_meant(
-    week: str, open_page: Open, read_intervals: Any
+def test_switching_users_discards_marked_hours_only_after_confirmation(
+    week: str, open_page: OpenPage, fetch_intervals: Any
 ) -> None:
     page = open_page(week, **PHONE)
     leave = page.get_by_role("link", name="Not Ann?")
@@ -406,33 +402,33 @@ def test_marked_hours_are_discarded_for_another_person_only_if_that_is_meant(
 
     expect(selected(page)).to_have_count(3)
     expect(page.locator("#kept")).to_be_hidden()
-    assert read_intervals() == [NINE_TO_TWELVE]
-    leave.tap()  # nothing is marked: nothing is asked
+    assert fetch_intervals() == [NINE_TO_TWELVE]
+    leave.tap()  # nothing is marked, so there is no prompt
     expect(page.get_by_role("heading", name="New here?")).to_be_visible()
 
 
 @long
-def test_a_concurrent_change_shows_both_weeks(
-    system: System, ann: str, week: str, open_page: Open, read_intervals: Any
+def test_concurrent_change_shows_both_weeks(
+    system: System, ann: str, week: str, open_page: OpenPage, fetch_intervals: Any
 ) -> None:
     page = open_page(week, **PHONE)
-    theirs = {"intervals": [SUNDAY_AT_TEN]}
-    assert requests.put(f"{system.users}{ann}/availability", json=theirs, timeout=30).status_code == 200
+    concurrent_change = {"intervals": [SUNDAY_AT_TEN]}
+    assert requests.put(f"{system.users}{ann}/availability", json=concurrent_change, timeout=30).status_code == 200
     hour(page, "Sunday 09:00").tap()
     page.get_by_role("button", name="Save", exact=True).tap()
 
     expect(page.get_by_role("alert")).to_contain_text("Nothing was saved yet")
     expect(page.get_by_role("row", name="Sunday ≠")).to_contain_text("10:00 to 11:00")
     assert_accessible(page)
-    assert read_intervals() == [SUNDAY_AT_TEN]
+    assert fetch_intervals() == [SUNDAY_AT_TEN]
     page.get_by_role("button", name="Keep mine").click()
 
     expect(page.locator("#saved")).to_be_visible()
-    assert read_intervals() == [NINE_TO_TWELVE, interval("sunday", "09:00", "10:00")]
+    assert fetch_intervals() == [NINE_TO_TWELVE, weekly_interval("sunday", "09:00", "10:00")]
 
 
 @long
-def test_without_javascript_the_hours_are_checkboxes(week: str, open_page: Open, read_intervals: Any) -> None:
+def test_without_javascript_the_hours_are_checkboxes(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week, java_script_enabled=False)
     expect(page.get_by_role("button", name="Undo")).to_be_hidden()
 
@@ -441,11 +437,14 @@ def test_without_javascript_the_hours_are_checkboxes(week: str, open_page: Open,
     page.get_by_role("button", name="Save", exact=True).click()
     expect(page.locator("#saved")).to_be_visible()
 
-    assert read_intervals() == [interval("monday", "09:00", "11:00"), interval("saturday", "00:00", "01:00")]
+    assert fetch_intervals() == [
+        weekly_interval("monday", "09:00", "11:00"),
+        weekly_interval("saturday", "00:00", "01:00"),
+    ]
 
 
 @long
-def test_name_and_time_zone_are_saved_with_the_week(system: System, ann: str, week: str, open_page: Open) -> None:
+def test_name_and_time_zone_are_saved_with_the_week(system: System, ann: str, week: str, open_page: OpenPage) -> None:
     page = open_page(week)
     page.get_by_text("Edit").first.click()
     page.get_by_label("Name").fill("Anna")

@@ -13,7 +13,7 @@ from django.utils.translation import gettext, gettext_lazy, gettext_noop
 from rest_framework.exceptions import APIException, Throttled, ValidationError
 
 from common.api.exceptions import APIProblem, Conflict, flatten_errors
-from common.api.serializers import StrictSerializer, validate
+from common.api.serializers import StrictSerializer
 from common.contrib.people.fields import MultiEmailField
 from common.contrib.people.widgets import DateInput, LastDayInput, TimeZoneSelect
 from common.domain import timezones
@@ -88,11 +88,13 @@ class SerializerForm(forms.Form):
 
     def validate_with(self, serializer_class: type[StrictSerializer], data: Mapping[str, Any]) -> dict[str, Any]:
         """Return the validated data. If `data` is invalid, add the errors to the form and return {}."""
+        serializer = serializer_class(data=data)
         try:
-            return validate(serializer_class, data)
+            serializer.is_valid(raise_exception=True)
         except ValidationError as exc:
             self.add_api_errors(exc)
             return {}
+        return dict(serializer.validated_data)
 
     def add_api_errors(self, exc: ValidationError) -> None:
         """Add the errors of a serializer to the matching form fields, unless these already have errors."""

@@ -1,4 +1,4 @@
 "use strict";
 
-// Swagger UI applies its dark colors only in a layout with a field for the URL of the document.
+// Swagger UI only enables dark mode by itself in its standalone layout, which we do not use.
 document.documentElement.classList.toggle("dark-mode", matchMedia("(prefers-color-scheme: dark)").matches);

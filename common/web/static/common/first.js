@@ -1,50 +1,50 @@
 "use strict";
 
-// What may replace a page: the visitor's time zone, and a personal link. This script stops the parser and comes before all
-// others, so that no page changes or loads again once somebody can type or tap.
+// Handles everything that can reload or replace the page: the visitor's time zone, and personal links. This script blocks
+// the parser and runs before all others, so that the page never changes after the visitor can interact with it.
 
-// Phones take 0.2 s for their first DateTimeFormat.
-const ownZone = globalThis.Temporal?.Now.timeZoneId() ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+// On phones, creating the first DateTimeFormat takes 0.2 s.
+const browserTimeZone = globalThis.Temporal?.Now.timeZoneId() ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-/** Loads a page again before it is seen. */
-function replacePage(load) {
+/** Hides the page, and calls `navigate` to load its replacement. */
+function replacePage(navigate) {
   document.documentElement.hidden = true;
-  addEventListener("pagehide", () => { document.documentElement.hidden = false; }); // for those who come back
-  load();
+  addEventListener("pagehide", () => { document.documentElement.hidden = false; }); // for the back/forward cache
+  navigate();
 }
 
-/** Tells the server in a cookie. The first page may be drawn for another zone (`data-zone`) or day (`data-today`). */
-function tellZone({ zone = ownZone, today }) {
-  const cookie = `w2meet_zone=${ownZone}`;
-  const isKnown = () => document.cookie.split("; ").includes(cookie);
-  if (isKnown()) return;
+/** Sets the time zone cookie. Reloads if the page was rendered for another zone (`data-zone`) or day (`data-today`). */
+function setTimeZoneCookie({ zone = browserTimeZone, today }) {
+  const cookie = `w2meet_zone=${browserTimeZone}`;
+  const hasCookie = () => document.cookie.split("; ").includes(cookie);
+  if (hasCookie()) return;
   document.cookie = `${cookie}; path=/; max-age=31536000; samesite=lax`;
-  const isToday = !today || new Date(`${today}T00:00`).toDateString() === new Date().toDateString();
-  // The browser may refuse cookies.
-  if (!(zone === ownZone && isToday) && isKnown()) replacePage(() => location.reload());
+  const isSameDay = !today || new Date(`${today}T00:00`).toDateString() === new Date().toDateString();
+  const isStale = zone !== browserTimeZone || !isSameDay;
+  if (isStale && hasCookie()) replacePage(() => location.reload()); // the browser may block cookies
 }
 
-/** Chooses the zone in the forms that ask for it. */
-function chooseZone() {
-  for (const field of document.querySelectorAll("[data-own-zone]")) {
-    const isListed = [...field.options].some(({ value }) => value === ownZone);
-    // The list leaves out those that are no places. The server refuses others, such as Etc/Unknown.
-    if (!isListed && !/^(Etc\/GMT[+-]\d+|\w+)$/.test(ownZone)) return;
-    if (!isListed) field.add(new Option(ownZone, ownZone));
-    field.value = ownZone;
-    for (const shown of document.querySelectorAll("[data-shown-zone]")) shown.textContent = ownZone;
-    // Without a time zone in the question, search again in the browser's.
-    if (field.form.matches("[data-asked]")) {
-      const address = new URL(location);
-      address.searchParams.set(field.name, field.value);
-      replacePage(() => location.replace(address));
+/** Selects the browser's time zone in each list with [data-own-zone]. */
+function selectBrowserTimeZone() {
+  for (const select of document.querySelectorAll("[data-own-zone]")) {
+    const isListed = [...select.options].some(({ value }) => value === browserTimeZone);
+    // The list only has geographic zones. The server also accepts these, but rejects others, such as Etc/Unknown.
+    if (!isListed && !/^(Etc\/GMT[+-]\d+|\w+)$/.test(browserTimeZone)) return;
+    if (!isListed) select.add(new Option(browserTimeZone, browserTimeZone));
+    select.value = browserTimeZone;
+    for (const label of document.querySelectorAll("[data-shown-zone]")) label.textContent = browserTimeZone;
+    // The page shows the result of a query without a time zone: repeat it in the browser's.
+    if (select.form.matches("[data-asked]")) {
+      const url = new URL(location);
+      url.searchParams.set(select.name, select.value);
+      replacePage(() => location.replace(url));
     }
   }
 }
 
-/** Opens the personal link of an event. What follows # never reaches a server on its own: the form for it does. */
+/** Opens a personal link to an event. Browsers do not send the fragment with its key, so this submits it in a form. */
 function openPersonalLink() {
-  const key = location.hash.match(/^#([0-9a-z]{24})(?![0-9a-z])/)?.[1]; // a quote may follow
+  const key = location.hash.match(/^#([0-9a-z]{24})(?![0-9a-z])/)?.[1]; // a quotation mark may follow
   const form = document.getElementById("key");
   if (!form || !key) return;
   history.replaceState(null, "", location.pathname);
@@ -52,8 +52,8 @@ function openPersonalLink() {
   replacePage(() => form.submit());
 }
 
-tellZone(document.documentElement.dataset);
-for (const act of [chooseZone, openPersonalLink]) {
-  document.addEventListener("readystatechange", act, { once: true }); // all is parsed, and other scripts wait
+setTimeZoneCookie(document.documentElement.dataset);
+for (const listener of [selectBrowserTimeZone, openPersonalLink]) {
+  document.addEventListener("readystatechange", listener, { once: true }); // after parsing, before deferred scripts
 }
 addEventListener("hashchange", openPersonalLink);

@@ -1,5 +1,5 @@
 "use strict";
 
-// `TEXTS`, which the page has written before this, are the translations of all texts in our scripts.
+// The page defines `TEXTS` before this script: the translations of all messages in our scripts.
 const gettext = (text) => TEXTS[text] ?? text;
 const interpolate = (text, values) => text.replace(/%\((\w+)\)s/g, (_, name) => values[name]);

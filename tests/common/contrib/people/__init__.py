@@ -1,1 +1,1 @@
-"""Tests of the shared parts of pages for people."""
+"""Tests of the code that the guest pages share."""

@@ -1,12 +1,12 @@
-// Shows who is free in the hour that is tapped, clicked or reached with the arrow keys. While a mouse is over the map,
-// the panel shows the hour below it.
+// Shows in a panel who is free in the hour that the visitor taps, clicks or reaches with the arrow keys. While the mouse
+// is over the map, the panel shows the hour under it.
 
-const told = document.getElementById("told");
-const hint = [...told.children];
-const details = new Map([...document.querySelectorAll("#who a")].map((mark) => [`#${mark.id}`, mark.nextElementSibling]));
+const panel = document.getElementById("told");
+const panelHint = [...panel.children];
+const detailsByHash = new Map([...document.querySelectorAll("#who a")].map((anchor) => [`#${anchor.id}`, anchor.nextElementSibling]));
 document.getElementById("who").remove();
 
-// The hours of each day in order, across all tables.
+// The links of each day's hours, in order, across all tables.
 const days = [];
 for (const table of document.querySelectorAll("table.heat")) {
   table.setAttribute("role", "grid");
@@ -14,54 +14,57 @@ for (const table of document.querySelectorAll("table.heat")) {
   days.push(...(rows[0] ?? []).map((_, column) => rows.flatMap((cells) => [...cells[column].children])));
 }
 const hours = days.flat();
-const row = (hour) => hour.closest("tr").rowIndex;
-let stop = hours.find((hour) => hour.matches(".best")) ?? hours[0];
-let chosen = null;
+let tabStop = hours.find((hour) => hour.matches(".best")) ?? hours[0];
+let selectedHour = null;
 
-for (const hour of hours) hour.tabIndex = hour === stop ? 0 : -1;
+for (const hour of hours) hour.tabIndex = hour === tabStop ? 0 : -1;
 
-function show(hour) {
-  if (!hour) return told.replaceChildren(...hint);
+function showDetails(hour) {
+  if (!hour) return panel.replaceChildren(...panelHint);
   const heading = document.createElement("h2");
   heading.textContent = hour.getAttribute("aria-label").split(": ")[0];
-  told.replaceChildren(heading, ...details.get(hour.hash).cloneNode(true).children);
+  panel.replaceChildren(heading, ...detailsByHash.get(hour.hash).cloneNode(true).children);
 }
 
-function choose(hour) {
-  chosen?.removeAttribute("aria-current");
+function selectHour(hour) {
+  selectedHour?.removeAttribute("aria-current");
   hour.setAttribute("aria-current", "true");
-  stop.tabIndex = -1;
+  tabStop.tabIndex = -1;
   hour.tabIndex = 0;
-  stop = chosen = hour;
-  told.parentElement.classList.add("chosen");
-  show(hour);
+  tabStop = selectedHour = hour;
+  panel.parentElement.classList.add("chosen");
+  showDetails(hour);
 }
 
-function move(hour, key) {
-  const day = days.findIndex((each) => each.includes(hour));
-  const nth = days[day].indexOf(hour);
-  const across = { ArrowLeft: -1, ArrowRight: 1 }[key];
-  if (!across) return days[day][{ ArrowUp: Math.max(nth - 1, 0), ArrowDown: nth + 1, Home: 0, End: days[day].length - 1 }[key]];
-  // The same hour of the next day, or the nearest.
-  const distance = (each) => Math.abs(row(each) - row(hour));
-  return days[day + across]?.reduce((best, each) => (distance(each) < distance(best) ? each : best));
+/** Returns the hour to which a key moves the focus, or undefined at the edge of the map. */
+function getAdjacentHour(hour, key) {
+  const dayIndex = days.findIndex((day) => day.includes(hour));
+  const dayStep = { ArrowLeft: -1, ArrowRight: 1 }[key];
+  if (dayStep) { // the same hour of the adjacent day, or the nearest one
+    const distance = (other) => Math.abs(other.closest("tr").rowIndex - hour.closest("tr").rowIndex);
+    return days[dayIndex + dayStep]?.reduce((nearest, other) => (distance(other) < distance(nearest) ? other : nearest));
+  }
+  const day = days[dayIndex];
+  const index = day.indexOf(hour);
+  const indexByKey = { ArrowUp: Math.max(index - 1, 0), ArrowDown: index + 1, Home: 0, End: day.length - 1 };
+  return day[indexByKey[key]];
 }
 
-const map = document.querySelector(".weeks");
-map.addEventListener("click", (event) => {
+const heatmap = document.querySelector(".weeks");
+heatmap.addEventListener("click", (event) => {
   const hour = event.target.closest("a");
   if (!hour) return;
   event.preventDefault();
-  choose(hour);
+  selectHour(hour);
 });
-map.addEventListener("focusin", (event) => choose(event.target));
-map.addEventListener("keydown", (event) => {
+heatmap.addEventListener("focusin", (event) => selectHour(event.target));
+heatmap.addEventListener("keydown", (event) => {
   if (!/^(Arrow|Home$|End$)/.test(event.key) || event.ctrlKey || event.altKey || event.metaKey) return;
   event.preventDefault();
-  move(event.target, event.key)?.focus();
+  getAdjacentHour(event.target, event.key)?.focus();
 });
-map.addEventListener("pointerover", (event) => {
+heatmap.addEventListener("pointerover", (event) => {
   const hour = event.target.closest("a");
-  if (hour && event.pointerType === "mouse") show(hour);
+  if (hour && event.pointerType === "mouse") showDetails(hour);
 });
-map.addEventListener("pointerleave", () => show(chosen));
+heatmap.addEventListener("pointerleave", () => showDetails(selectedHour));

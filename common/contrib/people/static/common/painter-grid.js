@@ -1,163 +1,183 @@
-// The hours of a table of checkboxes, kept in quarters of an hour and drawn in steps of 15, 30 or 60 minutes.
-// forms.py describes the values of the checkboxes.
+// The model and the rendering of the availability grid. It stores one state per quarter hour, and shows rows of 15, 30
+// or 60 minutes. cells.py describes the values of the checkboxes.
 
 const FREE = "free";
 const MAYBE = "maybe";
-const NO = "";
-const PARTLY = "partly";
-const BITS = [8, 4, 2, 1]; // the quarters of an hour, the first one first
-const nameOthers = (count) => (count === "1" ? gettext(", 1 other") : interpolate(gettext(", %(count)s others"), { count }));
-const WORDS = { [NO]: "", [FREE]: "", [MAYBE]: gettext(", if needed"), [PARTLY]: gettext(", in part") };
+const UNMARKED = "";
+const PARTLY = "partly"; // a cell whose quarters differ
+const QUARTER_BITS = [8, 4, 2, 1];
+const FULL_HOUR_MASK = 15;
+const STATE_LABELS = { [UNMARKED]: "", [FREE]: "", [MAYBE]: gettext(", if needed"), [PARTLY]: gettext(", in part") };
 
-/** Names a quarter of an hour: 13:00 and 1 PM become 13:30 and 1:30 PM. */
-const nameQuarter = (text, quarter) => (quarter % 4 ? text.replace(/(:\d\d)?( [AP]M)?$/, `:${15 * (quarter % 4)}$2`) : text);
+function formatOthersCount(count) {
+  if (!count) return "";
+  return count === "1" ? gettext(", 1 other") : interpolate(gettext(", %(count)s others"), { count });
+}
 
-const bitsOf = (box) => Number(box.dataset.quarters ?? 15);
+/** Adds the minutes of a quarter to the label of its hour: 13:00 and 1 PM become 13:30 and 1:30 PM. */
+function formatQuarter(hourLabel, quarter) {
+  const minutes = 15 * (quarter % 4);
+  return minutes ? hourLabel.replace(/(:\d\d)?( [AP]M)?$/, `:${minutes}$2`) : hourLabel;
+}
 
-function readBox(box) {
-  if (!box) return BITS.map(() => null);
-  const [, free = bitsOf(box), maybe = 0] = box.value.split("/").map((part, index) => (index ? Number(part) : part));
-  return BITS.map((bit) => {
-    if (!(bitsOf(box) & bit)) return null;
-    return !box.checked ? NO : free & bit ? FREE : maybe & bit ? MAYBE : NO;
+/** Returns the states of the four quarters of a checkbox. A quarter that cannot be selected is null. */
+function readCheckbox(checkbox) {
+  if (!checkbox) return QUARTER_BITS.map(() => null);
+  const selectable = Number(checkbox.dataset.quarters ?? FULL_HOUR_MASK);
+  const [free = selectable, maybe = 0] = checkbox.value.split("/").slice(1).map(Number);
+  return QUARTER_BITS.map((bit) => {
+    if (!(selectable & bit)) return null;
+    if (checkbox.checked && free & bit) return FREE;
+    if (checkbox.checked && maybe & bit) return MAYBE;
+    return UNMARKED;
   });
 }
 
-function writeBox(box, states) {
-  const sum = (state) => BITS.reduce((bits, bit, quarter) => bits + (states[quarter] === state ? bit : 0), 0);
-  const [free, maybe, prefix] = [sum(FREE), sum(MAYBE), box.value.split("/")[0]];
-  box.checked = free + maybe > 0;
-  box.value = maybe ? `${prefix}/${free}/${maybe}` : free && free !== 15 ? `${prefix}/${free}` : prefix;
+function writeCheckbox(checkbox, states) {
+  const toMask = (state) => QUARTER_BITS.reduce((mask, bit, quarter) => (states[quarter] === state ? mask | bit : mask), 0);
+  const free = toMask(FREE);
+  const maybe = toMask(MAYBE);
+  const [cellName] = checkbox.value.split("/");
+  checkbox.checked = free + maybe > 0;
+  if (maybe) checkbox.value = `${cellName}/${free}/${maybe}`;
+  else if (free && free !== FULL_HOUR_MASK) checkbox.value = `${cellName}/${free}`;
+  else checkbox.value = cellName;
 }
 
 class Grid {
-  /** Replaces the checkboxes, which stay in the form, by cells that can be painted. */
-  constructor(table, { folds }) {
+  /** Moves the checkboxes into a hidden element of the form, so that `render` can replace them with paintable cells. */
+  constructor(table, { hourRange }) {
     const rows = [...table.tBodies[0].rows];
     this.table = table;
-    this.folds = folds; // the hours that are shown at first, such as [7, 22]
-    this.names = rows.map((row) => row.cells[0].textContent.trim());
-    this.boxes = rows.map((row) => [...row.cells].slice(1).map((cell) => cell.querySelector("input")));
-    this.columns = this.boxes[0].map((_, column) => column); // those that are shown
-    this.read();
-    const kept = document.createElement("div");
-    kept.hidden = true;
-    kept.append(...this.boxes.flat().filter(Boolean));
-    table.after(kept);
+    this.hourRange = hourRange; // the hours that are not collapsed, such as [7, 22]
+    this.hourLabels = rows.map((row) => row.cells[0].textContent.trim());
+    this.checkboxes = rows.map((row) => [...row.cells].slice(1).map((cell) => cell.querySelector("input")));
+    this.visibleColumns = this.checkboxes[0].map((_, column) => column);
+    this.readCheckboxes();
+    const container = document.createElement("div");
+    container.hidden = true;
+    container.append(...this.checkboxes.flat().filter(Boolean));
+    table.after(container);
     table.setAttribute("role", "grid");
     table.setAttribute("aria-multiselectable", "true");
-    this.step = [4, 2, 1].find((step) => this.isWhole(step));
+    this.step = [4, 2, 1].find((step) => this.isUniform(step)); // quarters per row
   }
 
-  /** Reads the checkboxes. `states` are by quarter of the day, then by column. */
-  read() {
-    this.states = this.boxes.flatMap((boxes) => {
-      const states = boxes.map(readBox);
-      return BITS.map((_, quarter) => states.map((each) => each[quarter]));
+  /** Sets `states[quarter][column]` from the checkboxes. */
+  readCheckboxes() {
+    this.states = this.checkboxes.flatMap((checkboxes) => {
+      const statesByColumn = checkboxes.map(readCheckbox);
+      return QUARTER_BITS.map((_, quarter) => statesByColumn.map((states) => states[quarter]));
     });
   }
 
-  /** Whether no cell of so many quarters is free, or asked about, only in part. */
-  isWhole(step) {
+  writeCheckboxes() {
+    this.checkboxes.forEach((checkboxes, hour) => checkboxes.forEach((checkbox, column) => {
+      if (checkbox) writeCheckbox(checkbox, QUARTER_BITS.map((_, quarter) => this.states[4 * hour + quarter][column]));
+    }));
+  }
+
+  /** Returns whether, with rows of `step` quarters, the quarters of each cell would have the same state. */
+  isUniform(step) {
     return this.states.every((states, quarter) => {
-      const first = this.states[quarter - (quarter % step)];
-      return states.every((state, column) => state === first[column]);
+      const firstOfRow = this.states[quarter - (quarter % step)];
+      return states.every((state, column) => state === firstOfRow[column]);
     });
   }
 
-  /** The first and the last hour to show: those within the fold, and all in which something is free. */
-  findShown() {
-    if (!this.folds) return [0, this.names.length];
-    const used = this.names.map((_, hour) => hour)
-      .filter((hour) => this.states.slice(4 * hour, 4 * hour + 4).flat().some((state) => state));
-    return [Math.min(this.folds[0], ...used), Math.max(this.folds[1], ...used.map((hour) => hour + 1))];
+  /** Returns the first hour to show and the exclusive last one: `hourRange`, extended to all marked hours. */
+  getVisibleHours() {
+    if (!this.hourRange) return [0, this.hourLabels.length];
+    const isMarked = (hour) => this.states.slice(4 * hour, 4 * hour + 4).flat().some(Boolean);
+    const markedHours = [...this.hourLabels.keys()].filter(isMarked);
+    const [from, to] = this.hourRange;
+    return [Math.min(from, ...markedHours), Math.max(to, ...markedHours.map((hour) => hour + 1))];
   }
 
-  /** The last row and column. */
-  get last() {
-    return { row: this.cells.length - 1, column: this.boxes[0].length - 1 };
+  get lastPosition() {
+    return { row: this.cells.length - 1, column: this.checkboxes[0].length - 1 };
   }
 
-  /** Draws the rows anew: `cells[row][column]`, each with the `quarters` that it stands for. */
-  draw() {
+  getPosition(cell) {
+    return { row: cell.parentElement.sectionRowIndex, column: cell.cellIndex - 1 };
+  }
+
+  /** Rebuilds the rows of the table and `cells[row][column]`. */
+  render() {
     const body = document.createElement("tbody");
-    const [from, to] = this.findShown();
+    const [from, to] = this.getVisibleHours();
     this.cells = [];
     body.className = `step-${this.step}`;
-    let last = null;
+    let previousHour = null;
     for (let start = 4 * from; start < 4 * to; start += this.step) {
-      const all = Array.from({ length: this.step }, (_, nth) => start + nth);
-      const first = all.find((quarter) => this.states[quarter].some((state) => state !== null));
-      if (first === undefined) continue; // the event begins or ends within this hour
+      const rowQuarters = Array.from({ length: this.step }, (_, offset) => start + offset);
+      const firstQuarter = rowQuarters.find((quarter) => this.states[quarter].some((state) => state !== null));
+      if (firstQuarter === undefined) continue; // the event starts or ends within this hour
       const row = body.insertRow();
       const hour = Math.floor(start / 4);
-      const time = nameQuarter(this.names[hour], first);
-      row.className = hour === last ? "part" : "hour";
-      row.append(makeHead(hour === last ? `:${15 * (first % 4)}` : time, time, "row"));
-      last = hour;
-      this.cells.push(this.boxes[hour].map((box, column) => {
+      const time = formatQuarter(this.hourLabels[hour], firstQuarter);
+      const startsHour = hour !== previousHour;
+      row.className = startsHour ? "hour" : "part";
+      row.append(createHeaderCell(startsHour ? time : `:${15 * (firstQuarter % 4)}`, time, "row"));
+      previousHour = hour;
+      this.cells.push(this.checkboxes[hour].map((checkbox, column) => {
         const cell = row.insertCell();
-        const quarters = all.filter((each) => this.states[each][column] !== null);
+        const quarters = rowQuarters.filter((quarter) => this.states[quarter][column] !== null);
         cell.setAttribute("role", "gridcell");
-        cell.hidden = !this.columns.includes(column);
+        cell.hidden = !this.visibleColumns.includes(column);
         if (quarters.length) cell.tabIndex = -1;
-        return { cell, column, box, quarters, name: box && nameQuarter(box.getAttribute("aria-label"), quarters[0]) };
+        const label = checkbox && formatQuarter(checkbox.getAttribute("aria-label"), quarters[0]);
+        return { cell, column, checkbox, quarters, label };
       }));
     }
     this.table.tBodies[0].replaceWith(body);
-    [...this.table.tHead.rows[0].cells].slice(1).forEach((head, column) => { head.hidden = !this.columns.includes(column); });
-    this.show();
+    [...this.table.tHead.rows[0].cells].slice(1).forEach((header, column) => {
+      header.hidden = !this.visibleColumns.includes(column);
+    });
+    this.updateCells();
   }
 
-  /** Has the cells say what is free, and how many others are: `data-others` of their checkboxes. */
-  show() {
-    for (const { cell, column, box, quarters, name } of this.cells.flat()) {
-      if (!quarters.length || cell.hidden) continue; // `draw` shows them
-      const { others = "" } = box.dataset;
+  /** Shows each cell's state, and the number of other participants from the `data-others` of its checkbox. */
+  updateCells() {
+    for (const { cell, column, checkbox, quarters, label } of this.cells.flat()) {
+      if (!quarters.length || cell.hidden) continue; // `render` updates a cell when it becomes visible
+      const { others = "" } = checkbox.dataset;
       const states = new Set(quarters.map((quarter) => this.states[quarter][column]));
       const state = states.size > 1 ? PARTLY : [...states][0];
       if (cell.dataset.cell === state && cell.dataset.others === others) continue;
       Object.assign(cell.dataset, { cell: state, others });
-      cell.setAttribute("aria-selected", state !== NO);
-      cell.setAttribute("aria-label", name + WORDS[state] + (others && nameOthers(others)));
+      cell.setAttribute("aria-selected", state !== UNMARKED);
+      cell.setAttribute("aria-label", label + STATE_LABELS[state] + formatOthersCount(others));
     }
   }
 
-  write() {
-    this.boxes.forEach((boxes, hour) => boxes.forEach((box, column) => {
-      if (box) writeBox(box, BITS.map((_, quarter) => this.states[4 * hour + quarter][column]));
-    }));
-  }
-
-  /** The row and column of a cell. */
-  find(cell) {
-    return { row: cell.parentElement.sectionRowIndex, column: cell.cellIndex - 1 };
-  }
-
-  /** Sets all quarters of a rectangle of cells, on top of the states `before`. Hidden days stay as they are, unless `isEverywhere`. */
-  fill(before, from, to, state, isEverywhere = false) {
-    const isBetween = (a, b, c) => Math.min(a, c) <= b && b <= Math.max(a, c);
-    this.states = before.map((states) => [...states]);
+  /** Resets the grid to `baseStates`, and sets the rectangle between two positions to `state`. */
+  fill(baseStates, from, to, state, includeHidden = false) {
+    const isBetween = (value, a, b) => Math.min(a, b) <= value && value <= Math.max(a, b);
+    this.states = baseStates.map((states) => [...states]);
     this.cells.forEach((cells, row) => cells.forEach(({ cell, column, quarters }) => {
-      if ((cell.hidden && !isEverywhere) || !isBetween(from.row, row, to.row) || !isBetween(from.column, column, to.column)) return;
+      if (cell.hidden && !includeHidden) return;
+      if (!isBetween(row, from.row, to.row) || !isBetween(column, from.column, to.column)) return;
       for (const quarter of quarters) this.states[quarter][column] = state;
     }));
-    this.show();
+    this.updateCells();
   }
 
-  /** Returns whether all cells of a rectangle have this state: the visible ones, unless `isEverywhere`. */
-  isFilled(from, to, state, isEverywhere = false) {
-    return this.cells.slice(from.row, to.row + 1).every((cells) => cells.slice(from.column, to.column + 1).every(
-      ({ cell, column, quarters }) => (cell.hidden && !isEverywhere) || quarters.every((quarter) => this.states[quarter][column] === state)));
+  /** Returns whether the whole rectangle between two positions has this state. */
+  isFilled(from, to, state, includeHidden = false) {
+    return this.cells.slice(from.row, to.row + 1)
+      .flatMap((cells) => cells.slice(from.column, to.column + 1))
+      .filter(({ cell }) => includeHidden || !cell.hidden)
+      .every(({ column, quarters }) => quarters.every((quarter) => this.states[quarter][column] === state));
   }
 }
 
-/** A head of a row or column, whose button stands for all of it. */
-function makeHead(text, name, scope) {
-  const head = document.createElement("th");
-  head.scope = scope;
+/** Creates the header of a row or column, with a button that paints all of it. */
+function createHeaderCell(text, ariaLabel, scope) {
+  const header = document.createElement("th");
+  header.scope = scope;
   const button = Object.assign(document.createElement("button"), { type: "button", textContent: text, tabIndex: -1 });
-  if (text !== name) button.setAttribute("aria-label", name);
-  head.append(button);
-  return head;
+  if (text !== ariaLabel) button.setAttribute("aria-label", ariaLabel);
+  header.append(button);
+  return header;
 }

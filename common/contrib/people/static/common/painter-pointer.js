@@ -1,116 +1,122 @@
-// Paints with mouse, pen and finger.
+// Mouse, pen and touch input for the availability grid.
 
 const LONG_PRESS_MILLISECONDS = 400;
-const STILL_PIXELS = 8; // a finger that moves less is held still
-const FINGER_EDGE_PIXELS = 48; // a finger scrolls so near to an edge, a mouse beyond it
-const [SLOWEST, FASTEST] = [60, 250]; // pixels that are scrolled in a second
-const DRAG = gettext("Drag across the hours to paint them.");
-const HOLD = gettext("Press and hold, then drag to paint.");
-const QUIETLY = { preventScroll: true, focusVisible: false }; // without a ring, as if the hour were selected
-const clamp = (low, value, high) => Math.max(low, Math.min(value, high));
+const MOVE_THRESHOLD_PIXELS = 8;
+const TOUCH_EDGE_PIXELS = 48; // a touch auto-scrolls this close to an edge, a mouse only beyond it
+const MIN_SCROLL_SPEED = 60; // pixels per second
+const MAX_SCROLL_SPEED = 250;
+const DRAG_HINT = gettext("Drag across the hours to paint them.");
+const HOLD_HINT = gettext("Press and hold, then drag to paint.");
+const FOCUS_OPTIONS = { preventScroll: true, focusVisible: false }; // a focus ring would look like a selection
+const clamp = (min, value, max) => Math.max(min, Math.min(value, max));
 
 /**
- * Listens to pointers on a table. `painter` has begin(cell), paint(cell), finish() and restore(); `weeks` takes the moves
- * of a finger to the side if there are several.
+ * Translates pointer events on a table into the `painter`'s begin(cell), paint(cell), finish() and cancel().
  *
- * A finger paints at once while the table leaves room to scroll, or all of it is in sight. Otherwise it scrolls, and
- * paints when it was held still, or when `isPainting`.
+ * A touch paints immediately if the table is fully visible or leaves room to scroll. Otherwise it scrolls, and only
+ * paints after a long press or if `isPaintMode()`. Horizontal swipes belong to the `pager` if it has several pages.
  */
-function listenToPointers(table, bar, painter, { weeks, isPainting, how, paintButton }) {
+function listenToPointers(table, bar, painter, { pager, isPaintMode, hint, paintButton }) {
   let pointer = null;
-  let timer = null;
-  let lastFrame = 0;
-  let unscrolled = 0; // browsers may scroll by whole pixels only
-  const isTurned = weeks.pages.length > 1;
-  weeks.isHeld = () => Boolean(pointer?.hasPainted);
+  let longPressTimer = null;
+  let lastFrameTime = 0;
+  let scrollRemainder = 0; // some browsers only scroll by whole pixels
+  const hasPages = pager.pages.length > 1;
+  pager.isSwipeBlocked = () => Boolean(pointer?.isPainting);
 
-  const isInSight = () => table.classList.contains("in-sight");
-  function measure() {
+  const fitsViewport = () => table.classList.contains("in-sight");
+  function updateLayout() {
     const { top, bottom, height } = table.getBoundingClientRect();
     table.classList.toggle("in-sight", height < innerHeight / 2 || (top >= 0 && bottom <= innerHeight - bar.offsetHeight));
-    // Without an hour in sight, the bar would cover what stands above the table.
+    // While no row is visible, a sticky bar would cover the content above the table.
     bar.classList.toggle("early", table.tBodies[0].getBoundingClientRect().top > innerHeight - 1.5 * bar.offsetHeight);
     paintButton.hidden = height < innerHeight - bar.offsetHeight;
-    if (how && matchMedia("(pointer: coarse)").matches) how.textContent = isInSight() ? DRAG : HOLD;
+    if (hint && matchMedia("(pointer: coarse)").matches) hint.textContent = fitsViewport() ? DRAG_HINT : HOLD_HINT;
   }
-  new ResizeObserver(measure).observe(document.body);
-  for (const event of ["resize", "scroll"]) addEventListener(event, measure, { passive: true });
+  new ResizeObserver(updateLayout).observe(document.body);
+  for (const type of ["resize", "scroll"]) addEventListener(type, updateLayout, { passive: true });
 
-  function press(cell) {
-    pointer.hasPainted = true;
+  function startPainting(cell) {
+    pointer.isPainting = true;
     painter.begin(cell);
-    cell.focus(QUIETLY);
-    lastFrame = performance.now();
-    requestAnimationFrame(follow);
+    cell.focus(FOCUS_OPTIONS);
+    lastFrameTime = performance.now();
+    requestAnimationFrame(followPointer);
   }
 
-  /** Paints up to the pointer. Scrolls slowly at an edge if the table continues there. */
-  function follow(now) {
-    if (!pointer?.hasPainted) return;
+  /** Extends the stroke to the pointer, and auto-scrolls at an edge beyond which the table continues. */
+  function followPointer(now) {
+    if (!pointer?.isPainting) return;
     if (pointer.hasMoved) {
       const { top, bottom, left, right } = table.tBodies[0].getBoundingClientRect();
-      const [low, high] = [Math.max(top, table.tHead.getBoundingClientRect().bottom), Math.min(bottom, bar.getBoundingClientRect().top)];
-      const start = left + table.tBodies[0].rows[0].cells[0].offsetWidth;
-      const at = [clamp(start + 1, pointer.x, right - 2), clamp(low + 1, pointer.y, high - 2)];
-      const cell = document.elementFromPoint(...at)?.closest("[data-painter] td");
-      if (cell && cell !== pointer.last && table.contains(cell)) painter.paint(cell);
-      pointer.last = cell;
-      const edge = pointer.isFinger ? FINGER_EDGE_PIXELS : 0;
-      const above = top < low ? Math.max(0, low + edge - pointer.y) : 0;
-      const below = bottom > high ? Math.max(0, pointer.y - high + edge) : 0;
-      const depth = below - above;
-      const speed = Math.sign(depth) * Math.min(SLOWEST + 3 * Math.abs(depth), FASTEST);
-      unscrolled += (speed * Math.max(0, now - lastFrame)) / 1000;
-      scrollBy(0, Math.trunc(unscrolled));
-      unscrolled %= 1;
+      const visibleTop = Math.max(top, table.tHead.getBoundingClientRect().bottom);
+      const visibleBottom = Math.min(bottom, bar.getBoundingClientRect().top);
+      const cellsLeft = left + table.tBodies[0].rows[0].cells[0].offsetWidth;
+      const x = clamp(cellsLeft + 1, pointer.x, right - 2);
+      const y = clamp(visibleTop + 1, pointer.y, visibleBottom - 2);
+      const cell = document.elementFromPoint(x, y)?.closest("[data-painter] td");
+      if (cell && cell !== pointer.lastCell && table.contains(cell)) painter.paint(cell);
+      pointer.lastCell = cell;
+
+      const edge = pointer.isTouch ? TOUCH_EDGE_PIXELS : 0;
+      const above = top < visibleTop ? Math.max(0, visibleTop + edge - pointer.y) : 0;
+      const below = bottom > visibleBottom ? Math.max(0, pointer.y - visibleBottom + edge) : 0;
+      const overshoot = below - above;
+      const speed = Math.sign(overshoot) * Math.min(MIN_SCROLL_SPEED + 3 * Math.abs(overshoot), MAX_SCROLL_SPEED);
+      scrollRemainder += (speed * Math.max(0, now - lastFrameTime)) / 1000;
+      scrollBy(0, Math.trunc(scrollRemainder));
+      scrollRemainder %= 1;
     }
-    lastFrame = now;
-    requestAnimationFrame(follow);
+    lastFrameTime = now;
+    requestAnimationFrame(followPointer);
   }
 
   table.addEventListener("pointerdown", ({ isPrimary, button, target, pointerId, pointerType, clientX: x, clientY: y }) => {
-    clearTimeout(timer);
-    if (!isPrimary) {
+    clearTimeout(longPressTimer);
+    if (!isPrimary) { // a second finger
       pointer = null;
-      painter.restore();
+      painter.cancel();
       return;
     }
     const cell = target.closest("td[tabindex]");
     if (button || !cell) return;
-    pointer = { id: pointerId, x, y, cell, start: { x, y }, isFinger: pointerType === "touch" };
-    if (!pointer.isFinger || isPainting()) press(cell);
-    else timer = setTimeout(() => press(cell), LONG_PRESS_MILLISECONDS);
+    pointer = { id: pointerId, x, y, cell, start: { x, y }, isTouch: pointerType === "touch" };
+    if (!pointer.isTouch || isPaintMode()) startPainting(cell);
+    else longPressTimer = setTimeout(() => startPainting(cell), LONG_PRESS_MILLISECONDS);
   });
 
   document.addEventListener("pointermove", ({ pointerId, clientX: x, clientY: y }) => {
     if (pointerId !== pointer?.id) return;
     Object.assign(pointer, { x, y });
-    const [across, down] = [Math.abs(x - pointer.start.x), Math.abs(y - pointer.start.y)];
+    const dx = Math.abs(x - pointer.start.x);
+    const dy = Math.abs(y - pointer.start.y);
     const hadMoved = pointer.hasMoved;
-    pointer.hasMoved ||= Math.hypot(across, down) > STILL_PIXELS;
-    if (!pointer.hasMoved || hadMoved || pointer.hasPainted) return;
-    clearTimeout(timer);
-    if (across > down ? !isTurned : isInSight()) press(pointer.cell);
+    pointer.hasMoved ||= Math.hypot(dx, dy) > MOVE_THRESHOLD_PIXELS;
+    if (!pointer.hasMoved || hadMoved || pointer.isPainting) return;
+    // The first movement of a touch decides between painting, paging and scrolling.
+    clearTimeout(longPressTimer);
+    const shouldPaint = dx > dy ? !hasPages : fitsViewport();
+    if (shouldPaint) startPainting(pointer.cell);
   });
 
-  for (const end of ["pointerup", "pointercancel"]) {
-    document.addEventListener(end, ({ pointerId }) => {
-      if (pointerId !== pointer?.id) return;
-      clearTimeout(timer);
-      const { cell, hasMoved, hasPainted } = pointer;
-      if (hasPainted && end === "pointercancel") painter.restore();
-      else if (hasPainted) {
-        follow(lastFrame);
-        painter.finish();
-      } else if (!hasMoved && end === "pointerup") {
-        painter.begin(cell); // a tap
-        cell.focus(QUIETLY);
-        painter.finish();
-      }
-      pointer = null;
-    });
+  function endPointer({ type, pointerId }) {
+    if (pointerId !== pointer?.id) return;
+    clearTimeout(longPressTimer);
+    const { cell, hasMoved, isPainting } = pointer;
+    if (type === "pointercancel") {
+      if (isPainting) painter.cancel();
+    } else if (isPainting) {
+      followPointer(lastFrameTime);
+      painter.finish();
+    } else if (!hasMoved) { // a tap
+      painter.begin(cell);
+      cell.focus(FOCUS_OPTIONS);
+      painter.finish();
+    }
+    pointer = null;
   }
+  for (const type of ["pointerup", "pointercancel"]) document.addEventListener(type, endPointer);
 
-  table.addEventListener("touchmove", (event) => { if (pointer?.hasPainted) event.preventDefault(); }, { passive: false });
+  table.addEventListener("touchmove", (event) => { if (pointer?.isPainting) event.preventDefault(); }, { passive: false });
   table.addEventListener("contextmenu", (event) => { if (pointer) event.preventDefault(); });
 }

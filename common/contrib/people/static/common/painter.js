@@ -1,164 +1,189 @@
-// Paints the hours of a table with mouse, finger and keys. Without this script they are checkboxes.
+// Turns a table of checkboxes, which works without JavaScript, into a grid that can be painted.
 
-for (const root of document.querySelectorAll("[data-painter]")) start(root);
+for (const root of document.querySelectorAll("[data-painter]")) initPainter(root);
 
-function start(root) {
+function initPainter(root) {
   const table = root.querySelector("table");
   const form = root.closest("form");
-  const find = (selector) => form.querySelector(selector);
-  const grid = new Grid(table, { folds: root.dataset.hours?.split("-").map(Number) });
-  let stored = JSON.stringify(grid.states);
-  const past = []; // the states before each stroke
-  const brush = () => find("[name=painter-brush]:checked")?.value ?? FREE;
+  const undoButton = form.querySelector("[data-undo]");
+  const paintButton = form.querySelector("[data-paint]");
+  const earlierButton = form.querySelector("[data-earlier]");
+  const laterButton = form.querySelector("[data-later]");
+  const grid = new Grid(table, { hourRange: root.dataset.hours?.split("-").map(Number) });
+  const undoStack = [];
+  let savedStates = JSON.stringify(grid.states);
+  const getBrush = () => form.querySelector("[name=painter-brush]:checked")?.value ?? FREE;
+  /** Returns the brush, or UNMARKED if the rectangle is already filled with it. */
+  const getToggledState = (from, to, includeHidden) => (grid.isFilled(from, to, getBrush(), includeHidden) ? UNMARKED : getBrush());
 
-  // A stroke goes from a cell to another: the rectangle between them gets one state.
+  // Strokes. A stroke sets the rectangle between its first and its current cell to one state.
 
   let stroke = null;
 
-  function begin(from, state) {
-    finish();
-    stroke = { from, state, before: grid.states };
-    paint(from);
+  function beginStroke(from, state) {
+    finishStroke();
+    stroke = { from, state, previousStates: grid.states };
+    extendStroke(from);
   }
 
-  const paint = (to, isEverywhere) => grid.fill(stroke.before, stroke.from, to, stroke.state, isEverywhere);
+  function extendStroke(to, includeHidden) {
+    grid.fill(stroke.previousStates, stroke.from, to, stroke.state, includeHidden);
+  }
 
-  function finish() {
-    if (stroke && JSON.stringify(stroke.before) !== JSON.stringify(grid.states)) past.push(stroke.before);
+  function finishStroke() {
+    if (stroke && JSON.stringify(stroke.previousStates) !== JSON.stringify(grid.states)) undoStack.push(stroke.previousStates);
     stroke = null;
-    grid.write();
-    root.toggleAttribute("data-changed", JSON.stringify(grid.states) !== stored);
-    find("[data-undo]").disabled = !past.length;
+    grid.writeCheckboxes();
+    root.toggleAttribute("data-changed", JSON.stringify(grid.states) !== savedStates);
+    undoButton.disabled = !undoStack.length;
     root.dispatchEvent(new Event("input", { bubbles: true }));
   }
 
-  function fill(from, to, state = grid.isFilled(from, to, brush()) ? "" : brush(), isEverywhere = false) {
-    begin(from, state);
-    paint(to, isEverywhere);
-    finish();
+  function fill(from, to, state = getToggledState(from, to), includeHidden = false) {
+    beginStroke(from, state);
+    extendStroke(to, includeHidden);
+    finishStroke();
   }
 
-  function restore(before) {
-    if (before) grid.states = before;
+  function restore(states) {
+    if (states) grid.states = states;
     stroke = null;
-    grid.show();
-    finish();
+    grid.updateCells();
+    finishStroke();
   }
 
-  const toggle = (cell) => fill(grid.find(cell), grid.find(cell));
+  const toggleCell = (cell) => fill(grid.getPosition(cell), grid.getPosition(cell));
   table.addEventListener("click", ({ target, detail }) => {
-    if (!detail && target.matches("td[tabindex]")) toggle(target); // some aids send clicks alone. A pointer has painted already
-    const head = target.closest("th");
-    if (!head) return;
-    const { row, column } = grid.find(head);
-    if (head.scope === "col") fill({ row: 0, column }, { row: grid.last.row, column });
-    else fill({ row, column: 0 }, { row, column: grid.last.column });
+    // Assistive technology may send a click without pointer events. Any other click has already painted.
+    if (!detail && target.matches("td[tabindex]")) toggleCell(target);
+    const header = target.closest("th");
+    if (!header) return;
+    const { row, column } = grid.getPosition(header);
+    if (header.scope === "col") fill({ row: 0, column }, { row: grid.lastPosition.row, column });
+    else fill({ row, column: 0 }, { row, column: grid.lastPosition.column });
   });
 
-  // Space paints, and arrows with Shift paint along.
+  // Space toggles a cell. Shift with the arrow keys paints a stroke.
   table.addEventListener("keydown", (event) => {
     if (event.key !== " " || !event.target.matches("td")) return;
     event.preventDefault();
-    toggle(event.target);
+    toggleCell(event.target);
   });
-  document.addEventListener("keyup", (event) => { if (event.key === "Shift" && stroke) finish(); });
-  root.addEventListener("counted", () => grid.show());
-  // Other hours were stored elsewhere: `detail` writes them to the checkboxes, but not during a stroke.
+  document.addEventListener("keyup", (event) => { if (event.key === "Shift" && stroke) finishStroke(); });
+
+  // Other scripts dispatch `counted` after they have updated `data-others`, and `replace` to load saved hours. Its
+  // `detail` is a function that writes them to the checkboxes. It is canceled during a stroke.
+  root.addEventListener("counted", () => grid.updateCells());
   root.addEventListener("replace", (event) => {
     if (stroke) return event.preventDefault();
     event.detail();
-    grid.read();
-    grid.show();
-    stored = JSON.stringify(grid.states);
-    past.length = 0;
-    find("[data-undo]").disabled = true;
+    grid.readCheckboxes();
+    grid.updateCells();
+    savedStates = JSON.stringify(grid.states);
+    undoStack.length = 0;
+    undoButton.disabled = true;
   });
 
-  function draw() {
-    grid.draw();
+  function render() {
+    grid.render();
     const cells = grid.cells.flat().filter(({ cell, quarters }) => quarters.length && !cell.hidden).map(({ cell }) => cell);
-    rove(table, cells.find((cell) => cell.dataset.cell) ?? cells[0]);
-    const [from, to] = grid.findShown();
-    find("[data-earlier]").hidden = from === 0;
-    find("[data-later]").hidden = to === grid.names.length;
+    setTabStop(table, cells.find((cell) => cell.dataset.cell) ?? cells[0]);
+    const [from, to] = grid.getVisibleHours();
+    earlierButton.hidden = from === 0;
+    laterButton.hidden = to === grid.hourLabels.length;
   }
 
-  // The tools around the table.
+  // The toolbars.
 
   function undo() {
-    if (stroke) finish();
-    restore(past.pop());
+    if (stroke) finishStroke();
+    restore(undoStack.pop());
   }
 
   form.addEventListener("keydown", (event) => {
-    const isText = event.target.matches("input, select, textarea");
-    if (event.key !== "z" || event.shiftKey || !(event.ctrlKey || event.metaKey) || isText) return;
+    const isUndoShortcut = event.key === "z" && !event.shiftKey && (event.ctrlKey || event.metaKey);
+    if (!isUndoShortcut || event.target.matches("input, select, textarea")) return;
     event.preventDefault();
     undo();
   });
-  find("[data-undo]").addEventListener("click", undo);
-  const isPainting = () => find("[data-paint]").getAttribute("aria-pressed") === "true";
-  find("[data-paint]").addEventListener("click", ({ currentTarget }) => {
-    currentTarget.setAttribute("aria-pressed", !isPainting());
-    table.classList.toggle("painting", isPainting());
+  undoButton.addEventListener("click", undo);
+
+  const isPaintMode = () => paintButton.getAttribute("aria-pressed") === "true";
+  paintButton.addEventListener("click", () => {
+    paintButton.setAttribute("aria-pressed", !isPaintMode());
+    table.classList.toggle("painting", isPaintMode());
   });
-  for (const [name, side, end] of [["earlier", 0, 0], ["later", 1, grid.names.length]]) {
-    find(`[data-${name}]`).addEventListener("click", () => {
-      grid.folds[side] = end;
-      draw();
-    });
-  }
-  const rowOf = (hour) => (hour - grid.findShown()[0]) * 4 / grid.step;
-  for (const button of form.querySelectorAll("[data-fill]")) {
-    button.addEventListener("click", () => {
-      const [days, hours] = (button.dataset.only ?? "").split(" ").map((range) => range.split("-").map(Number));
-      if (hours) fill({ row: rowOf(hours[0]), column: days[0] }, { row: rowOf(hours[1]) - 1, column: days[1] }, FREE, true);
-      else {
-        const first = { row: 0, column: 0 };
-        const isFilled = grid.isFilled(first, grid.last, brush(), true); // then All takes all back
-        fill(first, grid.last, button.dataset.fill === "all" && !isFilled ? brush() : "", true);
-        see(heads.keys()); // the button speaks of all days, also of those out of sight
-      }
-    });
-  }
-  const minutes = find("[name=painter-step]");
-  if (minutes) minutes.value = 15 * grid.step;
-  minutes?.addEventListener("change", () => {
-    grid.step = Number(minutes.value) / 15;
-    draw();
+  earlierButton.addEventListener("click", () => {
+    grid.hourRange[0] = 0;
+    render();
+  });
+  laterButton.addEventListener("click", () => {
+    grid.hourRange[1] = grid.hourLabels.length;
+    render();
   });
 
-  const heads = [...table.tHead.rows[0].cells].slice(1);
-  const days = heads.map(({ dataset: { date, name }, textContent }) => ({ date, name: name ?? textContent }));
-  // The form says which hours the person has seen: those that were never in sight are not answered.
-  const asked = heads.map((head) => [...head.querySelectorAll("[name=asked]")]);
-  for (const input of asked.flat()) input.disabled = true;
-  const see = (columns) => [...columns].forEach((column) => asked[column].forEach((input) => { input.disabled = false; }));
-  form.addEventListener("click", ({ target }) => { if (target.name === "week") see(heads.keys()); }); // a stored week answers for all
-  for (const head of heads) {
-    const own = makeHead("", "", "col");
-    own.firstChild.append(...head.childNodes);
-    head.replaceWith(own);
+  const getRow = (hour) => (hour - grid.getVisibleHours()[0]) * 4 / grid.step;
+  for (const button of form.querySelectorAll("[data-fill]")) {
+    button.addEventListener("click", () => {
+      if (button.dataset.only) { // columns and hours, such as "0-4 9-17"
+        const [[firstColumn, lastColumn], [startHour, endHour]] = button.dataset.only.split(" ").map((range) => range.split("-").map(Number));
+        fill({ row: getRow(startHour), column: firstColumn }, { row: getRow(endHour) - 1, column: lastColumn }, FREE, true);
+        return;
+      }
+      const first = { row: 0, column: 0 };
+      const state = button.dataset.fill === "all" ? getToggledState(first, grid.lastPosition, true) : UNMARKED;
+      fill(first, grid.lastPosition, state, true);
+      markSeen(headers.keys()); // the button also applies to days on other pages
+    });
   }
-  const weeks = new Weeks(table, days, root, (columns) => {
-    see(columns);
-    grid.columns = columns;
-    draw();
+
+  const stepSelect = form.querySelector("[name=painter-step]");
+  if (stepSelect) {
+    stepSelect.value = 15 * grid.step;
+    stepSelect.addEventListener("change", () => {
+      grid.step = Number(stepSelect.value) / 15;
+      render();
+    });
+  }
+
+  // Paging. The `asked` inputs submit the hours that the participant has seen: days that were never shown stay unanswered.
+
+  const headers = [...table.tHead.rows[0].cells].slice(1);
+  const days = headers.map(({ dataset: { date, name }, textContent }) => ({ date, name: name ?? textContent }));
+  const seenInputs = headers.map((header) => [...header.querySelectorAll("[name=asked]")]);
+  for (const input of seenInputs.flat()) input.disabled = true;
+  function markSeen(columns) {
+    for (const input of [...columns].flatMap((column) => seenInputs[column])) input.disabled = false;
+  }
+  // Applying the weekly availability covers all days.
+  form.addEventListener("click", ({ target }) => { if (target.name === "week") markSeen(headers.keys()); });
+  for (const header of headers) {
+    const clickableHeader = createHeaderCell("", "", "col");
+    clickableHeader.firstChild.append(...header.childNodes);
+    header.replaceWith(clickableHeader);
+  }
+  const pager = new WeekPager(table, days, root, (columns) => {
+    markSeen(columns);
+    grid.visibleColumns = columns;
+    render();
   });
-  weeks.paintAlong = (cell, next) => {
-    if (!cell.matches("td") || !next.matches("td")) return;
-    if (!stroke) begin(grid.find(cell), cell.dataset.cell === brush() ? brush() : "");
-    paint(grid.find(next));
+  pager.onShiftArrow = (cell, nextCell) => {
+    if (!cell.matches("td") || !nextCell.matches("td")) return;
+    if (!stroke) beginStroke(grid.getPosition(cell), cell.dataset.cell === getBrush() ? getBrush() : UNMARKED);
+    extendStroke(grid.getPosition(nextCell));
   };
+
   for (const element of form.querySelectorAll("[data-scripted], [data-plain]")) element.hidden = element.matches("[data-plain]");
-  if (!root.hasAttribute("data-maybe")) find("[data-brushes]").hidden = true;
-  listenToPointers(table, find(".painter-bar"), {
+  if (!root.hasAttribute("data-maybe")) form.querySelector("[data-brushes]").hidden = true;
+  const painter = {
     begin(cell) {
-      const at = grid.find(cell);
-      begin(at, grid.isFilled(at, at, brush()) ? "" : brush());
+      const position = grid.getPosition(cell);
+      beginStroke(position, getToggledState(position, position));
     },
-    paint: (cell) => paint(grid.find(cell)),
-    finish,
-    restore: () => restore(stroke?.before),
-  }, { weeks, isPainting, how: find("[data-how]"), paintButton: find("[data-paint]") });
+    paint: (cell) => extendStroke(grid.getPosition(cell)),
+    finish: finishStroke,
+    cancel: () => restore(stroke?.previousStates),
+  };
+  const hint = form.querySelector("[data-how]");
+  listenToPointers(table, form.querySelector(".painter-bar"), painter, { pager, isPaintMode, hint, paintButton });
 }

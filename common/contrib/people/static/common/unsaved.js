@@ -1,7 +1,7 @@
 "use strict";
 
-// Asks before a page is left with changes that are not saved, unless these are stored "soon". A form with [data-track] also
-// says so in its [data-state].
+// Warns before the visitor leaves a page with unsaved changes, unless a script is about to save them (data-unsaved="soon").
+// A form with [data-track] also shows in its [data-state] element that it has unsaved changes.
 
 function isEdited(field) {
   if (!field.name || ["hidden", "submit"].includes(field.type) || field.closest("[data-painter]")) return false;
@@ -10,20 +10,20 @@ function isEdited(field) {
 }
 
 for (const form of document.querySelectorAll("form[data-track]")) {
-  const wasUnsaved = form.hasAttribute("data-unsaved"); // the server has refused what was sent
-  const update = () => {
-    const isUnsaved = wasUnsaved || form.querySelector("[data-changed]") || [...form.elements].some(isEdited);
-    form.toggleAttribute("data-unsaved", Boolean(isUnsaved));
-    const state = form.querySelector("[data-state]");
-    if (state) state.textContent = isUnsaved ? gettext("Not saved yet") : "";
+  const wasRejected = form.hasAttribute("data-unsaved"); // set by the server when it redisplays the form
+  const updateStatus = () => {
+    const isUnsaved = wasRejected || Boolean(form.querySelector("[data-changed]")) || [...form.elements].some(isEdited);
+    form.toggleAttribute("data-unsaved", isUnsaved);
+    const statusElement = form.querySelector("[data-state]");
+    if (statusElement) statusElement.textContent = isUnsaved ? gettext("Not saved yet") : "";
   };
-  form.addEventListener("input", update);
-  addEventListener("pageshow", update);
+  form.addEventListener("input", updateStatus);
+  addEventListener("pageshow", updateStatus);
 }
 
-let isSent = false;
-addEventListener("submit", (event) => { isSent = !event.defaultPrevented; });
-addEventListener("pageshow", () => { isSent = false; });
+let isLeavingBySubmit = false;
+addEventListener("submit", (event) => { isLeavingBySubmit = !event.defaultPrevented; });
+addEventListener("pageshow", () => { isLeavingBySubmit = false; });
 addEventListener("beforeunload", (event) => {
-  if (!isSent && document.querySelector("[data-unsaved='']")) event.preventDefault();
+  if (!isLeavingBySubmit && document.querySelector("[data-unsaved='']")) event.preventDefault();
 });

@@ -1,118 +1,119 @@
 "use strict";
 
-// Shows the days of a wide table one week at a time, or as many as fit.
+// Pages through the days of a wide table: a week at a time, or as many days as fit.
 
-const WEEK = 7;
-const FEW = 4; // dates that fit on every phone. Measuring its width lets the first page wait.
+const DAYS_PER_WEEK = 7;
+const ALWAYS_FITTING_DAYS = 4; // these fit on any phone, and measuring the width would delay the first paint
 const DAY_MILLISECONDS = 86_400_000;
 const SWIPE_PIXELS = 40;
-const ARROWS = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] };
-// What a column needs, in rem, for a date or a day of the week. The first column has the hours.
-const [DATE_WIDTH, DAY_WIDTH, HOURS_WIDTH] = [2.75, 2, 3];
+const ARROW_STEPS = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] }; // rows, columns
+const DATE_COLUMN_REM = 2.75;
+const WEEKDAY_COLUMN_REM = 2;
+const HOUR_COLUMN_REM = 3;
 
-/** Groups columns by weeks from the first date on: lists of their numbers, each with up to `most`. Short ones share a list. */
-function groupByWeek(dates, most = WEEK) {
+/** Returns pages of column indexes. Weeks count from the first date. Short weeks share a page, and long ones are split. */
+function groupByWeek(dates, pageSize = DAYS_PER_WEEK) {
   const weeks = new Map();
   dates.forEach((date, column) => {
-    const week = date ? Math.floor((Date.parse(date) - Date.parse(dates[0])) / DAY_MILLISECONDS / WEEK) : 0;
+    const week = date ? Math.floor((Date.parse(date) - Date.parse(dates[0])) / DAY_MILLISECONDS / DAYS_PER_WEEK) : 0;
     weeks.set(week, [...(weeks.get(week) ?? []), column]);
   });
   const pages = [];
   for (const columns of weeks.values()) {
-    const last = pages[pages.length - 1];
-    if (last && last.length + columns.length <= most) last.push(...columns);
-    else for (let start = 0; start < columns.length; start += most) pages.push(columns.slice(start, start + most));
+    const lastPage = pages[pages.length - 1];
+    if (lastPage && lastPage.length + columns.length <= pageSize) lastPage.push(...columns);
+    else for (let start = 0; start < columns.length; start += pageSize) pages.push(columns.slice(start, start + pageSize));
   }
   return pages;
 }
 
-function countFitting(place, hasDates) {
+function computePageSize(container, dates) {
+  if (dates.length <= ALWAYS_FITTING_DAYS) return DAYS_PER_WEEK;
   const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
-  const fitting = Math.floor((place.clientWidth / rem - HOURS_WIDTH) / (hasDates ? DATE_WIDTH : DAY_WIDTH));
-  return Math.max(1, Math.min(fitting, WEEK));
+  const columnRem = dates.some(Boolean) ? DATE_COLUMN_REM : WEEKDAY_COLUMN_REM;
+  const fittingColumns = Math.floor((container.clientWidth / rem - HOUR_COLUMN_REM) / columnRem);
+  return Math.max(1, Math.min(fittingColumns, DAYS_PER_WEEK));
 }
 
-/** Has the Tab key reach this stop of a table alone. */
-function rove(table, stop) {
-  for (const each of table.querySelectorAll("[tabindex='0']")) each.tabIndex = -1;
-  if (stop) stop.tabIndex = 0;
+/** Makes `element` the only tab stop of a table (roving tabindex). */
+function setTabStop(table, element) {
+  for (const previous of table.querySelectorAll("[tabindex='0']")) previous.tabIndex = -1;
+  if (element) element.tabIndex = 0;
 }
 
 /**
- * Turns the pages of a table by buttons above it, and by swipes. Arrows lead from cell to cell. `days` has a `name` for
- * each column, and its `date` unless it is a day of the week. `place` is the element that they fill, and `show` gets
- * the columns to show.
+ * Adds paging by buttons and swipes to a table, and navigation by arrow keys. `days` has a `name` for each column, and a
+ * `date` unless the column is a weekday. `container` limits the width. `onPageChange` receives the visible columns.
  */
-class Weeks {
-  constructor(table, days, place, show) {
+class WeekPager {
+  constructor(table, days, container, onPageChange) {
     const dates = days.map(({ date }) => date);
-    this.pages = groupByWeek(dates, dates.length > FEW ? countFitting(place, dates.some(Boolean)) : WEEK);
+    this.pages = groupByWeek(dates, computePageSize(container, dates));
     this.days = days;
-    this.show = show;
-    this.number = 0;
-    this.isHeld = () => false; // whether a finger does something else at the moment
-    this.paintAlong = () => {}; // gets both cells of an arrow with Shift
-    table.addEventListener("keydown", (event) => this.follow(event, table));
-    table.addEventListener("focusin", ({ target }) => rove(table, target));
+    this.pageIndex = 0;
+    this.onPageChange = onPageChange;
+    this.onShiftArrow = () => {}; // receives the previous and the next cell
+    this.isSwipeBlocked = () => false;
+    table.addEventListener("keydown", (event) => this.handleArrowKey(event, table));
+    table.addEventListener("focusin", ({ target }) => setTabStop(table, target));
     this.label = document.createElement("b");
     this.label.setAttribute("role", "status");
-    const bar = Object.assign(document.createElement("div"), { className: "weeks" });
-    bar.append(this.makeButton(-1, "‹", gettext("Earlier days")), this.label, this.makeButton(1, "›", gettext("Later days")));
+    this.previousButton = this.createButton(-1, "‹", gettext("Earlier days"));
+    this.nextButton = this.createButton(1, "›", gettext("Later days"));
     if (this.pages.length > 1) {
+      const bar = Object.assign(document.createElement("div"), { className: "weeks" });
+      bar.append(this.previousButton, this.label, this.nextButton);
       table.before(bar);
-      this.listen(table);
+      this.listenToSwipes(table);
     }
-    this.turn(0);
+    this.turnPage(0);
   }
 
-  makeButton(step, text, name) {
+  createButton(step, text, ariaLabel) {
     const button = Object.assign(document.createElement("button"), { type: "button", className: "quiet", textContent: text });
-    button.setAttribute("aria-label", name);
-    button.addEventListener("click", () => this.turn(step));
-    this[step < 0 ? "back" : "next"] = button;
+    button.setAttribute("aria-label", ariaLabel);
+    button.addEventListener("click", () => this.turnPage(step));
     return button;
   }
 
-  get columns() {
-    return this.pages[this.number];
+  turnPage(step) {
+    this.pageIndex = Math.max(0, Math.min(this.pageIndex + step, this.pages.length - 1));
+    const columns = this.pages[this.pageIndex];
+    const firstAndLast = new Set([columns[0], columns[columns.length - 1]].map((column) => this.days[column].name));
+    this.label.textContent = [...firstAndLast].join(" – ");
+    this.previousButton.disabled = this.pageIndex === 0;
+    this.nextButton.disabled = this.pageIndex === this.pages.length - 1;
+    this.onPageChange(columns);
   }
 
-  turn(step) {
-    this.number = Math.max(0, Math.min(this.number + step, this.pages.length - 1));
-    const names = new Set([this.columns[0], this.columns[this.columns.length - 1]].map((column) => this.days[column].name));
-    this.label.textContent = [...names].join(" – ");
-    this.back.disabled = this.number === 0;
-    this.next.disabled = this.number === this.pages.length - 1;
-    this.show(this.columns);
+  /** Turns to the page that contains this date, if there is one. */
+  showDate(date) {
+    const index = this.pages.findIndex((columns) => columns.some((column) => this.days[column].date === date));
+    if (index >= 0) this.turnPage(index - this.pageIndex);
   }
 
-  follow(event, table) {
-    const [cell, arrow] = [event.target.closest("td, th"), ARROWS[event.key]];
-    if (!arrow || event.ctrlKey || event.altKey || event.metaKey) return;
+  handleArrowKey(event, table) {
+    if (!ARROW_STEPS[event.key] || event.ctrlKey || event.altKey || event.metaKey) return;
     event.preventDefault();
-    const next = table.rows[cell.parentElement.rowIndex + arrow[0]]?.cells[cell.cellIndex + arrow[1]];
-    if (next?.hidden) this.turn(arrow[1]);
-    const stop = next?.matches("[tabindex]") ? next : next?.querySelector("button");
-    stop?.focus();
-    if (stop && event.shiftKey) this.paintAlong(cell, next);
+    const [rowStep, columnStep] = ARROW_STEPS[event.key];
+    const cell = event.target.closest("td, th");
+    const nextCell = table.rows[cell.parentElement.rowIndex + rowStep]?.cells[cell.cellIndex + columnStep];
+    if (nextCell?.hidden) this.turnPage(columnStep);
+    const focusable = nextCell?.matches("[tabindex]") ? nextCell : nextCell?.querySelector("button");
+    focusable?.focus();
+    if (focusable && event.shiftKey) this.onShiftArrow(cell, nextCell);
   }
 
-  /** Turns to the page that shows this date, if there is one. */
-  open(date) {
-    const number = this.pages.findIndex((columns) => columns.some((column) => this.days[column].date === date));
-    if (number >= 0) this.turn(number - this.number);
-  }
-
-  /** Turns the page when a finger swipes sideways. */
-  listen(table) {
-    let from = null;
+  listenToSwipes(table) {
+    let touchStart = null;
     table.classList.add("swiped");
-    table.addEventListener("pointerdown", (event) => { from = event.pointerType === "touch" && event.isPrimary ? event : null; });
+    table.addEventListener("pointerdown", (event) => { touchStart = event.pointerType === "touch" && event.isPrimary ? event : null; });
     table.addEventListener("pointerup", ({ clientX, clientY }) => {
-      if (!from || this.isHeld()) return;
-      const [across, down] = [clientX - from.clientX, clientY - from.clientY];
-      from = null;
-      if (Math.abs(across) > SWIPE_PIXELS && Math.abs(across) > 2 * Math.abs(down)) this.turn(across < 0 ? 1 : -1);
+      if (!touchStart || this.isSwipeBlocked()) return;
+      const dx = clientX - touchStart.clientX;
+      const dy = clientY - touchStart.clientY;
+      touchStart = null;
+      if (Math.abs(dx) > SWIPE_PIXELS && Math.abs(dx) > 2 * Math.abs(dy)) this.turnPage(dx < 0 ? 1 : -1);
     });
   }
 }

@@ -1,19 +1,25 @@
 "use strict";
 
-// Each list of time zones gets a field that shortens it to the zones whose name has the text.
+// Adds a search field to each time zone list, which filters its options.
 
-const fold = (text) => text.normalize("NFKD").toLowerCase().replace(/[^a-z]+/g, " ").trim();
+const normalizeSearchText = (text) => text.normalize("NFKD").toLowerCase().replace(/[^a-z]+/g, " ").trim();
 
-for (const field of document.querySelectorAll("select[data-zones]")) {
-  const zones = [...field.options];
-  const search = Object.assign(document.createElement("input"), { type: "search", className: "zone-search", placeholder: gettext("Search for a city"), autocomplete: "off" });
-  search.setAttribute("aria-label", gettext("Search for a city"));
-  search.addEventListener("input", () => {
-    const chosen = field.value;
-    const found = zones.filter((zone) => fold(zone.value).includes(fold(search.value)));
-    field.replaceChildren(...(found.length ? found : zones));
-    if (search.value && found.length) found[0].selected = true;
-    else field.value = chosen;
+for (const select of document.querySelectorAll("select[data-zones]")) {
+  const allOptions = [...select.options];
+  const searchInput = Object.assign(document.createElement("input"), {
+    type: "search",
+    className: "zone-search",
+    placeholder: gettext("Search for a city"),
+    autocomplete: "off",
   });
-  field.after(search);
+  searchInput.setAttribute("aria-label", gettext("Search for a city"));
+  searchInput.addEventListener("input", () => {
+    const previousValue = select.value;
+    const searchText = normalizeSearchText(searchInput.value);
+    const matches = allOptions.filter((option) => normalizeSearchText(option.value).includes(searchText));
+    select.replaceChildren(...(matches.length ? matches : allOptions));
+    if (searchInput.value && matches.length) matches[0].selected = true;
+    else select.value = previousValue;
+  });
+  select.after(searchInput);
 }

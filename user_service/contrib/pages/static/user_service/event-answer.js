@@ -1,233 +1,286 @@
-// Stores the answer by itself, without loading the page again: two seconds after the last stroke, or at once when the page
-// is left. Save is for those who can't come at all.
+// Autosaves a participant's response without reloading the page: two seconds after the last change, or immediately when
+// the page is hidden. The Save button is only needed to submit a response without any marked hour.
 
-const PAUSE_MILLISECONDS = 2_000;
+const DEBOUNCE_MILLISECONDS = 2_000;
 const RETRY_SECONDS = 10;
 const TIMEOUT_MILLISECONDS = 30_000;
-const ON_THE_WAY_MILLISECONDS = 10_000; // a page that is loaded again may have been asked for before an answer arrived
-const KEPT_BYTES = 60_000; // browsers send no more for a page that is gone
-const BUSY = [429, 502, 503, 504];
+const IN_FLIGHT_MILLISECONDS = 10_000; // a reload this soon after a save may have reached the server first
+const MAX_KEEPALIVE_BYTES = 60_000; // browsers limit the size of requests that outlive their page
+const RETRYABLE_STATUSES = [429, 502, 503, 504];
 const ALL_QUARTERS = 15;
-const WHOLE_DAY = 24; // in place of an hour
+const ALL_DAY_ROW = 24; // takes the place of the hour in a cell name
 
-/** Maps the names of cells to their values, such as 2030-01-08.09 to 2030-01-08.09/12. */
-const mapCells = (values) => new Map(values.map((value) => [value.split("/")[0], value]));
+const getCellName = (value) => value.split("/")[0];
 
-/** Writes a cell as it is not, so that the server takes all of it as changed. */
-function contradict(cell, value = `${cell}/0`) {
+/** Indexes checkbox values by cell name, such as 2030-01-08.09/12 by 2030-01-08.09. */
+const indexByCell = (values) => new Map(values.map((value) => [getCellName(value), value]));
+
+/** Returns a value that differs from `value` in every quarter, so that the server treats the whole cell as changed. */
+function invertCell(cell, value = `${cell}/0`) {
   const [, free = ALL_QUARTERS, maybe = 0] = value.split("/");
   return `${cell}/${ALL_QUARTERS ^ free ^ maybe}`;
 }
 
-/** Writes what the form has shown. A cell without marks needs no text. */
-const writeShown = (stored, cells) => stored
-  .map(([cell, value]) => (value === null ? contradict(cell, cells.get(cell)) : value))
-  .filter((value) => value && !value.endsWith("/0")).join(" ");
+// The field `shown` is the baseline: the cells as last saved. The server only applies the differences to it.
 
-/** Has each cell of the grid say how many others can come then. */
-export function countOthers({ days }) {
+const parseBaseline = (form) => indexByCell(form.elements.shown.value.split(" ").filter(Boolean));
+
+/** Formats entries of the baseline. An unknown value (null) is inverted from `cells`. Unmarked cells are omitted. */
+const formatBaseline = (entries, cells) => entries
+  .map(([cell, value]) => (value === null ? invertCell(cell, cells.get(cell)) : value))
+  .filter((value) => value && !value.endsWith("/0"))
+  .join(" ");
+
+/** Returns a string that changes when the event offers other hours. */
+const getOfferedHours = (form) => [...form.querySelectorAll("[name=asked]")].map(({ value }) => value).sort().join();
+
+/** Shows in each cell of the grid how many other participants are available, according to the heat map. */
+export function showOthersCounts({ days }) {
   const form = document.getElementById("answer");
   if (!form) return;
-  const counts = new Map(days.flatMap(({ day, hours }) => hours.flatMap(({ start, available }) => {
-    const others = available.filter((name) => name !== form.elements.before.value);
-    const rows = [start.slice(11, 13), WHOLE_DAY];
-    return [start.slice(0, 10), day].flatMap((column) => rows.map((row) => [`${column}.${row}`, others.length || ""]));
-  })));
-  for (const box of form.querySelectorAll("[name=free]")) box.dataset.others = counts.get(box.value.split("/")[0]) ?? "";
+  const counts = new Map();
+  for (const { day: weekday, hours } of days) {
+    for (const { start, available } of hours) {
+      const others = available.filter((name) => name !== form.elements.before.value);
+      for (const column of [start.slice(0, 10), weekday]) {
+        for (const row of [start.slice(11, 13), ALL_DAY_ROW]) counts.set(`${column}.${row}`, others.length || "");
+      }
+    }
+  }
+  for (const checkbox of form.querySelectorAll("[name=free]")) {
+    checkbox.dataset.others = counts.get(getCellName(checkbox.value)) ?? "";
+  }
   form.querySelector("[data-painter]").dispatchEvent(new Event("counted"));
 }
 
-const readShown = ({ elements }) => mapCells(elements.shown.value.split(" ").filter(Boolean));
-const listHours = (form) => [...form.querySelectorAll("[name=asked]")].map(({ value }) => value).sort().join();
-
-/** Calls `look` whenever the answer was stored or refused. Returns a function that shows what was stored elsewhere. */
-export function storeByItself(form, look) {
-  const { name, before } = form.elements;
-  const state = form.querySelector("[data-state]");
+/**
+ * Enables autosave, and calls `afterSave` after every attempt. Returns a function that updates the form from a newer copy
+ * of it, to show changes that were saved elsewhere.
+ */
+export function enableAutosave(form, afterSave) {
+  const { name: nameField, before: savedNameField } = form.elements;
+  const statusElement = form.querySelector("[data-state]");
   const painter = form.querySelector("[data-painter]");
-  const question = form.querySelector("[data-renamed]");
-  const taken = form.querySelector("[data-taken]");
-  let stored = readShown(form); // null where it is not known any more
+  const renameNotice = form.querySelector("[data-renamed]");
+  const nameTakenNotice = form.querySelector("[data-taken]");
+  const isFirstResponse = !savedNameField.value;
+  let baseline = parseBaseline(form); // a cell is null if its saved value is unknown
   let changedAt = 0;
-  let timer = null;
-  let running = null;
+  let saveTimer = null;
+  let pendingSave = null;
 
-  /** Shows these cells, unless a stroke is being painted. */
-  function show(cells) {
-    const write = () => {
-      for (const box of painter.querySelectorAll("[name=free]")) {
-        const [cell] = box.value.split("/");
-        box.checked = Boolean(cells.get(cell));
-        box.value = cells.get(cell) || cell;
+  const getCheckboxes = () => [...painter.querySelectorAll("[name=free]")];
+  const hasMarkedHours = () => Boolean(form.querySelector("[name=free]:checked"));
+  // A name is not submitted while it is being typed.
+  const getNameToSave = () => (document.activeElement === nameField ? savedNameField.value : nameField.value.trim());
+
+  /** Loads these cells into the grid. Returns false, and does nothing, during a stroke. */
+  function loadCells(cells) {
+    const writeCheckboxes = () => {
+      for (const checkbox of getCheckboxes()) {
+        const cell = getCellName(checkbox.value);
+        checkbox.checked = Boolean(cells.get(cell));
+        checkbox.value = cells.get(cell) || cell;
       }
     };
-    return painter.dispatchEvent(new CustomEvent("replace", { detail: write, cancelable: true }));
+    return painter.dispatchEvent(new CustomEvent("replace", { detail: writeCheckboxes, cancelable: true }));
   }
 
-  // A name is not sent while it is typed.
-  const findName = () => (document.activeElement === name ? before.value : name.value.trim());
-  const isMarked = () => Boolean(form.querySelector("[name=free]:checked"));
-
-  /** Asks before another name takes the place of a stored one: it may be another person, on the same device. */
-  function isRenamed() {
-    const values = { before: before.value, name: findName() };
-    const isOther = Boolean(values.before && values.name) && values.name.toLowerCase() !== values.before.toLowerCase();
-    if (isOther) question.firstElementChild.textContent = interpolate(gettext("Is %(before)s now called %(name)s?"), values);
-    question.hidden = !isOther;
-    return isOther;
+  /** Returns whether the name has changed, and if so asks for confirmation: another person may be using this device. */
+  function checkRename() {
+    const before = savedNameField.value;
+    const name = getNameToSave();
+    const isRenamed = Boolean(before && name) && name.toLowerCase() !== before.toLowerCase();
+    if (isRenamed) renameNotice.firstElementChild.textContent = interpolate(gettext("Is %(before)s now called %(name)s?"), { before, name });
+    renameNotice.hidden = !isRenamed;
+    return isRenamed;
   }
 
-  function say(text, isBad = false) {
-    state.textContent = text;
-    state.classList.toggle("notice", isBad);
-    state.classList.toggle("bad", isBad);
+  function showStatus(text, isError = false) {
+    statusElement.textContent = text;
+    statusElement.classList.toggle("notice", isError);
+    statusElement.classList.toggle("bad", isError);
   }
 
-  const isFirst = !before.value;
-
-  /** On phones, the grid shows few days at once. A first answer says nothing about those that were never in sight. */
-  function nameSaved() {
-    const heads = [...painter.querySelectorAll("thead th")].filter((head) => isFirst && head.querySelector("[name=asked]:disabled"));
-    return heads.length ? interpolate(gettext("Saved. More days above: %(count)s ›"), { count: heads.length }) : gettext("Saved");
+  /** Phones show only a few days at once. A first response leaves the others unanswered, so point them out. */
+  function getSavedMessage() {
+    const unseenDays = [...painter.querySelectorAll("thead th")].filter((header) => header.querySelector("[name=asked]:disabled"));
+    if (!isFirstResponse || !unseenDays.length) return gettext("Saved");
+    return interpolate(gettext("Saved. More days above: %(count)s ›"), { count: unseenDays.length });
   }
 
-  /** Stores the answer soon, if there are a name and a marked hour. Otherwise leaving the page asks first. */
-  function plan(milliseconds = PAUSE_MILLISECONDS) {
+  /** Schedules a save if there is a name and a marked hour, and returns whether it did. If not, leaving the page warns. */
+  function scheduleSave(delay = DEBOUNCE_MILLISECONDS) {
     changedAt = performance.now();
-    const canStore = !isRenamed() && Boolean(findName()) && isMarked();
-    form.dataset.unsaved = canStore ? "soon" : "";
-    clearTimeout(timer);
-    if (canStore) timer = setTimeout(store, milliseconds);
-    return canStore;
+    const canSave = !checkRename() && Boolean(getNameToSave()) && hasMarkedHours();
+    form.dataset.unsaved = canSave ? "soon" : "";
+    clearTimeout(saveTimer);
+    if (canSave) saveTimer = setTimeout(save, delay);
+    return canSave;
   }
 
-  function change() {
-    if (plan()) say("");
-    else say(name.value || !isMarked() ? gettext("Not saved yet") : gettext("Write your name."));
+  function handleChange() {
+    if (scheduleSave()) showStatus("");
+    else if (!nameField.value && hasMarkedHours()) showStatus(gettext("Write your name."));
+    else showStatus(gettext("Not saved yet"));
   }
 
-  async function send() {
-    const fields = new FormData(form);
-    fields.set("name", findName());
-    fields.set("by_itself", "1");
+  function save() {
+    if (pendingSave && !document.hidden) return scheduleSave();
+    clearTimeout(saveTimer);
+    pendingSave = submit().finally(() => { pendingSave = null; });
+  }
+
+  async function submit() {
+    const formData = new FormData(form);
+    formData.set("name", getNameToSave());
+    formData.set("by_itself", "1");
     form.removeAttribute("data-unsaved");
-    const cells = mapCells(fields.getAll("free"));
-    if (String(new URLSearchParams(fields)).length >= KEPT_BYTES) {
-      // What was stored before is known to the server.
-      fields.delete("free");
-      for (const [cell, value] of cells) if (stored.get(cell) === null) fields.append("free", value);
-      fields.set("shown", writeShown([...stored].filter(([, value]) => value === null), cells));
-    }
-    const body = String(new URLSearchParams(fields));
+    const cells = indexByCell(formData.getAll("free"));
+    if (String(new URLSearchParams(formData)).length >= MAX_KEEPALIVE_BYTES) omitUnchangedCells(formData, cells);
+    const body = String(new URLSearchParams(formData));
     const response = await fetch(form.action, {
       method: "POST",
       body,
       headers: { "Content-Type": "application/x-www-form-urlencoded", Prefer: "return=minimal" },
-      keepalive: body.length < KEPT_BYTES,
-      signal: AbortSignal.timeout?.(TIMEOUT_MILLISECONDS), // iOS 15 lacks it
+      keepalive: body.length < MAX_KEEPALIVE_BYTES,
+      signal: AbortSignal.timeout?.(TIMEOUT_MILLISECONDS), // missing in iOS 15
     }).catch(() => null);
-    if (response?.status === 204) {
-      for (const cell of stored.keys()) stored.set(cell, cells.get(cell));
-      before.value = fields.get("name");
-      for (const fault of form.querySelectorAll("[role=alert], .errorlist")) fault.remove();
-      name.removeAttribute("aria-invalid");
-      changedAt = performance.now();
-      if (/^\?(person|new)/.test(location.search)) history.replaceState(null, "", response.headers.get("Location"));
-      if (!form.hasAttribute("data-unsaved")) {
-        const isWhole = name.value.trim() === before.value; // or it is being typed
-        if (!isWhole) form.dataset.unsaved = "";
-        say(isWhole ? nameSaved() : gettext("Not saved yet"));
-      }
-    } else if (!response || BUSY.includes(response.status)) {
-      plan(1000 * (Number(response?.headers.get("Retry-After")) || RETRY_SECONDS));
+    if (response?.status === 204) handleSaved(response, formData.get("name"), cells);
+    else if (!response || RETRYABLE_STATUSES.includes(response.status)) handleUnavailable(response);
+    else handleRejected(await response.text());
+    afterSave();
+  }
+
+  function omitUnchangedCells(formData, cells) {
+    formData.delete("free");
+    for (const [cell, value] of cells) if (baseline.get(cell) === null) formData.append("free", value);
+    formData.set("shown", formatBaseline([...baseline].filter(([, value]) => value === null), cells));
+  }
+
+  function handleSaved(response, name, cells) {
+    for (const cell of baseline.keys()) baseline.set(cell, cells.get(cell));
+    savedNameField.value = name;
+    for (const error of form.querySelectorAll("[role=alert], .errorlist")) error.remove();
+    nameField.removeAttribute("aria-invalid");
+    changedAt = performance.now();
+    if (/^\?(person|new)/.test(location.search)) history.replaceState(null, "", response.headers.get("Location"));
+    if (form.hasAttribute("data-unsaved")) return; // changed again during the request
+    if (nameField.value.trim() === savedNameField.value) {
+      showStatus(getSavedMessage());
+    } else { // the name is being typed
       form.dataset.unsaved = "";
-      say(gettext("Not saved yet"));
-    } else {
-      const page = new DOMParser().parseFromString(await response.text(), "text/html");
-      form.dataset.unsaved = "";
-      const fault = page.querySelector("[role=alert], .errorlist, [data-renamed]:not([hidden]) p")?.textContent;
-      const isTaken = page.querySelector("[data-taken]")?.hidden === false;
-      say(isTaken ? gettext("Not saved yet") : fault ?? gettext("Not saved yet"), true);
-      if (taken.hidden && isTaken) {
-        taken.hidden = false;
-        taken.firstElementChild.textContent = fault;
-        taken.scrollIntoView({ block: "nearest" });
-      }
+      showStatus(gettext("Not saved yet"));
     }
-    look();
   }
 
-  function store() {
-    if (running && !document.hidden) return plan();
-    clearTimeout(timer);
-    running = send().finally(() => { running = null; });
+  function handleUnavailable(response) {
+    scheduleSave(1000 * (Number(response?.headers.get("Retry-After")) || RETRY_SECONDS));
+    form.dataset.unsaved = "";
+    showStatus(gettext("Not saved yet"));
   }
 
+  function handleRejected(html) {
+    const page = new DOMParser().parseFromString(html, "text/html");
+    form.dataset.unsaved = "";
+    const message = page.querySelector("[role=alert], .errorlist, [data-renamed]:not([hidden]) p")?.textContent;
+    const isNameTaken = page.querySelector("[data-taken]")?.hidden === false;
+    showStatus(isNameTaken || message === undefined ? gettext("Not saved yet") : message, true);
+    if (isNameTaken && nameTakenNotice.hidden) {
+      nameTakenNotice.hidden = false;
+      nameTakenNotice.firstElementChild.textContent = message;
+      nameTakenNotice.scrollIntoView({ block: "nearest" });
+    }
+  }
+
+  // Once a changed cell has been submitted, its saved value is unknown until the server confirms it.
   form.addEventListener("formdata", ({ formData }) => {
-    const cells = mapCells(formData.getAll("free"));
-    for (const cell of new Set([...cells.keys(), ...stored.keys()])) {
-      if (cells.get(cell) !== stored.get(cell)) stored.set(cell, null);
+    const cells = indexByCell(formData.getAll("free"));
+    for (const cell of new Set([...cells.keys(), ...baseline.keys()])) {
+      if (cells.get(cell) !== baseline.get(cell)) baseline.set(cell, null);
     }
-    formData.set("shown", writeShown([...stored], cells));
+    formData.set("shown", formatBaseline([...baseline], cells));
   });
-  form.addEventListener("input", ({ target }) => { if (target === name || target.matches("[data-painter]")) change(); });
-  // "Go" on the keyboard of a phone puts it away: a name alone would say that no time suits.
-  name.addEventListener("keydown", (event) => { if (event.key === "Enter" && !isMarked()) { event.preventDefault(); name.blur(); } });
-  name.addEventListener("input", () => { taken.hidden = true; });
-  name.addEventListener("blur", () => { if (form.hasAttribute("data-unsaved")) change(); });
+  form.addEventListener("input", ({ target }) => { if (target === nameField || target.matches("[data-painter]")) handleChange(); });
+  // On a phone, "Go" should only close the keyboard: submitting a name alone would decline every time.
+  nameField.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || hasMarkedHours()) return;
+    event.preventDefault();
+    nameField.blur();
+  });
+  nameField.addEventListener("input", () => { nameTakenNotice.hidden = true; });
+  nameField.addEventListener("blur", () => { if (form.hasAttribute("data-unsaved")) handleChange(); });
   document.addEventListener("visibilitychange", () => {
-    const wasRefused = form.dataset.unsaved === "";
-    const isSent = document.hidden && form.hasAttribute("data-unsaved") && plan();
-    if (isSent) store();
-    if (isSent || (document.hidden && wasRefused)) keep(before.value, wasRefused ? null : Date.now());
-    if (!document.hidden) sessionStorage.removeItem(findKey());
+    if (!document.hidden) return sessionStorage.removeItem(getDraftKey());
+    const wasBlocked = form.dataset.unsaved === "";
+    const canSave = form.hasAttribute("data-unsaved") && scheduleSave();
+    if (canSave) save();
+    if (wasBlocked) saveDraft(savedNameField.value);
+    else if (canSave) saveDraft(savedNameField.value, Date.now());
   });
-  // What is sent by hand must not be overtaken.
+  // A manual submit waits for a pending autosave, which could otherwise arrive later and overwrite it.
   form.addEventListener("submit", (event) => {
-    plan(TIMEOUT_MILLISECONDS); // the page may still be open then
-    say("");
-    if (!running || !form.requestSubmit) return;
+    scheduleSave(TIMEOUT_MILLISECONDS); // in case the page is still open by then
+    showStatus("");
+    if (!pendingSave || !form.requestSubmit) return;
     event.preventDefault();
     event.stopImmediatePropagation();
-    running.then(() => form.requestSubmit(event.submitter));
+    pendingSave.then(() => form.requestSubmit(event.submitter));
   }, { capture: true });
-  addEventListener("submit", (event) => { if (!event.defaultPrevented) form.removeAttribute("data-unsaved"); }); // a page follows
+  // Unless a script has taken over the submit, the browser is about to load another page.
+  addEventListener("submit", (event) => { if (!event.defaultPrevented) form.removeAttribute("data-unsaved"); });
 
-  // What cannot be stored yet is kept in this tab: browsers would bring back whole hours in place of parts. Its cells are
-  // those of one person, in one time zone.
-  const findKey = (person = before.value) => `w2meet-answer ${location.pathname} ${form.elements.timezone.value} ${person.toLowerCase()}`;
-  question.querySelector("[form]")?.addEventListener("click", () => sessionStorage.setItem(findKey(""), JSON.stringify([name.value, []])));
-  document.getElementById("paste")?.addEventListener("submit", () => keep(name.value));
-  function keep(person, sentAt = null) {
-    const cells = [...painter.querySelectorAll("[name=free]")].map((box) => [box.value.split("/")[0], box.checked ? box.value : undefined]);
-    const changes = cells.filter(([cell, value]) => value !== stored.get(cell));
-    sessionStorage.setItem(findKey(person), JSON.stringify([name.value, changes, sentAt]));
-  }
-  async function bringBack() {
-    form.autocomplete = "off";
-    addEventListener("pagehide", ({ persisted }) => { form.autocomplete = persisted ? "on" : "off"; }); // Safari empties it after Back
-    addEventListener("pageshow", () => { form.autocomplete = "off"; });
-    const kept = sessionStorage.getItem(findKey());
-    if (!kept) return;
-    sessionStorage.removeItem(findKey());
-    const [typed, changes, sentAt] = JSON.parse(kept);
-    if (sentAt && Date.now() - sentAt > ON_THE_WAY_MILLISECONDS) return;
-    show(new Map([...stored, ...changes]));
-    name.value = typed;
-    change();
-  }
-  bringBack().catch(console.info); // storage is blocked
-  // On a slow line, people tick hours before this script arrives.
-  if ([...painter.querySelectorAll("[name=free]")].some((box) => box.checked !== box.defaultChecked)) change();
+  // Drafts. Unsaved changes are kept in sessionStorage, because the browser's form restoration would turn partly marked
+  // hours into whole ones. A draft belongs to one participant and one time zone.
 
-  return function renew(newest, askedAt) {
-    if (!newest || running || askedAt < changedAt || form.hasAttribute("data-unsaved") || document.activeElement === name) return;
-    const cells = readShown(newest);
-    const isKnown = [...new Set([...cells.keys(), ...stored.keys()])].every((cell) => cells.get(cell) === stored.get(cell));
-    if (!isKnown && !show(cells)) return;
-    if (listHours(newest) !== listHours(form)) location.reload(); // the event has other days
-    stored = cells;
-    name.value = newest.elements.name.value;
-    before.value = newest.elements.before.value;
+  function getDraftKey(participant = savedNameField.value) {
+    return `w2meet-answer ${location.pathname} ${form.elements.timezone.value} ${participant.toLowerCase()}`;
+  }
+
+  function saveDraft(participant, submittedAt = null) {
+    const changes = getCheckboxes()
+      .map((checkbox) => [getCellName(checkbox.value), checkbox.checked ? checkbox.value : undefined])
+      .filter(([cell, value]) => value !== baseline.get(cell));
+    sessionStorage.setItem(getDraftKey(participant), JSON.stringify([nameField.value, changes, submittedAt]));
+  }
+
+  function restoreDraft() {
+    const draft = sessionStorage.getItem(getDraftKey());
+    if (!draft) return;
+    sessionStorage.removeItem(getDraftKey());
+    const [name, changes, submittedAt] = JSON.parse(draft);
+    if (submittedAt && Date.now() - submittedAt > IN_FLIGHT_MILLISECONDS) return;
+    loadCells(new Map([...baseline, ...changes]));
+    nameField.value = name;
+    handleChange();
+  }
+
+  // This button starts a response for another participant: carry over the new name.
+  renameNotice.querySelector("[form]")?.addEventListener("click", () => {
+    sessionStorage.setItem(getDraftKey(""), JSON.stringify([nameField.value, []]));
+  });
+  document.getElementById("paste")?.addEventListener("submit", () => saveDraft(nameField.value));
+  form.autocomplete = "off";
+  // Safari clears a form with autocomplete="off" when it restores the page from the back/forward cache.
+  addEventListener("pagehide", ({ persisted }) => { form.autocomplete = persisted ? "on" : "off"; });
+  addEventListener("pageshow", () => { form.autocomplete = "off"; });
+  try {
+    restoreDraft();
+  } catch (error) { // storage is blocked
+    console.info(error);
+  }
+  // On a slow connection, the visitor may have marked hours before this script was loaded.
+  if (getCheckboxes().some((checkbox) => checkbox.checked !== checkbox.defaultChecked)) handleChange();
+
+  return function updateForm(newForm, requestedAt) {
+    const isEditing = form.hasAttribute("data-unsaved") || document.activeElement === nameField;
+    if (!newForm || pendingSave || requestedAt < changedAt || isEditing) return;
+    const cells = parseBaseline(newForm);
+    const isUnchanged = [...cells.keys(), ...baseline.keys()].every((cell) => cells.get(cell) === baseline.get(cell));
+    if (!isUnchanged && !loadCells(cells)) return;
+    if (getOfferedHours(newForm) !== getOfferedHours(form)) location.reload();
+    baseline = cells;
+    nameField.value = newForm.elements.name.value;
+    savedNameField.value = newForm.elements.before.value;
   };
 }

@@ -1,110 +1,156 @@
-// The best times for the group, on which its organizer can agree.
+// The list of suggested times, from which the organizer can schedule the event.
 
-import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, make, order, say } from "../common/elements.js";
-import { addUnsure } from "./event-table.js";
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, sortNames, toIsoDate } from "../common/elements.js";
+import { addIfNeededNames } from "./event-table.js";
 
-const STEP = 15 * MINUTE_MILLISECONDS; // between the starts that people can choose
-const [MOST_QUARTERS, MOST_STARTS] = [4, 8]; // that are shown at once: rather full and half hours
-const SINGLE_DAYS = 28; // in which to look for a single time on weekdays
-const MOST_DAYS = 366; // of a series
-const MOST_WORDS = 4; // in a list of names or dates
-const MOST_MISSING = 10;
-let chosen = ""; // the start that an organizer has chosen, to keep it when new answers arrive
+const START_STEP_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
+const MAX_QUARTER_HOUR_STARTS = 4; // with more, only full and half hours are shown at first
+const MAX_VISIBLE_STARTS = 8;
+const SINGLE_SEARCH_DAYS = 28; // the window for a single meeting, if the event is about weekdays
+const MAX_SERIES_DAYS = 366;
+const MAX_LIST_ITEMS = 4; // names or dates
+const MAX_MISSING_NAMES = 10;
 const { lang } = document.documentElement;
-const list = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
+const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
+let selectedStart = ""; // the organizer's selection, which is preserved when new responses arrive
 
-/** Returns the question for the best times. How often an organizer wants to meet decides which these are. */
-export function findQuestion(source) {
-  const url = new URL(source);
+/** Returns the URL of the suggestions, with the recurrence that the organizer has selected. */
+export function buildSuggestionsUrl(baseUrl) {
+  const url = new URL(baseUrl);
   const { repeat, first, until } = document.getElementById("agree")?.elements ?? {};
   if (!repeat) return url.href;
-  const begin = Math.max(Date.now(), Date.parse(`${first.value}T00:00`) || 0);
-  if (begin > Date.now()) url.searchParams.set("start", first.value); // otherwise from the next hour on
-  const end = repeat.value ? Date.parse(until.value) + DAY_MILLISECONDS : begin + SINGLE_DAYS * DAY_MILLISECONDS;
-  if (end > begin && end < begin + MOST_DAYS * DAY_MILLISECONDS) url.searchParams.set("end", new Date(end).toISOString().slice(0, 10));
+  const start = Math.max(Date.now(), Date.parse(`${first.value}T00:00`) || 0);
+  if (start > Date.now()) url.searchParams.set("start", first.value); // the default is the next full hour
+  const end = repeat.value ? Date.parse(until.value) + DAY_MILLISECONDS : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
+  if (end > start && end < start + MAX_SERIES_DAYS * DAY_MILLISECONDS) url.searchParams.set("end", toIsoDate(end));
   if (repeat.value) url.searchParams.set("repeat", repeat.value);
   else url.searchParams.delete("repeat");
   return url.href;
 }
 
-/** Returns the starts to choose from within a stretch of this `name`, for a meeting of so many `minutes`, or of all of it (0). */
-function drawStarts({ start, end, available, skipped }, name, minutes, findClock) {
-  const [first, until] = [start, end].map(Date.parse);
-  const describeClock = minutes ? findClock(first, until) : () => gettext("All day");
-  const length = minutes ? minutes * MINUTE_MILLISECONDS : until - first;
+/** Returns radio buttons for the possible starts within a suggestion. Without `minutes`, the meeting fills all of it. */
+function renderStartChoices({ start, end, available, skipped }, legend, minutes, getTimeFormatter) {
+  const firstStart = Date.parse(start);
+  const lastEnd = Date.parse(end);
+  const formatStart = minutes ? getTimeFormatter(firstStart, lastEnd) : () => gettext("All day");
+  const duration = minutes ? minutes * MINUTE_MILLISECONDS : lastEnd - firstStart;
   const midnight = Date.parse(`${start.slice(0, 10)}T00:00${start.slice(19)}`);
-  const starts = [];
-  for (let at = first; at + length <= until; at += STEP) {
-    const sides = [at, at + length].map((time) => new Date(time).toISOString());
-    // After midnight, the dates without a meeting are the next ones, too.
-    const dates = skipped?.filter((date) => date > start).map((date) => new Date(Date.parse(date) + at - midnight).toISOString().slice(0, 10));
-    const box = make("input", { type: "radio", name: "slot", value: [...sides, ...(dates ?? available)].join("/") });
-    starts.push(make("label", {}, box, make("span", { textContent: describeClock(at) })));
+  const choices = [];
+  for (let time = firstStart; time + duration <= lastEnd; time += START_STEP_MILLISECONDS) {
+    const slot = [time, time + duration].map((timestamp) => new Date(timestamp).toISOString());
+    // If a series starts after midnight, its skipped dates move to the next day too.
+    const skippedDates = skipped?.filter((date) => date > start).map((date) => toIsoDate(Date.parse(date) + time - midnight));
+    const value = [...slot, ...(skippedDates ?? available)].join("/");
+    const radio = createElement("input", { type: "radio", name: "slot", value });
+    choices.push(createElement("label", {}, radio, createElement("span", { textContent: formatStart(time) })));
   }
-  let shown = starts;
-  for (let step = 2; shown.length > (step > 2 ? MOST_STARTS : MOST_QUARTERS); step *= 2) shown = starts.filter((_, index) => !index || ((first - midnight) / STEP + index) % step === 0);
-  const others = starts.filter((each) => !shown.includes(each));
-  const more = make("details", { hidden: !others.length }, make("summary", { textContent: say(gettext("%(count)s more"), { count: others.length }) }), ...others);
-  return make("fieldset", { className: "choices" }, make("legend", { className: "unseen", textContent: name }), ...shown, more);
+
+  const visibleChoices = thinOutChoices(choices, (firstStart - midnight) / START_STEP_MILLISECONDS);
+  const collapsedChoices = choices.filter((choice) => !visibleChoices.includes(choice));
+  const summary = createElement("summary", { textContent: interpolate(gettext("%(count)s more"), { count: collapsedChoices.length }) });
+  return createElement(
+    "fieldset",
+    { className: "choices" },
+    createElement("legend", { className: "unseen", textContent: legend }),
+    ...visibleChoices,
+    createElement("details", { hidden: !collapsedChoices.length }, summary, ...collapsedChoices),
+  );
 }
 
-/** Says who can come, and "everyone" only if all have answered who are needed. */
-function describeGroup({ available, missing }, areComplete) {
-  const values = { count: available.length, name: available[0], names: shorten(order(missing), MOST_MISSING) };
-  if (missing.length) return say(available.length > 1 ? gettext("%(count)s can come, but not %(names)s") : gettext("Only %(name)s can come"), values);
-  if (areComplete) return gettext("Everyone can come");
+/** Keeps the first choice and those at every half hour, or every hour, and so on, until few enough remain. */
+function thinOutChoices(choices, firstQuarterOfDay) {
+  if (choices.length <= MAX_QUARTER_HOUR_STARTS) return choices;
+  for (let step = 2; ; step *= 2) {
+    const remaining = choices.filter((_, index) => index === 0 || (firstQuarterOfDay + index) % step === 0);
+    if (remaining.length <= MAX_VISIBLE_STARTS) return remaining;
+  }
+}
+
+/** Describes who can attend. It only says "everyone" if all required participants have responded. */
+function formatAttendance({ available, missing }, allResponded) {
+  const values = { count: available.length, name: available[0], names: formatShortList(sortNames(missing), MAX_MISSING_NAMES) };
+  const areSeveral = available.length > 1;
+  if (missing.length) {
+    return interpolate(areSeveral ? gettext("%(count)s can come, but not %(names)s") : gettext("Only %(name)s can come"), values);
+  }
+  if (allResponded) return gettext("Everyone can come");
   if (available.length === 2) return gettext("Both people who answered can come");
-  return say(available.length > 1 ? gettext("All %(count)s people who answered can come") : gettext("%(name)s can come. No one else has answered yet"), values);
+  if (areSeveral) return interpolate(gettext("All %(count)s people who answered can come"), values);
+  return interpolate(gettext("%(name)s can come. No one else has answered yet"), values);
 }
 
-/** Joins the first words of a list, and says how many more there are. */
-function shorten(words, most = MOST_WORDS) {
-  const more = words.length - most;
-  return list.format(more > 0 ? [...words.slice(0, most), say(gettext("%(count)s more"), { count: more })] : words);
+/** Joins the first items of a list, and counts the rest. */
+function formatShortList(items, maxItems = MAX_LIST_ITEMS) {
+  const count = items.length - maxItems;
+  if (count <= 0) return listFormat.format(items);
+  return listFormat.format([...items.slice(0, maxItems), interpolate(gettext("%(count)s more"), { count })]);
 }
 
-/** Says who can come to a series, and on which dates some people or all of them can't. */
-function describeSeries({ attendees, optional_attendees: optional = [] }, series, areComplete, describeDay) {
-  const { start, skipped, meetings_count: count } = series;
+/** Returns lines about a series: who can attend, who is absent on which dates, and which dates are skipped. */
+function formatSeriesDetails(series, participants, allResponded, formatEventDay) {
+  const { start, skipped, meetings_count: meetingCount } = series;
   const absences = new Map(Object.entries(series.absences));
-  const describeDates = (dates) => shorten(dates.map((date) => describeDay(date + start.slice(10, 16))));
-  const missing = [...absences.keys()].filter((name) => absences.get(name).length === count);
-  const available = [...attendees, ...optional].filter((name) => !missing.includes(name));
-  const sometimes = order(available).filter((name) => absences.has(name)).map((name) => `${name} (${describeDates(absences.get(name))})`);
-  return [
-    describeGroup({ available, missing }, areComplete),
-    sometimes.length ? say(gettext("Not each time: %(names)s"), { names: shorten(sometimes) }) : "",
-    skipped.length ? say(gettext("No meeting on %(days)s"), { days: describeDates(skipped) }) : "",
-  ];
+  const formatDates = (dates) => formatShortList(dates.map((date) => formatEventDay(date + start.slice(10, 16))));
+  const missing = [...absences.keys()].filter((name) => absences.get(name).length === meetingCount);
+  const available = participants.filter((name) => !missing.includes(name));
+  const sometimesAbsent = sortNames(available)
+    .filter((name) => absences.has(name))
+    .map((name) => `${name} (${formatDates(absences.get(name))})`);
+  const lines = [formatAttendance({ available, missing }, allResponded)];
+  if (sometimesAbsent.length) lines.push(interpolate(gettext("Not each time: %(names)s"), { names: formatShortList(sometimesAbsent) }));
+  if (skipped.length) lines.push(interpolate(gettext("No meeting on %(days)s"), { days: formatDates(skipped) }));
+  return lines;
 }
 
-export async function drawBest(answer, { areComplete, isAboutDays, isAlone, hasUnsure }, { findClock, describeDay, describeTime, describeWeekly }) {
-  const { duration, repeat, attendees, optional_attendees: optional = [] } = answer;
-  const enough = (attendees.length + optional.length) / 2;
-  const suggestions = answer.suggestions.filter(({ available_count: count }, place) => !place || count >= enough);
-  if (!suggestions.length) return [gettext("No time suits enough people yet.")];
-  if (hasUnsure && !repeat) await addUnsure(answer, suggestions);
-  const form = document.getElementById("agree");
-  const items = suggestions.map((stretch) => {
-    const time = repeat === "weekly" ? describeWeekly(stretch) : describeTime(stretch);
-    const unsure = order(stretch.unsure ?? []).map((name) => say(gettext("%(name)s (if needed)"), { name }));
-    const who = repeat ? describeSeries(answer, stretch, areComplete, describeDay) : [describeGroup(stretch, areComplete), shorten(unsure)];
-    if (repeat === "weekly") who.unshift(say(gettext("From %(time)s"), { time: describeDay(stretch.start.slice(0, 16)) }));
-    const lines = who.filter(Boolean).flatMap((line) => [make("br"), make("span", { className: "small", textContent: line })]);
-    return make("li", {}, make("span", {}, make("b", { textContent: time }), ...lines), ...(form ? [drawStarts(stretch, time, isAboutDays ? 0 : duration, findClock)] : []));
-  });
-  const times = make("ol", { className: "things" }, ...items);
-  if (!form) return [times];
-  const agree = make("button", { className: isAlone ? "quiet" : "", textContent: gettext("Agree") });
-  times.addEventListener("change", ({ target }) => {
+/** Returns lines about a single meeting: who can attend, and who only if needed. */
+function formatMeetingDetails(suggestion, allResponded) {
+  const ifNeeded = sortNames(suggestion.ifNeeded ?? []).map((name) => interpolate(gettext("%(name)s (if needed)"), { name }));
+  return [formatAttendance(suggestion, allResponded), formatShortList(ifNeeded)];
+}
+
+/** Preselects a start, and keeps the submit button next to the selected one. */
+function addScheduleButton(list, isOnlyParticipant) {
+  const button = createElement("button", { className: isOnlyParticipant ? "quiet" : "", textContent: gettext("Agree") });
+  list.addEventListener("change", ({ target }) => {
     const { top } = target.getBoundingClientRect();
-    target.closest("fieldset").append(agree); // beside what it agrees on
-    scrollBy(0, target.getBoundingClientRect().top - top); // it stays under the finger
-    chosen = target.value.slice(0, 24);
+    target.closest("fieldset").append(button);
+    scrollBy(0, target.getBoundingClientRect().top - top); // keep the selection under the pointer
+    selectedStart = target.value.slice(0, 24);
   });
-  const box = times.querySelector(`[value^="${chosen}"]`) ?? times.querySelector("input");
-  box.defaultChecked = true;
-  box.closest("details")?.setAttribute("open", "");
-  box.closest("fieldset").append(agree);
-  return [times, make("input", { type: "hidden", name: "known", value: [...attendees, ...optional].join("/") })];
+  const radio = list.querySelector(`[value^="${selectedStart}"]`) ?? list.querySelector("input");
+  radio.defaultChecked = true;
+  radio.closest("details")?.setAttribute("open", "");
+  radio.closest("fieldset").append(button);
+}
+
+/** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
+export async function renderSuggestions(result, groupData, formatters) {
+  const { areComplete: allResponded, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
+  const { getTimeFormatter, formatEventDay, formatSlot, formatWeeklySlot } = formatters;
+  const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;
+  const participants = [...attendees, ...optionalAttendees];
+  // Show the best suggestion, and all others that suit at least half of the participants.
+  const suggestions = result.suggestions.filter(({ available_count: count }, index) => index === 0 || count >= participants.length / 2);
+  if (!suggestions.length) return [gettext("No time suits enough people yet.")];
+  if (hasIfNeeded && !repeat) await addIfNeededNames(result, suggestions);
+  const canSchedule = Boolean(document.getElementById("agree"));
+
+  const items = suggestions.map((suggestion) => {
+    const title = repeat === "weekly" ? formatWeeklySlot(suggestion) : formatSlot(suggestion);
+    const lines = repeat
+      ? formatSeriesDetails(suggestion, participants, allResponded, formatEventDay)
+      : formatMeetingDetails(suggestion, allResponded);
+    if (repeat === "weekly") lines.unshift(interpolate(gettext("From %(time)s"), { time: formatEventDay(suggestion.start.slice(0, 16)) }));
+    const description = createElement("span", {}, createElement("b", { textContent: title }));
+    for (const line of lines.filter(Boolean)) {
+      description.append(createElement("br"), createElement("span", { className: "small", textContent: line }));
+    }
+    const item = createElement("li", {}, description);
+    if (canSchedule) item.append(renderStartChoices(suggestion, title, isAllDay ? 0 : duration, getTimeFormatter));
+    return item;
+  });
+  const list = createElement("ol", { className: "things" }, ...items);
+  if (!canSchedule) return [list];
+  addScheduleButton(list, isAlone);
+  return [list, createElement("input", { type: "hidden", name: "known", value: participants.join("/") })];
 }

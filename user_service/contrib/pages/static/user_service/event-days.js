@@ -1,60 +1,72 @@
-// The calendar in which the days of an event are chosen: arrow keys move through it, and dragging marks a range.
+// The event form: its start and end times, and the calendar in which the organizer selects dates.
 
 const DAY_MILLISECONDS = 86_400_000;
-const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7 };
-const boxes = [...document.querySelectorAll(".calendar input")];
+const ARROW_STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7 };
+const form = document.querySelector(".event-new");
+const checkboxes = [...document.querySelectorAll(".calendar input")];
 
-// Browsers without :has() show dates and days of the week: what is ticked last counts.
-document.querySelector(".event-new").addEventListener("change", ({ target, currentTarget }) => {
-  if (["dates", "weekdays"].includes(target.name)) currentTarget.elements.kind.value = target.name;
+// Browsers without :has() show both the dates and the weekdays. The last selection decides between them.
+form.addEventListener("change", ({ target }) => {
+  if (["dates", "weekdays"].includes(target.name)) form.elements.kind.value = target.name;
 });
 
-const { timezone, start, end, evening, all_day: allDay, duration, "initial-end": stored } = document.querySelector(".event-new").elements;
-let isChosen = Boolean(stored); // the end, and not only proposed
-let before = []; // the hours when "From" got the focus: typing changes it with each digit
+// The start and end times.
 
-/** Moves "To" along with "From", and keeps the length. An end that people have chosen stays if it is still later. */
+const { timezone, start, end, evening, all_day: allDay, duration, "initial-end": savedEnd } = form.elements;
+let isEndExplicit = Boolean(savedEnd); // as opposed to a default
+let timesAtFocus = []; // when the start field got the focus, because its value changes with each typed digit
+
+/** Moves the end along with the start. An end that the organizer has set stays, if it is still after the start. */
 function moveEnd() {
-  const [from, to] = before;
-  const moved = isChosen && (to || DAY_MILLISECONDS) > start.valueAsNumber ? to : (start.valueAsNumber + to - from + DAY_MILLISECONDS) % DAY_MILLISECONDS;
-  if (moved >= 0) end.valueAsNumber = moved; // not if a field is empty
+  const [previousStart, previousEnd] = timesAtFocus;
+  const keepsEnd = isEndExplicit && (previousEnd || DAY_MILLISECONDS) > start.valueAsNumber;
+  const shiftedEnd = (start.valueAsNumber + previousEnd - previousStart + DAY_MILLISECONDS) % DAY_MILLISECONDS;
+  const newEnd = keepsEnd ? previousEnd : shiftedEnd;
+  if (newEnd >= 0) end.valueAsNumber = newEnd; // NaN if a field is empty
 }
 
-/** Says under the hours in which time zone they are, and if they end on the next day. */
-function describeHours() {
+/** Updates the notes below the times: their time zone, and whether they end on the next day. */
+function updateTimeNotes() {
   document.querySelector("[data-shown-zone]").textContent = timezone.value;
-  const overnight = document.getElementById("overnight");
-  overnight.hidden = !(end.valueAsNumber && end.valueAsNumber <= start.valueAsNumber);
-  if (!overnight.hidden) overnight.querySelector("span").textContent = end.valueAsDate.toLocaleTimeString(document.documentElement.lang, { timeStyle: "short", timeZone: "UTC" });
+  const overnightNote = document.getElementById("overnight");
+  overnightNote.hidden = !(end.valueAsNumber && end.valueAsNumber <= start.valueAsNumber);
+  if (overnightNote.hidden) return;
+  const options = { timeStyle: "short", timeZone: "UTC" };
+  overnightNote.querySelector("span").textContent = end.valueAsDate.toLocaleTimeString(document.documentElement.lang, options);
 }
 
-start.addEventListener("focus", () => { before = [start.valueAsNumber, end.valueAsNumber]; });
+const roundDownToQuarter = (time) => time.replace(/\d\d$/, (minutes) => String(minutes - (minutes % 15)).padStart(2, "0"));
+
+start.addEventListener("focus", () => { timesAtFocus = [start.valueAsNumber, end.valueAsNumber]; });
 timezone.form.addEventListener("input", ({ target }) => {
   if (target === start) moveEnd();
-  if (target === end) isChosen = true;
+  if (target === end) isEndExplicit = true;
   if (target === allDay) duration.value = allDay.checked ? "1440" : "60";
-  describeHours();
+  updateTimeNotes();
 });
-timezone.form.addEventListener("focusout", () => { // some browsers offer each minute
-  for (const side of timezone.form.querySelectorAll("[type=time]")) side.value = side.value.replace(/\d\d$/, (minutes) => String(minutes - (minutes % 15)).padStart(2, "0"));
-  describeHours();
+timezone.form.addEventListener("focusout", () => { // some browsers ignore `step`, and offer every minute
+  for (const field of timezone.form.querySelectorAll("[type=time]")) field.value = roundDownToQuarter(field.value);
+  updateTimeNotes();
 });
-addEventListener("pageshow", describeHours); // after Back, the browser fills in what was chosen
+addEventListener("pageshow", updateTimeNotes); // after Back, the browser has restored the fields
 evening.hidden = false;
 evening.addEventListener("click", () => {
-  [start.value, end.value, isChosen] = ["18:00", "23:00", true];
-  describeHours();
+  start.value = "18:00";
+  end.value = "23:00";
+  isEndExplicit = true;
+  updateTimeNotes();
 });
 
-/** Tab reaches one day, and the arrow keys the others. */
-function rove(stop) {
-  for (const box of boxes) box.tabIndex = box === stop ? 0 : -1;
+// Keyboard navigation in the calendar: one day is a tab stop, and the arrow keys reach the others.
+
+function setCalendarTabStop(tabStop) {
+  for (const checkbox of checkboxes) checkbox.tabIndex = checkbox === tabStop ? 0 : -1;
 }
 
-for (const [index, box] of boxes.entries()) {
-  box.addEventListener("focus", () => rove(box));
-  box.addEventListener("keydown", (event) => {
-    const next = boxes[index + STEPS[event.key]];
+for (const [index, checkbox] of checkboxes.entries()) {
+  checkbox.addEventListener("focus", () => setCalendarTabStop(checkbox));
+  checkbox.addEventListener("keydown", (event) => {
+    const next = checkboxes[index + ARROW_STEPS[event.key]];
     if (!next || event.ctrlKey || event.altKey || event.metaKey) return;
     event.preventDefault();
     const details = next.closest("details");
@@ -62,36 +74,37 @@ for (const [index, box] of boxes.entries()) {
     next.focus();
   });
 }
-if (boxes.length) rove(boxes.find((box) => box.checked) ?? boxes[0]);
+if (checkboxes.length) setCalendarTabStop(checkboxes.find((checkbox) => checkbox.checked) ?? checkboxes[0]);
 
-// All days from the first to the one under the pointer become as the first one does. A finger that moves up or down
-// scrolls, as everywhere.
+// Dragging toggles the first day, and gives all days up to the pointer the same state. A vertical touch scrolls as usual.
 
-let stroke = null;
+let drag = null;
 document.addEventListener("pointerdown", ({ target, button, isPrimary }) => {
-  const first = boxes.indexOf(target);
+  const first = checkboxes.indexOf(target);
   if (first < 0 || button || !isPrimary) return;
-  stroke = { first, last: first, state: !target.checked, before: boxes.map((box) => box.checked) };
+  drag = { first, last: first, checked: !target.checked, previousStates: checkboxes.map((checkbox) => checkbox.checked) };
 });
 document.addEventListener("pointermove", ({ clientX, clientY }) => {
-  if (!stroke) return;
-  const last = boxes.indexOf(document.elementFromPoint(clientX, clientY)?.closest("label")?.control);
-  if (last < 0 || last === stroke.last) return;
-  stroke.last = last;
-  stroke.hasMoved = true;
-  const [low, high] = [stroke.first, last].sort((one, other) => one - other);
-  boxes.forEach((box, index) => { box.checked = low <= index && index <= high ? stroke.state : stroke.before[index]; });
+  if (!drag) return;
+  const last = checkboxes.indexOf(document.elementFromPoint(clientX, clientY)?.closest("label")?.control);
+  if (last < 0 || last === drag.last) return;
+  drag.last = last;
+  drag.hasMoved = true;
+  checkboxes.forEach((checkbox, index) => {
+    const isInRange = Math.min(drag.first, last) <= index && index <= Math.max(drag.first, last);
+    checkbox.checked = isInRange ? drag.checked : drag.previousStates[index];
+  });
 });
 document.addEventListener("pointerup", () => {
-  const wasDragged = stroke?.hasMoved;
-  stroke = null;
+  const wasDragged = drag?.hasMoved;
+  drag = null;
   if (!wasDragged) return;
-  // The click that follows would change the day under the pointer once more.
-  const stop = (event) => event.preventDefault();
-  document.addEventListener("click", stop, { capture: true, once: true });
-  setTimeout(() => document.removeEventListener("click", stop, { capture: true }));
+  // The click that follows would toggle the day under the pointer again.
+  const cancelClick = (event) => event.preventDefault();
+  document.addEventListener("click", cancelClick, { capture: true, once: true });
+  setTimeout(() => document.removeEventListener("click", cancelClick, { capture: true }));
 });
 document.addEventListener("pointercancel", () => {
-  if (stroke) boxes.forEach((box, index) => { box.checked = stroke.before[index]; });
-  stroke = null;
+  if (drag) checkboxes.forEach((checkbox, index) => { checkbox.checked = drag.previousStates[index]; });
+  drag = null;
 });

@@ -1,77 +1,102 @@
-// When the group can meet: the best times and the heat map, fetched from the services that compute them.
+// The group's availability: fetches the suggestions and the heat map from their services, and renders them.
 
-import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, ask, say } from "../common/elements.js";
-import { drawBest, findQuestion } from "./event-best.js";
-import { drawHeatmap } from "./event-heatmap.js";
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, fetchJson } from "../common/elements.js";
+import { buildSuggestionsUrl, renderSuggestions } from "./event-best.js";
+import { renderHeatmap } from "./event-heatmap.js";
+
+/** Parses a time zone's transitions: [minutes since the epoch, UTC offset in minutes, abbreviation]. */
+const parseTransitions = (transitions) => transitions.map(([since, offset, abbreviation]) => (
+  { since: since * MINUTE_MILLISECONDS, offset: offset * MINUTE_MILLISECONDS, abbreviation }
+));
 
 /**
- * Returns functions that write times by the clock of the page. It has the offsets of its time zones, because browsers have
- * rules of their own, and often old ones: they only ever format UTC here.
+ * Returns functions that format times in the page's time zone. The server supplies the UTC offsets, because the time zone
+ * data of browsers is often out of date. `Intl` therefore only ever formats UTC here.
  */
-function makeWords({ zone, eventZone, clocks, isAboutDays }) {
-  const { [zone]: clock, [eventZone]: home } = JSON.parse(clocks);
-  const findOffset = (time) => clock.filter(([since]) => since * MINUTE_MILLISECONDS <= time).pop() ?? clock[0];
-  const shift = (time) => Number(time) + findOffset(time)[1] * MINUTE_MILLISECONDS;
-  const write = (options) => {
+function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
+  const transitionsByZone = JSON.parse(clocks);
+  const pageTransitions = parseTransitions(transitionsByZone[zone]);
+  const getTransition = (time) => pageTransitions.filter(({ since }) => since <= time).pop() ?? pageTransitions[0];
+  const toLocal = (time) => Number(time) + getTransition(time).offset;
+  const createFormatter = (options) => {
     const format = new Intl.DateTimeFormat(document.documentElement.lang, { timeZone: "UTC", ...options });
-    return (time) => format.format(shift(time));
+    return (time) => format.format(toLocal(time));
   };
-  const day = write({ weekday: "short", day: "numeric", month: "short" });
-  const weekday = write({ weekday: "long" });
-  const plain = write({ timeStyle: "short" });
-  const exact = (time) => `${plain(time)} ${findOffset(time)[2]}`;
-  const findClock = (start, end) => (findOffset(start)[1] === findOffset(end)[1] ? plain : exact);
-  const isWhole = (start, end) => isAboutDays || (end - start >= DAY_MILLISECONDS && shift(start) % DAY_MILLISECONDS === 0);
-  const describeTime = (stretch) => {
-    const [start, end] = [stretch.start, stretch.end].map(Date.parse);
-    if (isWhole(start, end)) return day(start);
-    const describeSide = findClock(start, end);
-    const last = `${end - start >= DAY_MILLISECONDS ? `${day(end)}, ` : ""}${describeSide(end)}`;
-    return say(gettext("%(start)s to %(end)s"), { start: `${day(start)}, ${describeSide(start)}`, end: last });
-  };
-  const describeWeekly = (stretch) => {
-    const [start, end] = [stretch.start, stretch.end].map(Date.parse);
-    if (isWhole(start, end)) return weekday(start);
-    return say(gettext("%(weekday)ss, %(start)s to %(end)s"), { weekday: weekday(start), start: plain(start), end: plain(end) });
-  };
-  const describeClock = (minutes) => minutes.map((minute) => plain(minute * MINUTE_MILLISECONDS)).join("–");
-  /** Names the day on which the clock of the event shows a time, such as `2030-01-08T10:00`. */
-  const describeDay = (text) => {
-    const shown = Date.parse(`${text}Z`);
-    const [, ahead] = home.filter(([since, minutes]) => (since + minutes) * MINUTE_MILLISECONDS <= shown).pop() ?? home[0];
-    return day(shown - ahead * MINUTE_MILLISECONDS);
-  };
-  return { findClock, describeClock, describeDay, describeTime, describeWeekly };
-}
+  const formatDay = createFormatter({ weekday: "short", day: "numeric", month: "short" });
+  const formatWeekday = createFormatter({ weekday: "long" });
+  const formatTime = createFormatter({ timeStyle: "short" });
+  const formatTimeWithZone = (time) => `${formatTime(time)} ${getTransition(time).abbreviation}`;
+  const isWholeDay = (start, end) => isAllDay || (end - start >= DAY_MILLISECONDS && toLocal(start) % DAY_MILLISECONDS === 0);
 
-async function drawPart(id, draw, findSource = (source) => source) {
-  const place = document.getElementById(id);
-  if (!place) return;
-  const group = document.getElementById("group").dataset;
-  const source = findSource(place.dataset.source);
-  place.dataset.asked = source;
-  let parts;
-  try {
-    parts = await draw(await ask(source), group, makeWords(group));
-  } catch (fault) {
-    console.info(fault);
-    parts = [gettext("This can’t be loaded right now. Reload the page to try again.")];
+  /** Returns the formatter for times within an interval. It names the zone if the offset changes in between. */
+  function getTimeFormatter(start, end) {
+    return getTransition(start).offset === getTransition(end).offset ? formatTime : formatTimeWithZone;
   }
-  if (place.dataset.asked === source) place.replaceChildren(...parts);
+
+  function formatSlot(slot) {
+    const [start, end] = [slot.start, slot.end].map(Date.parse);
+    if (isWholeDay(start, end)) return formatDay(start);
+    const formatBound = getTimeFormatter(start, end);
+    const formatWithDay = (time) => `${formatDay(time)}, ${formatBound(time)}`;
+    const endLabel = end - start >= DAY_MILLISECONDS ? formatWithDay(end) : formatBound(end);
+    return interpolate(gettext("%(start)s to %(end)s"), { start: formatWithDay(start), end: endLabel });
+  }
+
+  function formatWeeklySlot(slot) {
+    const [start, end] = [slot.start, slot.end].map(Date.parse);
+    if (isWholeDay(start, end)) return formatWeekday(start);
+    const values = { weekday: formatWeekday(start), start: formatTime(start), end: formatTime(end) };
+    return interpolate(gettext("%(weekday)ss, %(start)s to %(end)s"), values);
+  }
+
+  /** Formats one or two times, given in minutes since the epoch. */
+  function formatTimeRange(minutes) {
+    return minutes.map((minute) => formatTime(minute * MINUTE_MILLISECONDS)).join("–");
+  }
+
+  /** Formats the day, in the page's time zone, of a local time in the event's time zone, such as `2030-01-08T10:00`. */
+  function formatEventDay(localTime) {
+    const wallTime = Date.parse(`${localTime}Z`);
+    const transitions = parseTransitions(transitionsByZone[eventZone]);
+    const transition = transitions.filter(({ since, offset }) => since + offset <= wallTime).pop() ?? transitions[0];
+    return formatDay(wallTime - transition.offset);
+  }
+
+  return { getTimeFormatter, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay };
 }
 
-/** Fetches and draws the parts that the page has. */
-export function drawGroup() {
-  const form = document.getElementById("agree");
-  const drawTimes = () => {
-    const repeat = form?.elements.repeat;
-    if (repeat) document.getElementById("repeated").textContent = repeat.selectedOptions[0].text; // also of a time that is typed
-    drawPart("best", drawBest, findQuestion);
+/** Fills the element with this id, if the page has it, with what `render` returns for the JSON at its `data-source`. */
+async function loadSection(id, render, buildUrl = (url) => url) {
+  const container = document.getElementById(id);
+  if (!container) return;
+  const groupData = document.getElementById("group").dataset;
+  const url = buildUrl(container.dataset.source);
+  container.dataset.asked = url;
+  let nodes;
+  try {
+    nodes = await render(await fetchJson(url), groupData, createFormatters(groupData));
+  } catch (error) {
+    console.info(error);
+    nodes = [gettext("This can’t be loaded right now. Reload the page to try again.")];
+  }
+  if (container.dataset.asked === url) container.replaceChildren(...nodes); // unless a newer request has started
+}
+
+export function renderGroup() {
+  const scheduleForm = document.getElementById("agree");
+  const loadSuggestions = () => {
+    const repeat = scheduleForm?.elements.repeat;
+    // The recurrence also applies to a time that the organizer enters by hand.
+    if (repeat) document.getElementById("repeated").textContent = repeat.selectedOptions[0].text;
+    loadSection("best", renderSuggestions, buildSuggestionsUrl);
   };
-  if (form) form.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) drawTimes(); };
-  drawTimes();
-  const drawMap = () => drawPart("heatmap", drawHeatmap);
-  const fold = document.querySelector("details:not([open]) > #heatmap"); // once a time is agreed
-  if (fold) fold.parentElement.addEventListener("toggle", drawMap, { once: true });
-  else drawMap();
+  if (scheduleForm) {
+    scheduleForm.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) loadSuggestions(); };
+  }
+  loadSuggestions();
+
+  const loadHeatmap = () => loadSection("heatmap", renderHeatmap);
+  const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap"); // once the event is scheduled
+  if (collapsedHeatmap) collapsedHeatmap.parentElement.addEventListener("toggle", loadHeatmap, { once: true });
+  else loadHeatmap();
 }

@@ -1,96 +1,140 @@
-// The heat map of the group: how many people can come in each hour, and who.
+// The event's heat map: how many participants are available in each hour, and who.
 
-import { DAY_MILLISECONDS, make, order, say } from "../common/elements.js";
-import { countOthers } from "./event-answer.js";
-import { addUnsure, drawTable, findMinute } from "./event-table.js";
+import { DAY_MILLISECONDS, createElement, sortNames, toIsoDate } from "../common/elements.js";
+import { showOthersCounts } from "./event-answer.js";
+import { addIfNeededNames, renderParticipantTable, toEpochMinutes } from "./event-table.js";
 
-const LEVELS = 9; // of heat.css
-let shownDay = null; // the first day that the heat map shows, to keep it when new answers arrive
+const COLOR_LEVELS = 9; // as in heat.css
+let firstVisibleDate = null; // preserves the page when new responses arrive
 
-function describePeople({ available, unsure = [], partly = [], missing }, count) {
-  const names = order(available).map((name) => (unsure.includes(name) ? say(gettext("%(name)s (if needed)"), { name }) : name));
-  const some = order(partly.map(({ email, minutes }) => say(gettext("%(name)s (%(minutes)s minutes)"), { name: email, minutes })));
-  const text = available.length ? gettext("%(number)s of %(count)s who have answered can come: %(names)s.") : gettext("%(number)s of %(count)s who have answered can come.");
-  const parts = [
-    say(text, { number: available.length, count, names: names.join(", ") }),
-    some.length ? say(gettext("For a part of it: %(names)s."), { names: some.join(", ") }) : "",
-    missing.length && available.length ? say(gettext("Not: %(names)s."), { names: order(missing).join(", ") }) : "",
-  ];
-  return parts.filter(Boolean).join(" ");
-}
-
-/** Sorts hours into days as people live them: an evening goes on after midnight. An hour that comes twice has two rows. */
-function sortHours(days, firstHour) {
-  const columns = new Map();
-  const rows = new Map(); // by their place, each with its earliest hour: an event may begin at half past
-  for (const hour of days.flatMap(({ hours }) => hours)) {
-    const [date, number] = [hour.start.slice(0, 10), Number(hour.start.slice(11, 13))]; // by the clock of the page
-    const column = new Date(Date.parse(date) - (number < firstHour ? DAY_MILLISECONDS : 0)).toISOString().slice(0, 10);
-    if (!columns.has(column)) columns.set(column, new Map());
-    const hours = columns.get(column);
-    const place = (number + 24 - firstHour) % 24;
-    const row = hours.has(place) ? place + 0.5 : place;
-    hours.set(row, hour);
-    if (!(rows.get(row)?.start.slice(14, 16) <= hour.start.slice(14, 16))) rows.set(row, hour);
+function formatHourAttendance({ available, ifNeeded = [], partly = [], missing }, participantCount) {
+  const formatName = (name) => (ifNeeded.includes(name) ? interpolate(gettext("%(name)s (if needed)"), { name }) : name);
+  const summary = available.length
+    ? gettext("%(number)s of %(count)s who have answered can come: %(names)s.")
+    : gettext("%(number)s of %(count)s who have answered can come.");
+  const names = sortNames(available).map(formatName).join(", ");
+  const sentences = [interpolate(summary, { number: available.length, count: participantCount, names })];
+  if (partly.length) {
+    const entries = partly.map(({ email, minutes }) => interpolate(gettext("%(name)s (%(minutes)s minutes)"), { name: email, minutes }));
+    sentences.push(interpolate(gettext("For a part of it: %(names)s."), { names: sortNames(entries).join(", ") }));
   }
-  return { columns, rows: new Map([...rows].sort(([one], [other]) => one - other)) };
+  if (missing.length && available.length) {
+    sentences.push(interpolate(gettext("Not: %(names)s."), { names: sortNames(missing).join(", ") }));
+  }
+  return sentences.join(" ");
 }
 
-/** Joins the hours of each day to one: the same people can come in all of them. */
-function joinHours(days) {
+/**
+ * Arranges hours in columns that start at `firstHour`, so that an evening continues after midnight.
+ *
+ * `columns` maps each date to its hours by row key. `rows` maps each row key, in order, to the hour that labels the row.
+ * A row key counts hours from `firstHour`. An hour that repeats at the end of daylight saving time adds 0.5.
+ */
+function layOutHours(days, firstHour) {
+  const columns = new Map();
+  const rows = new Map();
+  const getMinutes = ({ start }) => start.slice(14, 16);
+  for (const hour of days.flatMap(({ hours }) => hours)) {
+    const hourOfDay = Number(hour.start.slice(11, 13)); // in the page's time zone
+    const date = toIsoDate(Date.parse(hour.start.slice(0, 10)) - (hourOfDay < firstHour ? DAY_MILLISECONDS : 0));
+    if (!columns.has(date)) columns.set(date, new Map());
+    const column = columns.get(date);
+    const offset = (hourOfDay + 24 - firstHour) % 24;
+    const rowKey = column.has(offset) ? offset + 0.5 : offset;
+    column.set(rowKey, hour);
+    // An event may start at half past, so the earliest start labels the row.
+    if (!rows.has(rowKey) || getMinutes(hour) < getMinutes(rows.get(rowKey))) rows.set(rowKey, hour);
+  }
+  return { columns, rows: new Map([...rows].sort(([a], [b]) => a - b)) };
+}
+
+/** Merges the hours of each day of an all-day event. They all have the same attendance. */
+function mergeHours(days) {
   return days.map((day) => ({ ...day, hours: [{ ...day.hours[0], end: day.hours[day.hours.length - 1].end }] }));
 }
 
-export async function drawHeatmap(heatmap, { firstHour, isWeekly, isAboutDays, hasUnsure }, { describeClock, describeTime }) {
-  if (isAboutDays) heatmap.days = joinHours(heatmap.days);
-  if (hasUnsure) await addUnsure(heatmap, heatmap.days.flatMap(({ hours }) => hours));
-  const { days, people_count: count } = heatmap;
-  countOthers(heatmap);
-  const details = make("p", { className: "details", textContent: isAboutDays ? gettext("Tap a day to see who can come.") : gettext("Tap an hour to see who can come.") });
-  const { columns, rows } = sortHours(days, Number(firstHour));
-  // First the hours in which the meeting is possible, then those with the most people.
-  const rank = (hour) => hour.quorum_minutes * (count + 1) + hour.available_count;
-  const most = Math.max(1, ...days.flatMap(({ hours }) => hours.map(rank)));
-  const drawHour = (hour) => {
-    const cell = make("button", { type: "button", tabIndex: -1, textContent: `${hour.available_count || ""}${hour.partly?.length ? "+" : ""}` });
-    cell.className = `h${Math.ceil((hour.available_count / count) * LEVELS)}`;
-    cell.classList.toggle("best", rank(hour) === most);
-    const text = `${describeTime(hour)} – ${describePeople(hour, count)}`;
-    cell.setAttribute("aria-label", text);
-    for (const event of ["click", "mouseenter", "focus"]) {
-      cell.addEventListener(event, () => { details.textContent = text; });
+function formatDate(date, options) {
+  return new Intl.DateTimeFormat(document.documentElement.lang, { timeZone: "UTC", ...options }).format(new Date(date));
+}
+
+/** Returns the nodes for a heat map from availability-service. `groupData` is the dataset of #group. */
+export async function renderHeatmap(heatmap, groupData, { formatTimeRange, formatSlot }) {
+  const { firstHour, isWeekly, isAboutDays: isAllDay, hasUnsure: hasIfNeeded } = groupData;
+  if (isAllDay) heatmap.days = mergeHours(heatmap.days);
+  const allHours = heatmap.days.flatMap(({ hours }) => hours);
+  if (hasIfNeeded) await addIfNeededNames(heatmap, allHours);
+  showOthersCounts(heatmap);
+  const participantCount = heatmap.people_count;
+  const hint = isAllDay ? gettext("Tap a day to see who can come.") : gettext("Tap an hour to see who can come.");
+  const details = createElement("p", { className: "details", textContent: hint });
+
+  // Hours rank by how long the meeting is possible in them, and then by attendance.
+  const rank = (hour) => hour.quorum_minutes * (participantCount + 1) + hour.available_count;
+  const bestRank = Math.max(1, ...allHours.map(rank));
+
+  function renderHour(hour) {
+    const textContent = `${hour.available_count || ""}${hour.partly?.length ? "+" : ""}`;
+    const button = createElement("button", { type: "button", tabIndex: -1, textContent });
+    button.className = `h${Math.ceil((hour.available_count / participantCount) * COLOR_LEVELS)}`;
+    button.classList.toggle("best", rank(hour) === bestRank);
+    const description = `${formatSlot(hour)} – ${formatHourAttendance(hour, participantCount)}`;
+    button.setAttribute("aria-label", description);
+    for (const type of ["click", "mouseenter", "focus"]) {
+      button.addEventListener(type, () => { details.textContent = description; });
     }
-    return cell;
-  };
-  const format = (date, options) => new Intl.DateTimeFormat(document.documentElement.lang, { timeZone: "UTC", ...options }).format(new Date(date));
-  const names = [...columns.keys()].map((date) => [format(date, { weekday: "short" }), format(date, { day: "numeric", month: "short" })]);
-  const head = names.map(([weekday, day]) => make("th", { scope: "col" }, weekday, ...(isWeekly ? [] : [make("br"), day])));
-  const nameRow = ([row, { start }]) => {
-    const hour = isAboutDays ? gettext("All day") : describeClock([findMinute(start)]).replace(/:00(?=\s)/, ""); // 6 PM
-    return row % 1 ? say(gettext("%(hour)s again"), { hour }) : hour;
-  };
-  const lines = [...rows].map((row) => make("tr", {}, make("th", { scope: "row", textContent: nameRow(row) }), ...names.map(() => make("td"))));
-  const table = make("table", { className: "heat" }, make("thead", {}, make("tr", {}, make("td"), ...head)), make("tbody", {}, ...lines));
+    return button;
+  }
+
+  function formatRowLabel(rowKey, { start }) {
+    // "6:00 PM" becomes "6 PM".
+    const hour = isAllDay ? gettext("All day") : formatTimeRange([toEpochMinutes(start)]).replace(/:00(?=\s)/, "");
+    return Number.isInteger(rowKey) ? hour : interpolate(gettext("%(hour)s again"), { hour });
+  }
+
+  const { columns, rows } = layOutHours(heatmap.days, Number(firstHour));
+  const days = [...columns].map(([date, hours]) => {
+    const weekday = formatDate(date, { weekday: "short" });
+    const dayAndMonth = formatDate(date, { day: "numeric", month: "short" });
+    return { date, hours, weekday, dayAndMonth, name: `${weekday} ${dayAndMonth}` };
+  });
+  const headers = days.map(({ weekday, dayAndMonth }) => {
+    const header = createElement("th", { scope: "col" }, weekday);
+    if (!isWeekly) header.append(createElement("br"), dayAndMonth);
+    return header;
+  });
+  const tableRows = [...rows].map(([rowKey, hour]) => {
+    const header = createElement("th", { scope: "row", textContent: formatRowLabel(rowKey, hour) });
+    return createElement("tr", {}, header, ...days.map(() => createElement("td")));
+  });
+  const tableHead = createElement("thead", {}, createElement("tr", {}, createElement("td"), ...headers));
+  const table = createElement("table", { className: "heat" }, tableHead, createElement("tbody", {}, ...tableRows));
   table.setAttribute("role", "grid");
   table.setAttribute("aria-labelledby", "can-meet");
-  const place = make("div", {}, table);
-  if (isWeekly) place.prepend(make("p", { className: "small", textContent: say(gettext("The week from %(day)s"), { day: names[0].join(" ") }) }));
-  const titles = [...columns.keys()].map((date, column) => ({ date, name: names[column].join(" ") }));
-  const ofDays = [...columns.values()];
-  const before = shownDay;
-  const weeks = new Weeks(table, isWeekly ? names.map(([name]) => ({ name })) : titles, document.getElementById("heatmap"), (shown) => {
-    shownDay = titles[shown[0]].date;
-    for (const { cells } of table.rows) [...cells].slice(1).forEach((cell, column) => { cell.hidden = !shown.includes(column); });
-    for (const column of shown) { // the others are drawn when they are
-      [...rows.keys()].forEach((row, line) => {
-        const { cells } = lines[line];
-        const hour = ofDays[column].get(row);
-        if (hour && !cells[column + 1].hasChildNodes()) cells[column + 1].append(drawHour(hour));
+  const wrapper = createElement("div", {}, table);
+  if (isWeekly) {
+    const textContent = interpolate(gettext("The week from %(day)s"), { day: days[0].name });
+    wrapper.prepend(createElement("p", { className: "small", textContent }));
+  }
+
+  /** Shows these columns, and fills in their cells the first time. */
+  function showColumns(visibleColumns) {
+    firstVisibleDate = days[visibleColumns[0]].date;
+    for (const { cells } of table.rows) {
+      [...cells].slice(1).forEach((cell, column) => { cell.hidden = !visibleColumns.includes(column); });
+    }
+    for (const column of visibleColumns) {
+      [...rows.keys()].forEach((rowKey, rowIndex) => {
+        const cell = tableRows[rowIndex].cells[column + 1];
+        const hour = days[column].hours.get(rowKey);
+        if (hour && !cell.hasChildNodes()) cell.append(renderHour(hour));
       });
     }
-    rove(table, table.querySelector("td:not([hidden]) button"));
-  });
-  weeks.open(before);
-  document.getElementById("who").replaceChildren(drawTable({ heatmap, columns, titles, describeClock }));
-  return [place, details];
+    setTabStop(table, table.querySelector("td:not([hidden]) button"));
+  }
+
+  const previousDate = firstVisibleDate; // the pager starts by showing the first page
+  const pagerDays = isWeekly ? days.map(({ weekday }) => ({ name: weekday })) : days;
+  new WeekPager(table, pagerDays, document.getElementById("heatmap"), showColumns).showDate(previousDate);
+  document.getElementById("who").replaceChildren(renderParticipantTable(heatmap, days, formatTimeRange));
+  return [wrapper, details];
 }

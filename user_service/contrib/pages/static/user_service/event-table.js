@@ -1,81 +1,108 @@
-// Who can come when: a table to print, or to open in a spreadsheet.
+// A table of each participant's availability by day, to print or to export as CSV.
 
-import { MINUTE_MILLISECONDS, ask, make, order, say } from "../common/elements.js";
+import { MINUTE_MILLISECONDS, createElement, fetchJson, sortNames } from "../common/elements.js";
 
-export const findMinute = (time) => Date.parse(time) / MINUTE_MILLISECONDS;
+// Spreadsheets expect semicolons in locales with a decimal comma.
+const CSV_DELIMITER = (0.5).toLocaleString(document.documentElement.lang).includes(",") ? ";" : ",";
 
-/** Returns when the event asks in the window of a heat map, and when each person is busy or `unsure` then, by name. */
-export async function askTimes({ event, start, end }) {
+export const toEpochMinutes = (time) => Date.parse(time) / MINUTE_MILLISECONDS;
+
+/**
+ * Fetches intervals within the window of a query result: the `hours` that the event offers and, by participant, the
+ * `busy` times and `notPreferred`, which also includes the times marked "if needed".
+ */
+async function fetchIntervals({ event, start, end }) {
   const options = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ event, start, end }) };
-  const { hours, busy, if_needed: unsure = {} } = await ask("/events/query", options);
-  return { hours, busy: new Map(Object.entries(busy)), unsure: new Map(Object.entries(unsure)) };
+  const { hours, busy, if_needed: notPreferred = {} } = await fetchJson("/events/query", options);
+  return { hours, busy: new Map(Object.entries(busy)), notPreferred: new Map(Object.entries(notPreferred)) };
 }
 
-/** Adds to each stretch of time who can come then only if needed. The services count them like the others. */
-export async function addUnsure(answer, stretches) {
-  const { unsure } = await askTimes(answer);
-  for (const stretch of stretches) {
-    const [start, end] = [stretch.start, stretch.end].map(findMinute);
-    stretch.unsure = stretch.available.filter((name) => unsure.get(name)?.some(([from, to]) => from < end && start < to));
+/** Sets `ifNeeded` on each slot: who of its `available` participants can only attend if needed. */
+export async function addIfNeededNames(result, slots) {
+  const { notPreferred } = await fetchIntervals(result);
+  for (const slot of slots) {
+    const [start, end] = [slot.start, slot.end].map(toEpochMinutes);
+    slot.ifNeeded = slot.available.filter((name) => notPreferred.get(name)?.some(([from, to]) => from < end && start < to));
   }
 }
 
-/** An apostrophe keeps a text that begins like a formula text, also behind what another spreadsheet takes for a separator. */
-const writeCell = (text) => `"${text.replace(/(^|[,;|\t\r\n])(?=[=+\-@\t\r])/g, "$1'").replaceAll('"', '""')}"`;
-// Spreadsheets separate cells by ; where a comma separates decimals.
-const SEPARATOR = (0.5).toLocaleString(document.documentElement.lang).includes(",") ? ";" : ",";
-const writeCsv = (rows) => rows.map((cells) => `${cells.map(writeCell).join(SEPARATOR)}\r\n`).join("");
+/** Quotes a field. An apostrophe prevents formula injection, also after anything that a spreadsheet may take for a delimiter. */
+const formatCsvField = (text) => `"${text.replace(/(^|[,;|\t\r\n])(?=[=+\-@\t\r])/g, "$1'").replaceAll('"', '""')}"`;
+const formatCsv = (rows) => rows.map((fields) => `${fields.map(formatCsvField).join(CSV_DELIMITER)}\r\n`).join("");
 
-/** Returns what is left of some intervals without others. */
-function subtract(intervals, busy) {
-  const cut = (left, [from, to]) => left.flatMap(([start, end]) => [[start, Math.min(end, from)], [Math.max(start, to), end]]).filter(([start, end]) => start < end);
-  return busy.reduce(cut, intervals);
+function subtractIntervals(intervals, removed) {
+  let remaining = intervals;
+  for (const [from, to] of removed) {
+    remaining = remaining
+      .flatMap(([start, end]) => [[start, Math.min(end, from)], [Math.max(start, to), end]])
+      .filter(([start, end]) => start < end);
+  }
+  return remaining;
 }
 
-/** Says when a person can come on one day, of which these are the hours. */
-function describeDay(hours, busy, unsure, describeClock) {
-  const free = subtract(hours, busy);
-  const gladly = subtract(hours, unsure);
-  if (`${gladly}` === `${hours}`) return gettext("yes");
-  if (!gladly.length && `${free}` === `${hours}`) return gettext("if needed");
-  const times = [...gladly.map(describeClock), ...subtract(free, gladly).map((time) => say(gettext("%(name)s (if needed)"), { name: describeClock(time) }))];
-  return times.join(", ");
+/** Describes when a participant is available within the `hours` of one day. */
+function formatDayAvailability(hours, busy, notPreferred, formatTimeRange) {
+  const free = subtractIntervals(hours, busy);
+  const preferred = subtractIntervals(hours, notPreferred);
+  const coversAllHours = (intervals) => String(intervals) === String(hours);
+  if (coversAllHours(preferred)) return gettext("yes");
+  if (!preferred.length && coversAllHours(free)) return gettext("if needed");
+  const formatIfNeeded = (interval) => interpolate(gettext("%(name)s (if needed)"), { name: formatTimeRange(interval) });
+  return [...preferred.map(formatTimeRange), ...subtractIntervals(free, preferred).map(formatIfNeeded)].join(", ");
 }
 
-/** Returns a table for each week, with a row for each person. */
-async function drawWeeks({ heatmap, columns, titles, describeClock }) {
-  const { hours, busy, unsure } = await askTimes(heatmap);
-  const days = [...columns.values()].map((cells) => {
-    const [first, last] = [Math.min(...[...cells.values()].map(({ start }) => findMinute(start))), Math.max(...[...cells.values()].map(({ end }) => findMinute(end)))];
-    const inside = (times) => times.filter(([start, end]) => start < last && first < end);
-    const own = inside(hours).map(([start, end]) => [Math.max(start, first), Math.min(end, last)]);
-    return (name) => describeDay(own, inside(busy.get(name)), inside(unsure.get(name) ?? busy.get(name)), describeClock);
+/** Returns one table for each week, with one row for each participant. */
+async function renderWeekTables(heatmap, days, formatTimeRange) {
+  const { hours, busy, notPreferred } = await fetchIntervals(heatmap);
+  const participants = sortNames([...heatmap.attendees, ...(heatmap.optional_attendees ?? [])]);
+
+  /** Returns the texts of a day's column, in the order of `participants`. */
+  function formatColumn(day) {
+    const dayStart = Math.min(...[...day.hours.values()].map(({ start }) => toEpochMinutes(start)));
+    const dayEnd = Math.max(...[...day.hours.values()].map(({ end }) => toEpochMinutes(end)));
+    const withinDay = (intervals) => intervals.filter(([start, end]) => start < dayEnd && dayStart < end);
+    const dayHours = withinDay(hours).map(([start, end]) => [Math.max(start, dayStart), Math.min(end, dayEnd)]);
+    return participants.map((name) => {
+      const notPreferredTimes = notPreferred.get(name) ?? busy.get(name);
+      return formatDayAvailability(dayHours, withinDay(busy.get(name)), withinDay(notPreferredTimes), formatTimeRange);
+    });
+  }
+
+  return groupByWeek(days.map(({ date }) => date)).map((columnIndexes) => {
+    const week = columnIndexes.map((index) => days[index]);
+    const titles = [gettext("Name"), ...week.map(({ name }) => name)];
+    const headers = titles.map((title) => createElement("th", { scope: "col", textContent: title }));
+    const columns = week.map(formatColumn);
+    const rows = participants.map((name, index) => {
+      const cells = columns.map((texts) => createElement("td", { textContent: texts[index] }));
+      return createElement("tr", {}, createElement("th", { scope: "row", textContent: name }), ...cells);
+    });
+    const tableHead = createElement("thead", {}, createElement("tr", {}, ...headers));
+    return createElement("table", {}, tableHead, createElement("tbody", {}, ...rows));
   });
-  const people = order([...heatmap.attendees, ...(heatmap.optional_attendees ?? [])]);
-  return groupByWeek(titles.map(({ date }) => date)).map((week) => {
-    const head = [gettext("Name"), ...week.map((column) => titles[column].name)];
-    const lines = people.map((name) => make("tr", {}, make("th", { scope: "row", textContent: name }), ...week.map((column) => make("td", { textContent: days[column](name) }))));
-    return make("table", {}, make("thead", {}, make("tr", {}, ...head.map((text) => make("th", { scope: "col", textContent: text })))), make("tbody", {}, ...lines));
-  });
 }
 
-/** Returns a part of the page that draws the table when it is opened. */
-export function drawTable(map) {
-  const details = make("details", { className: "who" }, make("summary", { textContent: gettext("Who can come when") }));
-  details.addEventListener("toggle", async () => details.append(...(await drawContent(map))), { once: true });
-  details.open = Boolean(document.querySelector(".who[open]")); // it may be drawn again
-  return details;
-}
-
-async function drawContent(map) {
-  const print = make("button", { type: "button", className: "quiet", textContent: gettext("Print") });
-  print.addEventListener("click", () => window.print());
-  const weeks = await drawWeeks(map).catch(() => [gettext("This can’t be loaded right now. Reload the page to try again.")]);
-  const save = make("a", { className: "button quiet", textContent: gettext("Save as CSV"), href: "#", download: `${document.getElementById("group").dataset.title}.csv` });
-  save.addEventListener("click", () => {
-    const rows = weeks.flatMap(({ rows: lines = [] }) => [...lines].map(({ cells }) => [...cells].map(({ textContent }) => textContent)));
-    const text = `\uFEFF${writeCsv(rows)}`; // the mark tells Excel that it is UTF-8
-    save.href = `data:text/csv;charset=utf-8,${encodeURIComponent(text)}`;
+function renderActions(tables) {
+  const printButton = createElement("button", { type: "button", className: "quiet", textContent: gettext("Print") });
+  printButton.addEventListener("click", () => window.print());
+  const download = `${document.getElementById("group").dataset.title}.csv`;
+  const csvLink = createElement("a", { className: "button quiet", textContent: gettext("Save as CSV"), href: "#", download });
+  csvLink.addEventListener("click", () => {
+    const rows = tables.flatMap((table) => [...table.rows]).map(({ cells }) => [...cells].map(({ textContent }) => textContent));
+    const csv = `\uFEFF${formatCsv(rows)}`; // Excel needs the byte order mark to detect UTF-8
+    csvLink.href = `data:text/csv;charset=utf-8,${encodeURIComponent(csv)}`;
   }, { once: true });
-  return [make("p", { className: "actions" }, print, save), make("div", { className: "scroll" }, ...weeks)];
+  return createElement("p", { className: "actions" }, printButton, csvLink);
+}
+
+/** Returns a <details> element that loads the tables when it is first opened. `days` are the columns of the heat map. */
+export function renderParticipantTable(heatmap, days, formatTimeRange) {
+  const details = createElement("details", { className: "who" }, createElement("summary", { textContent: gettext("Who can come when") }));
+  details.addEventListener("toggle", async () => {
+    const tables = await renderWeekTables(heatmap, days, formatTimeRange).catch(() => null);
+    const content = tables ?? [gettext("This can’t be loaded right now. Reload the page to try again.")];
+    details.append(renderActions(tables ?? []), createElement("div", { className: "scroll" }, ...content));
+  }, { once: true });
+  details.open = Boolean(document.querySelector(".who[open]")); // it may replace one that is open
+  return details;
 }

@@ -1,72 +1,86 @@
-// The event page keeps itself up to date.
+// The entry point of the event page. Polls for changes, and keeps the page up to date.
 
-import { storeByItself } from "./event-answer.js";
-import { drawGroup } from "./event-group.js";
-// These are parts of others. Naming all lets a browser fetch them at once.
+import { enableAutosave } from "./event-answer.js";
+import { renderGroup } from "./event-group.js";
+// Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
 import "../common/elements.js";
 import "./event-best.js";
 import "./event-heatmap.js";
 import "./event-table.js";
 
-const LOOK_MILLISECONDS = 20_000;
-const REST_MILLISECONDS = 60_000; // after which nobody is using what has the focus
-const page = document.getElementById("event").dataset;
+const POLL_MILLISECONDS = 20_000;
+const IDLE_MILLISECONDS = 60_000; // after this long without input, a focused field no longer counts as in use
+const eventData = document.getElementById("event").dataset;
 
-// Each part with [data-live] is replaced when others have answered, or later if the visitor is using it.
+// Each section with [data-live] is replaced when its HTML changes, or later if the visitor is using it. Elements with
+// [data-kept] are moved into the new section.
 
-const read = (part) => part.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w+"/g, "");
-const served = new Map([...document.querySelectorAll("[data-live]")].map((part) => [part.id, read(part)]));
-const isChanged = (field) => field.selectedIndex > 0 || field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value;
-let touchedAt = 0;
-for (const event of ["pointerdown", "keydown"]) addEventListener(event, () => { touchedAt = performance.now(); });
-// Safari does not focus what is clicked. What is [data-kept] moves on to the new part.
-const isUsed = (part) => performance.now() - touchedAt < REST_MILLISECONDS && [...part.querySelectorAll("a, button, input, select, summary")]
-  .some((field) => (field === document.activeElement || isChanged(field)) && !field.closest("[data-kept]"));
+const getComparableHtml = (section) => section.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w+"/g, "");
+const servedHtmlById = new Map([...document.querySelectorAll("[data-live]")].map((section) => [section.id, getComparableHtml(section)]));
 
-function replace(part) {
-  const old = document.getElementById(part.id);
+let lastInputAt = 0;
+for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => { lastInputAt = performance.now(); });
+
+function isChanged(field) {
+  return field.selectedIndex > 0 || field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value;
+}
+
+function isInUse(section) {
+  if (performance.now() - lastInputAt >= IDLE_MILLISECONDS) return false;
+  const controls = [...section.querySelectorAll("a, button, input, select, summary")].filter((control) => !control.closest("[data-kept]"));
+  // Safari does not focus a clicked control, so also look for changes.
+  return controls.some((control) => control === document.activeElement || isChanged(control));
+}
+
+function replaceSection(newSection) {
+  const oldSection = document.getElementById(newSection.id);
   const focused = document.activeElement;
-  for (const kept of old.querySelectorAll("[data-kept]")) part.querySelector(`#${kept.id}`)?.replaceWith(kept);
-  const ticks = new Map([...old.querySelectorAll("[name=required]")].filter(isChanged).map(({ value, checked }) => [value, checked]));
-  for (const box of part.querySelectorAll("[name=required]")) {
-    box.checked = ticks.get(box.value) ?? box.checked;
-    if (ticks.size) box.closest("details").open = true;
+  for (const element of oldSection.querySelectorAll("[data-kept]")) newSection.querySelector(`#${element.id}`)?.replaceWith(element);
+  const changedCheckboxes = [...oldSection.querySelectorAll("[name=required]")].filter(isChanged);
+  const checkedByValue = new Map(changedCheckboxes.map(({ value, checked }) => [value, checked]));
+  for (const checkbox of newSection.querySelectorAll("[name=required]")) {
+    checkbox.checked = checkedByValue.get(checkbox.value) ?? checkbox.checked;
+    if (checkedByValue.size) checkbox.closest("details").open = true;
   }
-  old.replaceWith(part);
-  if (part.contains(focused)) focused.focus({ preventScroll: true });
+  oldSection.replaceWith(newSection);
+  if (newSection.contains(focused)) focused.focus({ preventScroll: true });
 }
 
-async function look() {
+/** Reloads the live sections if the event's ETag has changed. */
+async function refresh() {
   if (document.hidden) return;
-  const event = await fetch(page.source, { headers: { Accept: "application/json" } }).catch(() => null);
-  const version = event?.ok && event.headers.get("ETag").replace("W/", "");
-  if (!version || version === page.version) return;
-  const askedAt = performance.now();
-  const address = new URL(location);
-  if (form) address.searchParams.set("as", form.elements.before.value); // others may use other tabs
-  const answer = await fetch(address).catch(() => null);
-  if (!answer?.ok) return;
-  const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
-  const known = [...fresh.querySelectorAll("[data-live]")].filter((part) => document.getElementById(part.id));
-  const parts = known.filter((part) => !isUsed(document.getElementById(part.id)));
-  if (parts.length === known.length) page.version = version;
-  const findTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
-  const top = findTop();
-  for (const part of parts) {
-    const text = read(part);
-    if (text !== served.get(part.id)) replace(part);
-    served.set(part.id, text);
+  const eventResponse = await fetch(eventData.source, { headers: { Accept: "application/json" } }).catch(() => null);
+  const version = eventResponse?.ok && eventResponse.headers.get("ETag").replace("W/", "");
+  if (!version || version === eventData.version) return;
+
+  const requestedAt = performance.now();
+  const url = new URL(location);
+  // Another participant may have responded in another tab of this browser.
+  if (responseForm) url.searchParams.set("as", responseForm.elements.before.value);
+  const pageResponse = await fetch(url).catch(() => null);
+  if (!pageResponse?.ok) return;
+  const newPage = new DOMParser().parseFromString(await pageResponse.text(), "text/html");
+
+  const sections = [...newPage.querySelectorAll("[data-live]")].filter(({ id }) => document.getElementById(id));
+  const idleSections = sections.filter(({ id }) => !isInUse(document.getElementById(id)));
+  if (idleSections.length === sections.length) eventData.version = version;
+  const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
+  const previousGridTop = getGridTop();
+  for (const section of idleSections) {
+    const html = getComparableHtml(section);
+    if (html !== servedHtmlById.get(section.id)) replaceSection(section);
+    servedHtmlById.set(section.id, html);
   }
-  renew?.(fresh.getElementById("answer"), askedAt);
-  scrollBy(0, findTop() - top); // the hours stay under the finger
+  updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
+  scrollBy(0, getGridTop() - previousGridTop); // keep the grid under the pointer
   document.dispatchEvent(new Event("parts"));
-  if (parts.some(({ id }) => id === "group")) drawGroup();
+  if (idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
-drawGroup();
-const form = document.getElementById("answer");
-const renew = form && storeByItself(form, look);
-setInterval(look, LOOK_MILLISECONDS);
-document.addEventListener("visibilitychange", look);
-// After Back, the browser fills in what an organizer has chosen only now.
-addEventListener("pageshow", () => { if ([...document.querySelectorAll("[data-kept] select")].some(isChanged)) drawGroup(); });
+renderGroup();
+const responseForm = document.getElementById("answer");
+const updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
+setInterval(refresh, POLL_MILLISECONDS);
+document.addEventListener("visibilitychange", refresh);
+// After Back, the browser restores the organizer's selections only at this point.
+addEventListener("pageshow", () => { if ([...document.querySelectorAll("[data-kept] select")].some(isChanged)) renderGroup(); });

@@ -1,84 +1,108 @@
 "use strict";
 
-// Phones do not ask before they leave a page, so painted hours are stored when it is hidden. What cannot be stored is kept in
-// this tab, for the same person: it is in the form again on the next visit, or after a login, which leads to #kept.
+// Autosave for the weekly availability. Phones do not warn before leaving a page, so painted hours are saved when the
+// page is hidden. Changes that cannot be saved are kept as a draft in sessionStorage. The draft is restored on the same
+// user's next visit, or after a login, which redirects to #kept.
 
 const form = document.getElementById("week");
-const { name: nameField, version } = form.elements;
+const { name: nameField, version: versionField } = form.elements;
 const undoNotice = form.querySelector("[data-away]");
-const unsavedNotice = document.getElementById("kept");
-const wasRefused = form.hasAttribute("data-unsaved");
-const isChanged = () => Boolean(form.querySelector("[data-changed]"));
+const draftNotice = document.getElementById("kept");
+const draftKey = `w2meet-week ${location.pathname} ${form.dataset.keep}`;
+const wasRejected = form.hasAttribute("data-unsaved");
+const hasChangedHours = () => Boolean(form.querySelector("[data-changed]"));
 
-/** Returns what people can change, as text. */
-const read = () => String(new URLSearchParams([...new FormData(form)].filter(([name]) => !/^(csrf|version$)/.test(name))));
-let savedByHand = read(); // "Undo" leads back to it: on a shared device, another person may have painted the rest
+/** Returns the editable fields as a query string. */
+const serializeForm = () => String(new URLSearchParams([...new FormData(form)].filter(([name]) => !/^(csrf|version$)/.test(name))));
+let savedByHand = serializeForm(); // "Undo" restores this: on a shared device, someone else may have painted the rest
 
-/** Has the painter take the hours of the form for the stored ones, once `write` has changed them. */
-const replace = (write) => form.querySelector("[data-painter]").dispatchEvent(new CustomEvent("replace", { detail: write }));
+/** Calls `updateFields`, and then makes the grid treat its checkboxes as the saved state. */
+function resetGrid(updateFields = () => {}) {
+  form.querySelector("[data-painter]").dispatchEvent(new CustomEvent("replace", { detail: updateFields }));
+}
 
-function fill(text) {
-  const values = new URLSearchParams(text);
-  const findHour = (value) => value.split("/")[0]; // its quarters follow
-  replace(() => [...form.elements].forEach((field) => {
-    const isChoice = ["checkbox", "radio"].includes(field.type);
-    const own = values.getAll(field.name).find((value) => !isChoice || findHour(value) === findHour(field.value));
-    if (isChoice) field.checked = own !== undefined;
-    if (own !== undefined) field.value = own;
-  }));
-  version.setAttribute("data-changed", ""); // nothing of it is stored yet
+/** Fills in the form from a result of `serializeForm`. */
+function restoreForm(serialized) {
+  const params = new URLSearchParams(serialized);
+  const getCellName = (value) => value.split("/")[0];
+  resetGrid(() => {
+    for (const field of [...form.elements]) {
+      const isCheckable = ["checkbox", "radio"].includes(field.type);
+      const restored = params.getAll(field.name).find((value) => !isCheckable || getCellName(value) === getCellName(field.value));
+      if (isCheckable) field.checked = restored !== undefined;
+      if (restored !== undefined) field.value = restored;
+    }
+  });
+  versionField.setAttribute("data-changed", ""); // marks the form as unsaved
   form.dispatchEvent(new Event("input"));
 }
 
-async function store() {
-  const sent = read();
-  const body = new URLSearchParams(new FormData(form));
-  const response = await fetch(form.action, { method: "POST", body, headers: { Prefer: "return=minimal" }, keepalive: true }).catch(() => null);
-  const stored = response?.status === 204 && response.headers.get("ETag"); // a login that has ended sends none
-  if (!stored) return;
-  version.value = stored;
-  if (read() !== sent) return; // more was painted meanwhile
-  replace(() => {});
-  for (const each of form.querySelectorAll("[data-changed]")) each.removeAttribute("data-changed");
+function saveDraft({ isUnsaved }) {
+  sessionStorage.setItem(draftKey, JSON.stringify({ isUnsaved, text: serializeForm(), version: versionField.value, savedByHand }));
+}
+
+async function autosave() {
+  const submitted = serializeForm();
+  const response = await fetch(form.action, {
+    method: "POST",
+    body: new URLSearchParams(new FormData(form)),
+    headers: { Prefer: "return=minimal" },
+    keepalive: true,
+  }).catch(() => null);
+  const etag = response?.status === 204 && response.headers.get("ETag"); // missing if the session has expired
+  if (!etag) return;
+  versionField.value = etag;
+  if (serializeForm() !== submitted) return; // changed again during the request
+  resetGrid();
+  for (const element of form.querySelectorAll("[data-changed]")) element.removeAttribute("data-changed");
   for (const option of form.elements.timezone.options) option.defaultSelected = option.selected;
   form.dispatchEvent(new Event("input"));
-  unsavedNotice.hidden = true;
-  undoNotice.hidden = sent === savedByHand;
-  if (document.hidden) keep({ isUnsaved: false });
+  draftNotice.hidden = true;
+  undoNotice.hidden = submitted === savedByHand;
+  if (document.hidden) saveDraft({ isUnsaved: false });
+}
+
+function restoreDraft() {
+  const draft = JSON.parse(sessionStorage.getItem(draftKey));
+  sessionStorage.removeItem(draftKey);
+  if (!draft) return;
+  if (draft.text === savedByHand) { // the server has saved the draft
+    undoNotice.hidden = draft.savedByHand === savedByHand;
+    savedByHand = draft.savedByHand;
+  } else if (draft.isUnsaved || location.hash === "#kept") {
+    restoreForm(draft.text);
+    versionField.value = draft.version; // if the week has changed elsewhere, Save then shows both versions
+    draftNotice.hidden = false;
+    draftNotice.focus();
+  }
 }
 
 form.addEventListener("input", () => { undoNotice.hidden = true; });
-undoNotice.querySelector("button").addEventListener("click", () => { fill(savedByHand); store(); });
-
-const key = `w2meet-week ${location.pathname} ${form.dataset.keep}`;
-const keep = ({ isUnsaved }) => sessionStorage.setItem(key, JSON.stringify({ isUnsaved, text: read(), version: version.value, savedByHand }));
-
-form.addEventListener("submit", () => { savedByHand = read(); keep({ isUnsaved: false }); }); // unless a login comes first
+undoNotice.querySelector("button").addEventListener("click", () => {
+  restoreForm(savedByHand);
+  autosave();
+});
+form.addEventListener("submit", () => {
+  savedByHand = serializeForm();
+  saveDraft({ isUnsaved: false }); // in case the server redirects to the login
+});
 form.addEventListener("click", (event) => {
   if (!event.target.matches("[href$='?switch']")) return;
-  // Either person may have painted these hours: do not keep them for one of the two.
-  if ((wasRefused || isChanged()) && !confirm(gettext("Your changes aren’t saved yet. Discard them?"))) event.preventDefault();
+  // When switching users, either of them may have painted these hours, so they are saved for neither.
+  const hasChanges = wasRejected || hasChangedHours();
+  if (hasChanges && !confirm(gettext("Your changes aren’t saved yet. Discard them?"))) event.preventDefault();
   else form.removeAttribute("data-unsaved");
 });
 addEventListener("beforeunload", () => {
-  const isStored = !wasRefused && navigator.onLine && nameField.value === nameField.defaultValue && isChanged(); // another name is a question
-  if (isStored && form.hasAttribute("data-unsaved")) form.dataset.unsaved = "soon"; // then the browser need not ask
+  const isRenamed = nameField.value !== nameField.defaultValue; // needs a confirmation
+  const willAutosave = !wasRejected && navigator.onLine && !isRenamed && hasChangedHours();
+  if (willAutosave && form.hasAttribute("data-unsaved")) form.dataset.unsaved = "soon"; // suppresses the warning
 });
 document.addEventListener("visibilitychange", () => {
-  if (!document.hidden) return sessionStorage.removeItem(key);
+  if (!document.hidden) return sessionStorage.removeItem(draftKey);
   if (!form.hasAttribute("data-unsaved")) return;
-  keep({ isUnsaved: true });
-  if (isChanged()) store();
+  saveDraft({ isUnsaved: true });
+  if (hasChangedHours()) autosave();
 });
 
-const kept = JSON.parse(sessionStorage.getItem(key));
-sessionStorage.removeItem(key);
-if (kept?.text === savedByHand) { // it was stored
-  undoNotice.hidden = kept.savedByHand === savedByHand;
-  savedByHand = kept.savedByHand;
-} else if (kept && (kept.isUnsaved || location.hash === "#kept")) {
-  fill(kept.text);
-  version.value = kept.version; // after another change, Save shows both weeks
-  unsavedNotice.hidden = false;
-  unsavedNotice.focus();
-}
+restoreDraft();

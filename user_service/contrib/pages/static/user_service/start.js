@@ -1,23 +1,24 @@
 "use strict";
 
-// Keeps "Your events" right.
+// Keeps the list "Your events" up to date.
 
-async function update() {
-  const page = new DOMParser().parseFromString(await (await fetch(location)).text(), "text/html");
-  const fresh = page.getElementById("events"); // not on a page about a fault
-  if (fresh) document.getElementById("events").replaceWith(fresh);
+async function refreshEventList() {
+  const response = await fetch(location);
+  const page = new DOMParser().parseFromString(await response.text(), "text/html");
+  const newList = page.getElementById("events"); // missing on an error page
+  if (newList) document.getElementById("events").replaceWith(newList);
 }
 
-/** Earlier releases have listed events in this browser. Opening one adds it to the list of the server. */
-async function moveEvents() {
+/** Migrates the list that earlier releases kept in localStorage. Requesting an event adds it to the server's list. */
+async function migrateLegacyEvents() {
   const events = JSON.parse(localStorage.getItem("w2meet-events") ?? "[]");
   if (!events.length) return;
   for (const { path } of events.reverse()) await fetch(path, { method: "HEAD" });
   localStorage.removeItem("w2meet-events");
-  await update();
+  await refreshEventList();
 }
 
-moveEvents().catch(console.info); // storage is blocked, or the server cannot be reached
+migrateLegacyEvents().catch(console.info); // storage is blocked, or the server is unreachable
 
-// The Back button may show the page as it was.
-addEventListener("pageshow", ({ persisted }) => { if (persisted) update().catch(console.info); });
+// A page from the back/forward cache may be out of date.
+addEventListener("pageshow", ({ persisted }) => { if (persisted) refreshEventList().catch(console.info); });

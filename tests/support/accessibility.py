@@ -1,4 +1,4 @@
-"""Accessibility of a page: what axe finds, and whether it fits into narrow windows."""
+"""Accessibility checks: axe violations, contrast, and overflow in narrow windows."""
 
 from collections.abc import Collection
 from typing import Any
@@ -8,15 +8,15 @@ from playwright.sync_api import Locator, Page
 
 ALL_IMPACTS = ("minor", "moderate", "serious", "critical")
 WIDTHS = (320, 390, 400, 1280)
-# iPhones zoom in when somebody taps a field with a smaller font, and stay so.
-SMALL_FIELDS = """
+# iPhones zoom in, and stay zoomed, when a field with a font below 16 px gets the focus.
+SMALL_FIELDS_SCRIPT = """
 [...document.querySelectorAll("input, select, textarea")]
   .filter((field) => !/^(checkbox|radio|hidden)$/.test(field.type) && parseFloat(getComputedStyle(field).fontSize) < 16)
   .map((field) => field.outerHTML.slice(0, 100))
 """
 
-# The contrast of the grounds of two elements (WCAG 2.2).
-CONTRAST = """
+# The contrast ratio between the backgrounds of two elements (WCAG 2.2).
+CONTRAST_SCRIPT = """
 (elements) => {
   const [lighter, darker] = elements.map((element) => {
     const [red, green, blue] = getComputedStyle(element).backgroundColor.match(/[\\d.]+/g).map((part) => {
@@ -30,32 +30,34 @@ CONTRAST = """
 """
 
 
-def find_contrast(page: Page, one: Locator, other: Locator) -> float:
-    """Return the contrast between the grounds of two elements: 1 to 21."""
-    return float(page.evaluate(CONTRAST, [one.element_handle(), other.element_handle()]))
+def compute_contrast(page: Page, one: Locator, other: Locator) -> float:
+    """Return the contrast ratio between the backgrounds of two elements: 1 to 21."""
+    return float(page.evaluate(CONTRAST_SCRIPT, [one.element_handle(), other.element_handle()]))
 
 
 def assert_accessible(page: Page, impacts: Collection[str] = ALL_IMPACTS, context: Any = None) -> None:
     """Check with axe on a light phone and on a dark desktop, and that the page never scrolls sideways."""
-    small = page.evaluate(SMALL_FIELDS)
-    assert not small, small
+    small_fields = page.evaluate(SMALL_FIELDS_SCRIPT)
+    assert not small_fields, small_fields
     for scheme, width in (("light", 390), ("dark", 1280)):
         page.emulate_media(color_scheme=scheme)
-        _assert_axe_finds_nothing(page, width, impacts, context)
+        _assert_no_axe_violations(page, width, impacts, context)
     for width in WIDTHS:
         page.set_viewport_size({"width": width, "height": 844})
         assert page.evaluate("document.documentElement.scrollWidth") <= width
 
 
-def double_text(page: Page) -> None:
-    """Load the page again as for somebody who has set text to 200 %."""
-    grow = "document.documentElement.style.fontSize = '200%'"
-    page.add_init_script(f"document.addEventListener('readystatechange', () => {{ {grow}; }})")
+def double_text_size(page: Page) -> None:
+    """Reload the page with a text size of 200 %."""
+    script = "document.documentElement.style.fontSize = '200%'"
+    page.add_init_script(f"document.addEventListener('readystatechange', () => {{ {script}; }})")
     page.reload()
 
 
-def _assert_axe_finds_nothing(page: Page, width: int, impacts: Collection[str], context: Any) -> None:
+def _assert_no_axe_violations(page: Page, width: int, impacts: Collection[str], context: Any) -> None:
     page.set_viewport_size({"width": width, "height": 844})
     violations = Axe().run(page, context=context, options={"resultTypes": ["violations"]}).response["violations"]
-    found = [(fault["id"], fault["nodes"][0]["html"]) for fault in violations if fault["impact"] in impacts]
-    assert not found, found
+    failures = [
+        (violation["id"], violation["nodes"][0]["html"]) for violation in violations if violation["impact"] in impacts
+    ]
+    assert not failures, failures

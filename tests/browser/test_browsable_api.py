@@ -7,7 +7,7 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.browser.conftest import Open
+from tests.support.browser import OpenPage
 from tests.support.servers import System
 
 NEW = "eve@example.org"
@@ -18,12 +18,12 @@ pytestmark = pytest.mark.long
 @pytest.fixture
 def users(system: System) -> Iterator[str]:
     """The URL of the list of users. Eve is deleted afterwards."""
-    address = f"{system.users}/users"
-    yield address
-    requests.delete(f"{address}/{NEW}", timeout=30)
+    page_url = f"{system.users}/users"
+    yield page_url
+    requests.delete(f"{page_url}/{NEW}", timeout=30)
 
 
-def test_the_html_form_creates_a_user(users: str, open_page: Open) -> None:
+def test_html_form_creates_a_user(users: str, open_page: OpenPage) -> None:
     page = open_page(f"{users}?limit=5")
     form = page.locator("#post-object-form")
     form.get_by_label("Email").fill(NEW)
@@ -34,7 +34,7 @@ def test_the_html_form_creates_a_user(users: str, open_page: Open) -> None:
     assert requests.get(f"{users}/{NEW}", timeout=30).json()["name"] == "Eve <b>"
 
 
-def test_an_error_is_shown_at_its_field_and_input_is_kept(users: str, open_page: Open) -> None:
+def test_error_is_shown_at_its_field_and_input_is_kept(users: str, open_page: OpenPage) -> None:
     page = open_page(users)
     form = page.locator("#post-object-form")
     form.get_by_label("Email").fill(NEW)
@@ -47,7 +47,7 @@ def test_an_error_is_shown_at_its_field_and_input_is_kept(users: str, open_page:
     assert requests.get(f"{users}/{NEW}", timeout=30).status_code == 404
 
 
-def test_raw_data_creates_a_user(users: str, open_page: Open) -> None:
+def test_raw_data_creates_a_user(users: str, open_page: OpenPage) -> None:
     page = open_page(users)
     page.get_by_role("link", name="Raw data").click()
     form = page.locator("#post-generic-content-form")
@@ -58,7 +58,7 @@ def test_raw_data_creates_a_user(users: str, open_page: Open) -> None:
     assert requests.get(f"{users}/{NEW}", timeout=30).status_code == 200
 
 
-def test_raw_data_replaces_a_week(system: System, ann: str, open_page: Open) -> None:
+def test_raw_data_replaces_a_week(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}{ann}/availability")
     content = page.get_by_label("Content:")
     expect(content).to_have_value(re.compile('"day": "monday"'))
@@ -70,7 +70,7 @@ def test_raw_data_replaces_a_week(system: System, ann: str, open_page: Open) -> 
     assert week["intervals"] == [{"day": "friday", "start": "10:00", "end": "11:00"}]
 
 
-def test_raw_data_changes_a_name(system: System, ann: str, open_page: Open) -> None:
+def test_raw_data_changes_a_name(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(system.users + ann)
     page.get_by_label("Content:").fill('{"name": "Anna"}')
     page.get_by_role("button", name="PATCH").click()
@@ -79,7 +79,7 @@ def test_raw_data_changes_a_name(system: System, ann: str, open_page: Open) -> N
     assert requests.get(system.users + ann, timeout=30).json()["name"] == "Anna"
 
 
-def test_deleting_a_user_needs_confirmation(system: System, ann: str, open_page: Open) -> None:
+def test_deleting_a_user_needs_confirmation(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(system.users + ann)
     page.get_by_role("button", name="DELETE", exact=True).click()
     expect(page.get_by_text("Are you sure you want to delete this User?")).to_be_visible()
@@ -94,14 +94,14 @@ def test_deleting_a_user_needs_confirmation(system: System, ann: str, open_page:
     assert requests.get(system.users + ann, timeout=30).status_code == 404
 
 
-def test_the_options_button_works(system: System, ann: str, open_page: Open) -> None:
+def test_options_button_works(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/users?limit=5")
     page.get_by_role("button", name="OPTIONS").click()
 
     expect(page.locator(".response-info")).to_contain_text('"parses"')
 
 
-def test_the_form_sends_only_filled_parameters(system: System, ann: str, bob: str, open_page: Open) -> None:
+def test_form_sends_only_filled_parameters(system: System, ann: str, bob: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.availability}/availability/common")
     expect(page.get_by_text("Fill in the form to send a request.")).to_be_visible()
     form = page.locator("form", has=page.get_by_role("button", name="Send"))
@@ -118,21 +118,21 @@ def test_the_form_sends_only_filled_parameters(system: System, ann: str, bob: st
 
 
 @pytest.mark.parametrize("width", [390, 1280])
-def test_the_form_is_closed_above_an_answer(system: System, ann: str, open_page: Open, width: int) -> None:
-    address = f"{system.suggestions}/suggestions"
-    page = open_page(f"{address}?attendees={ann.removeprefix('/users/')}", viewport={"width": width, "height": 844})
-    zone = page.get_by_label("Timezone").first
+def test_form_is_collapsed_above_a_response(system: System, ann: str, open_page: OpenPage, width: int) -> None:
+    page_url = f"{system.suggestions}/suggestions"
+    page = open_page(f"{page_url}?attendees={ann.removeprefix('/users/')}", viewport={"width": width, "height": 844})
+    timezone_field = page.get_by_label("Timezone").first
     expect(page.get_by_text("HTTP 200 OK")).to_be_in_viewport()
-    expect(zone).to_be_hidden()
+    expect(timezone_field).to_be_hidden()
     page.get_by_text("Parameters").click()
-    zone.fill("Europe/Berlyn")
+    timezone_field.fill("Europe/Berlyn")
     page.get_by_role("button", name="Send").click()
 
-    expect(page.locator(".has-error", has=zone)).to_contain_text("Did you mean 'Europe/Berlin'")
-    expect(zone).to_have_value("Europe/Berlyn")
+    expect(page.locator(".has-error", has=timezone_field)).to_contain_text("Did you mean 'Europe/Berlin'")
+    expect(timezone_field).to_have_value("Europe/Berlyn")
 
 
-def test_the_format_menu_works(system: System, ann: str, open_page: Open) -> None:
+def test_format_menu_works(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}{ann}")
     page.get_by_role("button", name="Formats").click()
     page.get_by_role("link", name="json", exact=True).click()

@@ -1,12 +1,12 @@
-"""Events about whole days: everyone marks dates, and reads the same ones."""
+"""All-day events: participants mark dates, which are the same in every time zone."""
 
 from datetime import timedelta
 
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.conftest import Open
-from tests.browser.events import DAY, Event
+from tests.support.browser import OpenPage
+from tests.support.event_page import DAY, Event
 from tests.support.servers import System
 
 WHOLE = {"start": "00:00", "end": "24:00", "duration": 1440}
@@ -22,11 +22,17 @@ def tap(page: Page, name: str, day: str) -> None:
 
 
 @pytest.mark.long
-def test_people_everywhere_agree_on_a_date(open_page: Open, system: System) -> None:
+def test_participants_in_different_time_zones_schedule_a_date(open_page: OpenPage, system: System) -> None:
     event = Event(system, **HIKE)
-    zones = ("Europe/Berlin", "Europe/London", "America/New_York", "Pacific/Auckland", "UTC")  # as some browsers say
-    for name, zone in zip(("Ann", "Ben", "Cleo", "Dan", "Eve"), zones, strict=True):
-        page = open_page(event.link, timezone_id=zone)
+    tz_names = (
+        "Europe/Berlin",
+        "Europe/London",
+        "America/New_York",
+        "Pacific/Auckland",
+        "UTC",
+    )  # as some browsers report
+    for name, tz_name in zip(("Ann", "Ben", "Cleo", "Dan", "Eve"), tz_names, strict=True):
+        page = open_page(event.link, timezone_id=tz_name)
         expect(page.locator("main")).not_to_contain_text(" time zone")
         tap(page, name, f"{DAY:%A %-d %b}")
         assert event.hours(name) == ["00:00-24:00"]

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.browser.accessibility import assert_accessible, double_text
-from tests.browser.conftest import Open
+from tests.support.accessibility import assert_accessible, double_text_size
+from tests.support.browser import OpenPage
 from tests.support.servers import System
 
 GROUP = "attendees=ann@example.org&attendees=bob@example.org"
@@ -42,33 +42,33 @@ API_PAGES = [
     ("suggestion-service", "/nothing"),
 ]
 # Swagger UI's own markup is not ours.
-OURS = {"exclude": [["#swagger-ui"]]}
+OWN_MARKUP = {"exclude": [["#swagger-ui"]]}
 SERIOUS = {"serious", "critical"}
 
 pytestmark = pytest.mark.long
 
 
 @pytest.mark.parametrize(("service", "path"), [*PAGES, *STATES])
-def test_a_page_is_accessible(system: System, ann: str, bob: str, open_page: Open, service: str, path: str) -> None:
+def test_page_is_accessible(system: System, ann: str, bob: str, open_page: OpenPage, service: str, path: str) -> None:
     assert_accessible(open_page(system.urls[service] + path, timezone_id="Europe/Berlin"))
 
 
 @pytest.mark.parametrize(("service", "path"), PAGES)
-def test_a_page_is_accessible_with_text_of_200_percent(
-    system: System, ann: str, bob: str, open_page: Open, service: str, path: str
+def test_page_is_accessible_with_text_of_200_percent(
+    system: System, ann: str, bob: str, open_page: OpenPage, service: str, path: str
 ) -> None:
     page = open_page(system.urls[service] + path, timezone_id="Europe/Berlin")
-    double_text(page)
+    double_text_size(page)
 
     assert_accessible(page)
 
 
 @pytest.mark.parametrize(("service", "path"), API_PAGES)
-def test_a_page_of_the_browsable_api_is_accessible(
-    system: System, ann: str, bob: str, open_page: Open, service: str, path: str
+def test_page_of_the_browsable_api_is_accessible(
+    system: System, ann: str, bob: str, open_page: OpenPage, service: str, path: str
 ) -> None:
     page = open_page(system.urls[service] + path)
     if path == "/docs":
         page.locator(".opblock").first.wait_for()
 
-    assert_accessible(page, SERIOUS, OURS)
+    assert_accessible(page, SERIOUS, OWN_MARKUP)

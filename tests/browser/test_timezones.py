@@ -1,4 +1,4 @@
-"""The visitor's own time zone: pages know it before anybody can touch them, and it can be searched in forms."""
+"""The visitor's time zone: pages detect it before they become interactive, and forms can search for it."""
 
 import re
 from collections.abc import Callable
@@ -9,25 +9,25 @@ import pytest
 import requests
 from playwright.sync_api import Page, Route, expect
 
-from tests.browser.conftest import Open
-from tests.browser.events import DAY, Event, at, choose_start
+from tests.support.browser import OpenPage
+from tests.support.event_page import DAY, Event, at, choose_start
 from tests.support.servers import System
 
 pytestmark = pytest.mark.long
-# The date there is another one than in UTC, and does not change for an hour.
+# The date there differs from the date in UTC, and does not change for an hour.
 ELSEWHERE = "Pacific/Pago_Pago" if datetime.now(UTC).hour < 10 else "Pacific/Kiritimati"
 
 
-def open_slowly(open_page: Open, address: str) -> tuple[Page, Callable[[], None]]:
-    """Open a page without the scripts that do not stop the parser. Return a function that lets them arrive."""
+def open_with_delayed_scripts(open_page: OpenPage, url: str) -> tuple[Page, Callable[[], None]]:
+    """Open a page, and hold back its deferred scripts. Also return a function that releases them."""
     page = open_page("about:blank", timezone_id=ELSEWHERE)
     held: list[Route] = []
     scripts = re.compile(r"(?<!/first)\.js$")
     page.route(scripts, held.append)
-    page.goto(address, wait_until="commit")
+    page.goto(url, wait_until="commit")
 
     def arrive() -> None:
-        page.route(scripts, lambda route: route.continue_())  # the latest handler counts
+        page.route(scripts, lambda route: route.continue_())  # the latest handler takes precedence
         for route in held:
             route.continue_()
         page.wait_for_load_state()
@@ -35,8 +35,8 @@ def open_slowly(open_page: Open, address: str) -> tuple[Page, Callable[[], None]
     return page, arrive
 
 
-def test_what_was_entered_before_the_scripts_arrive_stays(system: System, open_page: Open) -> None:
-    page, arrive = open_slowly(open_page, f"{system.users}/event/new")
+def test_input_entered_before_scripts_load_is_preserved(system: System, open_page: OpenPage) -> None:
+    page, arrive = open_with_delayed_scripts(open_page, f"{system.users}/event/new")
     today = datetime.now(ZoneInfo(ELSEWHERE))
     expect(page.locator(".calendar input").first).to_have_attribute("aria-label", f"{today:%A %-d %B}")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
@@ -47,8 +47,8 @@ def test_what_was_entered_before_the_scripts_arrive_stays(system: System, open_p
     expect(page.locator(".facts")).to_contain_text(f"{ELSEWHERE} time")
 
 
-def test_answer_that_was_begun_before_the_scripts_arrive_stays(system: System, open_page: Open) -> None:
-    page, arrive = open_slowly(open_page, Event(system, timezone="UTC").link)
+def test_response_started_before_scripts_load_is_preserved(system: System, open_page: OpenPage) -> None:
+    page, arrive = open_with_delayed_scripts(open_page, Event(system, timezone="UTC").link)
     expect(page.locator(".facts")).to_contain_text(f"{ELSEWHERE} time")
     page.get_by_label("Your name", exact=True).fill("Ben")
     page.locator("td[tabindex]").first.click()
@@ -60,9 +60,9 @@ def test_answer_that_was_begun_before_the_scripts_arrive_stays(system: System, o
     expect(page.locator("[data-state]")).to_have_text("Saved")
 
 
-def test_personal_link_is_open_before_the_scripts_arrive(system: System, open_page: Open) -> None:
+def test_personal_link_opens_before_scripts_load(system: System, open_page: OpenPage) -> None:
     event = Event(system)
-    page, arrive = open_slowly(open_page, f"{event.link}#{event.answer('Ben', '10:00', '11:00')}")
+    page, arrive = open_with_delayed_scripts(open_page, f"{event.link}#{event.respond('Ben', '10:00', '11:00')}")
     name = page.get_by_label("Your name", exact=True)
     expect(name).to_have_value("Ben")
     name.fill("Benjamin")
@@ -70,22 +70,24 @@ def test_personal_link_is_open_before_the_scripts_arrive(system: System, open_pa
     expect(name).to_have_value("Benjamin")
 
 
-def test_question_without_a_time_zone_is_asked_in_the_own_one(system: System, open_page: Open, ann: str) -> None:
-    page, arrive = open_slowly(open_page, f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60")
+def test_query_without_a_time_zone_uses_the_browsers(system: System, open_page: OpenPage, ann: str) -> None:
+    page, arrive = open_with_delayed_scripts(
+        open_page, f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60"
+    )
     expect(page.locator(".answered")).to_contain_text(f"{ELSEWHERE}")
     page.get_by_label("Who must come?").fill("ben@example.org")
     arrive()
     expect(page.get_by_label("Who must come?")).to_have_value("ben@example.org")
 
 
-def test_browser_without_cookies_shows_the_time_zone_of_the_event(system: System, open_page: Open) -> None:
+def test_browser_without_cookies_shows_the_time_zone_of_the_event(system: System, open_page: OpenPage) -> None:
     page = open_page("about:blank", timezone_id=ELSEWHERE)
     page.add_init_script("Object.defineProperty(Document.prototype, 'cookie', { get: () => '', set: () => {} })")
     page.goto(Event(system, timezone="UTC").link)
     expect(page.locator(".facts")).to_contain_text("UTC time")
 
 
-def test_a_time_zone_is_found_by_its_city(system: System, open_page: Open) -> None:
+def test_time_zone_is_found_by_its_city(system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.suggestions}/find", timezone_id="Europe/Berlin")
     page.get_by_text("More options").click()
     zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
@@ -97,12 +99,12 @@ def test_a_time_zone_is_found_by_its_city(system: System, open_page: Open) -> No
     expect(zones.locator("option", has_text="Asia/Tokyo")).to_have_count(1)
 
 
-@pytest.mark.parametrize("zone", ["Etc/Unknown", "Europe/Atlantis"])
-def test_time_zone_that_the_server_does_not_know_is_not_chosen(
-    system: System, open_page: Open, ann: str, zone: str
+@pytest.mark.parametrize("tz_name", ["Etc/Unknown", "Europe/Atlantis"])
+def test_time_zone_unknown_to_the_server_is_not_selected(
+    system: System, open_page: OpenPage, ann: str, tz_name: str
 ) -> None:
     page = open_page("about:blank", timezone_id="UTC")
-    page.add_init_script(f"Intl.DateTimeFormat.prototype.resolvedOptions = () => ({{ timeZone: '{zone}' }})")
+    page.add_init_script(f"Intl.DateTimeFormat.prototype.resolvedOptions = () => ({{ timeZone: '{tz_name}' }})")
 
     page.goto(f"{system.users}/event/new")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
@@ -112,8 +114,8 @@ def test_time_zone_that_the_server_does_not_know_is_not_chosen(
     expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 08:00 to 11:00")
 
 
-def test_people_whom_an_administrator_has_created_are_offered_their_own_time_zone(
-    system: System, open_page: Open
+def test_users_created_by_an_administrator_are_offered_their_browsers_time_zone(
+    system: System, open_page: OpenPage
 ) -> None:
     user = f"{system.users}/users/kim@example.org"
     requests.post(f"{system.users}/users", json={"email": "kim@example.org", "name": "Kim"}, timeout=30)
@@ -128,9 +130,9 @@ def test_people_whom_an_administrator_has_created_are_offered_their_own_time_zon
     requests.delete(user, timeout=30)
 
 
-# Stands for a browser with outdated rules: it says that it is in Berlin, and has the clock of London there. Real ones
+# Simulates a browser with outdated rules: it reports Berlin, but uses London's UTC offsets for it. Real browsers
 # lag behind the time zone database for months, in 2026 for Alberta, Morocco and Cuba.
-OLD_RULES = """
+OUTDATED_RULES_SCRIPT = """
 const ask = Intl.DateTimeFormat.prototype.resolvedOptions;
 const age = (options) => (options?.timeZone === "Europe/Berlin" ? { ...options, timeZone: "Europe/London" } : options);
 Intl.DateTimeFormat.prototype.resolvedOptions = function () {
@@ -150,11 +152,13 @@ for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"
 """
 
 
-def test_times_are_right_in_a_browser_with_old_rules(system: System, open_page: Open, ann: str) -> None:
+def test_times_are_correct_in_a_browser_with_outdated_time_zone_data(
+    system: System, open_page: OpenPage, ann: str
+) -> None:
     event = Event(system)
-    event.answer("Ben", "09:00", "12:00")
+    event.respond("Ben", "09:00", "12:00")
     page = open_page("about:blank", timezone_id="Europe/London")
-    page.add_init_script(OLD_RULES)
+    page.add_init_script(OUTDATED_RULES_SCRIPT)
     page.goto(event.organizer_link)
     assert (
         page.evaluate("new Date('2030-01-07T12:00Z').toLocaleTimeString('sv', { timeZone: 'Europe/Berlin' })")
@@ -172,7 +176,7 @@ def test_times_are_right_in_a_browser_with_old_rules(system: System, open_page: 
     assert requests.get(event.api, timeout=30).json()["slot"]["start"] == at(DAY, "10:15").isoformat()
 
     # Ann is free from 9 to 12 in Berlin.
-    question = f"attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07&timezone=Asia/Tokyo"
-    page.goto(f"{system.suggestions}/find?{question}")
+    query_string = f"attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07&timezone=Asia/Tokyo"
+    page.goto(f"{system.suggestions}/find?{query_string}")
     expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 17:00 to 20:00")
     expect(page.locator(".meetings .help").first).to_have_text("Mon 7 Jan, 09:00 to 12:00 your time")

@@ -1,4 +1,4 @@
-"""Mail about an event, from the form on its page to the link that ends it."""
+"""Event emails, from the subscription form to the unsubscribe link."""
 
 import re
 from pathlib import Path
@@ -7,16 +7,16 @@ import pytest
 from cryptography.fernet import Fernet
 from playwright.sync_api import Browser, expect
 
-from tests.browser.accessibility import assert_accessible
-from tests.browser.conftest import PHONE
-from tests.browser.events import Event
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import PHONE
+from tests.support.event_page import Event
 from tests.support.mail_server import MailServer
 from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.long
 
 
-def test_people_ask_for_mail_get_it_and_end_it(browser: Browser, tmp_path: Path) -> None:
+def test_participants_subscribe_to_emails_and_unsubscribe(browser: Browser, tmp_path: Path) -> None:
     keys = Fernet.generate_key().decode()
     with (
         MailServer() as server,
@@ -44,7 +44,7 @@ def test_people_ask_for_mail_get_it_and_end_it(browser: Browser, tmp_path: Path)
         page.get_by_role("button", name="Yes, mail me").click()
         expect(page.get_by_role("heading", name="We’ll keep you posted")).to_be_visible()
 
-        event.agree("10:00", "11:00")
+        event.schedule("10:00", "11:00")
         page.goto(read_link())
         assert_accessible(page)
         page.get_by_role("button", name="Stop the mail").click()

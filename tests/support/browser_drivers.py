@@ -1,0 +1,177 @@
+"""One interface for driving browsers with Selenium (Firefox, WebKit) and with Playwright (Chromium).
+
+Elements are located by XPath, which both support, and pages are in American English. Each step waits until its element
+is visible. A click on a link, or on the button of a form, also waits for the next page: drivers return before the old
+one is unloaded, and would run the next step on it.
+"""
+
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from datetime import date
+from typing import Protocol
+
+from playwright.sync_api import Page
+from selenium.common import JavascriptException
+from selenium.webdriver import ActionChains, Remote
+from selenium.webdriver.common.by import By
+from selenium.webdriver.remote.webelement import WebElement
+from selenium.webdriver.support import expected_conditions
+from selenium.webdriver.support.wait import WebDriverWait
+
+from tests.support.browser import SWITCH_TAB, TIMEOUT_MILLISECONDS, get_center
+from tests.support.event_page import DAY
+
+_NAVIGATES_SCRIPT = "(element) => element.matches('a[href], button:not([type=button])')"
+
+
+class Visitor(Protocol):
+    """A visitor who uses pages with a mouse and a keyboard."""
+
+    def open(self, url: str) -> object:
+        """Load a page."""
+
+    def back(self) -> object:
+        """Press the Back button."""
+
+    def use_tab(self, url: str) -> AbstractContextManager[None]:
+        """Run the block in a new tab, and then close it."""
+
+    def see(self, xpath: str) -> object:
+        """Wait until an element is visible."""
+
+    def click(self, xpath: str) -> None:
+        """Click on an element."""
+
+    def confirm(self, xpath: str) -> None:
+        """Click on an element, and accept the browser's confirmation dialog."""
+
+    def write(self, xpath: str, text: str) -> None:
+        """Replace the text of a field."""
+
+    def read(self, xpath: str) -> str:
+        """Return the value of a field."""
+
+    def drag(self, start: str, end: str) -> str:
+        """Drag the mouse from one element to another one, and return the text that this has selected."""
+
+
+def button(name: str) -> str:
+    """Return the XPath of a button."""
+    return f"//button[normalize-space()='{name}']"
+
+
+def link(name: str) -> str:
+    """Return the XPath of a link."""
+    return f"//main//a[normalize-space()='{name}']"
+
+
+def field(label: str) -> str:
+    """Return the XPath of a field."""
+    return f"//*[@id=//label[normalize-space()='{label}']/@for or @aria-label='{label}']"
+
+
+def hour(time: str, day: date = DAY) -> str:
+    """Return the XPath of an hour in the grid of an event."""
+    return f"//td[starts-with(@aria-label, '{day:%A %b %-d} {time}')]"
+
+
+def text(words: str) -> str:
+    """Return the XPath of the innermost element with these words."""
+    return f"//main//*[contains(normalize-space(), '{words}')][not(*[contains(normalize-space(), '{words}')])]"
+
+
+class SeleniumVisitor:
+    """A visitor with a browser that Selenium drives."""
+
+    def __init__(self, browser: Remote) -> None:
+        self.browser = browser
+        self.open, self.back = browser.get, browser.back
+        # A script fails if its page is unloaded while it runs.
+        self._wait = WebDriverWait(browser, TIMEOUT_MILLISECONDS / 1000, 0.1, [JavascriptException])
+
+    @contextmanager
+    def use_tab(self, url: str) -> Iterator[None]:
+        previous_tab = self.browser.current_window_handle
+        self.browser.switch_to.new_window("tab")
+        self.browser.get(url)
+        yield
+        self.browser.close()
+        self.browser.switch_to.window(previous_tab)
+        self.browser.execute_script(SWITCH_TAB)
+
+    def see(self, xpath: str) -> WebElement:
+        is_visible = expected_conditions.visibility_of_element_located((By.XPATH, xpath))
+        return self._wait.until(is_visible, f"{xpath} is not visible")
+
+    def click(self, xpath: str) -> None:
+        with self._follow(xpath) as element:
+            element.click()
+
+    def confirm(self, xpath: str) -> None:
+        with self._follow(xpath) as element:
+            element.click()
+            self._wait.until(expected_conditions.alert_is_present(), f"{xpath} opens no dialog").accept()
+
+    @contextmanager
+    def _follow(self, xpath: str) -> Iterator[WebElement]:
+        """Yield an element to click on. If it leads to another page, wait until that is loaded."""
+        element = self.see(xpath)
+        self.browser.execute_script(f"document.isLeft = ({_NAVIGATES_SCRIPT})(arguments[0])", element)
+        yield element
+        is_loaded = "return !document.isLeft && document.readyState === 'complete'"
+        self._wait.until(lambda browser: browser.execute_script(is_loaded), f"no page follows {xpath}")
+
+    def write(self, xpath: str, text: str) -> None:
+        self.see(xpath).clear()
+        self.see(xpath).send_keys(text)
+
+    def read(self, xpath: str) -> str:
+        return str(self.see(xpath).get_property("value"))
+
+    def drag(self, start: str, end: str) -> str:
+        ActionChains(self.browser).click_and_hold(self.see(start)).move_to_element(self.see(end)).release().perform()
+        return str(self.browser.execute_script("return getSelection().toString()"))
+
+
+class ChromiumVisitor:
+    """A visitor with a browser that Playwright drives."""
+
+    def __init__(self, page: Page) -> None:
+        self.page = page
+        self.open, self.back = page.goto, page.go_back
+
+    @contextmanager
+    def use_tab(self, url: str) -> Iterator[None]:
+        previous_tab, self.page = self.page, self.page.context.new_page()
+        self.page.goto(url)
+        yield
+        self.page.close()
+        self.page = previous_tab
+        self.page.evaluate(SWITCH_TAB)
+
+    def see(self, xpath: str) -> None:
+        self.page.locator(xpath).first.wait_for()
+
+    def click(self, xpath: str) -> None:
+        element = self.page.locator(xpath).first
+        with self.page.expect_event("load") if element.evaluate(_NAVIGATES_SCRIPT) else nullcontext():
+            element.click()
+
+    def confirm(self, xpath: str) -> None:
+        with self.page.expect_event("dialog") as dialog_event:
+            self.page.once("dialog", lambda dialog: dialog.accept())
+            self.click(xpath)
+        assert dialog_event.value.type == "confirm"
+
+    def write(self, xpath: str, text: str) -> None:
+        self.page.locator(xpath).first.fill(text)
+
+    def read(self, xpath: str) -> str:
+        return self.page.locator(xpath).first.input_value()
+
+    def drag(self, start: str, end: str) -> str:
+        self.page.mouse.move(*get_center(self.page.locator(start)))
+        self.page.mouse.down()
+        self.page.mouse.move(*get_center(self.page.locator(end)), steps=5)
+        self.page.mouse.up()
+        return str(self.page.evaluate("getSelection().toString()"))
