@@ -36,38 +36,38 @@ def test_401_wins_in_user_service(what: str, token: str | None, users: Service) 
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     data = body if isinstance(body, str) or body is None else "{}"
 
-    answer = requests.request(method, users.url + path, data=data, headers=headers, timeout=30)
+    response = requests.request(method, users.url + path, data=data, headers=headers, timeout=30)
 
-    assert_problem(answer, 401)
-    assert answer.headers["WWW-Authenticate"].startswith("Bearer ")
+    assert_problem(response, 401)
+    assert response.headers["WWW-Authenticate"].startswith("Bearer ")
 
 
-QUESTION = "attendees=ann@example.org"
-WRONG_QUESTIONS = {
-    "an invalid value": ("GET", f"{QUESTION}&start=never", None),
+QUERY = "attendees=ann@example.org"
+INVALID_QUERIES = {
+    "an invalid value": ("GET", f"{QUERY}&start=never", None),
     "no attendee": ("GET", "", None),
     "invalid JSON": ("POST", "", "{"),
     "a body that is too large": ("POST", "", "x" * (2 * 1024 * 1024 + 1)),
     "an unknown attendee": ("GET", "attendees=nobody@example.org", None),
-    "an unknown format": ("GET", f"{QUESTION}&format=xml", None),
+    "an unknown format": ("GET", f"{QUERY}&format=xml", None),
     "a method that is not allowed": ("DELETE", "", None),
-    "nothing": ("GET", QUESTION, None),
+    "nothing": ("GET", QUERY, None),
 }
 
 
 @pytest.mark.usefixtures("ann")
 @pytest.mark.parametrize("token", [None, INVALID], ids=["no token", "invalid token"])
-@pytest.mark.parametrize("what", WRONG_QUESTIONS)
+@pytest.mark.parametrize("what", INVALID_QUERIES)
 def test_401_wins_in_the_other_services(what: str, token: str | None, system: dict[str, Service]) -> None:
-    method, query, body = WRONG_QUESTIONS[what]
+    method, query, body = INVALID_QUERIES[what]
     headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"} if token else {}
     for service, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
         url = f"{system[service].url}{path}?{query}".rstrip("?")
 
-        answer = requests.request(method, url, data=body, headers=headers, timeout=30)
+        response = requests.request(method, url, data=body, headers=headers, timeout=30)
 
-        assert_problem(answer, 401)
-        assert answer.headers["WWW-Authenticate"].startswith("Bearer ")
+        assert_problem(response, 401)
+        assert response.headers["WWW-Authenticate"].startswith("Bearer ")
 
 
 @pytest.mark.parametrize("service", ["user-service", "availability-service"])
@@ -75,11 +75,11 @@ def test_401_wins_in_a_browser(service: str, system: dict[str, Service]) -> None
     headers = {"Content-Type": "application/json", "Accept": BROWSER}
     path = {"user-service": "/users", "availability-service": "/availability/common"}[service]
 
-    answer = requests.post(
+    response = requests.post(
         f"{system[service].url}{path}", WRONG["a body that is too large"][2], headers=headers, timeout=30
     )
 
-    assert (answer.status_code, answer.headers["Content-Type"]) == (401, "text/html; charset=utf-8")
+    assert (response.status_code, response.headers["Content-Type"]) == (401, "text/html; charset=utf-8")
 
 
 def test_valid_tokens_see_the_other_errors(ann: str, system: dict[str, Service]) -> None:
@@ -129,7 +129,7 @@ def test_two_authorization_headers_return_401(service: str, ann: str, system: di
         connection.close()
 
 
-def test_the_scheme_is_case_insensitive(ann: str, api_request: APIRequest) -> None:
+def test_scheme_is_case_insensitive(ann: str, api_request: APIRequest) -> None:
     assert api_request("GET", "/me", Authorization=f"bEARER {ann}").status_code == 200
 
 

@@ -10,7 +10,7 @@ from tests.support.problems import CONTENT_TYPE
 from tests.support.routes import Route, get_routes
 from tests.support.servers import Service
 
-SECRET = "/users/ann@example.org/bookings/secret"  # an address that only its user knows
+SECRET = "/users/ann@example.org/bookings/secret"  # a secret URL
 OPEN = {
     *("/", "/health", "/health/live", "/metrics", "/docs", "/schema", "/start"),
     *("/manual", "/manual/common"),
@@ -23,7 +23,7 @@ BODIES = ("POST", "PUT", "PATCH")
 
 
 def closed_routes(service: str) -> list[Route]:
-    """Return the routes that need credentials. Events have keys of their own: see test_events.py."""
+    """Return the routes that need credentials. Events have their own keys, and separate tests."""
     return [route for route in get_routes(service) if route.path not in OPEN and not route.path.startswith("/event")]
 
 
@@ -33,26 +33,26 @@ def is_page(route: Route) -> bool:
 
 @pytest.mark.parametrize("service", SERVICES)
 @pytest.mark.parametrize("token", [None, INVALID])
-def test_calls_without_a_valid_token_return_401(service: str, token: str | None, system: dict[str, Service]) -> None:
+def test_requests_without_a_valid_token_return_401(service: str, token: str | None, system: dict[str, Service]) -> None:
     challenge = 'Bearer realm="w2meet"' + (', error="invalid_token"' if token else "")
     with requests.Session() as session:
         for route in closed_routes(service):
             if is_page(route):
                 continue
             url = system[service].url + route.path
-            answer = session.request(route.method, url, data=b"{", headers=auth_headers(token), timeout=30)
+            response = session.request(route.method, url, data=b"{", headers=auth_headers(token), timeout=30)
 
-            assert answer.status_code == 401, (route, answer.text)
-            assert answer.headers["WWW-Authenticate"] == challenge, route
-            assert route.method == "HEAD" or answer.headers["Content-Type"] == CONTENT_TYPE, route
+            assert response.status_code == 401, (route, response.text)
+            assert response.headers["WWW-Authenticate"] == challenge, route
+            assert route.method == "HEAD" or response.headers["Content-Type"] == CONTENT_TYPE, route
 
 
 @pytest.mark.parametrize("service", SERVICES)
 def test_pages_without_a_session_redirect_to_the_login(service: str, system: dict[str, Service]) -> None:
     for route in filter(is_page, closed_routes(service)):
-        answer = requests.request(route.method, system[service].url + route.path, timeout=30, allow_redirects=False)
-        location = answer.headers.get("Location", "").partition("?")[0]
-        assert (answer.status_code, location) in {(302, "/login"), (403, ""), (405, "")}, (route, answer.text)
+        response = requests.request(route.method, system[service].url + route.path, timeout=30, allow_redirects=False)
+        location = response.headers.get("Location", "").partition("?")[0]
+        assert (response.status_code, location) in {(302, "/login"), (403, ""), (405, "")}, (route, response.text)
 
 
 @pytest.mark.parametrize("service", SERVICES)
@@ -61,8 +61,8 @@ def test_open_routes_ignore_credentials(service: str, system: dict[str, Service]
         (OPEN & {route.path for route in get_routes(service)}) - {"/login/callback", "/login/provider", SECRET}
     ):
         for headers in ({}, {"Authorization": "Bearer nonsense"}):
-            answer = requests.get(system[service].url + path, headers=headers, timeout=30, allow_redirects=False)
-            assert answer.status_code < 400, (path, answer.text)
+            response = requests.get(system[service].url + path, headers=headers, timeout=30, allow_redirects=False)
+            assert response.status_code < 400, (path, response.text)
 
 
 @pytest.mark.long
@@ -76,5 +76,5 @@ def test_no_route_returns_a_server_error_to_a_browser(service: str, system: dict
                 continue  # there is no provider
             body = {"json": {}} if method == "PUT" else {"files": {"name": (None, "Ann")}} if method in BODIES else {}
             url = system[service].url + path
-            answer = session.request(method, url, headers=headers, timeout=30, allow_redirects=False, **body)
-            assert answer.status_code < 500, (method, path, answer.text)
+            response = session.request(method, url, headers=headers, timeout=30, allow_redirects=False, **body)
+            assert response.status_code < 500, (method, path, response.text)

@@ -22,28 +22,28 @@ def _limit(settings: Any) -> None:
     settings.RATE_PER_MINUTE = LIMIT
 
 
-def test_parallel_requests_do_not_exceed_the_limit(ann: str, create_token: CreateToken) -> None:
+def test_concurrent_requests_do_not_exceed_the_limit(ann: str, create_token: CreateToken) -> None:
     tokens = [ann, create_token(ANN)]
 
-    def ask_often(number: int) -> list[int]:
+    def send_many(number: int) -> list[int]:
         client = APIClient()
         return [client.get("/me", headers=auth_headers(tokens[number % 2])).status_code for _ in range(5)]
 
-    begun = time.monotonic()
+    started_at = time.monotonic()
     statuses = Counter(
-        status for found in call_concurrently([partial(ask_often, number) for number in range(16)]) for status in found
+        status for batch in call_concurrently([partial(send_many, number) for number in range(16)]) for status in batch
     )
 
     assert statuses.keys() == {200, 429}
-    assert LIMIT <= statuses[200] <= LIMIT + 1 + (time.monotonic() - begun) / SECONDS_EACH
+    assert LIMIT <= statuses[200] <= LIMIT + 1 + (time.monotonic() - started_at) / SECONDS_EACH
 
 
 def test_429_has_a_retry_after_and_affects_no_other_user(ann: str, bob: str, api_request: APIRequest) -> None:
-    while (answer := api_request("GET", "/me", ann)).status_code == 200:
+    while (response := api_request("GET", "/me", ann)).status_code == 200:
         pass
 
-    assert_problem(answer, 429, code="throttled")
-    assert 1 <= int(answer.headers["Retry-After"]) <= 2
+    assert_problem(response, 429, code="throttled")
+    assert 1 <= int(response.headers["Retry-After"]) <= 2
     assert api_request("GET", "/me", bob).status_code == 200
     assert api_request("GET", "/health").status_code == 200
     eventually(
@@ -51,10 +51,10 @@ def test_429_has_a_retry_after_and_affects_no_other_user(ann: str, bob: str, api
     )
 
 
-def test_a_request_through_all_services_counts_once(ann: str, system: dict[str, Service]) -> None:
-    answer = http_get(system["suggestion-service"], "/suggestions", ann, attendees=ANN)
+def test_request_through_all_services_counts_once(ann: str, system: dict[str, Service]) -> None:
+    response = http_get(system["suggestion-service"], "/suggestions", ann, attendees=ANN)
 
-    assert answer.status_code == 200
-    users, request_id = system["user-service"], answer.headers["X-Request-ID"]
+    assert response.status_code == 200
+    users, request_id = system["user-service"], response.headers["X-Request-ID"]
     eventually(lambda: request_id in users.log, "the request in the log")
     assert len([line for line in users.log.splitlines() if request_id in line]) == 1

@@ -16,53 +16,55 @@ from tests.support.stub_server import StubServer, respond_with, respond_with_pro
 
 @pytest.mark.usefixtures("bob")
 @pytest.mark.parametrize("service", RELAYING_SERVICES)
-def test_the_token_is_passed_on(service: str, ann: str, system: dict[str, Service]) -> None:
-    answer = http_get(system[service], QUERY_PATHS[service], ann, attendees=[ANN, BOB])
+def test_token_is_passed_on(service: str, ann: str, system: dict[str, Service]) -> None:
+    response = http_get(system[service], QUERY_PATHS[service], ann, attendees=[ANN, BOB])
 
-    assert answer.status_code == 200, answer.text
+    assert response.status_code == 200, response.text
     assert http_get(system[service], "/me", ann).json()["email"] == ANN
 
 
 @pytest.mark.usefixtures("bob")
 @pytest.mark.parametrize("service", RELAYING_SERVICES)
-def test_a_connection_does_not_remember_the_token(service: str, ann: str, system: dict[str, Service]) -> None:
+def test_connection_does_not_remember_the_token(service: str, ann: str, system: dict[str, Service]) -> None:
     connection = http.client.HTTPConnection(urlsplit(system[service].url).netloc, timeout=30)
     statuses = []
     for token in (ann, None, "w2m_nonsense", ann, None):
         connection.request("GET", f"{QUERY_PATHS[service]}?attendees={ANN}", headers=auth_headers(token))
-        answer = connection.getresponse()
-        answer.read()
-        statuses.append(answer.status)
+        response = connection.getresponse()
+        response.read()
+        statuses.append(response.status)
     connection.close()
 
     assert statuses == [200, 401, 401, 200, 401]
 
 
 @pytest.mark.parametrize("service", RELAYING_SERVICES)
-def test_a_missing_scope_returns_403(
-    service: str, ann: str, api_request: APIRequest, system: dict[str, Service]
-) -> None:
+def test_missing_scope_returns_403(service: str, ann: str, api_request: APIRequest, system: dict[str, Service]) -> None:
     token = api_request("POST", "/tokens", ann, {"scopes": ["self"]}).json()["token"]
 
-    refused = http_get(system[service], QUERY_PATHS[service], token, attendees=ANN)
+    rejected = http_get(system[service], QUERY_PATHS[service], token, attendees=ANN)
 
-    assert_problem(refused, 403, "This needs a token with the scope freebusy:read")
+    assert_problem(rejected, 403, "This needs a token with the scope freebusy:read")
 
 
-def test_a_revoked_token_stops_working_in_every_worker(
+def test_revoked_token_stops_working_in_every_worker(
     ann: str, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
-    made = api_request("POST", "/tokens", ann, {}).json()
+    created = api_request("POST", "/tokens", ann, {}).json()
     for _ in range(10):
-        assert http_get(system["suggestion-service"], "/suggestions", made["token"], attendees=ANN).status_code == 200
+        assert (
+            http_get(system["suggestion-service"], "/suggestions", created["token"], attendees=ANN).status_code == 200
+        )
 
-    assert api_request("DELETE", f"/tokens/{made['id']}", ann).status_code == 204
+    assert api_request("DELETE", f"/tokens/{created['id']}", ann).status_code == 204
 
     for _ in range(10):
-        assert http_get(system["suggestion-service"], "/suggestions", made["token"], attendees=ANN).status_code == 401
+        assert (
+            http_get(system["suggestion-service"], "/suggestions", created["token"], attendees=ANN).status_code == 401
+        )
 
 
-REFUSALS = {
+REJECTIONS = {
     401: (
         "401 Unauthorized",
         "authentication-failed",
@@ -80,17 +82,17 @@ def service(stub_server: StubServer) -> Iterator[Service]:
         yield service
 
 
-@pytest.mark.parametrize("status", REFUSALS)
-def test_refusals_are_relayed_with_their_headers(status: int, stub_server: StubServer, service: Service) -> None:
-    line, code, header = REFUSALS[status]
+@pytest.mark.parametrize("status", REJECTIONS)
+def test_rejections_are_relayed_with_their_headers(status: int, stub_server: StubServer, service: Service) -> None:
+    line, code, header = REJECTIONS[status]
     body = {"type": f"urn:w2meet:problem:{code}", "detail": "The reason."}
     stub_server.behave = respond_with(body, line, "application/problem+json", header)
 
-    refused = http_get(service, "/availability/common", "a-token", attendees=ANN)
+    rejected = http_get(service, "/availability/common", "a-token", attendees=ANN)
 
-    assert_problem(refused, status, "The reason.", code=code)
+    assert_problem(rejected, status, "The reason.", code=code)
     name, _, value = header.partition(": ")
-    assert refused.headers.get(name) == (None if name == "X-Other" else value)
+    assert rejected.headers.get(name) == (None if name == "X-Other" else value)
     assert stub_server.received[-1].headers["Authorization"] == "Bearer a-token"
 
 
@@ -103,7 +105,7 @@ def test_every_path_returns_503_while_user_service_is_down(
     assert_problem(http_get(service, path, "a-token"), 503)
 
 
-def test_a_call_without_a_token_sends_no_request_to_user_service(stub_server: StubServer, service: Service) -> None:
+def test_request_without_a_token_does_not_reach_user_service(stub_server: StubServer, service: Service) -> None:
     before = len(stub_server.received)
 
     assert_problem(http_get(service, "/availability/common", attendees=ANN), 401)
@@ -130,13 +132,13 @@ def test_commands_read_the_token_from_the_environment(ann: str, system: dict[str
         ("", "A token is required. Set W2MEET_TOKEN to a valid token."),
         ("w2m_nonsense", "revoked. Set W2MEET_TOKEN to a valid token."),
     ):
-        refused = run("suggestion_service", "suggest", ANN, **urls, W2MEET_TOKEN=wrong)
-        assert (refused.code, refused.out) == (1, "")
-        assert message in refused.err
+        rejected = run("suggestion_service", "suggest", ANN, **urls, W2MEET_TOKEN=wrong)
+        assert (rejected.code, rejected.out) == (1, "")
+        assert message in rejected.err
 
 
 @pytest.mark.usefixtures("users")
-def test_user_service_refuses_requests_of_a_service_with_open_access(ann: str) -> None:
+def test_user_service_rejects_requests_of_a_service_with_open_access(ann: str) -> None:
     with Service("availability-service", ACCESS="open") as service:
         assert_problem(http_get(service, "/availability/common", attendees=ANN), 401)
         assert requests.get(f"{service.url}/health", timeout=30).status_code == 200

@@ -19,7 +19,7 @@ CALLS: dict[str, tuple[str, str, Any]] = {
     "change the sharing": ("PUT", "/users/{email}/sharing", {"rule": "everyone"}),
     "delete": ("DELETE", "/users/{email}", None),
 }
-# The scopes that allow each call on another user's record.
+# The scopes that allow each request about another user.
 ON_OTHERS = {
     "read": {"users:read", "users:write"},
     "change": {"users:write"},
@@ -42,7 +42,7 @@ SPELLINGS = [
 @pytest.mark.usefixtures("ann", "bob")
 @pytest.mark.parametrize("scope", SCOPE_DESCRIPTIONS)
 @pytest.mark.parametrize("what", CALLS)
-def test_each_scope_allows_only_its_own_calls(
+def test_each_scope_allows_only_its_endpoints(
     what: str, scope: str, create_token: CreateToken, api_request: APIRequest
 ) -> None:
     method, path, body = CALLS[what]
@@ -50,19 +50,17 @@ def test_each_scope_allows_only_its_own_calls(
     opens_own = {"self"} | ON_OTHERS[what]
 
     others = api_request(method, path.format(email=BOB), token, body)
-    own = api_request(method, path.format(email=ANN), token, body)
+    own_response = api_request(method, path.format(email=ANN), token, body)
 
     assert (others.status_code < 300) == (scope in ON_OTHERS[what]), others.content
     assert others.status_code < 300 or assert_problem(others, 403)
-    assert (own.status_code < 300) == (scope in opens_own), own.content
+    assert (own_response.status_code < 300) == (scope in opens_own), own_response.content
 
 
 @pytest.mark.usefixtures("bob")
 @pytest.mark.parametrize("email", SPELLINGS)
 @pytest.mark.parametrize("what", ["read", "change", "change the week", "read the sharing", "delete"])
-def test_other_spellings_of_an_email_do_not_open_its_record(
-    what: str, email: str, ann: str, api_request: APIRequest
-) -> None:
+def test_other_spellings_of_an_email_grant_no_access(what: str, email: str, ann: str, api_request: APIRequest) -> None:
     method, path, body = CALLS[what]
 
     assert_problem(api_request(method, path.format(email=email), ann, body), 403)
@@ -85,10 +83,10 @@ def test_headers_do_not_override_the_method(header: str, ann: str, api_request: 
 
 @pytest.mark.usefixtures("bob")
 def test_head_reveals_no_more_than_get(ann: str, api_request: APIRequest) -> None:
-    refused = api_request("HEAD", f"/users/{BOB}", ann)
+    rejected = api_request("HEAD", f"/users/{BOB}", ann)
 
-    assert (refused.status_code, refused.content) == (403, b"")
-    assert "ETag" not in refused.headers
+    assert (rejected.status_code, rejected.content) == (403, b"")
+    assert "ETag" not in rejected.headers
 
 
 @pytest.mark.usefixtures("bob")
@@ -114,11 +112,13 @@ def test_403_does_not_reveal_whether_a_user_exists(ann: str, api_request: APIReq
     assert comparable(taken) == comparable(free)
 
 
-def comparable(answer: Any) -> tuple[int, dict[str, Any], dict[str, str]]:
-    """Return an answer without its path and its request id."""
-    body = {name: value for name, value in answer.json().items() if name not in ("request_id", "instance")}
-    headers = {name: value for name, value in answer.headers.items() if name not in ("X-Request-ID", "Content-Length")}
-    return answer.status_code, body, headers
+def comparable(response: Any) -> tuple[int, dict[str, Any], dict[str, str]]:
+    """Return a response without its path and its request id."""
+    body = {name: value for name, value in response.json().items() if name not in ("request_id", "instance")}
+    headers = {
+        name: value for name, value in response.headers.items() if name not in ("X-Request-ID", "Content-Length")
+    }
+    return response.status_code, body, headers
 
 
 def test_creating_users_needs_the_scope_users_write(

@@ -7,21 +7,21 @@ import pytest
 from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken, http_get
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import Service
-from user_service.access.models import FREEBUSY_ALL, READ_USERS, SELF
+from user_service.access.models import Scope
 
-NOB = "nob@example.org"  # not stored
+UNKNOWN = "nob@example.org"  # not stored
 LOOK_UP = f"/users/availability?email={BOB}"
 
 
 def share(api_request: APIRequest, token: str, email: str, rule: str, *people: str) -> Any:
     """Set the sharing rule of a user."""
-    answer = api_request("PUT", f"/users/{email}/sharing", token, {"rule": rule, "people": people})
-    assert answer.status_code == 200, answer.content
-    return answer
+    response = api_request("PUT", f"/users/{email}/sharing", token, {"rule": rule, "people": people})
+    assert response.status_code == 200, response.content
+    return response
 
 
 def seen(api_request: APIRequest, token: str) -> bool:
-    """Return whether Bob is visible with this token, and check that all calls agree."""
+    """Return whether Bob is visible with this token, and check that all endpoints are consistent."""
     week = api_request("GET", f"/users/{BOB}/availability", token).status_code
     unknown: list[str] = api_request("GET", LOOK_UP, token).json()["unknown"]
     assert api_request("POST", "/users/availability/query", token, {"emails": [BOB]}).json()["unknown"] == unknown
@@ -63,21 +63,21 @@ def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, api_re
         ("list", ["cyd@example.org", " ANN@Example.org"], True),
     ],
 )
-def test_only_the_people_of_the_rule_see_a_user(
+def test_only_callers_admitted_by_the_rule_see_a_user(
     rule: str, people: list[str], is_seen: bool, ann: str, bob: str, api_request: APIRequest
 ) -> None:
-    answer = share(api_request, bob, BOB, rule, *people)
+    response = share(api_request, bob, BOB, rule, *people)
 
-    assert answer.json() == {"rule": rule, "people": sorted(email.strip().lower() for email in people)}
-    assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == answer.json()
+    assert response.json() == {"rule": rule, "people": sorted(email.strip().lower() for email in people)}
+    assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == response.json()
     assert seen(api_request, ann) == is_seen
     assert seen(api_request, bob)
 
 
-def test_a_program_sees_everyone_except_those_who_share_with_nobody(
+def test_program_sees_everyone_except_those_who_share_with_nobody(
     bob: str, create_token: CreateToken, ann: str, api_request: APIRequest
 ) -> None:
-    program = create_token(ANN, FREEBUSY_ALL)
+    program = create_token(ANN, Scope.FREEBUSY_ALL)
     for rule, people, is_seen in (("list", ["cyd@example.org"], True), ("nobody", [], False), ("everyone", [], True)):
         share(api_request, bob, BOB, rule, *people)
 
@@ -87,48 +87,50 @@ def test_a_program_sees_everyone_except_those_who_share_with_nobody(
 def test_callers_who_may_list_users_get_a_403_with_the_hidden_ones(
     ann: str, bob: str, create_token: CreateToken, api_request: APIRequest
 ) -> None:
-    reader = create_token(ANN, SELF, "freebusy:read", READ_USERS)
+    reader = create_token(ANN, Scope.SELF, "freebusy:read", Scope.READ_USERS)
     share(api_request, bob, BOB, "nobody")
 
-    for answer in (
+    for response in (
         api_request("GET", f"/users/{BOB}/availability", reader),
-        api_request("GET", f"{LOOK_UP}&email={ANN}&email={NOB}", reader),
-        api_request("POST", "/users/availability/query", reader, {"emails": [ANN, BOB, NOB]}),
+        api_request("GET", f"{LOOK_UP}&email={ANN}&email={UNKNOWN}", reader),
+        api_request("POST", "/users/availability/query", reader, {"emails": [ANN, BOB, UNKNOWN]}),
     ):
-        assert assert_problem(answer, 403, code="hidden-attendees")["hidden_attendees"] == [BOB]
+        assert assert_problem(response, 403, code="hidden-attendees")["hidden_attendees"] == [BOB]
 
 
 def test_hidden_attendees_are_relayed_by_all_services(
     ann: str, bob: str, create_token: CreateToken, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
-    reader = create_token(ANN, "freebusy:read", READ_USERS)
+    reader = create_token(ANN, "freebusy:read", Scope.READ_USERS)
     share(api_request, bob, BOB, "nobody")
 
     for service, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
-        refused = http_get(system[service], path, reader, attendees=[ANN, BOB])
-        assert assert_problem(refused, 403, code="hidden-attendees")["hidden_attendees"] == [BOB]
-        unknown = http_get(system[service], path, ann, attendees=[ANN, BOB, NOB])
-        assert assert_problem(unknown, 404, code="unknown-attendees")["unknown_attendees"] == [BOB, NOB]
+        rejected = http_get(system[service], path, reader, attendees=[ANN, BOB])
+        assert assert_problem(rejected, 403, code="hidden-attendees")["hidden_attendees"] == [BOB]
+        unknown = http_get(system[service], path, ann, attendees=[ANN, BOB, UNKNOWN])
+        assert assert_problem(unknown, 404, code="unknown-attendees")["unknown_attendees"] == [BOB, UNKNOWN]
 
 
 @pytest.mark.parametrize("headers", [{}, {"If-None-Match": "*"}, {"If-Match": "*"}, {"Accept": "text/calendar"}])
-def test_hidden_and_unknown_users_get_the_same_answers(
+def test_hidden_and_unknown_users_get_the_same_responses(
     headers: dict[str, str], ann: str, bob: str, api_request: APIRequest
 ) -> None:
     share(api_request, bob, BOB, "nobody")
 
     for method in ("GET", "HEAD"):
-        hidden, unknown = (api_request(method, f"/users/{email}/availability", ann, **headers) for email in (BOB, NOB))
+        hidden, unknown = (
+            api_request(method, f"/users/{email}/availability", ann, **headers) for email in (BOB, UNKNOWN)
+        )
         assert hidden.status_code == 404
-        assert hidden.content.replace(BOB.encode(), NOB.encode()) == _at(unknown, hidden)
+        assert hidden.content.replace(BOB.encode(), UNKNOWN.encode()) == _with_request_id(unknown, hidden)
         assert hidden.headers.keys() == unknown.headers.keys()
     for path in ("/users/availability?email={}", "/users/availability?email={}&email=ann@example.org"):
-        hidden, unknown = (api_request("GET", path.format(email), ann) for email in (BOB, NOB))
-        assert hidden.content.replace(BOB.encode(), NOB.encode()) == unknown.content
+        hidden, unknown = (api_request("GET", path.format(email), ann) for email in (BOB, UNKNOWN))
+        assert hidden.content.replace(BOB.encode(), UNKNOWN.encode()) == unknown.content
 
 
-def _at(unknown: Any, hidden: Any) -> bytes:
-    """Return the content of one answer, with the request id of the other."""
+def _with_request_id(unknown: Any, hidden: Any) -> bytes:
+    """Return the content of one response, with the request id of the other."""
     content: bytes = unknown.content
     return content.replace(unknown["X-Request-ID"].encode(), hidden["X-Request-ID"].encode())
 
@@ -143,7 +145,7 @@ def _at(unknown: Any, hidden: Any) -> bytes:
         ({"rule": "list", "people": [f"p{number}@example.org" for number in range(101)]}, ("people", "max_length")),
     ],
 )
-def test_bad_input_changes_nothing(
+def test_invalid_input_changes_nothing(
     body: dict[str, Any], fault: tuple[str, str], bob: str, api_request: APIRequest
 ) -> None:
     share(api_request, bob, BOB, "nobody")
@@ -152,7 +154,7 @@ def test_bad_input_changes_nothing(
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
 
 
-def test_a_stale_etag_does_not_replace_the_rule(bob: str, api_request: APIRequest) -> None:
+def test_stale_etag_does_not_replace_the_rule(bob: str, api_request: APIRequest) -> None:
     tag = api_request("GET", f"/users/{BOB}/sharing", bob)["ETag"]
     share(api_request, bob, BOB, "nobody")
 
@@ -168,7 +170,7 @@ def test_a_stale_etag_does_not_replace_the_rule(bob: str, api_request: APIReques
     )
 
 
-def test_the_default_rule_is_a_setting(ann: str, bob: str, api_request: APIRequest, settings: Any) -> None:
+def test_default_rule_is_a_setting(ann: str, bob: str, api_request: APIRequest, settings: Any) -> None:
     settings.SHARING = "nobody"
 
     assert api_request("GET", f"/users/{BOB}/availability", ann).status_code == 404
@@ -176,7 +178,7 @@ def test_the_default_rule_is_a_setting(ann: str, bob: str, api_request: APIReque
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == {"rule": "nobody", "people": []}
 
 
-def test_rooms_can_be_open_while_people_are_seen_by_programs_only(
+def test_rooms_can_be_shared_while_other_users_are_visible_only_to_programs(
     ann: str, bob: str, root: str, create_token: CreateToken, api_request: APIRequest, settings: Any
 ) -> None:
     settings.SHARING = "list"
@@ -191,13 +193,15 @@ def test_rooms_can_be_open_while_people_are_seen_by_programs_only(
     assert find_hidden(program) == []
 
 
-def test_an_admitted_person_does_not_notice_a_change_of_the_rule(ann: str, bob: str, api_request: APIRequest) -> None:
+def test_admitted_caller_cannot_detect_a_change_of_the_rule(ann: str, bob: str, api_request: APIRequest) -> None:
     path = f"/users/{BOB}/availability"
     share(api_request, bob, BOB, "list", ANN)
 
     def read() -> list[Any]:
-        answers = [api_request("GET", path, ann, Accept=accepted) for accepted in ("text/calendar", "application/json")]
-        return [(answer.content, answer["ETag"]) for answer in answers]
+        responses = [
+            api_request("GET", path, ann, Accept=accepted) for accepted in ("text/calendar", "application/json")
+        ]
+        return [(response.content, response["ETag"]) for response in responses]
 
     before = read()
     share(api_request, bob, BOB, "list", ANN, "cyd@example.org")

@@ -12,7 +12,7 @@ from tests.support.access import ANN
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
 
 
-def test_visitors_get_an_answer_and_no_token(ann: str, bob: str, system: dict[str, Service], tmp_path: Path) -> None:
+def test_visitors_get_results_but_not_the_token(ann: str, bob: str, system: dict[str, Service], tmp_path: Path) -> None:
     readme = (ROOT / "availability_service/README.md").read_text()
     (source,) = re.findall("```python\n(import os.*?)```", readme, re.DOTALL)
     port = free_port()
@@ -29,10 +29,10 @@ def test_visitors_get_an_answer_and_no_token(ann: str, bob: str, system: dict[st
                 return None
 
         eventually(lambda: get("/page.html"), "the page")
-        answer = get("/free")
-        assert answer is not None
-        assert answer.json()["suggestions"][0]["available_count"] == 2
-        assert ANN not in str(answer.json()["suggestions"])
+        response = get("/free")
+        assert response is not None
+        assert response.json()["suggestions"][0]["available_count"] == 2
+        assert ANN not in str(response.json()["suggestions"])
     finally:
         site.kill()
         site.wait()

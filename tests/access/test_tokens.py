@@ -16,46 +16,48 @@ from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import eventually
 from user_service.access import crypto
-from user_service.access.models import DEFAULT_SCOPES, READ_USERS
+from user_service.access.models import DEFAULT_SCOPES, Scope
 from user_service.store import keys
 
 TOKEN = re.compile(r"w2m_[0-9A-Za-z]{36}")
 
 
-def test_a_new_token_is_shown_once_and_works(ann: str, api_request: APIRequest) -> None:
-    made = api_request("POST", "/tokens", ann, {"name": "My script", "scopes": ["self"], "days": 2})
+def test_new_token_is_shown_once_and_works(ann: str, api_request: APIRequest) -> None:
+    created = api_request("POST", "/tokens", ann, {"name": "My script", "scopes": ["self"], "days": 2})
 
-    assert made.status_code == 201, made.content
-    assert made.headers["Cache-Control"] == "no-store"
-    shown = made.json()
-    token = shown.pop("token")
+    assert created.status_code == 201, created.content
+    assert created.headers["Cache-Control"] == "no-store"
+    issued = created.json()
+    token = issued.pop("token")
     assert TOKEN.fullmatch(token)
-    assert token.endswith(shown["hint"])
-    assert (shown["name"], shown["scopes"], shown["is_session"], shown["used_at"]) == (
+    assert token.endswith(issued["hint"])
+    assert (issued["name"], issued["scopes"], issued["is_session"], issued["used_at"]) == (
         "My script",
         ["self"],
         False,
         None,
     )
-    lifetime = datetime.fromisoformat(shown["expires_at"]) - datetime.fromisoformat(shown["created_at"])
+    lifetime = datetime.fromisoformat(issued["expires_at"]) - datetime.fromisoformat(issued["created_at"])
     assert lifetime == timedelta(days=2)
     me = api_request("GET", "/me", token)
     assert me.json() == {"email": ANN, "name": "Ann", "is_stored": True, "scopes": ["self"]}
     listed = api_request("GET", "/tokens", ann).json()["results"]
-    assert shown in [{name: each[name] for name in shown} | {"used_at": None} for each in listed]
-    assert not any("token" in each for each in listed)
-    alone = api_request("GET", f"/tokens/{shown['id']}", ann)
+    assert issued in [{name: item[name] for name in issued} | {"used_at": None} for item in listed]
+    assert not any("token" in item for item in listed)
+    alone = api_request("GET", f"/tokens/{issued['id']}", ann)
     assert alone.headers["Cache-Control"] == "no-store"
-    assert [alone.json() | {"url": f"http://testserver/tokens/{shown['id']}"}] == [
-        each for each in listed if each["id"] == shown["id"]
+    assert [alone.json() | {"url": f"http://testserver/tokens/{issued['id']}"}] == [
+        item for item in listed if item["id"] == issued["id"]
     ]
 
 
 def test_default_scopes_and_lifetime(ann: str, api_request: APIRequest) -> None:
-    made = api_request("POST", "/tokens", ann, {}).json()
+    created = api_request("POST", "/tokens", ann, {}).json()
 
-    assert made["scopes"] == ["self", "freebusy:read"] == list(DEFAULT_SCOPES)
-    assert datetime.fromisoformat(made["expires_at"]) - datetime.fromisoformat(made["created_at"]) == timedelta(days=90)
+    assert created["scopes"] == ["self", "freebusy:read"] == list(DEFAULT_SCOPES)
+    assert datetime.fromisoformat(created["expires_at"]) - datetime.fromisoformat(created["created_at"]) == timedelta(
+        days=90
+    )
 
 
 @pytest.mark.parametrize(
@@ -80,7 +82,7 @@ def test_invalid_input_creates_no_token(
 
 
 @pytest.mark.parametrize("scope", ["users:read", "users:write", "freebusy:read:all"])
-def test_scopes_that_the_caller_lacks_are_refused(scope: str, ann: str, api_request: APIRequest) -> None:
+def test_scopes_that_the_caller_lacks_are_rejected(scope: str, ann: str, api_request: APIRequest) -> None:
     assert_problem(
         api_request("POST", "/tokens", ann, {"scopes": ["self", scope]}), 403, "You cannot grant scopes you do not have"
     )
@@ -98,13 +100,13 @@ def test_tokens_need_the_scope_self(bob: str, create_token: CreateToken, api_req
 
 def id_of(token: str, api_request: APIRequest) -> str:
     """Return the id of a token."""
-    found: str = next(
-        each["id"] for each in api_request("GET", "/tokens", token).json()["results"] if token.endswith(each["hint"])
+    token_id: str = next(
+        item["id"] for item in api_request("GET", "/tokens", token).json()["results"] if token.endswith(item["hint"])
     )
-    return found
+    return token_id
 
 
-def test_a_revoked_token_returns_401(ann: str, create_token: CreateToken, api_request: APIRequest) -> None:
+def test_revoked_token_returns_401(ann: str, create_token: CreateToken, api_request: APIRequest) -> None:
     other = create_token(ANN)
 
     assert api_request("DELETE", f"/tokens/{id_of(other, api_request)}", ann).status_code == 204
@@ -115,10 +117,10 @@ def test_a_revoked_token_returns_401(ann: str, create_token: CreateToken, api_re
 def test_tokens_of_other_users_return_404(ann: str, bob: str, api_request: APIRequest) -> None:
     bobs = id_of(bob, api_request)
 
-    refused, unknown = api_request("DELETE", f"/tokens/{bobs}", ann), api_request("DELETE", "/tokens/nothing", ann)
+    rejected, unknown = api_request("DELETE", f"/tokens/{bobs}", ann), api_request("DELETE", "/tokens/nothing", ann)
     assert_problem(api_request("GET", f"/tokens/{bobs}", ann), 404, code="unknown-token")
 
-    assert_problem(refused, 404, f"There is no token {bobs}")
+    assert_problem(rejected, 404, f"There is no token {bobs}")
     assert_problem(unknown, 404, "There is no token nothing")
     assert api_request("GET", "/me", bob).status_code == 200
 
@@ -134,7 +136,7 @@ def test_expired_token_returns_401(ann: str, create_token: CreateToken, api_requ
     eventually(lambda: api_request("GET", "/me", ann).status_code == 401, "the end of the token")
 
 
-def test_a_new_user_with_the_same_email_has_no_tokens(
+def test_new_user_with_the_same_email_has_no_tokens(
     ann: str, root: str, create_user: Callable[..., None], api_request: APIRequest
 ) -> None:
     assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
@@ -144,7 +146,7 @@ def test_a_new_user_with_the_same_email_has_no_tokens(
     assert_problem(api_request("GET", "/me", ann), 401)
 
 
-def test_a_token_does_not_work_for_a_restored_user_with_another_id(
+def test_token_does_not_work_for_a_restored_user_with_another_id(
     ann: str, create_user: Callable[..., None], api_request: APIRequest
 ) -> None:
     redis = django_redis.get_redis_connection()
@@ -169,11 +171,11 @@ def test_users_of_early_releases_get_an_id_with_their_first_token(
     assert_problem(api_request("GET", "/me", token), 401)
 
 
-def test_the_last_use_is_stored_to_the_minute(ann: str, api_request: APIRequest) -> None:
+def test_last_use_is_stored_to_the_minute(ann: str, api_request: APIRequest) -> None:
     api_request("GET", "/me", ann)
     before = datetime.now(UTC).replace(second=0, microsecond=0)
 
-    (used,) = [each["used_at"] for each in api_request("GET", "/tokens", ann).json()["results"]]
+    (used,) = [item["used_at"] for item in api_request("GET", "/tokens", ann).json()["results"]]
 
     assert before - timedelta(minutes=1) <= datetime.fromisoformat(used) <= datetime.now(UTC)
 
@@ -186,29 +188,29 @@ def test_using_a_revoked_token_stores_nothing(ann: str, api_request: APIRequest)
     assert [(redis.hkeys(key), redis.ttl(key) > 0) for key in redis.scan_iter("token*")] == [([b"revoked"], True)]
 
 
-def test_a_user_has_at_most_100_tokens(ann: str, create_token: CreateToken, api_request: APIRequest) -> None:
+def test_user_has_at_most_100_tokens(ann: str, create_token: CreateToken, api_request: APIRequest) -> None:
     others = [create_token(ANN) for _ in range(99)]
 
     assert_problem(api_request("POST", "/tokens", ann, {}), 409, code="too-many-tokens")
     assert api_request("DELETE", f"/tokens/{id_of(others[0], api_request)}", ann).status_code == 204
     assert api_request("POST", "/tokens", ann, {}).status_code == 201
-    over = f"{crypto.hash_secret(others[1])} 1"
-    django_redis.get_redis_connection().hset(keys.token_index(ANN), id_of(others[1], api_request), over)
+    expired = f"{crypto.hash_secret(others[1])} 1"
+    django_redis.get_redis_connection().hset(keys.token_index(ANN), id_of(others[1], api_request), expired)
     assert api_request("POST", "/tokens", ann, {}).status_code == 201
 
 
 def test_tokens_are_not_stored_in_plain_text(ann: str) -> None:
     redis = django_redis.get_redis_connection()
-    kept = list(redis.scan_iter())
-    for key in list(kept):
+    stored = list(redis.scan_iter())
+    for key in list(stored):
         kind = redis.type(key)
-        kept += {b"hash": redis.hvals, b"string": lambda key: [redis.get(key)]}.get(kind, lambda _: [])(key)
+        stored += {b"hash": redis.hvals, b"string": lambda key: [redis.get(key)]}.get(kind, lambda _: [])(key)
 
-    assert not any(ann.encode() in value or ann[4:].encode() in value for value in kept)
+    assert not any(ann.encode() in value or ann[4:].encode() in value for value in stored)
 
 
 @given(st.integers(4, 39), st.characters(exclude_categories=["Cs"]))
-def test_the_checksum_detects_typos(place: int, letter: str) -> None:
+def test_checksum_detects_typos(place: int, letter: str) -> None:
     token = crypto.generate_secret()
     typo = token[:place] + letter + token[place + 1 :]
 
@@ -218,7 +220,7 @@ def test_the_checksum_detects_typos(place: int, letter: str) -> None:
     assert not crypto.is_well_formed(f"{token}0")
 
 
-def test_the_checksum_is_crc_32_in_base_62() -> None:
+def test_checksum_is_crc_32_in_base_62() -> None:
     token = crypto.generate_secret()
     letters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
@@ -229,7 +231,7 @@ def test_the_checksum_is_crc_32_in_base_62() -> None:
     assert number == zlib.crc32(token[4:34].encode())
 
 
-def test_a_wrong_clock_does_not_matter(ann: str, api_request: APIRequest) -> None:
+def test_skewed_system_time_does_not_matter(ann: str, api_request: APIRequest) -> None:
     with time_machine.travel(datetime.now(UTC) - timedelta(days=400)):
         assert api_request("GET", "/me", ann).status_code == 200
 
@@ -239,5 +241,5 @@ def test_scopes_of_other_releases_are_ignored(create_token: CreateToken, api_req
     assert_problem(
         api_request("GET", "/users", create_token(ANN, "users:everything")),
         403,
-        f"This needs a token with the scope {READ_USERS}",
+        f"This needs a token with the scope {Scope.READ_USERS}",
     )

@@ -106,5 +106,5 @@ def dump_transferred_data(client: Any) -> dict[str, Any]:
         b"set": client.smembers,
         b"zset": lambda key: client.zrange(key, 0, -1, withscores=True),
     }
-    kept = [key.decode() for key in client.scan_iter() if not key.startswith(SHORT_LIVED_PREFIXES)]
-    return {key: read[client.type(key)](key) for key in kept}
+    names = [key.decode() for key in client.scan_iter() if not key.startswith(SHORT_LIVED_PREFIXES)]
+    return {key: read[client.type(key)](key) for key in names}

@@ -19,8 +19,8 @@ CreateUser = Callable[..., dict[str, Any]]
 BATCH_PATH = "/users/availability/query"
 
 
-def query_availability(client: APIClient, *emails: object, **more: object) -> Any:
-    return client.post(BATCH_PATH, {"emails": list(emails)} | more, format="json")
+def query_availability(client: APIClient, *emails: object, **extra: object) -> Any:
+    return client.post(BATCH_PATH, {"emails": list(emails)} | extra, format="json")
 
 
 EST_ERROR = "'EST' has no summer time. Did you mean 'America/New_York'?"
@@ -28,9 +28,9 @@ EST_ERROR = "'EST' has no summer time. Did you mean 'America/New_York'?"
 
 def get_timezone_error(response: Any) -> str:
     """Return the only error, which is about the time zone."""
-    [fault] = response.json()["errors"]
-    assert (response.status_code, fault["field"], fault["code"]) == (400, "timezone", "unknown_timezone")
-    return str(fault["message"])
+    [error] = response.json()["errors"]
+    assert (response.status_code, error["field"], error["code"]) == (400, "timezone", "unknown_timezone")
+    return str(error["message"])
 
 
 HOUR_HEADINGS = "          00    03    06    09    12    15    18    21"

@@ -21,22 +21,28 @@ def vavailability_calendar(*lines: str) -> str:
 
 def available_calendar(*lines: str) -> str:
     """Return a calendar with one AVAILABLE that has these lines and the required ones."""
-    given = {line.partition(":")[0].partition(";")[0] for line in lines}
-    given |= {"DTEND"} if "DURATION" in given else set()
+    present = {line.partition(":")[0].partition(";")[0] for line in lines}
+    present |= {"DTEND"} if "DURATION" in present else set()
     usual = {
         "DTSTART": "DTSTART;TZID=Europe/Berlin:20240101T090000",
         "DTEND": "DTEND;TZID=Europe/Berlin:20240101T120000",
         "RRULE": "RRULE:FREQ=WEEKLY",
     }
     return vavailability_calendar(
-        "BEGIN:AVAILABLE", *lines, *(line for name, line in usual.items() if name not in given), "END:AVAILABLE"
+        "BEGIN:AVAILABLE", *lines, *(line for name, line in usual.items() if name not in present), "END:AVAILABLE"
     )
 
 
-def build_user(free: int, timezone: str, **more: Any) -> User:
-    then = datetime(2026, 11, 23, tzinfo=UTC)
+def build_user(free: int, timezone: str, **extra: Any) -> User:
+    timestamp = datetime(2026, 11, 23, tzinfo=UTC)
     return User(
-        email="ann@example.org", name="Ann", timezone=timezone, week=free, created_at=then, updated_at=then, **more
+        email="ann@example.org",
+        name="Ann",
+        timezone=timezone,
+        week=free,
+        created_at=timestamp,
+        updated_at=timestamp,
+        **extra,
     )
 
 
@@ -47,6 +53,6 @@ def damaged_calendars(draw: st.DrawFn, calendar: str) -> bytes:
     for _ in range(draw(st.integers(1, 3))):
         place = draw(st.integers(0, len(lines) - 1))
         cut = draw(st.integers(0, len(lines[place])))
-        put_in = draw(st.one_of(st.sampled_from(lines), st.text(max_size=8), st.sampled_from(':;="\\,\n0129')))
-        lines[place] = lines[place][:cut] + put_in + lines[place][cut + draw(st.integers(0, 4)) :]
+        inserted = draw(st.one_of(st.sampled_from(lines), st.text(max_size=8), st.sampled_from(':;="\\,\n0129')))
+        lines[place] = lines[place][:cut] + inserted + lines[place][cut + draw(st.integers(0, 4)) :]
     return "\n".join(lines).encode(errors="surrogatepass")

@@ -13,7 +13,7 @@ from tests.support.user_data import NEVER, interval
 
 ANN = "/users/ann@example.org"
 USER, PASSWORD = "w2meet", "s3cret"
-CALLS = [
+REQUESTS = [
     ("GET", "/users", None),
     ("POST", "/users", {"email": "bob@example.org", "name": "Bob"}),
     ("GET", ANN, None),
@@ -33,14 +33,14 @@ def _redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
         yield redis
 
 
-def describe_service(redis: Redis, **limits: str) -> Service:
+def build_service(redis: Redis, **limits: str) -> Service:
     address = redis.url.replace("redis://", f"redis://{USER}:{PASSWORD}@")
     return Service("user-service", None, REDIS_URL=address, WEB_CONCURRENCY="1", **limits)
 
 
 @pytest.fixture(scope="module")
 def _service(_redis: Redis) -> Iterator[Service]:
-    with describe_service(_redis) as service:
+    with build_service(_redis) as service:
         yield service
 
 
@@ -79,10 +79,10 @@ def send(service: Service, method: str, path: str, body: object = None) -> reque
 
 
 def test_health_includes_the_response_time_of_redis(service: Service) -> None:
-    answer = health(service)
+    response = health(service)
 
-    assert answer.status_code == 200
-    report = answer.json()
+    assert response.status_code == 200
+    report = response.json()
     milliseconds = report["dependencies"]["redis"].pop("response_time_ms")
     assert report == {
         "service": "user-service",
@@ -97,10 +97,10 @@ def test_health_includes_the_response_time_of_redis(service: Service) -> None:
 def test_without_redis_the_service_is_unhealthy_but_alive(service: Service, redis: Redis) -> None:
     redis.stop(signal.SIGKILL)
 
-    answer = health(service)
+    response = health(service)
 
-    assert answer.status_code == 503
-    report = answer.json()
+    assert response.status_code == 503
+    report = response.json()
     assert (report["service"], report["status"]) == ("user-service", "unhealthy")
     assert report["dependencies"]["redis"]["status"] == "unhealthy"
     assert report["dependencies"]["redis"]["error"] == "Redis cannot be reached."
@@ -110,16 +110,16 @@ def test_without_redis_the_service_is_unhealthy_but_alive(service: Service, redi
 
 @pytest.mark.long
 @pytest.mark.usefixtures("service")
-def test_a_frozen_redis_is_reported_after_the_time_for_it(redis: Redis) -> None:
-    with describe_service(redis, REDIS_SECONDS="1", HEALTH_SECONDS="0.5") as impatient:
+def test_frozen_redis_is_reported_after_the_timeout(redis: Redis) -> None:
+    with build_service(redis, REDIS_SECONDS="1", HEALTH_SECONDS="0.5") as impatient:
         redis.freeze()
-        checked, answer = health(impatient), send(impatient, "GET", "/users")
+        result, response = health(impatient), send(impatient, "GET", "/users")
         live = requests.get(f"{impatient.url}/health/live", timeout=30)
         redis.thaw()
 
         late = "Redis does not answer in time."
-        assert (checked.status_code, checked.json()["dependencies"]["redis"]["error"]) == (503, late)
-        assert assert_problem(answer, 503, code="unavailable")["detail"] == late
+        assert (result.status_code, result.json()["dependencies"]["redis"]["error"]) == (503, late)
+        assert assert_problem(response, 503, code="unavailable")["detail"] == late
         assert live.status_code == 200
         eventually(lambda: health(impatient).status_code == 200, "health")
         assert send(impatient, "GET", ANN).json()["name"] == "Ann", "the response to the earlier request"
@@ -132,7 +132,7 @@ def test_invalid_input_returns_400_even_without_redis(service: Service, redis: R
     assert_problem(send(service, "GET", "/nothing"), 404, code="not-found")
 
 
-def test_a_restarted_redis_has_all_data(service: Service, redis: Redis) -> None:
+def test_restarted_redis_has_all_data(service: Service, redis: Redis) -> None:
     before = send(service, "GET", ANN).json()
     redis.stop(signal.SIGKILL)
     assert health(service).status_code == 503
@@ -147,11 +147,11 @@ def test_a_restarted_redis_has_all_data(service: Service, redis: Redis) -> None:
 def test_every_request_returns_503_while_redis_is_down_and_logs_no_email(service: Service, redis: Redis) -> None:
     redis.stop(signal.SIGKILL)
 
-    for method, path, body in CALLS:
-        answer = send(service, method, path, body)
-        assert assert_problem(answer, 503, code="unavailable")["detail"] == "Redis cannot be reached."
-        assert int(answer.headers["Retry-After"]) > 0
-        eventually(lambda sent=answer.headers["X-Request-ID"]: f"[{sent}]" in service.log, "the request in the log")
+    for method, path, body in REQUESTS:
+        response = send(service, method, path, body)
+        assert assert_problem(response, 503, code="unavailable")["detail"] == "Redis cannot be reached."
+        assert int(response.headers["Retry-After"]) > 0
+        eventually(lambda sent=response.headers["X-Request-ID"]: f"[{sent}]" in service.log, "the request in the log")
 
     assert "ann@" not in service.log
     assert "Traceback" not in service.log
@@ -167,12 +167,12 @@ def test_only_failed_health_checks_are_logged(service: Service, redis: Redis) ->
 
 
 @pytest.mark.long
-def test_a_rejected_redis_password_is_neither_returned_nor_logged(service: Service, redis: Redis) -> None:
+def test_rejected_redis_password_is_neither_returned_nor_logged(service: Service, redis: Redis) -> None:
     with redis.client() as client:
         client.acl_setuser(USER, enabled=True, reset_passwords=True, passwords=["+another"])
         client.execute_command("CLIENT", "KILL", "USER", USER)
 
-    answers = [health(service), send(service, "GET", "/users")]
+    responses = [health(service), send(service, "GET", "/users")]
 
-    assert [answer.status_code for answer in answers] == [503, 503]
-    assert PASSWORD not in answers[0].text + answers[1].text + service.log
+    assert [response.status_code for response in responses] == [503, 503]
+    assert PASSWORD not in responses[0].text + responses[1].text + service.log

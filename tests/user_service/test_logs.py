@@ -43,10 +43,10 @@ def find_entry(service: Service, request_id: str) -> dict[str, Any]:
     return line
 
 
-def test_a_request_is_logged_as_one_object(service: Service) -> None:
-    answer = requests.get(f"{service.url}/users/nobody@example.org", timeout=30)
+def test_request_is_logged_as_one_object(service: Service) -> None:
+    response = requests.get(f"{service.url}/users/nobody@example.org", timeout=30)
 
-    line = find_entry(service, answer.headers["X-Request-ID"])
+    line = find_entry(service, response.headers["X-Request-ID"])
     assert line.keys() == MEMBERS
     values = [line[name] for name in ("level", "service", "logger", "method", "route", "status")]
     assert values == ["INFO", "user-service", "access", "GET", "/users/<path:email>", 404]
@@ -57,10 +57,10 @@ def test_a_request_is_logged_as_one_object(service: Service) -> None:
 def test_requests_that_need_no_redis_have_no_downstream_time(service: Service) -> None:
     session = requests.Session()
     session.get(f"{service.url}/users", timeout=30)
-    answer = session.get(f"{service.url}/", timeout=30)
+    response = session.get(f"{service.url}/", timeout=30)
     session.close()
 
-    assert find_entry(service, answer.headers["X-Request-ID"])["downstream_milliseconds"] == 0
+    assert find_entry(service, response.headers["X-Request-ID"])["downstream_milliseconds"] == 0
 
 
 def test_messages_of_gunicorn_are_json_too(service: Service) -> None:
@@ -75,7 +75,7 @@ def test_emails_are_never_logged(server: Service) -> None:
         return requests.request(method, server.url + path, json=body, headers=headers, timeout=30).status_code
 
     user, body = f"/users/{EMAIL}", {"email": EMAIL, "name": SECRET}
-    answers = [
+    responses = [
         send("GET", user),
         send("POST", "/users", body),
         send("POST", "/users", body),
@@ -95,17 +95,17 @@ def test_emails_are_never_logged(server: Service) -> None:
         send("DELETE", user),
     ]
 
-    assert answers == [404, 201, 409, 200, 200, 412, 400, 200, 400, 400, 200, 400, 404, 405, 400, 400, 204]
+    assert responses == [404, 201, 409, 200, 200, 412, 400, 200, 400, 400, 200, 400, 404, 405, 400, 400, 204]
     assert SECRET not in server.log
 
 
-def test_a_500_is_logged_with_its_id_and_traceback_but_not_the_path(server: Service) -> None:
+def test_500_is_logged_with_its_id_and_traceback_but_not_the_path(server: Service) -> None:
     django_redis.get_redis_connection().set(keys.user(EMAIL), b"not a record")
     sent = str(uuid.uuid4())
 
-    answer = requests.get(f"{server.url}/users/{EMAIL}", headers={"X-Request-ID": sent}, timeout=30)
+    response = requests.get(f"{server.url}/users/{EMAIL}", headers={"X-Request-ID": sent}, timeout=30)
 
-    assert (answer.status_code, answer.json()["request_id"]) == (500, sent)
+    assert (response.status_code, response.json()["request_id"]) == (500, sent)
     assert f"ERROR [{sent}]" in server.log
     assert "ValueError: a record that begins with b'n'" in server.log
     assert SECRET not in server.log

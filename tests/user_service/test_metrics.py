@@ -21,7 +21,7 @@ ROUTE = "/users/<path:email>"
 
 @pytest.fixture
 def fresh() -> Iterator[Service]:
-    """A new user-service with two workers, which have only answered health checks."""
+    """A new user-service with two workers, which have only served health checks."""
     with Service("user-service", WEB_CONCURRENCY="2") as service:
         yield service
 
@@ -29,34 +29,34 @@ def fresh() -> Iterator[Service]:
 def folder(service: Service) -> Path:
     """Return the folder in which the workers of a service share their metrics."""
     files = {file.resolve() for worker in service.workers for file in Path(f"/proc/{worker}/fd").iterdir()}
-    (found,) = {file.parent for file in files if file.parent.name.startswith("w2meet-metrics-")}
-    return found
+    (value,) = {file.parent for file in files if file.parent.name.startswith("w2meet-metrics-")}
+    return value
 
 
 def count(service: Service, method: str, route: str, status: int) -> float:
     """Return the number of requests in the metrics."""
-    found = sample(service.url, "w2meet_request_seconds_count", method=method, route=route, status=str(status))
-    return found or 0
+    value = sample(service.url, "w2meet_request_seconds_count", method=method, route=route, status=str(status))
+    return value or 0
 
 
 @pytest.mark.long
 def test_requests_of_all_workers_are_counted(fresh: Service) -> None:
-    def ask(number: int) -> requests.Response:
+    def send_request(number: int) -> requests.Response:
         return requests.get(f"{fresh.url}/users/nobody{number}@example.org", timeout=30)
 
     with ThreadPoolExecutor(8) as pool:
-        assert {answer.status_code for answer in pool.map(ask, range(40))} == {404}
+        assert {response.status_code for response in pool.map(send_request, range(40))} == {404}
     requests.put(f"{fresh.url}/users", timeout=30)
     requests.get(f"{fresh.url}/no/such/path", timeout=30)
 
     assert count(fresh, "GET", ROUTE, 404) == 40
     assert count(fresh, "PUT", "/users", 405) == 1
     assert count(fresh, "GET", "/.*", 404) == 1
-    assert all("nobody" not in str(found) for _, found in samples(fresh.url))
+    assert all("nobody" not in str(value) for _, value in samples(fresh.url))
 
 
 @pytest.mark.long
-def test_requests_and_redis_calls_are_timed(fresh: Service) -> None:
+def test_requests_and_redis_commands_are_timed(fresh: Service) -> None:
     requests.post(f"{fresh.url}/users", json={"email": "ann@example.org", "name": "Ann"}, timeout=30)
     before = samples(fresh.url)["w2meet_downstream_seconds_count", labels(service="redis")]
     for _ in range(20):
@@ -65,7 +65,7 @@ def test_requests_and_redis_calls_are_timed(fresh: Service) -> None:
     metrics = samples(fresh.url)
     seconds = sum(value for (name, _), value in metrics.items() if name == "w2meet_request_seconds_sum")
     in_redis = metrics["w2meet_downstream_seconds_sum", labels(service="redis")]
-    # One call reads the user. The metrics themselves and the periodic check for old data make a few more.
+    # One command reads the user. The metrics themselves and the periodic check for old data make a few more.
     calls = metrics["w2meet_downstream_seconds_count", labels(service="redis")] - before
     assert 20 <= calls < 40
     assert 0 < in_redis < seconds
@@ -113,9 +113,9 @@ def test_counts_include_workers_that_have_ended(fresh: Service) -> None:
 def test_counts_start_at_zero_and_their_files_are_deleted() -> None:
     with Service("user-service") as service:
         requests.get(f"{service.url}/users/nobody@example.org", timeout=30)
-        own = folder(service)
+        metrics_folder = folder(service)
         service.stop(signal.SIGTERM)
-        assert not own.exists()
+        assert not metrics_folder.exists()
 
         service.start().wait_until_ready()
 
@@ -126,10 +126,10 @@ def test_counts_start_at_zero_and_their_files_are_deleted() -> None:
     "accept", ["application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5,*/*;q=0.1", "text/plain"]
 )
 def test_prometheus_gets_its_text_format(client: APIClient, accept: str) -> None:
-    answer = client.get("/metrics", headers={"Accept": accept})
+    response = client.get("/metrics", headers={"Accept": accept})
 
-    assert answer.status_code == 200
-    assert answer["Content-Type"].startswith("text/plain; version=0.0.4")
+    assert response.status_code == 200
+    assert response["Content-Type"].startswith("text/plain; version=0.0.4")
 
 
 def test_invalid_requests_return_problem_documents(client: APIClient) -> None:

@@ -13,7 +13,7 @@ from common.domain import week
 from common.domain.timezones import get_timezone_names
 from tests.support.reference_model import weeks
 from user_service import etags, models
-from user_service.models import RULES, Sharing, User
+from user_service.models import Sharing, SharingRule, User
 
 NOON = datetime(2026, 11, 23, 12, tzinfo=UTC)
 MICROSECOND = timedelta(microseconds=1)
@@ -27,26 +27,27 @@ ANN = User(
 )
 
 texts = st.text(st.characters(exclude_categories=["Cs"]), max_size=200)
-moments = st.datetimes(datetime(1970, 1, 1), datetime(2100, 12, 31), timezones=st.just(UTC))  # noqa: DTZ001
-people = st.builds(
+datetimes = st.datetimes(datetime(1970, 1, 1), datetime(2100, 12, 31), timezones=st.just(UTC))  # noqa: DTZ001
+users = st.builds(
     User,
     email=texts,
     name=texts,
     timezone=st.sampled_from(sorted(get_timezone_names())),
     week=weeks(),
     has_week=st.booleans(),
-    created_at=moments,
-    updated_at=moments,
+    created_at=datetimes,
+    updated_at=datetimes,
     id=texts,
-    sharing=st.none() | st.builds(Sharing, st.sampled_from(RULES), st.lists(texts, max_size=5).map(tuple)),
+    sharing=st.none()
+    | st.builds(Sharing, st.sampled_from([rule.value for rule in SharingRule]), st.lists(texts, max_size=5).map(tuple)),
 )
 
 
-def test_a_decoded_record_equals_the_user() -> None:
+def test_decoded_record_equals_the_user() -> None:
     assert models.decode_user("ann@example.org", ANN.encode()) == ANN
 
 
-@given(people)
+@given(users)
 def test_any_decoded_record_equals_the_user(user: User) -> None:
     record = user.encode()
 
@@ -69,7 +70,7 @@ def test_missing_fields_get_defaults_and_unknown_fields_are_kept() -> None:
 
 
 @pytest.mark.parametrize("record", [b"", b"2", b"2" + ANN.encode()[1:], b"[]"])
-def test_unknown_record_formats_are_refused(record: bytes) -> None:
+def test_unknown_record_formats_are_rejected(record: bytes) -> None:
     for read in (models.parse_user_record, partial(models.decode_user, ANN.email)):
         with pytest.raises(ValueError, match="which this version does not know"):
             read(record)
@@ -96,7 +97,7 @@ def test_only_week_and_time_zone_change_the_etag_of_the_week(change: dict[str, o
     assert changed == bool({"week", "timezone"} & change.keys())
 
 
-@given(people)
+@given(users)
 def test_etags_are_strong(user: User) -> None:
     for version in (etags.user_etag(user), etags.availability_etag(user)):
         assert version[0] == version[-1] == '"'

@@ -1,4 +1,4 @@
-"""Days and times as people write them."""
+"""Parsing days and times as users type them."""
 
 import re
 
@@ -11,7 +11,7 @@ WORKDAYS = DAYS[:5]
 
 
 def ranges(text: str) -> list[tuple[str, ...]]:
-    return [tuple(each.values()) for each in parse_ranges(text)]
+    return [tuple(item.values()) for item in parse_ranges(text)]
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def ranges(text: str) -> list[tuple[str, ...]]:
         ("noon", "noon"),
     ],
 )
-def test_times_are_read_in_every_common_form(text: str, time: str) -> None:
+def test_common_time_formats_are_parsed(text: str, time: str) -> None:
     assert normalize_time(text) == time
 
 
@@ -54,7 +54,7 @@ def test_times_are_read_in_every_common_form(text: str, time: str) -> None:
         "mon von 9 Uhr bis 12 Uhr",
     ],
 )
-def test_ranges_are_read_in_every_common_form(text: str) -> None:
+def test_common_range_formats_are_parsed(text: str) -> None:
     assert ranges(text) == [("monday", "09:00", "12:00")]
 
 

@@ -1,4 +1,4 @@
-"""Overrides in calendar files: each run of dates is a VAVAILABILITY with an end (RFC 7953)."""
+"""Overrides in calendar files: each range of consecutive dates is a VAVAILABILITY with an end (RFC 7953)."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -33,7 +33,7 @@ ZONE = "TZID=Europe/Berlin"
 DAY = timedelta(days=1)
 NINE_TO_TWELVE = 0b111111111111 << 4 * 12
 ROWS = st.sampled_from([0, (1 << 96) - 1, NINE_TO_TWELVE]) | st.integers(0, (1 << 96) - 1)
-# Dates next to each other or to a clock change, and any other date.
+# Consecutive dates, dates around a DST change, and arbitrary dates.
 DATES = st.integers(0, 12).map(lambda number: date(2030, 3, 26) + number * DAY) | st.dates(
     date(1970, 1, 1), date(2100, 12, 31)
 )
@@ -56,8 +56,8 @@ def run(*lines: str, start: str = "20301221", end: str = "20301224", priority: i
     return join_lines("BEGIN:VAVAILABILITY", *ranks, *bounds, *lines, "END:VAVAILABILITY")
 
 
-def free(start: str, end: str, *more: str) -> list[str]:
-    return ["BEGIN:AVAILABLE", f"DTSTART;{ZONE}:{start}00", f"DTEND;{ZONE}:{end}00", *more, "END:AVAILABLE"]
+def free(start: str, end: str, *extra: str) -> list[str]:
+    return ["BEGIN:AVAILABLE", f"DTSTART;{ZONE}:{start}00", f"DTEND;{ZONE}:{end}00", *extra, "END:AVAILABLE"]
 
 
 def with_week(*runs: str) -> str:
@@ -68,7 +68,7 @@ def with_week(*runs: str) -> str:
 def dates_of(client: APIClient) -> dict[str, list[str]]:
     """Return Ann's overrides."""
     overrides = client.get(OVERRIDES).json()["overrides"]
-    return {each["date"]: [f"{one['start']}-{one['end']}" for one in each["intervals"]] for each in overrides}
+    return {each["date"]: [f"{item['start']}-{item['end']}" for item in each["intervals"]] for each in overrides}
 
 
 @pytest.mark.long
@@ -88,20 +88,20 @@ def test_other_programs_read_the_overrides_of_each_date(free: int, overrides: di
     ).vavailability_list
 
     assert [hasattr(part, "dtend") for part in parts] == [False] + [True] * (len(parts) - 1)
-    told: dict[date, int] = {}
+    exported: dict[date, int] = {}
     for part in parts[1:]:
         assert (part.priority.value, part.busytype.value) == ("1", "BUSY-UNAVAILABLE")
-        first, end = (side.value.replace(tzinfo=None) for side in (part.dtstart, part.dtend))
+        first, end = (bound.value.replace(tzinfo=None) for bound in (part.dtstart, part.dtend))
         assert first.time() == end.time() == time()
         rows = {first.date() + number * DAY: 0 for number in range((end - first).days)}
         for component in getattr(part, "available_list", []):
-            start, until = (side.value.replace(tzinfo=None) for side in (component.dtstart, component.dtend))
+            start, until = (bound.value.replace(tzinfo=None) for bound in (component.dtstart, component.dtend))
             midnight = datetime.combine(start.date(), time())
-            since, last = ((side - midnight) // timedelta(minutes=15) for side in (start, until))
+            since, last = ((bound - midnight) // timedelta(minutes=15) for bound in (start, until))
             rows[start.date()] |= (1 << last - since) - 1 << 96 - last
-        assert not rows.keys() & told.keys()
-        told |= rows
-    assert told == overrides
+        assert not rows.keys() & exported.keys()
+        exported |= rows
+    assert exported == overrides
     assert all(day - DAY not in overrides for day in (part.dtstart.value.date() for part in parts[1:]))
 
 
@@ -116,10 +116,10 @@ def free_times(draw: st.DrawFn) -> FreeTime:
 @given(st.lists(free_times(), max_size=4), st.integers(1, 12))
 def test_times_apply_to_their_dates(times: list[FreeTime], days: int) -> None:
     expected = {date(2030, 1, 1) + number * DAY: 0 for number in range(days)}
-    for each in times:
-        begins = [each.first + number * DAY for number in range(40)]
-        for begin in [day for day in begins if day.weekday() in each.weekdays] if each.weekdays else [each.first]:
-            for number, row in enumerate(each.bitmasks):
+    for item in times:
+        begins = [item.first + number * DAY for number in range(40)]
+        for begin in [day for day in begins if day.weekday() in item.weekdays] if item.weekdays else [item.first]:
+            for number, row in enumerate(item.bitmasks):
                 if begin + number * DAY in expected:
                     expected[begin + number * DAY] |= row
 
@@ -141,10 +141,10 @@ def test_week_with_overrides_can_be_copied_to_another_user(client: APIClient, cr
     create_user("bob@example.org")
 
     calendar = client.get(AVAILABILITY_PATH, {"format": "ics"})
-    answer = client.generic("PUT", "/users/bob@example.org/availability", calendar.content, content_type=ICS)
+    response = client.generic("PUT", "/users/bob@example.org/availability", calendar.content, content_type=ICS)
 
     assert calendar.text.count("BEGIN:VAVAILABILITY") == 3
-    assert answer.status_code == 200, answer.content
+    assert response.status_code == 200, response.content
     assert users.get("bob@example.org").overrides == users.get("ann@example.org").overrides
     assert len(users.get("bob@example.org").overrides) == 22
 
@@ -153,10 +153,10 @@ def test_calendar_replaces_the_week_and_only_its_own_dates(client: APIClient, pu
     for day in ("2030-12-20", "2030-12-21", "2030-12-24"):
         client.put(f"{OVERRIDES}/{day}", {"intervals": [{"start": "18:00", "end": "19:00"}]}, format="json")
 
-    answer = put(with_week(run(*free("20301222T1000", "20301222T1200"))))
+    response = put(with_week(run(*free("20301222T1000", "20301222T1200"))))
 
-    assert answer.status_code == 200, answer.content
-    assert [each["day"] for each in answer.json()["intervals"]] == ["monday"]
+    assert response.status_code == 200, response.content
+    assert [item["day"] for item in response.json()["intervals"]] == ["monday"]
     assert dates_of(client) == {
         "2030-12-20": ["18:00-19:00"],
         "2030-12-21": [],
@@ -195,14 +195,14 @@ def test_calendar_replaces_the_week_and_only_its_own_dates(client: APIClient, pu
 def test_vavailability_with_an_end_sets_overrides(
     client: APIClient, put: Callable[..., Any], runs: list[str], expected: Any
 ) -> None:
-    answer = put(with_week(*runs))
+    response = put(with_week(*runs))
 
-    assert answer.status_code == 200, answer.content
+    assert response.status_code == 200, response.content
     days = expected if isinstance(expected, list) else None
     assert dates_of(client) == (
         dict(zip(["2030-12-21", "2030-12-22", "2030-12-23"], days, strict=True)) if days else expected
     )
-    assert [each["start"] for each in answer.json()["intervals"]] == ["09:00"]
+    assert [item["start"] for item in response.json()["intervals"]] == ["09:00"]
 
 
 def test_overrides_with_a_lower_priority_than_the_week_are_ignored(client: APIClient, put: Callable[..., Any]) -> None:
@@ -245,11 +245,11 @@ def test_unsupported_override_returns_400_and_changes_nothing(
 ) -> None:
     before = users.get("ann@example.org")
 
-    answer = put(calendar)
+    response = put(calendar)
 
-    assert answer.status_code == 400, answer.content
-    (fault,) = answer.json()["errors"]
-    assert (fault["field"], fault["message"][: len(message)]) == (field, message)
+    assert response.status_code == 400, response.content
+    (error,) = response.json()["errors"]
+    assert (error["field"], error["message"][: len(message)]) == (field, message)
     assert users.get("ann@example.org") == before
 
 
@@ -268,16 +268,16 @@ def test_too_many_overrides_return_409_and_change_nothing(client: APIClient, put
 @pytest.mark.long
 def test_longest_written_calendar_can_be_read() -> None:
     timezone = max(timezones.get_timezone_names(), key=len)
-    # Each date is a run of its own.
+    # No two dates are consecutive.
     dates = {date(2027, 1, 1) + 2 * number * DAY: NINE_TO_TWELVE | NINE_TO_TWELVE >> 24 | 1 for number in range(500)}
     email = f"{'a' * 64}@{'b' * 60}.{'c' * 60}.{'d' * 60}.org"
-    most = replace(build_user(int("10" * 336, 2), timezone, overrides=dates), email=email, name="Ö" * 200)
+    largest = replace(build_user(int("10" * 336, 2), timezone, overrides=dates), email=email, name="Ö" * 200)
 
-    written = build_calendar(most).to_ical()
+    written = build_calendar(largest).to_ical()
 
     assert sum(len(week.to_runs(row)) for row in dates.values()) == MAX_OVERRIDE_INTERVALS
     assert len(written) < MAX_ICAL_BYTES
-    assert parse_availability(written) == ParsedAvailability(most.week, timezone, dates)
+    assert parse_availability(written) == ParsedAvailability(largest.week, timezone, dates)
 
 
 def test_overrides_with_too_many_intervals_return_409_as_a_calendar(client: APIClient, put: Callable[..., Any]) -> None:
@@ -312,8 +312,8 @@ REPEATED = free("20301220T2300", "20301221T0100", "RRULE:FREQ=DAILY;BYDAY=FR")
 @given(damaged_calendars(with_week(run(*REPEATED), run(start="20301226", end="20301228", priority=2))))
 def test_broken_overrides_raise_an_expected_error(calendar: bytes) -> None:
     try:
-        found = parse_availability(calendar)
+        parsed = parse_availability(calendar)
     except (ParseError, ValidationError):
         return
-    assert week.NEVER <= found.week <= ALWAYS
-    assert all(0 <= row < 1 << 96 for row in found.overrides.values())
+    assert week.NEVER <= parsed.week <= ALWAYS
+    assert all(0 <= row < 1 << 96 for row in parsed.overrides.values())

@@ -74,18 +74,18 @@ def put(client: APIClient, ann: dict[str, Any]) -> Callable[..., Any]:
 
 @pytest.mark.usefixtures("ann")
 def test_week_is_a_calendar_that_other_programs_read(client: APIClient) -> None:
-    answer = client.get(AVAILABILITY_PATH, {"format": "ics"})
+    response = client.get(AVAILABILITY_PATH, {"format": "ics"})
 
-    assert answer.status_code == 200
-    assert answer["Content-Type"] == "text/calendar; charset=utf-8"
-    assert answer["Content-Disposition"] == 'attachment; filename="ann@example.org.ics"'
-    assert "Accept" in answer["Vary"]
-    calendar = ical_parsers.parse_calendar(answer.text)
+    assert response.status_code == 200
+    assert response["Content-Type"] == "text/calendar; charset=utf-8"
+    assert response["Content-Disposition"] == 'attachment; filename="ann@example.org.ics"'
+    assert "Accept" in response["Vary"]
+    calendar = ical_parsers.parse_calendar(response.text)
     assert calendar.prodid.value == "-//W2Meet//EN"
     assert calendar.vavailability.organizer.value == "mailto:ann@example.org"
     (free,) = calendar.vavailability.available_list
-    assert "DTSTART;TZID=Europe/Berlin:20240101T090000\r\n" in answer.text
-    assert "DTEND;TZID=Europe/Berlin:20240101T120000\r\n" in answer.text
+    assert "DTSTART;TZID=Europe/Berlin:20240101T090000\r\n" in response.text
+    assert "DTEND;TZID=Europe/Berlin:20240101T120000\r\n" in response.text
     assert free.dtstart.value.isoformat() == "2024-01-01T09:00:00+01:00"
     assert free.rrule.value == "FREQ=WEEKLY;BYDAY=MO"
 
@@ -97,13 +97,13 @@ def test_calendar_repeats_the_quarters_of_the_week(free: int, timezone: str) -> 
     quarter = timedelta(minutes=15)
     expected = [monday + slot * quarter for slot, bit in enumerate(week.to_digits(free)) if bit == "1"]
 
-    told = (
+    exported = (
         time
         for component in getattr(calendar.vavailability, "available_list", [])
         for time in ical_parsers.expand_quarters(component, monday, monday + timedelta(days=7) - quarter)
     )
 
-    assert sorted(told) == expected
+    assert sorted(exported) == expected
 
 
 @pytest.mark.long
@@ -126,24 +126,24 @@ def test_week_can_be_copied_to_another_user(client: APIClient, put: Callable[...
         == 201
     )
 
-    mine = client.get(AVAILABILITY_PATH, headers={"Accept": ICS})
-    answer = put(mine.content, f"{other}/availability")
+    original = client.get(AVAILABILITY_PATH, headers={"Accept": ICS})
+    response = put(original.content, f"{other}/availability")
 
-    assert answer.status_code == 200, answer.content
-    assert answer["Content-Type"] == "application/json"
-    assert answer.json() | {"email": "ann@example.org"} == client.get(AVAILABILITY_PATH).json()
-    theirs = client.get(f"{other}/availability", {"format": "ics"})
-    assert theirs["Content-Disposition"].startswith("attachment; filename*=utf-8''o%27neil%2Ba-b%25%40b%C3%BCcher")
-    assert ical_parsers.parse_calendar(theirs.text).vavailability.organizer.params["CN"] == ["Ö ^'x^'; y:z,\\n ^^"]
+    assert response.status_code == 200, response.content
+    assert response["Content-Type"] == "application/json"
+    assert response.json() | {"email": "ann@example.org"} == client.get(AVAILABILITY_PATH).json()
+    copy = client.get(f"{other}/availability", {"format": "ics"})
+    assert copy["Content-Disposition"].startswith("attachment; filename*=utf-8''o%27neil%2Ba-b%25%40b%C3%BCcher")
+    assert ical_parsers.parse_calendar(copy.text).vavailability.organizer.params["CN"] == ["Ö ^'x^'; y:z,\\n ^^"]
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("line_end", ["\n", "\r\n"])
 def test_calendar_of_another_program_is_read(put, line_end, encoding):
-    answer = put(RFC_7953.replace("\n", line_end).encode(encoding)).json()
+    response = put(RFC_7953.replace("\n", line_end).encode(encoding)).json()
 
-    assert answer["timezone"] == "America/Montreal"
-    assert answer["intervals"] == [
+    assert response["timezone"] == "America/Montreal"
+    assert response["intervals"] == [
         *({"day": day, "start": "09:00", "end": "17:00"} for day in week.DAYS[:4]),
         {"day": "friday", "start": "09:00", "end": "12:00"},
     ]
@@ -169,15 +169,15 @@ def test_calendar_of_another_program_is_read(put, line_end, encoding):
     ],
 )
 def test_weekly_times_are_stored(put: Callable[..., Any], lines: list[str], expected: list[str]) -> None:
-    answer = put(available_calendar(*lines)).json()
+    response = put(available_calendar(*lines)).json()
 
-    assert [f"{one['day']} {one['start']}-{one['end']}" for one in answer["intervals"]] == expected
+    assert [f"{item['day']} {item['start']}-{item['end']}" for item in response["intervals"]] == expected
 
 
 def test_calendar_without_a_time_zone_keeps_that_of_the_user(put: Callable[..., Any]) -> None:
-    answer = put(vavailability_calendar()).json()
+    response = put(vavailability_calendar()).json()
 
-    assert (answer["timezone"], answer["intervals"]) == ("Europe/Berlin", [])
+    assert (response["timezone"], response["intervals"]) == ("Europe/Berlin", [])
 
 
 @pytest.mark.parametrize(
@@ -234,14 +234,14 @@ def test_unsupported_time_returns_400_with_the_reason(
 ) -> None:
     before = users.get("ann@example.org")
 
-    answer = put(available_calendar(*lines), Accept=ICS)
+    response = put(available_calendar(*lines), Accept=ICS)
 
-    assert (answer.status_code, answer["Content-Type"]) == (400, CONTENT_TYPE)
-    (fault,) = answer.json()["errors"]
-    assert fault["field"] == f"AVAILABLE[0].{field}"
-    assert fault["message"].startswith(message)
-    assert len(fault["message"]) < 200
-    assert fault["code"] == "invalid_calendar"
+    assert (response.status_code, response["Content-Type"]) == (400, CONTENT_TYPE)
+    (error,) = response.json()["errors"]
+    assert error["field"] == f"AVAILABLE[0].{field}"
+    assert error["message"].startswith(message)
+    assert len(error["message"]) < 200
+    assert error["code"] == "invalid_calendar"
     assert users.get("ann@example.org") == before
 
 
@@ -267,10 +267,10 @@ def test_unsupported_time_returns_400_with_the_reason(
     ],
 )
 def test_calendar_without_a_week_returns_400(put: Callable[..., Any], calendar: str, fields: list[str]) -> None:
-    answer = put(calendar)
+    response = put(calendar)
 
-    assert answer.status_code == 400
-    assert [fault["field"] for fault in answer.json()["errors"]] == fields
+    assert response.status_code == 400
+    assert [error["field"] for error in response.json()["errors"]] == fields
 
 
 @pytest.mark.parametrize(
@@ -287,12 +287,12 @@ def test_calendar_without_a_week_returns_400(put: Callable[..., Any], calendar: 
     ],
 )
 def test_time_zone_names_of_other_programs_are_understood(put: Callable[..., Any], name: str, timezone: str) -> None:
-    answer = put(available_calendar(f"DTSTART;TZID={name}:20240101T090000", "DURATION:PT3H"))
+    response = put(available_calendar(f"DTSTART;TZID={name}:20240101T090000", "DURATION:PT3H"))
     quoted = put(available_calendar(f'DTSTART;TZID="{name}":20240101T090000', "DURATION:PT3H"))
 
     assert quoted.json()["timezone"] == timezone
     if not {":", ","} & {*name}:  # these need quotes
-        assert answer.json() == quoted.json()
+        assert response.json() == quoted.json()
 
 
 def test_time_zone_is_taken_from_the_location_of_its_definition(put: Callable[..., Any]) -> None:
@@ -306,12 +306,12 @@ def test_time_zone_is_taken_from_the_location_of_its_definition(put: Callable[..
 
 
 def test_date_without_an_end_lasts_a_day(put: Callable[..., Any]) -> None:
-    answer = put(
+    response = put(
         vavailability_calendar("BEGIN:AVAILABLE", "DTSTART;VALUE=DATE:20240106", "RRULE:FREQ=WEEKLY", "END:AVAILABLE")
     ).json()
 
-    assert answer["intervals"] == [{"day": "saturday", "start": "00:00", "end": "24:00"}]
-    assert answer["timezone"] == "Europe/Berlin"
+    assert response["intervals"] == [{"day": "saturday", "start": "00:00", "end": "24:00"}]
+    assert response["timezone"] == "Europe/Berlin"
 
 
 def test_line_may_be_folded_within_a_character(put: Callable[..., Any]) -> None:
@@ -337,9 +337,9 @@ def priority(number: int | None, hour: int) -> str:
     ],
 )
 def test_highest_priority_wins(put: Callable[..., Any], parts: list[tuple[int | None, int]], starts: list[str]) -> None:
-    answer = put(f"BEGIN:VCALENDAR\n{''.join(priority(*part) for part in parts)}END:VCALENDAR").json()
+    response = put(f"BEGIN:VCALENDAR\n{''.join(priority(*part) for part in parts)}END:VCALENDAR").json()
 
-    assert [interval["start"] for interval in answer["intervals"]] == starts
+    assert [interval["start"] for interval in response["intervals"]] == starts
 
 
 @pytest.mark.parametrize(
@@ -359,10 +359,10 @@ def test_times_without_a_zone_use_that_of_the_calendar_or_the_user(
     if display:
         calendar = calendar.replace("BEGIN:VAVAIL", f"X-WR-TIMEZONE:{display}\r\nBEGIN:VAVAIL")
 
-    answer = put(calendar).json()
+    response = put(calendar).json()
 
-    assert answer["timezone"] == timezone
-    assert answer["intervals"] == [{"day": "monday", "start": "09:00", "end": "10:00"}]
+    assert response["timezone"] == timezone
+    assert response["intervals"] == [{"day": "monday", "start": "09:00", "end": "10:00"}]
 
 
 @pytest.mark.parametrize("display", ["", "X-WR-TIMEZONE:Europe/Berlin\r\n"])
@@ -374,10 +374,10 @@ def test_times_in_utc_do_not_change_the_time_zone_of_the_user(
         "BEGIN:VAVAIL", f"{display}BEGIN:VAVAIL"
     )
 
-    answer = put(calendar)
+    response = put(calendar)
 
-    assert answer.status_code == 400
-    assert "X-WR-TIMEZONE:UTC" in answer.json()["detail"]
+    assert response.status_code == 400
+    assert "X-WR-TIMEZONE:UTC" in response.json()["detail"]
     assert client.get(AVAILABILITY_PATH).json() == before
 
 
@@ -387,19 +387,19 @@ def test_start_of_a_vavailability_does_not_set_the_time_zone(put: Callable[..., 
 
 
 def test_unknown_time_zone_of_the_calendar_returns_400(put: Callable[..., Any]) -> None:
-    answer = put(available_calendar(*NINE).replace("BEGIN:VAVAIL", "X-WR-TIMEZONE:Nowhere\r\nBEGIN:VAVAIL"))
+    response = put(available_calendar(*NINE).replace("BEGIN:VAVAIL", "X-WR-TIMEZONE:Nowhere\r\nBEGIN:VAVAIL"))
 
-    assert [fault["field"] for fault in answer.json()["errors"]] == ["VCALENDAR.X-WR-TIMEZONE"]
+    assert [error["field"] for error in response.json()["errors"]] == ["VCALENDAR.X-WR-TIMEZONE"]
 
 
 def test_times_in_two_zones_return_400(put: Callable[..., Any]) -> None:
     lines = ["DTSTART:20240101T080000Z", "DURATION:PT1H", "RRULE:FREQ=DAILY"]
     other = ["BEGIN:AVAILABLE", *lines, "END:AVAILABLE", "END:VAVAILABILITY"]
 
-    answer = put(available_calendar().replace("END:VAVAILABILITY\r\n", join_lines(*other)))
+    response = put(available_calendar().replace("END:VAVAILABILITY\r\n", join_lines(*other)))
 
-    assert answer.status_code == 400
-    assert answer.json()["detail"].endswith("must be in one time zone, not in Europe/Berlin, UTC.")
+    assert response.status_code == 400
+    assert response.json()["detail"].endswith("must be in one time zone, not in Europe/Berlin, UTC.")
 
 
 @pytest.mark.parametrize(
@@ -416,18 +416,18 @@ def test_times_in_two_zones_return_400(put: Callable[..., Any]) -> None:
     ],
 )
 def test_other_text_returns_400(put: Callable[..., Any], body: bytes) -> None:
-    answer = put(body)
+    response = put(body)
 
-    assert (answer.status_code, answer["Content-Type"]) == (400, CONTENT_TYPE)
-    assert answer.json()["detail"].startswith("This is not a calendar: ")
-    assert len(answer.json()["detail"]) < 120
+    assert (response.status_code, response["Content-Type"]) == (400, CONTENT_TYPE)
+    assert response.json()["detail"].startswith("This is not a calendar: ")
+    assert len(response.json()["detail"]) < 120
 
 
 def test_too_large_calendar_returns_413(put: Callable[..., Any]) -> None:
-    answer = put(vavailability_calendar(f"COMMENT:{'x' * 768 * 1024}"))
+    response = put(vavailability_calendar(f"COMMENT:{'x' * 768 * 1024}"))
 
-    assert answer.status_code == 413
-    assert answer.json()["detail"] == "A calendar can have at most 786432 bytes."
+    assert response.status_code == 413
+    assert response.json()["detail"] == "A calendar can have at most 786432 bytes."
 
 
 def test_endless_time_zone_definition_is_not_evaluated(put: Callable[..., Any]) -> None:
@@ -436,22 +436,22 @@ def test_endless_time_zone_definition_is_not_evaluated(put: Callable[..., Any]) 
         "TZOFFSETTO:+0200", "RRULE:FREQ=SECONDLY", "END:STANDARD", "END:VTIMEZONE", "BEGIN:VAVAILABILITY",
     )  # fmt: skip
 
-    answer = put(
+    response = put(
         vavailability_calendar("DTSTART;TZID=Mars/Olympus:20240101T000000").replace("BEGIN:VAVAILABILITY\r\n", endless)
     )
 
-    assert answer.status_code == 400
-    assert answer.json()["errors"][0]["field"] == "VAVAILABILITY.DTSTART"
+    assert response.status_code == 400
+    assert response.json()["errors"][0]["field"] == "VAVAILABILITY.DTSTART"
 
 
 @given(damaged_calendars(RFC_7953))
 def test_broken_calendar_raises_an_expected_error(calendar: bytes) -> None:
     try:
-        found = parse_availability(calendar)
+        parsed = parse_availability(calendar)
     except (ParseError, ValidationError):
         return
-    assert week.NEVER <= found.week <= ALWAYS
-    assert found.timezone is None or found.timezone in timezones.get_timezone_names()
+    assert week.NEVER <= parsed.week <= ALWAYS
+    assert parsed.timezone is None or parsed.timezone in timezones.get_timezone_names()
 
 
 def test_calendar_has_its_own_etag_and_both_etags_allow_writing(client: APIClient, put: Callable[..., Any]) -> None:
@@ -459,8 +459,8 @@ def test_calendar_has_its_own_etag_and_both_etags_allow_writing(client: APIClien
     json = client.get(AVAILABILITY_PATH)
 
     assert calendar["ETag"] != json["ETag"]
-    known = client.get(AVAILABILITY_PATH, {"format": "ics"}, headers={"If-None-Match": calendar["ETag"]})
-    assert (known.status_code, known["ETag"], known.content) == (304, calendar["ETag"], b"")
+    cached = client.get(AVAILABILITY_PATH, {"format": "ics"}, headers={"If-None-Match": calendar["ETag"]})
+    assert (cached.status_code, cached["ETag"], cached.content) == (304, calendar["ETag"], b"")
     assert client.get(AVAILABILITY_PATH, {"format": "ics"}, headers={"If-None-Match": json["ETag"]}).status_code == 200
     assert put(calendar.content, **{"If-Match": json["ETag"]}).status_code == 200
     assert client.patch("/users/ann@example.org", {"name": "Ann B."}, format="json").status_code == 200
@@ -472,13 +472,13 @@ def test_calendar_has_its_own_etag_and_both_etags_allow_writing(client: APIClien
 
 @pytest.mark.parametrize("asked", [{"query_params": {"format": "ics"}}, {"headers": {"Accept": ICS}}])
 def test_errors_stay_json_when_a_calendar_was_requested(client: APIClient, asked: dict[str, Any]) -> None:
-    answer = client.get("/users/nobody@example.org/availability", **asked)
+    response = client.get("/users/nobody@example.org/availability", **asked)
 
-    assert (answer.status_code, answer["Content-Type"]) == (404, CONTENT_TYPE)
-    assert answer.json()["status"] == 404
+    assert (response.status_code, response["Content-Type"]) == (404, CONTENT_TYPE)
+    assert response.json()["status"] == 404
 
 
-def test_no_clock_changes_in_the_first_week_of_calendars() -> None:
+def test_first_week_of_an_export_has_no_dst_change() -> None:
     monday = minute("2024-01-01T00:00Z")
 
     assert all(
@@ -489,7 +489,10 @@ def test_no_clock_changes_in_the_first_week_of_calendars() -> None:
 
 @pytest.mark.parametrize("name", ["Europe/Berlin", "Australia/Sydney"])
 def test_offsets_in_a_calendar_are_right_until_2100(name: str) -> None:
-    clock = ical_parsers.parse_timezone(build_calendar(build_user(ALWAYS, name)).to_ical().decode(), name)
+    parsed_tz = ical_parsers.parse_timezone(build_calendar(build_user(ALWAYS, name)).to_ical().decode(), name)
 
-    for shown in map(datetime.fromisoformat, ("2024-01-01", "2026-07-01", "2100-07-01", "2100-12-31")):
-        assert shown.replace(tzinfo=clock).utcoffset() == shown.replace(tzinfo=timezones.get_timezone(name)).utcoffset()
+    for local_time in map(datetime.fromisoformat, ("2024-01-01", "2026-07-01", "2100-07-01", "2100-12-31")):
+        assert (
+            local_time.replace(tzinfo=parsed_tz).utcoffset()
+            == local_time.replace(tzinfo=timezones.get_timezone(name)).utcoffset()
+        )

@@ -9,10 +9,10 @@ from tests.support.servers import HOST, free_port
 
 
 def test_healthy_service_exits_with_0() -> None:
-    checked = call("check_health")
+    result = call("check_health")
 
-    assert (checked.code, checked.err) == (0, "")
-    header, service, redis = (line.split("\t") for line in checked.out.splitlines())
+    assert (result.code, result.err) == (0, "")
+    header, service, redis = (line.split("\t") for line in result.out.splitlines())
     assert header == ["what", "status", "milliseconds", "layout", "error"]
     assert service == ["user-service", "healthy", "", "", ""]
     assert redis[:2] == ["  redis", "healthy"]
@@ -21,8 +21,8 @@ def test_healthy_service_exits_with_0() -> None:
 
 @pytest.mark.long
 def test_unhealthy_service_exits_with_1() -> None:
-    checked = run("user_service", "check_health", "--json", REDIS_URL=f"redis://{HOST}:{free_port()}/0")
+    result = run("user_service", "check_health", "--json", REDIS_URL=f"redis://{HOST}:{free_port()}/0")
 
-    assert checked.code == 1
-    assert checked.err.startswith("CommandError: user-service is unhealthy.\nIs W2Meet running? redis should be at ")
-    assert json.loads(checked.out)["dependencies"]["redis"]["error"] == "Redis cannot be reached."
+    assert result.code == 1
+    assert result.err.startswith("CommandError: user-service is unhealthy.\nIs W2Meet running? redis should be at ")
+    assert json.loads(result.out)["dependencies"]["redis"]["error"] == "Redis cannot be reached."

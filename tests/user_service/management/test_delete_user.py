@@ -11,7 +11,7 @@ ANN, BOB, NOBODY = "ann@example.org", "bob@example.org", "nobody@example.org"
 pytestmark = pytest.mark.usefixtures("ann")
 
 
-def test_option_yes_deletes_users_without_a_question(client: APIClient) -> None:
+def test_yes_option_skips_confirmation(client: APIClient) -> None:
     assert client.post("/users", {"email": BOB, "name": "Bob"}, format="json").status_code == 201
 
     assert call("delete_user", "Ann@Example.org", BOB, "--yes") == (0, f"deleted {ANN}\ndeleted {BOB}\n", "")
@@ -28,7 +28,7 @@ def test_unknown_users_exit_with_1_and_the_others_are_deleted(client: APIClient)
 
 
 @pytest.mark.long
-def test_a_pipe_needs_the_option_yes(client: APIClient) -> None:
+def test_pipe_requires_the_yes_option(client: APIClient) -> None:
     deleted = run("user_service", "delete_user", ANN, stdin="y\n")
 
     assert deleted == (2, "", "CommandError: Add --yes to delete without a question.\n")
@@ -36,9 +36,9 @@ def test_a_pipe_needs_the_option_yes(client: APIClient) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("answer", "code", "status"), [("y", 0, 404), ("", 1, 200)])
-def test_a_terminal_asks_before_deleting(client: APIClient, answer: str, code: int, status: int) -> None:
-    deleted = run_on_terminal("user_service", "delete_user", ANN, typed=f"{answer}\n")
+@pytest.mark.parametrize(("reply", "code", "status"), [("y", 0, 404), ("", 1, 200)])
+def test_terminal_prompts_for_confirmation(client: APIClient, reply: str, code: int, status: int) -> None:
+    deleted = run_on_terminal("user_service", "delete_user", ANN, typed=f"{reply}\n")
 
     assert f"Delete {ANN} and everything that belongs to them? [y/N]" in deleted.out
     assert deleted.code == code

@@ -16,7 +16,7 @@ def bob(client: APIClient) -> None:
 
 
 @pytest.mark.usefixtures("bob")
-def test_a_pipe_gets_lines_with_tabs(ann: dict[str, Any]) -> None:
+def test_pipe_gets_lines_with_tabs(ann: dict[str, Any]) -> None:
     listed = call("list_users")
 
     head, *lines = listed.out.splitlines()
@@ -30,7 +30,7 @@ def test_a_pipe_gets_lines_with_tabs(ann: dict[str, Any]) -> None:
 
 @pytest.mark.long
 @pytest.mark.usefixtures("ann", "bob")
-def test_a_terminal_gets_a_table_and_the_cursor_of_the_next_page() -> None:
+def test_terminal_gets_a_table_and_the_cursor_of_the_next_page() -> None:
     first = run_on_terminal("user_service", "list_users", "--limit", "1")
 
     assert first.code == 0
@@ -45,24 +45,24 @@ def test_a_terminal_gets_a_table_and_the_cursor_of_the_next_page() -> None:
 
 
 @pytest.mark.usefixtures("bob")
-def test_json_is_the_answer_of_the_api(client: APIClient, ann: dict[str, Any]) -> None:
+def test_json_matches_the_api_response(client: APIClient, ann: dict[str, Any]) -> None:
     page = json.loads(call("list_users", "--json", "--limit", "1").out)
 
     assert page["results"] == [ann]
-    following = client.get("/users", {"cursor": page["next"]}).json()
-    assert [user["email"] for user in following["results"]] == ["bob@example.org"]
+    next_url = client.get("/users", {"cursor": page["next"]}).json()
+    assert [user["email"] for user in next_url["results"]] == ["bob@example.org"]
 
 
 @pytest.mark.parametrize(
-    ("options", "fault"),
+    ("options", "error"),
     [
         (["--limit", "1001"], "limit: Ensure this value is less than or equal to 1000."),
         (["--limit", "many"], "limit: A valid integer is required."),
         (["--cursor", "?"], "cursor: Use the cursor of a page's `next`, unchanged."),
     ],
 )
-def test_a_bad_option_is_one_line(options: list[str], fault: str) -> None:
-    assert call("list_users", *options) == (1, "", f"CommandError: {fault}\n")
+def test_invalid_option_prints_one_line(options: list[str], error: str) -> None:
+    assert call("list_users", *options) == (1, "", f"CommandError: {error}\n")
 
 
 @pytest.mark.long
@@ -84,7 +84,7 @@ def test_unreachable_redis_is_an_error_with_its_address(variable: str) -> None:
 
 
 @pytest.mark.long
-def test_a_bad_setting_is_one_line() -> None:
+def test_invalid_setting_prints_one_line() -> None:
     listed = run("user_service", "list_users", REDIS_URL="http://example.org")
 
     assert (listed.code, listed.out, listed.err.count("\n")) == (1, "", 1)

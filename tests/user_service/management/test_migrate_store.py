@@ -49,7 +49,7 @@ def old_service(old: redis.Redis) -> Iterator[None]:
         yield
 
 
-def test_old_and_new_users_are_listed_and_counted_together(old: redis.Redis, client: APIClient) -> None:
+def test_legacy_and_new_users_are_listed_and_counted_together(old: redis.Redis, client: APIClient) -> None:
     assert client.post("/users", {"email": "aaron@example.org", "name": "Aaron"}, format="json").status_code == 201
 
     assert f"w2meet_users_stored {COUNT + 1}.0".encode() in client.get("/metrics").content
@@ -59,13 +59,13 @@ def test_old_and_new_users_are_listed_and_counted_together(old: redis.Redis, cli
 
 
 @pytest.mark.parametrize("email", [ANN, BOOKS, "bob@xn--bcher-kva.example"])
-def test_the_email_of_an_old_user_is_taken(old: redis.Redis, client: APIClient, email: str) -> None:
+def test_email_of_an_legacy_user_is_taken(old: redis.Redis, client: APIClient, email: str) -> None:
     again = client.post("/users", {"email": email, "name": "Another"}, format="json")
 
     assert_problem(again, 409, code="email-taken")
 
 
-def test_a_deleted_old_user_leaves_nothing_behind(old: redis.Redis, client: APIClient) -> None:
+def test_deleted_legacy_user_leaves_nothing_behind(old: redis.Redis, client: APIClient) -> None:
     for email in (ANN, BOOKS, "eva@bücher.example"):
         assert client.delete(user_path(email)).status_code == 204
         assert client.get(user_path(email)).status_code == 404
@@ -73,23 +73,23 @@ def test_a_deleted_old_user_leaves_nothing_behind(old: redis.Redis, client: APIC
     assert not [key for key in old.scan_iter() if key.endswith((b"ann@example.org", b"bob@b\xc3\xbccher.example"))]
 
 
-def test_weeks_of_old_users_with_invalid_emails_can_be_queried(old: redis.Redis, client: APIClient) -> None:
+def test_weeks_of_legacy_users_with_invalid_emails_can_be_queried(old: redis.Redis, client: APIClient) -> None:
     emails = ["ann@i♥u.example", ANN, "nobody@example.org"]
 
-    found = client.post(QUERY, {"emails": emails, "encoding": "compact"}, format="json").json()
+    batch = client.post(QUERY, {"emails": emails, "encoding": "compact"}, format="json").json()
 
-    assert found["unknown"] == ["nobody@example.org"]
-    assert found["timezones"]["UTC"].keys() == {"ann@i♥u.example"}
+    assert batch["unknown"] == ["nobody@example.org"]
+    assert batch["timezones"]["UTC"].keys() == {"ann@i♥u.example"}
 
 
-def test_old_users_whose_emails_are_now_equal_are_both_kept(old: redis.Redis, client: APIClient) -> None:
+def test_legacy_users_whose_emails_are_now_equal_are_both_kept(old: redis.Redis, client: APIClient) -> None:
     assert client.get(user_path("both@bücher.example")).json()["name"] == "Both, in Unicode"
 
     names = [user["name"] for user in client.get("/users").json()["results"]]
     assert names.count("Both, in ASCII") == names.count("Both, in Unicode") == 1
 
 
-def test_nothing_is_moved_while_an_old_service_is_connected(
+def test_nothing_is_moved_while_an_legacy_service_is_connected(
     old: redis.Redis, old_service: None, client: APIClient
 ) -> None:
     before = sorted(old.scan_iter())
@@ -104,7 +104,7 @@ def test_nothing_is_moved_while_an_old_service_is_connected(
 
 
 @pytest.mark.long
-def test_the_service_does_not_start_while_an_old_one_is_connected(old: redis.Redis, old_service: None) -> None:
+def test_service_does_not_start_while_an_legacy_one_is_connected(old: redis.Redis, old_service: None) -> None:
     started = subprocess.run(
         Service("user-service").command, check=False, cwd=ROOT, capture_output=True, text=True, timeout=30
     )
@@ -113,7 +113,7 @@ def test_the_service_does_not_start_while_an_old_one_is_connected(old: redis.Red
     assert "This service does not start: A user-service of an earlier version is connected to Redis" in started.stderr
 
 
-def test_the_command_moves_all_users(old: redis.Redis, client: APIClient) -> None:
+def test_command_moves_all_users(old: redis.Redis, client: APIClient) -> None:
     assert "old, to be moved by migrate_store" in call("check_health").out
     record = old.get(f"user:{ANN}")
 
@@ -140,11 +140,11 @@ def test_killing_the_command_neither_loses_nor_duplicates_users(old: redis.Redis
     record = old.get(f"user:{BOB}")
     old.flushdb()
     many = fill(old, record)
-    chance = random.Random(1)
+    rng = random.Random(1)
     while left := old.zcard("users"):
         with subprocess.Popen(command("user_service", "migrate_store"), cwd=ROOT) as process:
             eventually(partial(has_moved_or_ended, process, old, left), "a moved user")
-            process.kill() if chance.random() < 0.8 else process.wait()
+            process.kill() if rng.random() < 0.8 else process.wait()
 
     assert stored_emails(old) == set(many)
     exported = run("user_service", "export_users").out.splitlines()
@@ -164,6 +164,6 @@ def test_requests_wait_until_all_users_are_moved(old: redis.Redis) -> None:
         eventually(lambda: b"old" in requests.get(f"{service.url}/health", timeout=30).content, "a look at the layout")
 
         with ThreadPoolExecutor(16) as pool:
-            answers = list(pool.map(lambda path: requests.get(service.url + path, timeout=30), paths))
+            responses = list(pool.map(lambda path: requests.get(service.url + path, timeout=30), paths))
 
-    assert [answer.status_code for answer in answers] == [200] * 20
+    assert [response.status_code for response in responses] == [200] * 20

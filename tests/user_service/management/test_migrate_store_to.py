@@ -30,7 +30,7 @@ UNREACHABLE = "Redis cannot be reached.\nThe other Redis was looked for"
 
 @pytest.fixture(autouse=True)
 def _limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let the command wait only for a moment until all requests that have begun are over."""
+    """Shorten the time that the command waits for running requests."""
     monkeypatch.setenv("REDIS_SECONDS", "2")
 
 
@@ -54,7 +54,7 @@ def full(store: redis.Redis, create_user: Callable[..., Any]) -> redis.Redis:
     for email in UNUSUAL_EMAILS:
         if email != "a/busy@example.org":
             create_user(email)
-    account = f"aaaaaaaa-{'0' * 24}"  # the core copies what additions have stored, also while they are off
+    account = f"aaaaaaaa-{'0' * 24}"  # the core also copies the data of disabled optional apps
     store.zadd(keys.account_index(keys.bucket_tag(account)), {f"{account} {CYD}": 0})
     store.sadd(keys.opt_in_requests("0" * 64), "0" * 16)
     return store
@@ -68,7 +68,7 @@ def token(full: redis.Redis) -> str:
 
 
 @pytest.mark.long
-def test_everything_is_copied_and_the_first_redis_refuses_changes(
+def test_everything_is_copied_and_the_source_becomes_read_only(
     full: redis.Redis, token: str, other: Redis, client: APIClient
 ) -> None:
     copied = run("user_service", "migrate_store", "--to", other.url, "--json")
@@ -79,9 +79,9 @@ def test_everything_is_copied_and_the_first_redis_refuses_changes(
         assert target.ttl(token) > 3000
         assert target.ttl(keys.token_index(DEE)) > 3000
     assert client.get(user_path(CYD)).status_code == 200
-    refused = client.patch(user_path(CYD), {"name": "Cyd C."}, format="json")
-    assert_problem(refused, 503, "The data has moved to another Redis and cannot be changed here.")
-    assert refused["Retry-After"]
+    rejected = client.patch(user_path(CYD), {"name": "Cyd C."}, format="json")
+    assert_problem(rejected, 503, "The data has moved to another Redis and cannot be changed here.")
+    assert rejected["Retry-After"]
     assert client.delete(user_path(CYD)).status_code == 503
     assert client.post("/users", {"email": "new@example.org", "name": "New"}, format="json").status_code == 503
     with Service("user-service", REDIS_URL=other.url) as service:
@@ -90,7 +90,7 @@ def test_everything_is_copied_and_the_first_redis_refuses_changes(
 
 
 @pytest.mark.long
-def test_users_and_tokens_that_end_during_the_copy_are_not_copied(
+def test_users_and_tokens_deleted_during_the_copy_are_not_copied(
     full: redis.Redis, token: str, other: Redis, client: APIClient
 ) -> None:
     interrupted = subprocess.Popen(command("user_service", "migrate_store", "--to", other.url), cwd=ROOT)
@@ -137,20 +137,20 @@ def test_reopen_accepts_changes_again(full: redis.Redis, other: Redis, client: A
 
 
 @pytest.mark.long
-def test_a_redis_with_other_users_is_refused(full: redis.Redis, other: Redis, client: APIClient) -> None:
+def test_redis_with_other_users_is_rejected(full: redis.Redis, other: Redis, client: APIClient) -> None:
     with Service("user-service", REDIS_URL=other.url) as service:
         requests.post(f"{service.url}/users", json={"email": "eve@example.org", "name": "Eve"}, timeout=30)
 
-    refused = run("user_service", "migrate_store", "--to", other.url)
+    rejected = run("user_service", "migrate_store", "--to", other.url)
 
-    assert (refused.code, refused.err) == (1, "CommandError: The other Redis already has users.\n")
+    assert (rejected.code, rejected.err) == (1, "CommandError: The other Redis already has users.\n")
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
     with other.client() as target:
         assert target.zcard(keys.user_index(keys.bucket_tag("eve@example.org"))) == 1
 
 
 @pytest.mark.long
-def test_a_second_copy_is_refused(full: redis.Redis, other: Redis) -> None:
+def test_second_copy_is_rejected(full: redis.Redis, other: Redis) -> None:
     assert run("user_service", "migrate_store", "--to", other.url).code == 0
 
     again = run("user_service", "migrate_store", "--to", other.url)
@@ -176,43 +176,43 @@ def test_errors_about_the_address_never_show_its_password(
     by_option = run("user_service", "migrate_store", "--to", url)
     by_variable = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
 
-    for refused, source in ((by_option, "--to"), (by_variable, "OTHER_REDIS_URL")):
-        assert refused.code == 1
-        assert refused.err.startswith(f"CommandError: {fault.format(source)}")
-        assert "correct-horse" not in refused.err
+    for rejected, source in ((by_option, "--to"), (by_variable, "OTHER_REDIS_URL")):
+        assert rejected.code == 1
+        assert rejected.err.startswith(f"CommandError: {fault.format(source)}")
+        assert "correct-horse" not in rejected.err
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
 
 
 @pytest.mark.long
-def test_the_address_can_come_from_the_environment(full: redis.Redis, other: Redis) -> None:
+def test_address_can_come_from_the_environment(full: redis.Redis, other: Redis) -> None:
     with other.client() as target:
         target.config_set("requirepass", "correct-horse")
         url = other.url.replace("redis://", "redis://:correct-horse@")
 
-        done = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
+        result = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
 
-        assert (done.code, done.out.split(".")[0]) == (0, f"moved 0, copied {len(stored_emails(full))}"), done.err
+        assert (result.code, result.out.split(".")[0]) == (0, f"moved 0, copied {len(stored_emails(full))}"), result.err
         assert dump_transferred_data(target).keys() >= {keys.user(CYD), keys.user(DEE)}
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("options", [["--to"], ["--to", ""], ["--to", "redis://127.0.0.1:1", "--reopen"]])
-def test_a_copy_without_an_address_fails(full: redis.Redis, client: APIClient, options: list[str]) -> None:
-    refused = run("user_service", "migrate_store", *options, OTHER_REDIS_URL="")
+def test_copy_without_an_address_fails(full: redis.Redis, client: APIClient, options: list[str]) -> None:
+    rejected = run("user_service", "migrate_store", *options, OTHER_REDIS_URL="")
 
-    assert refused.code != 0
-    assert "names no Redis" in refused.err or "not allowed with argument" in refused.err
+    assert rejected.code != 0
+    assert "names no Redis" in rejected.err or "not allowed with argument" in rejected.err
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
 
 
 @pytest.mark.long
-def test_copying_a_redis_to_itself_is_refused(full: redis.Redis) -> None:
+def test_copying_a_redis_to_itself_is_rejected(full: redis.Redis) -> None:
     here = full.connection_pool.connection_kwargs
 
-    refused = run("user_service", "migrate_store", "--to", f"redis://{here['host']}:{here['port']}/{here['db']}")
+    rejected = run("user_service", "migrate_store", "--to", f"redis://{here['host']}:{here['port']}/{here['db']}")
 
-    assert refused.code == 1
-    assert "already has users" in refused.err
+    assert rejected.code == 1
+    assert "already has users" in rejected.err
 
 
 @pytest.mark.long
@@ -226,7 +226,7 @@ def test_partly_closed_redis_is_closed_before_the_last_copy(store: redis.Redis, 
 
 
 @pytest.mark.long
-def test_a_stalled_copy_does_not_overwrite_newer_data(full: redis.Redis, other: Redis) -> None:
+def test_stalled_copy_does_not_overwrite_newer_data(full: redis.Redis, other: Redis) -> None:
     frozen = subprocess.Popen(
         command("user_service", "migrate_store", "--to", other.url), cwd=ROOT, stderr=subprocess.PIPE, text=True
     )

@@ -15,10 +15,10 @@ TUESDAY = "Tuesday   " + " ." * 24
 
 
 def test_user_is_shown_with_a_drawing_of_the_week(ann: dict[str, Any]) -> None:
-    shown = call("show_user", " Ann@Example.org ")
+    output = call("show_user", " Ann@Example.org ")
 
-    assert (shown.code, shown.err) == (0, "")
-    lines = shown.out.splitlines()
+    assert (output.code, output.err) == (0, "")
+    lines = output.out.splitlines()
     assert lines[: len(ann)] == [f"{name:<12}{value}" for name, value in ann.items()]
     drawn = lines[len(ann) :]
     assert drawn[:3] == [HOUR_HEADINGS, MONDAY, TUESDAY]
@@ -29,11 +29,11 @@ def test_user_is_shown_with_a_drawing_of_the_week(ann: dict[str, Any]) -> None:
 
 @pytest.mark.long
 @pytest.mark.usefixtures("ann")
-def test_a_terminal_gets_colors() -> None:
-    shown = run_on_terminal("user_service", "show_user", "ann@example.org")
+def test_terminal_gets_colors() -> None:
+    output = run_on_terminal("user_service", "show_user", "ann@example.org")
 
-    assert shown.code == 0
-    week, dates = shown.out.split("\n\n")
+    assert output.code == 0
+    week, dates = output.out.split("\n\n")
     assert week.count("\x1b[1;32m##\x1b[0m") == 3
     assert dates.count("\x1b[1;32m##\x1b[0m") == 6
 
@@ -41,24 +41,24 @@ def test_a_terminal_gets_colors() -> None:
 @pytest.mark.long
 @pytest.mark.usefixtures("ann")
 def test_no_color_leaves_the_drawing() -> None:
-    shown = run_on_terminal("user_service", "show_user", "ann@example.org", NO_COLOR="1")
+    output = run_on_terminal("user_service", "show_user", "ann@example.org", NO_COLOR="1")
 
-    assert MONDAY in re.sub(r"\x1b\[[01]m", "", shown.out)
+    assert MONDAY in re.sub(r"\x1b\[[01]m", "", output.out)
 
 
 @pytest.mark.usefixtures("ann")
-def test_json_is_the_answer_of_the_api_and_the_next_dates(client: APIClient) -> None:
-    shown = json.loads(call("show_user", "ann@example.org", "--json").out)
+def test_json_has_the_api_responses_and_the_agenda(client: APIClient) -> None:
+    output = json.loads(call("show_user", "ann@example.org", "--json").out)
 
     user, availability = client.get("/users/ann@example.org"), client.get("/users/ann@example.org/availability")
-    assert len(shown.pop("dates")) == 14
-    assert shown == user.json() | availability.json()
+    assert len(output.pop("dates")) == 14
+    assert output == user.json() | availability.json()
 
 
 def test_unknown_user_exits_with_1() -> None:
-    shown = call("show_user", "nobody@example.org")
+    output = call("show_user", "nobody@example.org")
 
-    assert shown == (1, "", "CommandError: There is no user with the email nobody@example.org.\n")
+    assert output == (1, "", "CommandError: There is no user with the email nobody@example.org.\n")
 
 
 @pytest.mark.usefixtures("ann")

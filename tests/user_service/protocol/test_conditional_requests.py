@@ -17,17 +17,17 @@ CHANGES = [("patch", ANN, {"name": "Ann B."}), ("put", WEEK, {"grid": NEVER}), (
 ids = [method for method, _, _ in CHANGES]
 
 
-# As proxies that compress change an entity tag: nginx, Apache, Caddy.
+# How compressing proxies alter an ETag: nginx, Apache, Caddy.
 COMPRESSED = ["W/{}", "{-gzip}", "{-br}", "{-zstd}"]
 
 
 def fill(shape: str, tag: str) -> str:
-    """Replace `{}` by an entity tag. What is in the braces comes at its end."""
+    """Replace `{}` by an ETag. Any text between the braces is appended to it."""
     return shape.replace("{", tag[:-1]).replace("}", '"')
 
 
 def each_with(shape: str, *others: str) -> list[Any]:
-    """Return each change with a shape of a header, and one change with other shapes."""
+    """Combine every change with the first header template, and one change with the other templates."""
     return [*((change, shape) for change in CHANGES), *((CHANGES[0], other) for other in others)]
 
 
@@ -49,14 +49,14 @@ def everything(client: APIClient) -> Any:
 @pytest.mark.parametrize(
     ("change", "shape"), each_with("{}", "*", ' "other" ,{}', '{}, W/"other"', "  {}  ", *COMPRESSED)
 )
-def test_a_matching_if_match_allows_the_change(
+def test_matching_if_match_allows_the_change(
     client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], shape: str
 ) -> None:
     tag = client.get(change[1])["ETag"]
 
-    answer = send(client, change, fill(shape, tag))
+    response = send(client, change, fill(shape, tag))
 
-    assert answer.status_code in (200, 204)
+    assert response.status_code in (200, 204)
 
 
 @pytest.mark.parametrize(
@@ -65,16 +65,16 @@ def test_a_matching_if_match_allows_the_change(
         '"stale"', 'W/"stale"', '"stale-gzip"', "{-open}", "garbage", "", '"', "{}x", "*,*", '"*"', '"a", "b"', "\xff"
     ),
 )
-def test_a_stale_or_invalid_if_match_returns_412(
+def test_stale_or_invalid_if_match_returns_412(
     client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], shape: str
 ) -> None:
     before = everything(client)
     tag = client.get(change[1])["ETag"]
     bare = tag.strip('"')
 
-    answer = send(client, change, fill(shape.replace("{}x", f"{bare}x"), tag))
+    response = send(client, change, fill(shape.replace("{}x", f"{bare}x"), tag))
 
-    assert_problem(answer, 412, code="precondition-failed")
+    assert_problem(response, 412, code="precondition-failed")
     assert everything(client) == before
 
 
@@ -100,7 +100,7 @@ def test_unknown_users_return_404_with_any_if_match(
 
 
 @pytest.mark.parametrize(("change", "shape"), each_with("{}", "*", '"other", {}', *COMPRESSED))
-def test_a_matching_if_none_match_returns_412(
+def test_matching_if_none_match_returns_412(
     client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], shape: str
 ) -> None:
     method, path, body = change
@@ -119,9 +119,9 @@ def test_another_if_none_match_allows_the_change(
 ) -> None:
     method, path, body = change
 
-    answer = getattr(client, method)(path, body, format="json", headers={"If-None-Match": '"other"'})
+    response = getattr(client, method)(path, body, format="json", headers={"If-None-Match": '"other"'})
 
-    assert answer.status_code in (200, 204)
+    assert response.status_code in (200, 204)
 
 
 @pytest.mark.parametrize(
@@ -132,18 +132,18 @@ def test_another_if_none_match_allows_the_change(
         ("put", WEEK, {"intervals": [interval("monday", "09:00", "12:00")]}),
     ],
 )
-def test_a_no_op_keeps_the_etag_and_updated_at(
+def test_no_op_keeps_the_etag_and_updated_at(
     client: APIClient, ann: dict[str, Any], method: str, path: str, body: dict[str, Any]
 ) -> None:
     tag = client.get(path)["ETag"]
 
-    answer = getattr(client, method)(path, body, format="json")
+    response = getattr(client, method)(path, body, format="json")
 
-    assert (answer.status_code, answer["ETag"]) == (200, tag)
+    assert (response.status_code, response["ETag"]) == (200, tag)
     assert client.get(ANN).json() == ann
 
 
-def test_a_new_name_keeps_the_etag_of_the_week(client: APIClient, ann: dict[str, Any]) -> None:
+def test_new_name_keeps_the_etag_of_the_week(client: APIClient, ann: dict[str, Any]) -> None:
     tag = client.get(WEEK)["ETag"]
 
     assert client.patch(ANN, {"name": "Ann B."}, format="json").status_code == 200
@@ -153,7 +153,7 @@ def test_a_new_name_keeps_the_etag_of_the_week(client: APIClient, ann: dict[str,
 
 
 @pytest.mark.parametrize("change", [{"timezone": "UTC"}, {"timezone": "Europe/Paris"}])
-def test_a_new_time_zone_changes_the_etag_of_the_week(
+def test_new_time_zone_changes_the_etag_of_the_week(
     client: APIClient, ann: dict[str, Any], change: dict[str, str]
 ) -> None:
     tag = client.get(WEEK)["ETag"]
@@ -163,7 +163,7 @@ def test_a_new_time_zone_changes_the_etag_of_the_week(
     assert client.get(WEEK)["ETag"] != tag
 
 
-def test_the_same_week_has_the_same_etag(client: APIClient, ann: dict[str, Any]) -> None:
+def test_same_week_has_the_same_etag(client: APIClient, ann: dict[str, Any]) -> None:
     user, week = client.get(ANN)["ETag"], client.get(WEEK)
     never = client.put(WEEK, {"grid": NEVER}, format="json")
 
@@ -173,7 +173,7 @@ def test_the_same_week_has_the_same_etag(client: APIClient, ann: dict[str, Any])
     assert again["ETag"] == week["ETag"]
 
 
-def test_a_recreated_user_has_another_etag(client: APIClient, ann: dict[str, Any]) -> None:
+def test_recreated_user_has_another_etag(client: APIClient, ann: dict[str, Any]) -> None:
     tag = client.get(ANN)["ETag"]
     assert client.delete(ANN).status_code == 204
     assert (
@@ -188,32 +188,32 @@ def test_a_recreated_user_has_another_etag(client: APIClient, ann: dict[str, Any
 
 @pytest.mark.parametrize("path", [ANN, WEEK])
 @pytest.mark.parametrize("shape", ["{}", "*", '"other", {}', *COMPRESSED])
-def test_a_get_with_the_current_etag_returns_304(client: APIClient, ann: dict[str, Any], path: str, shape: str) -> None:
+def test_get_with_the_current_etag_returns_304(client: APIClient, ann: dict[str, Any], path: str, shape: str) -> None:
     tag = client.get(path)["ETag"]
 
-    answer = client.get(path, HTTP_IF_NONE_MATCH=fill(shape, tag))
+    response = client.get(path, HTTP_IF_NONE_MATCH=fill(shape, tag))
 
-    assert answer.status_code == 304
-    assert answer.content == b""
-    assert answer["ETag"] == tag
-    assert "Content-Length" not in answer
+    assert response.status_code == 304
+    assert response.content == b""
+    assert response["ETag"] == tag
+    assert "Content-Length" not in response
 
 
 @pytest.mark.parametrize("path", [ANN, WEEK])
 @pytest.mark.parametrize("known", ['"other"', "garbage", "", '"*"'])
-def test_a_get_with_another_etag_returns_200(client: APIClient, ann: dict[str, Any], path: str, known: str) -> None:
+def test_get_with_another_etag_returns_200(client: APIClient, ann: dict[str, Any], path: str, known: str) -> None:
     assert client.get(path, HTTP_IF_NONE_MATCH=known).status_code == 200
 
 
-def test_parallel_changes_of_one_version_succeed_once(client: APIClient, ann: dict[str, Any]) -> None:
+def test_concurrent_changes_of_one_version_succeed_once(client: APIClient, ann: dict[str, Any]) -> None:
     tag = client.get(WEEK)["ETag"]
 
     def put(hour: int) -> tuple[int, int]:
-        answer = APIClient().put(WEEK, {"grid": grid((6, hour))}, format="json", HTTP_IF_MATCH=tag)
-        return answer.status_code, hour
+        response = APIClient().put(WEEK, {"grid": grid((6, hour))}, format="json", HTTP_IF_MATCH=tag)
+        return response.status_code, hour
 
-    answers = call_concurrently([partial(put, hour) for hour in range(8)])
+    responses = call_concurrently([partial(put, hour) for hour in range(8)])
 
-    assert sorted(status for status, _ in answers) == [200] + [412] * 7
-    winner = next(hour for status, hour in answers if status == 200)
+    assert sorted(status for status, _ in responses) == [200] + [412] * 7
+    winner = next(hour for status, hour in responses if status == 200)
     assert client.get(WEEK).json()["grid"] == grid((6, winner))

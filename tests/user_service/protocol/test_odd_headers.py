@@ -23,7 +23,7 @@ VALUES = [
     b"http://[::1", b"http://[::1]:x", b"//", b"%00%ff", b"null", b'"', b'W/"', b"[", b"bytes=-", b"=?utf-8?q?=80?=",
     b"application/json;charset=\xff", b"multipart/form-data", b"x" * 8000, b"\xe9" * 4000, b"," * 4000, b"(" * 4000,
 ]  # fmt: skip
-ASKED = [("GET", ANN), ("PATCH", ANN), ("POST", "/users"), ("GET", "/health"), ("GET", WEEK), ("POST", WEEK)]
+REQUESTS = [("GET", ANN), ("PATCH", ANN), ("POST", "/users"), ("GET", "/health"), ("GET", WEEK), ("POST", WEEK)]
 BODY = b'{"name": "Somebody else"}'
 TRACE = b"traceparent: 00-0123456789abcdef0123456789abcdef-0123456789abcdef-01\r\n"
 
@@ -38,53 +38,53 @@ def status(server: Service, method: str, path: str, header: bytes) -> int:
             lines.append(b"Content-Type: application/json")
     with socket.create_connection((HOST, urlsplit(server.url).port or 0), timeout=30) as connection:
         connection.sendall(b"\r\n".join(lines) + b"\r\n\r\n" + (BODY if method != "GET" else b""))
-        answer = connection.makefile("rb").readline()
-    match = re.match(rb"HTTP/1\.1 (\d{3})", answer)
-    assert match, answer
+        response = connection.makefile("rb").readline()
+    match = re.match(rb"HTTP/1\.1 (\d{3})", response)
+    assert match, response
     return int(match[1])
 
 
 @pytest.mark.long
 @pytest.mark.usefixtures("ann")
 @pytest.mark.parametrize("name", NAMES)
-def test_odd_headers_never_cause_a_server_error(server: Service, name: str) -> None:
+def test_unusual_headers_never_cause_a_server_error(server: Service, name: str) -> None:
     first = NAMES.index(name)
     for number, value in enumerate(VALUES):
         header = name.encode() + b": " + value
-        for method, path in (ASKED * 2)[(first + number) % len(ASKED) :][:2]:
+        for method, path in (REQUESTS * 2)[(first + number) % len(REQUESTS) :][:2]:
             assert status(server, method, path, header) < 500, (method, path, header[:60])
 
 
 @pytest.mark.parametrize("encoding", ["gzip", "deflate, gzip", "x", "\xff", "identity, gzip"])
 def test_compressed_bodies_return_415(server: Service, encoding: str) -> None:
-    answer = requests.post(
+    response = requests.post(
         f"{server.url}/users",
         data=gzip.compress(BODY),
         headers={"Content-Type": "application/json", "Content-Encoding": encoding.encode("latin-1")},
         timeout=30,
     )
 
-    assert_problem(answer, 415, "Compressed bodies are not supported. Send the body without a Content-Encoding")
-    assert answer.headers["Accept-Encoding"] == "identity"
+    assert_problem(response, 415, "Compressed bodies are not supported. Send the body without a Content-Encoding")
+    assert response.headers["Accept-Encoding"] == "identity"
 
 
 @pytest.mark.parametrize("encoding", ["", "identity", "Identity"])
-def test_the_encoding_identity_is_accepted(server: Service, encoding: str) -> None:
+def test_encoding_identity_is_accepted(server: Service, encoding: str) -> None:
     body = {"email": "bob@example.org", "name": "Bob"}
 
-    answer = requests.post(f"{server.url}/users", json=body, headers={"Content-Encoding": encoding}, timeout=30)
+    response = requests.post(f"{server.url}/users", json=body, headers={"Content-Encoding": encoding}, timeout=30)
 
-    assert answer.status_code == 201
+    assert response.status_code == 201
 
 
 @pytest.mark.parametrize("charset", ["zlib", "utf-16", "\xff"])
-def test_the_charset_is_ignored(server: Service, charset: str) -> None:
+def test_charset_is_ignored(server: Service, charset: str) -> None:
     headers = {"Content-Type": f"application/json; charset={charset}".encode("latin-1")}
 
     assert requests.get(f"{server.url}/users?limit=5", headers=headers, timeout=30).status_code == 200
 
 
 def test_name_in_a_path_that_is_not_utf_8_returns_400(server: Service) -> None:
-    refused = requests.put(f"{server.url}/users/ren%E9@example.org/calendars/home", json={}, timeout=30)
+    rejected = requests.put(f"{server.url}/users/ren%E9@example.org/calendars/home", json={}, timeout=30)
 
-    assert_problem(refused, 400, "The path is not UTF-8")
+    assert_problem(rejected, 400, "The path is not UTF-8")

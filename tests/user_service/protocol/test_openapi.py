@@ -3,7 +3,7 @@
 from tests.support import openapi
 
 
-def test_the_document_equals_the_golden_file() -> None:
+def test_document_equals_the_golden_file() -> None:
     openapi.check_golden("user_service")
 
 

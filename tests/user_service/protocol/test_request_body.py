@@ -34,7 +34,7 @@ def impatient() -> Iterator[Service]:
 
 
 def user(email: str) -> bytes:
-    return json.dumps({"email": email, "name": "Somebody"}).encode()
+    return json.dumps({"email": email, "name": "Test User"}).encode()
 
 
 def length(body: bytes) -> bytes:
@@ -45,38 +45,38 @@ def chunk(content: bytes) -> bytes:
     return f"{len(content):x}\r\n".encode() + content + b"\r\n"
 
 
-def statuses(answers: bytes) -> list[int]:
-    return [int(status) for status in re.findall(rb"HTTP/1\.1 (\d{3}) ", answers)]
+def statuses(responses: bytes) -> list[int]:
+    return [int(status) for status in re.findall(rb"HTTP/1\.1 (\d{3}) ", responses)]
 
 
-def content(answer: bytes) -> Any:
-    return json.loads(answer.partition(b"\r\n\r\n")[2])
+def content(response: bytes) -> Any:
+    return json.loads(response.partition(b"\r\n\r\n")[2])
 
 
-def assert_problem_sent(answer: bytes, status: int, detail: str) -> None:
-    assert statuses(answer) == [status]
-    assert b"\r\nContent-Type: application/problem+json\r\n" in answer
-    problem = content(answer)
+def assert_problem_sent(response: bytes, status: int, detail: str) -> None:
+    assert statuses(response) == [status]
+    assert b"\r\nContent-Type: application/problem+json\r\n" in response
+    problem = content(response)
     assert problem.keys() == REQUIRED_MEMBERS
     assert detail in problem["detail"]
 
 
-def test_a_body_can_arrive_byte_by_byte(server: Service) -> None:
+def test_body_can_arrive_byte_by_byte(server: Service) -> None:
     body = user("slow@example.org")
     whole = CREATE + length(body) + END + body
 
-    answer = send_raw(server, *(whole[i : i + 1] for i in range(len(whole))))
+    response = send_raw(server, *(whole[i : i + 1] for i in range(len(whole))))
 
-    assert statuses(answer) == [201]
+    assert statuses(response) == [201]
 
 
 def test_chunked_bodies_are_read(server: Service) -> None:
     body = user("chunked@example.org")
     chunks = b"".join(chunk(body[i : i + 7]) for i in range(0, len(body), 7)) + chunk(b"")
 
-    answers = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
+    responses = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
 
-    assert statuses(answers) == [201, 200]
+    assert statuses(responses) == [201, 200]
 
 
 def test_large_chunked_bodies_return_413(server: Service) -> None:
@@ -87,22 +87,22 @@ def test_large_chunked_bodies_return_413(server: Service) -> None:
 
 @pytest.mark.parametrize("chunks", [b"two\r\n{}\r\n0\r\n\r\n", b"2\r\n{}..0\r\n\r\n", b"-2\r\n{}\r\n0\r\n\r\n"])
 def test_broken_chunks_end_the_connection(server: Service, chunks: bytes) -> None:
-    answer = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
+    response = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
 
-    assert_problem_sent(answer, 400, "The body ended before its announced length.")
+    assert_problem_sent(response, 400, "The body ended before its announced length.")
 
 
-def test_pipelined_requests_are_answered_in_order(server: Service) -> None:
+def test_pipelined_requests_get_responses_in_order(server: Service) -> None:
     body = user("first@example.org")
     read = b"GET /users/first@example.org HTTP/1.1\r\nHost: localhost\r\n"
 
-    answers = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + b"\r\n" + read + END)
+    responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + b"\r\n" + read + END)
 
-    assert statuses(answers) == [201, 200, 200]
-    assert content(answers[answers.rindex(b"HTTP/1.1") :])["email"] == "first@example.org"
+    assert statuses(responses) == [201, 200, 200]
+    assert content(responses[responses.rindex(b"HTTP/1.1") :])["email"] == "first@example.org"
 
 
-def test_expect_100_continue_is_answered(server: Service) -> None:
+def test_expect_100_continue_is_supported(server: Service) -> None:
     body = user("polite@example.org")
     with connect(server) as connection:
         connection.sendall(CREATE + length(body) + b"Expect: 100-Continue\r\n" + END)
@@ -111,31 +111,31 @@ def test_expect_100_continue_is_answered(server: Service) -> None:
         assert statuses(read_until_closed(connection)) == [201]
 
 
-def test_a_large_body_is_refused_before_it_is_sent(server: Service) -> None:
+def test_large_body_is_rejected_before_it_is_sent(server: Service) -> None:
     with connect(server) as connection:
         connection.sendall(CREATE + f"Content-Length: {MAX_BODY_BYTES + 1}\r\n".encode() + END)
 
         assert_problem_sent(read_until_closed(connection), 413, "A body can have at most 2097152 bytes.")
 
 
-def test_an_unread_body_is_not_taken_for_a_request(server: Service) -> None:
+def test_unread_body_is_not_parsed_as_a_request(server: Service) -> None:
     body = (LIVE + b"\r\n").ljust(MAX_BODY_BYTES + 1)
 
-    answers = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + END)
+    responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + END)
 
-    assert statuses(answers) in ([413, 200], [413])
+    assert statuses(responses) in ([413, 200], [413])
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("sent", [b"", b'{"email":', b" " * 100_000])
-def test_a_missing_body_returns_408(impatient: Service, sent: bytes) -> None:
+def test_missing_body_returns_408(impatient: Service, sent: bytes) -> None:
     with connect(impatient) as connection:
         connection.sendall(CREATE + b"Content-Length: 200000\r\n\r\n" + sent)
 
         assert_problem_sent(read_until_closed(connection), 408, LATE)
 
 
-def test_a_slow_body_returns_408(impatient: Service) -> None:
+def test_slow_body_returns_408(impatient: Service) -> None:
     with connect(impatient) as connection:
         connection.sendall(CHUNKED + b"\r\n")
         with suppress(ConnectionError):
@@ -146,21 +146,21 @@ def test_a_slow_body_returns_408(impatient: Service) -> None:
 
 
 @pytest.mark.parametrize("beginning", [b"/health/live?", b"/users/"])
-def test_a_request_line_has_at_most_64_kib(server: Service, beginning: bytes) -> None:
+def test_request_line_has_at_most_64_kib(server: Service, beginning: bytes) -> None:
     longest = beginning.ljust(64 * 1024 - len(b"GET  HTTP/1.1"), b"a")
 
     read = send_raw(server, LIVE.replace(b"/health/live", longest) + END)
-    refused = send_raw(server, LIVE.replace(b"/health/live", longest + b"a") + END)
+    rejected = send_raw(server, LIVE.replace(b"/health/live", longest + b"a") + END)
 
     if b"?" in beginning:
         assert statuses(read) == [400]
         assert content(read)["errors"][0]["code"] == "unknown"
     else:
         assert_problem_sent(read, 404, "There is no user")
-    assert_problem_sent(refused, 414, "A request line can have at most 65536 bytes.")
+    assert_problem_sent(rejected, 414, "A request line can have at most 65536 bytes.")
 
 
-def test_a_trusted_proxy_sets_the_scheme(server: Service) -> None:
+def test_trusted_proxy_sets_the_scheme(server: Service) -> None:
     root = b"GET / HTTP/1.1\r\nHost: localhost\r\nAccept: application/json\r\n"
 
     assert content(send_raw(server, root + END))["docs"] == "http://localhost/docs"
@@ -168,8 +168,8 @@ def test_a_trusted_proxy_sets_the_scheme(server: Service) -> None:
 
 
 @pytest.mark.parametrize(("head", "status"), UNREADABLE_BODIES)
-def test_a_browser_gets_a_page_for_an_unreadable_body(impatient: Service, head: bytes, status: int) -> None:
-    answer = send_raw(impatient, CREATE + b"Accept: text/html\r\n" + head + END, b"1")
+def test_browser_gets_a_page_for_an_unreadable_body(impatient: Service, head: bytes, status: int) -> None:
+    response = send_raw(impatient, CREATE + b"Accept: text/html\r\n" + head + END, b"1")
 
-    assert statuses(answer) == [status]
-    assert b"\r\nContent-Type: text/html; charset=utf-8\r\n" in answer
+    assert statuses(response) == [status]
+    assert b"\r\nContent-Type: text/html; charset=utf-8\r\n" in response

@@ -7,7 +7,7 @@ from rest_framework.test import APIClient
 @pytest.mark.parametrize("email", ["a/b@example.org", "/a@example.org", "a//b/@example.org", "a%2f?b@example.org"])
 @pytest.mark.parametrize("end", ["", "/availability"])
 def test_emails_with_slashes_work_with_a_trailing_slash(client: APIClient, email: str, end: str) -> None:
-    created = client.post("/users", {"email": email, "name": "Somebody"}, format="json")
+    created = client.post("/users", {"email": email, "name": "Test User"}, format="json")
     path = f"{created['Location']}{end}"
 
     assert client.get(path).json()["email"] == email
@@ -18,9 +18,9 @@ def test_emails_with_slashes_work_with_a_trailing_slash(client: APIClient, email
 
 @pytest.mark.usefixtures("ann")
 def test_changes_are_redirected_with_their_method(client: APIClient) -> None:
-    answer = client.patch("/users/ann@example.org/", {"name": "Anna"}, format="json", follow=True)
+    response = client.patch("/users/ann@example.org/", {"name": "Anna"}, format="json", follow=True)
 
-    assert answer.status_code == 200
+    assert response.status_code == 200
     assert client.get("/users/ann@example.org").json()["name"] == "Anna"
 
 

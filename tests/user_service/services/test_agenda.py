@@ -29,9 +29,9 @@ NOW = datetime(2026, 11, 30, tzinfo=UTC)
 COUNT = 2
 
 
-def user(zone: ZoneInfo, free: int, **more: Any) -> User:
+def user(tz: ZoneInfo, free: int, **extra: Any) -> User:
     return User(
-        email="a@b.cd", name="A", created_at=NOW, updated_at=NOW, timezone=zone.key, week=free, has_week=True, **more
+        email="a@b.cd", name="A", created_at=NOW, updated_at=NOW, timezone=tz.key, week=free, has_week=True, **extra
     )
 
 
@@ -41,38 +41,38 @@ def minutes_of(intervals: Sequence[tuple[int, int]]) -> set[int]:
 
 @pytest.mark.long
 @given(dst_transitions(), weeks(), st.data())
-def test_days_match_the_model(clock: tuple[ZoneInfo, int], free: int, data: st.DataObject) -> None:
-    zone, change = clock
-    first = local_time(change, zone).date() - timedelta(days=data.draw(st.integers(-2, COUNT)))
-    midnight = from_local(datetime.combine(first - timedelta(days=1), time()), zone)
+def test_agenda_matches_the_reference_model(transition: tuple[ZoneInfo, int], free: int, data: st.DataObject) -> None:
+    tz, change = transition
+    first = local_time(change, tz).date() - timedelta(days=data.draw(st.integers(-2, COUNT)))
+    midnight = from_local(datetime.combine(first - timedelta(days=1), time()), tz)
     person = Attendee(
         "a",
-        zone,
+        tz,
         free,
         672,
         data.draw(overrides(midnight, (COUNT + 1) * DAY)),
         data.draw(busy(midnight, (COUNT + 1) * DAY)),
     )
 
-    days = build_agenda(user(zone, free, overrides=person.overrides, busy=pack(person.busy)), first, COUNT)
+    days = build_agenda(user(tz, free, overrides=person.overrides, busy=pack(person.busy)), first, COUNT)
 
-    end = from_local(datetime.combine(first + timedelta(days=COUNT + 1), time()), zone)
-    dates = {minute: local_time(minute, zone).date() for minute in range(midnight, end)}
+    end = from_local(datetime.combine(first + timedelta(days=COUNT + 1), time()), tz)
+    dates = {minute: local_time(minute, tz).date() for minute in range(midnight, end)}
     is_free = dict(zip(dates, free_minutes(person, midnight, end), strict=True))
     taken = minutes_of(person.busy)
     assert [day.date for day in days] == [first + timedelta(days=number) for number in range(COUNT)]
     for day in days:
-        minutes = {minute for minute, its in dates.items() if its == day.date}
+        minutes = {minute for minute, local_date in dates.items() if local_date == day.date}
         assert sum(map(len, map(minutes_of, day.hours))) == len(minutes)
         for hour, intervals in enumerate(day.hours):
-            assert minutes_of(intervals) == {minute for minute in minutes if local_time(minute, zone).hour == hour}
+            assert minutes_of(intervals) == {minute for minute in minutes if local_time(minute, tz).hour == hour}
         assert minutes_of(day.free) == {minute for minute in minutes if is_free[minute]}
         assert minutes_of(day.busy) & minutes == taken & minutes
         assert day.is_override == (day.date in person.overrides)
         assert all(before[1] < after[0] for before, after in pairwise(day.free) if before[1] not in taken)
 
 
-def test_a_skipped_date_is_empty() -> None:
+def test_skipped_date_is_empty() -> None:
     days = build_agenda(user(ZoneInfo("Pacific/Apia"), (1 << 672) - 1), date(2011, 12, 29), 3)
 
     assert days[1] == AgendaDay(date(2011, 12, 30), is_override=False, hours=24 * [()], available=(), busy=(), free=())

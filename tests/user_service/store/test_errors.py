@@ -1,4 +1,4 @@
-"""What Redis refuses is explained."""
+"""Errors of Redis are translated into messages that name the cause."""
 
 from pathlib import Path
 
@@ -43,12 +43,12 @@ def test_errors_of_all_redis_versions_are_explained(text: str, detail: str) -> N
         ("NOREPLICAS Not enough good replicas to write.", "It may have been saved. Reload the page to see."),
     ],
 )
-def test_pages_say_what_people_can_do(text: str, advice: str) -> None:
+def test_pages_show_advice_for_a_rejected_write(text: str, advice: str) -> None:
     assert format_exception(translate_error(ResponseError(text))).startswith(advice)
 
 
 @pytest.mark.long
-def test_periodic_check_is_as_patient_as_the_request_that_runs_it(tmp_path: Path) -> None:
+def test_periodic_upgrade_check_uses_the_request_timeout(tmp_path: Path) -> None:
     redis = Redis(tmp_path)
     with Service("user-service", REDIS_URL=redis.url, HEALTH_SECONDS="0.5") as service, redis, redis.client() as client:
         client.execute_command("CLIENT", "PAUSE", 1500)  # milliseconds

@@ -31,7 +31,7 @@ def _old_records(_empty_redis: None) -> None:
 
 
 @pytest.mark.parametrize(("record", "user", "intervals"), LEGACY_RECORDS, ids=range(len(LEGACY_RECORDS)))
-def test_an_old_record_is_read_as_before_and_not_changed(
+def test_legacy_record_is_read_as_before_and_not_changed(
     client: APIClient, record: bytes, user: dict[str, str], intervals: list[dict[str, str]]
 ) -> None:
     email, timezone = user["email"], user["timezone"]
@@ -44,7 +44,7 @@ def test_an_old_record_is_read_as_before_and_not_changed(
     assert get_stored_record(email) == record
 
 
-def test_old_and_new_records_are_listed_together(client: APIClient) -> None:
+def test_legacy_and_new_records_are_listed_together(client: APIClient) -> None:
     bob = client.post("/users", {"email": "bob@example.org", "name": "Bob"}, format="json").json()
 
     listed = client.get("/users").json()["results"]
@@ -55,21 +55,21 @@ def test_old_and_new_records_are_listed_together(client: APIClient) -> None:
 
 
 @each_user
-def test_changing_an_old_user_writes_a_new_record(client: APIClient, email: str) -> None:
+def test_changing_an_legacy_user_writes_a_new_record(client: APIClient, email: str) -> None:
     path = user_path(email)
     before = client.get(path)
 
-    answer = client.patch(path, {"name": "New"}, format="json", HTTP_IF_MATCH=before["ETag"])
+    response = client.patch(path, {"name": "New"}, format="json", HTTP_IF_MATCH=before["ETag"])
 
-    assert answer.status_code == 200
-    assert answer.json() == before.json() | {"name": "New", "updated_at": answer.json()["updated_at"]}
+    assert response.status_code == 200
+    assert response.json() == before.json() | {"name": "New", "updated_at": response.json()["updated_at"]}
     assert json.loads(get_stored_record(email))["name"] == "New"
     stale = client.patch(path, {"name": "Old"}, format="json", HTTP_IF_MATCH=before["ETag"])
     assert_problem(stale, 412, code="precondition-failed")
 
 
 @each_user
-def test_the_week_of_an_old_user_can_be_replaced(client: APIClient, email: str) -> None:
+def test_week_of_an_legacy_user_can_be_replaced(client: APIClient, email: str) -> None:
     path = f"{user_path(email)}/availability"
     tag = client.get(path)["ETag"]
 
@@ -78,7 +78,7 @@ def test_the_week_of_an_old_user_can_be_replaced(client: APIClient, email: str) 
 
 
 @each_user
-def test_an_old_user_can_be_deleted(client: APIClient, email: str) -> None:
+def test_legacy_user_can_be_deleted(client: APIClient, email: str) -> None:
     path = user_path(email)
     tag = client.get(path)["ETag"]
 
@@ -88,7 +88,7 @@ def test_an_old_user_can_be_deleted(client: APIClient, email: str) -> None:
 
 
 @pytest.mark.parametrize("email", ["\u017fue@example.org", "\u0131@example.org", "a@exa\u00admple.org"])
-def test_old_users_with_invalid_emails_can_be_read_and_deleted(client: APIClient, email: str) -> None:
+def test_legacy_users_with_invalid_emails_can_be_read_and_deleted(client: APIClient, email: str) -> None:
     store_legacy_user(email, LEGACY_RECORDS[0][0])
 
     assert pick_legacy_fields(client.get(user_path(email)).json()) == LEGACY_USERS[0] | {"email": email}
@@ -96,7 +96,7 @@ def test_old_users_with_invalid_emails_can_be_read_and_deleted(client: APIClient
     assert client.get(user_path(email)).status_code == 404
 
 
-def test_an_invalid_stored_time_zone_is_read_as_utc(client: APIClient) -> None:
+def test_invalid_stored_time_zone_is_read_as_utc(client: APIClient) -> None:
     redis = django_redis.get_redis_connection()
     for email in ("kay@example.org", "zoe@example.org"):
         client.post("/users", {"email": email, "name": "Someone"}, format="json")

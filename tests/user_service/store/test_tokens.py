@@ -1,24 +1,24 @@
 """Deleting a user ends their tokens, even if the tokens themselves cannot be deleted."""
 
-from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
-from typing import Any
 
 import django_redis
 import pytest
 
 from common.api.exceptions import ServiceUnavailable
 from tests.support.redis_data import unwritable
+from tests.support.user_requests import CreateUser
 from user_service.models import Token
 from user_service.store import tokens, users
 
 ANN = "ann@example.org"
 DIGEST = "0" * 64
-Add = Callable[..., dict[str, Any]]
 
 
 @pytest.mark.parametrize("is_vouched_for", [False, True])
-def test_a_session_ends_with_its_user_even_if_it_cannot_be_deleted(create_user: Add, *, is_vouched_for: bool) -> None:
+def test_session_ends_with_its_user_even_if_it_cannot_be_deleted(
+    create_user: CreateUser, *, is_vouched_for: bool
+) -> None:
     create_user(ANN)
     now = datetime.now(UTC)
     session = Token(

@@ -1,4 +1,4 @@
-"""Records that a later release has stored: fields that this one does not know stay, and nobody sees them."""
+"""Records that a later release has stored: unknown fields are preserved, but never shown."""
 
 from collections.abc import Callable
 from typing import Any
@@ -50,13 +50,13 @@ def test_using_a_token_keeps_unknown_fields(redis: Any) -> None:
     assert redis.hget(key, "later") == b"s3cret"
 
 
-def test_nobody_sees_unknown_fields(client: APIClient, redis: Any) -> None:
+def test_unknown_fields_are_never_shown(client: APIClient, redis: Any) -> None:
     paths = ["/users", ANN_PATH, f"/users/availability?email={ANN}"]
     paths += [f"{ANN_PATH}/{part}" for part in ("availability", "availability?format=ics", "overrides", "sharing")]
-    shown = [client.get(path) for path in paths]
-    shown.append(client.post("/users/availability/query", {"emails": [ANN], "end": 99999}, format="json"))
+    responses = [client.get(path) for path in paths]
+    responses.append(client.post("/users/availability/query", {"emails": [ANN], "end": 99999}, format="json"))
 
-    assert {answer.status_code for answer in shown} == {200}
-    texts = [answer.content.decode() for answer in shown]
+    assert {response.status_code for response in responses} == {200}
+    texts = [response.content.decode() for response in responses]
     texts += [call("show_user", ANN).out, call("show_user", ANN, "--json").out]
     assert not any("s3cret" in text or "field_of" in text for text in texts)

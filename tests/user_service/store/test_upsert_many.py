@@ -21,9 +21,9 @@ def test_concurrent_changes_are_kept() -> None:
             users.transform(user.email, lambda current: replace(current, name="Anna"))
         return replace(user, timezone="Asia/Tokyo")
 
-    done = users.upsert_many({"ann@example.org": edit, BOB.email: lambda _: BOB})
+    result = users.upsert_many({"ann@example.org": edit, BOB.email: lambda _: BOB})
 
-    assert done == {"ann@example.org": "updated", BOB.email: "created"}
+    assert result == {"ann@example.org": "updated", BOB.email: "created"}
     ann = users.get("ann@example.org")
     assert (ann.name, ann.timezone) == ("Anna", "Asia/Tokyo")
 

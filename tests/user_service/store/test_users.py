@@ -20,15 +20,15 @@ from tests.support.commands import run
 from tests.support.servers import HOST, Redis, Service, free_port
 from tests.support.threads import call_concurrently
 from tests.support.user_data import grid
+from tests.support.user_requests import CreateUser
 from user_service.store import connection
 from user_service.store.config import build_cache_config
 
 ANN = "/users/ann@example.org"
 WEEK = f"{ANN}/availability"
-Add = Callable[..., dict[str, Any]]
 
 
-def test_a_typical_record_has_less_than_250_bytes(create_user: Add) -> None:
+def test_typical_record_has_less_than_250_bytes(create_user: CreateUser) -> None:
     create_user(
         "annabelle.example-smith@example.org",
         name="Annabelle Example-Smith",
@@ -42,7 +42,7 @@ def test_a_typical_record_has_less_than_250_bytes(create_user: Add) -> None:
     assert redis.strlen(record) < 250
 
 
-def test_users_do_not_expire(create_user: Add) -> None:
+def test_users_do_not_expire(create_user: CreateUser) -> None:
     create_user("ann@example.org")
 
     redis = django_redis.get_redis_connection()
@@ -59,21 +59,21 @@ def put(week: list[list[int]]) -> int:
 
 
 @pytest.mark.long
-def test_parallel_changes_of_different_fields_are_all_kept(client: APIClient, ann: dict[str, Any]) -> None:
+def test_concurrent_changes_of_different_fields_are_all_kept(client: APIClient, ann: dict[str, Any]) -> None:
     for turn in range(24):
         name, timezone, week = f"Ann {turn}", ("UTC", "Europe/Berlin")[turn % 2], grid((0, turn))
 
-        answers = call_concurrently(
+        responses = call_concurrently(
             [partial(patch, {"name": name}), partial(patch, {"timezone": timezone}), partial(put, week)]
         )
 
-        assert answers == [200, 200, 200]
+        assert responses == [200, 200, 200]
         assert client.get(ANN).json()["name"] == name
         after = client.get(WEEK).json()
         assert (after["timezone"], after["grid"]) == (timezone, week)
 
 
-def test_parallel_changes_of_the_same_field_all_succeed(client: APIClient, ann: dict[str, Any]) -> None:
+def test_concurrent_changes_of_the_same_field_all_succeed(client: APIClient, ann: dict[str, Any]) -> None:
     weeks = [grid((2, hour)) for hour in range(16)]
 
     assert call_concurrently([partial(put, week) for week in weeks]) == [200] * 16
@@ -81,7 +81,7 @@ def test_parallel_changes_of_the_same_field_all_succeed(client: APIClient, ann: 
     assert client.get(WEEK).json()["grid"] in weeks
 
 
-def test_retrying_after_a_412_loses_no_change(server: Service, create_user: Add) -> None:
+def test_retrying_after_a_412_loses_no_change(server: Service, create_user: CreateUser) -> None:
     create_user("ann@example.org")
 
     def add_hours(day: int) -> None:
@@ -103,21 +103,21 @@ def test_retrying_after_a_412_loses_no_change(server: Service, create_user: Add)
 
 
 @pytest.mark.long
-def test_the_list_is_correct_after_parallel_creations_and_deletions(client: APIClient) -> None:
+def test_list_is_correct_after_concurrent_creations_and_deletions(client: APIClient) -> None:
     emails = [f"{letter}@example.org" for letter in "abcd"]
 
     def churn(seed: int) -> set[int]:
-        own, choice = APIClient(), random.Random(seed)
+        own_client, choice = APIClient(), random.Random(seed)
         seen = set()
         for _ in range(25):
             email = choice.choice(emails)
-            seen.add(own.post("/users", {"email": email, "name": "Somebody"}, format="json").status_code)
-            seen.add(own.delete(f"/users/{choice.choice(emails)}").status_code)
+            seen.add(own_client.post("/users", {"email": email, "name": "Test User"}, format="json").status_code)
+            seen.add(own_client.delete(f"/users/{choice.choice(emails)}").status_code)
         return seen
 
     def read() -> set[int]:
-        own = APIClient(raise_request_exception=False)
-        return {own.get("/users?limit=2").status_code for _ in range(25)}
+        own_client = APIClient(raise_request_exception=False)
+        return {own_client.get("/users?limit=2").status_code for _ in range(25)}
 
     calls: list[Callable[[], set[int]]] = [*(partial(churn, seed) for seed in range(6)), read]
     *churned, listed = call_concurrently(calls)
@@ -135,15 +135,15 @@ def test_reading_takes_one_round_trip_and_changing_two(
     redis_commands()
 
     client.get(ANN)
-    assert [how for how, _ in redis_commands()] == ["tcp"]
+    assert [client_type for client_type, _ in redis_commands()] == ["tcp"]
     assert client.patch(ANN, {"name": "Ann C."}, format="json").status_code == 200
-    assert [how for how, _ in redis_commands()].count("tcp") == 2
+    assert [client_type for client_type, _ in redis_commands()].count("tcp") == 2
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("begin", ["redis://", "redis+sentinel://", "redis+cluster://"])
 @pytest.mark.parametrize("query", ["nonsense=s3cret", "ssl=true", "ssl_ca_certs=/s3cret", "db=s3cret"])
-def test_an_invalid_option_in_the_address_is_reported_in_one_line(begin: str, query: str) -> None:
+def test_invalid_option_in_the_address_is_reported_in_one_line(begin: str, query: str) -> None:
     name = "/name" if "sentinel" in begin else ""
 
     listed = run("user_service", "list_users", REDIS_URL=f"{begin}{HOST}:{free_port()}{name}?{query}")
@@ -159,7 +159,7 @@ def open_redis(url: str, seconds: float = 4.0) -> None:
     connection.add_connection("another", cache)
 
 
-def test_a_socket_can_have_a_password(tmp_path: Path) -> None:
+def test_socket_can_have_a_password(tmp_path: Path) -> None:
     path = Path(f"/tmp/w2meet-test-{os.getpid()}")  # the path of a socket must be short, and tmp_path is long on macOS
     with Redis(tmp_path, None, "--unixsocket", str(path), "--user", "w2meet", "on", ">p@ss", "~*", "&*", "+@all"):
         open_redis(f"unix://w2meet:p%40ss@{path}?db=1")
@@ -168,8 +168,8 @@ def test_a_socket_can_have_a_password(tmp_path: Path) -> None:
             open_redis(f"unix://w2meet:wrong@{path}?db=1")
 
 
-def test_a_moving_node_does_not_raise_the_timeouts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """redis-py waits longer if it has asked Redis Cloud for notifications. Other servers answer that with an error."""
+def test_maintenance_notifications_are_disabled(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """redis-py waits longer if it has subscribed to Redis Cloud's notifications. Other servers reply with an error."""
     with monkeypatch.context() as changed:
         changed.setenv("PATH", "")  # so that it is Valkey 9, which knows everything else that is sent
         server = Redis(tmp_path)
@@ -182,16 +182,16 @@ def test_a_moving_node_does_not_raise_the_timeouts(tmp_path: Path, monkeypatch: 
 
 
 @pytest.mark.long
-def test_a_hanging_sentinel_leaves_time_to_try_the_next_one() -> None:
+def test_hanging_sentinel_leaves_time_to_try_the_next_one() -> None:
     with socket.socket() as hanging, socket.socket() as first, socket.socket() as second:
         hanging.bind((HOST, 0))
         hanging.listen(0)
-        for client in (first, second):  # fill the queue, so that further connections get no answer
+        for client in (first, second):  # fill the queue, so that further connections hang
             client.setblocking(False)
             client.connect_ex(hanging.getsockname())
 
-        began = time.monotonic()
+        started_at = time.monotonic()
         with pytest.raises(ServiceUnavailable):
             open_redis(f"redis+sentinel://{HOST}:{hanging.getsockname()[1]},{HOST}:{free_port()}/name", seconds=8.0)
 
-        assert time.monotonic() - began < 8.0
+        assert time.monotonic() - started_at < 8.0

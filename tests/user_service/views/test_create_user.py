@@ -15,7 +15,7 @@ from tests.support.user_data import NEVER, grid, interval
 ANN = {"email": "ann@example.org", "name": "Ann"}
 
 
-def nobody_is_stored(client: APIClient) -> bool:
+def has_no_users(client: APIClient) -> bool:
     """Return whether the list of users is empty."""
     return bool(client.get("/users").json() == {"results": [], "next": None})
 
@@ -48,7 +48,7 @@ def test_new_users_are_never_available_by_default(client: APIClient, create_user
 @pytest.mark.parametrize(
     "availability", [{"grid": grid((6, 22), (6, 23))}, {"intervals": [interval("sunday", "22:00", "24:00")]}]
 )
-def test_a_week_can_be_sent_with_the_user(client: APIClient, availability: dict[str, Any]) -> None:
+def test_week_can_be_sent_with_the_user(client: APIClient, availability: dict[str, Any]) -> None:
     created = client.post("/users", ANN | {"availability": availability}, format="json")
 
     assert created.status_code == 201
@@ -58,27 +58,27 @@ def test_a_week_can_be_sent_with_the_user(client: APIClient, availability: dict[
 
 
 @pytest.mark.parametrize("again", ["ann@example.org", "ANN@EXAMPLE.ORG", "\t ann@Example.org\n"])
-def test_a_taken_email_returns_409(client: APIClient, ann: dict[str, Any], again: str) -> None:
-    answer = client.post("/users", {"email": again, "name": "Another"}, format="json")
+def test_taken_email_returns_409(client: APIClient, ann: dict[str, Any], again: str) -> None:
+    response = client.post("/users", {"email": again, "name": "Another"}, format="json")
 
-    assert "ann@example.org" in assert_problem(answer, 409, code="email-taken")["detail"]
+    assert "ann@example.org" in assert_problem(response, 409, code="email-taken")["detail"]
     assert client.get("/users/ann@example.org").json() == ann
     assert len(client.get("/users").json()["results"]) == 1
 
 
-def test_parallel_requests_create_a_user_once() -> None:
+def test_concurrent_requests_create_a_user_once() -> None:
     def create(name: str) -> tuple[int, str]:
-        answer = APIClient().post("/users", ANN | {"name": name}, format="json")
-        return answer.status_code, name
+        response = APIClient().post("/users", ANN | {"name": name}, format="json")
+        return response.status_code, name
 
-    answers = call_concurrently([partial(create, name) for name in "abcdefgh"])
+    responses = call_concurrently([partial(create, name) for name in "abcdefgh"])
 
-    assert sorted(status for status, _ in answers) == [201] + [409] * 7
-    winner = next(name for status, name in answers if status == 201)
+    assert sorted(status for status, _ in responses) == [201] + [409] * 7
+    winner = next(name for status, name in responses if status == 201)
     assert APIClient().get("/users/ann@example.org").json()["name"] == winner
 
 
-def test_a_deleted_email_can_be_used_again(client: APIClient, ann: dict[str, Any]) -> None:
+def test_deleted_email_can_be_used_again(client: APIClient, ann: dict[str, Any]) -> None:
     assert client.delete("/users/ann@example.org").status_code == 204
 
     created = client.post("/users", ANN | {"name": "Another"}, format="json")
@@ -91,13 +91,13 @@ def test_a_deleted_email_can_be_used_again(client: APIClient, ann: dict[str, Any
 @pytest.mark.parametrize("wrong", [None, 5, ["ann@example.org"], {"a": 1}])
 @pytest.mark.parametrize("field", ["email", "name", "timezone", "availability"])
 def test_values_are_not_converted_to_another_type(client: APIClient, field: str, wrong: object) -> None:
-    answer = client.post("/users", ANN | {field: wrong}, format="json")
+    response = client.post("/users", ANN | {field: wrong}, format="json")
 
-    assert {path.split(".")[0] for path, _ in get_field_errors(answer)} == {field}
-    assert nobody_is_stored(client)
+    assert {path.split(".")[0] for path, _ in get_field_errors(response)} == {field}
+    assert has_no_users(client)
 
 
-def test_a_missing_body_lists_the_required_fields(client: APIClient) -> None:
+def test_missing_body_lists_the_required_fields(client: APIClient) -> None:
     assert get_field_errors(client.post("/users")) == [("email", "required"), ("name", "required")]
 
 
@@ -115,9 +115,9 @@ def test_all_errors_are_reported_with_their_fields(client: APIClient) -> None:
     }
     body = {"email": "ann", "name": 5, "timezone": "Mars/Olympus", "availability": week, "nmae": "Ann"}
 
-    answer = client.post("/users", body, format="json")
+    response = client.post("/users", body, format="json")
 
-    assert get_field_errors(answer) == [
+    assert get_field_errors(response) == [
         ("availability", "one_of"),
         ("availability.colour", "unknown"),
         ("availability.grid[0][0]", "invalid_grid"),
@@ -135,4 +135,4 @@ def test_all_errors_are_reported_with_their_fields(client: APIClient) -> None:
         ("nmae", "unknown"),
         ("timezone", "unknown_timezone"),
     ]
-    assert nobody_is_stored(client)
+    assert has_no_users(client)

@@ -18,10 +18,10 @@ STORED_CALENDAR = (
 
 
 def test_deleted_users_return_404(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.delete(ANN)
+    response = client.delete(ANN)
 
-    assert answer.status_code == 204
-    assert "Content-Length" not in answer
+    assert response.status_code == 204
+    assert "Content-Length" not in response
     assert client.get("/users").json()["results"] == []
     assert client.get("/users/availability?email=ann@example.org").json()["unknown"] == ["ann@example.org"]
     for gone in (client.get(ANN), client.get(f"{ANN}/availability"), client.delete(ANN)):
@@ -39,7 +39,7 @@ def test_nothing_of_a_deleted_user_stays_in_redis(client: APIClient, ann: dict[s
     assert redis.dbsize() == 0
 
 
-def test_other_users_stay(client: APIClient, ann: dict[str, Any]) -> None:
+def test_other_users_are_unaffected(client: APIClient, ann: dict[str, Any]) -> None:
     assert client.post("/users", {"email": "bob@example.org", "name": "Bob"}, format="json").status_code == 201
 
     assert client.delete("/users/bob@example.org").status_code == 204
@@ -47,7 +47,7 @@ def test_other_users_stay(client: APIClient, ann: dict[str, Any]) -> None:
     assert client.get("/users").json()["results"] == [ann]
 
 
-def test_parallel_deletes_succeed_once(ann: dict[str, Any]) -> None:
-    answers = call_concurrently([lambda: APIClient().delete(ANN).status_code for _ in range(8)])
+def test_concurrent_deletes_succeed_once(ann: dict[str, Any]) -> None:
+    responses = call_concurrently([lambda: APIClient().delete(ANN).status_code for _ in range(8)])
 
-    assert sorted(answers) == [204] + [404] * 7
+    assert sorted(responses) == [204] + [404] * 7

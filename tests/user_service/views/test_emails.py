@@ -1,4 +1,4 @@
-"""Every valid email works in every call, whatever characters it has."""
+"""Every valid email works with every endpoint, whatever characters it contains."""
 
 from typing import Any
 from urllib.parse import quote
@@ -12,13 +12,13 @@ from tests.support.servers import Service
 from tests.support.user_data import NEVER, UNUSUAL_EMAILS, user_path
 
 
-def test_the_odd_emails_are_valid_and_one_has_the_maximum_length() -> None:
+def test_unusual_emails_are_valid_and_one_has_the_maximum_length() -> None:
     assert max(map(len, UNUSUAL_EMAILS)) == 254
 
 
 @pytest.mark.parametrize("email", UNUSUAL_EMAILS)
-def test_every_call_works_with_odd_emails(client: APIClient, email: str) -> None:
-    created = client.post("/users", {"email": email, "name": "Somebody"}, format="json")
+def test_every_endpoint_accepts_unusual_emails(client: APIClient, email: str) -> None:
+    created = client.post("/users", {"email": email, "name": "Test User"}, format="json")
 
     assert created.status_code == 201
     assert created.json()["email"] == email
@@ -35,11 +35,11 @@ def test_every_call_works_with_odd_emails(client: APIClient, email: str) -> None
 
 @pytest.mark.long
 @pytest.mark.parametrize("email", UNUSUAL_EMAILS)
-def test_odd_emails_work_over_http(server: Service, email: str) -> None:
+def test_unusual_emails_work_over_http(server: Service, email: str) -> None:
     def send(method: str, path: str, body: Any = None) -> requests.Response:
         return requests.request(method, server.url + path, json=body, timeout=30)
 
-    created = send("POST", "/users", {"email": email, "name": "Somebody"})
+    created = send("POST", "/users", {"email": email, "name": "Test User"})
 
     assert created.status_code == 201
     location = created.headers["Location"]
@@ -77,6 +77,6 @@ def test_50_long_emails_fit_into_a_request_line(server: Service) -> None:
     # Long emails, percent-encoded: the query has 64,432 bytes.
     emails = [f"a@{number:02}{'ü' * 52}.{'ü' * 56}.{'ü' * 56}.{'ü' * 48}" for number in range(50)]
 
-    answer = requests.get(f"{server.url}/users/availability", {"email": emails}, timeout=30)
+    response = requests.get(f"{server.url}/users/availability", {"email": emails}, timeout=30)
 
-    assert answer.json() == {"results": [], "unknown": emails}
+    assert response.json() == {"results": [], "unknown": emails}

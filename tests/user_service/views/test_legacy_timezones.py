@@ -1,4 +1,4 @@
-"""EST and MST: people mean a place, but the database has an offset that is the same all year."""
+"""EST and MST: users mean a region with DST, but the tz database defines a fixed offset."""
 
 from typing import Any
 
@@ -35,7 +35,7 @@ def stored(ann: dict[str, Any]) -> dict[str, Any]:
     return ann | {"timezone": "EST"}
 
 
-def test_new_abbreviations_are_refused_with_the_place_that_people_mean(client: APIClient, ann: dict[str, Any]) -> None:
+def test_new_abbreviation_is_rejected_with_a_suggestion(client: APIClient, ann: dict[str, Any]) -> None:
     new = {"email": "bob@example.org", "name": "Bob"}
 
     assert get_timezone_error(client.post("/users", new | {"timezone": "EST"}, format="json")) == EST_ERROR
@@ -45,7 +45,7 @@ def test_new_abbreviations_are_refused_with_the_place_that_people_mean(client: A
     assert client.get(ANN).json() == ann
 
 
-def test_a_stored_abbreviation_may_be_sent_back(client: APIClient, stored: dict[str, Any]) -> None:
+def test_stored_abbreviation_may_be_sent_back(client: APIClient, stored: dict[str, Any]) -> None:
     assert client.patch(ANN, {"timezone": "EST", "name": "Anna"}, format="json").json()["name"] == "Anna"
     assert client.generic("PUT", f"{ANN}/availability", WEEK, "text/calendar").status_code == 200
     exported = client.get(f"{ANN}/availability", HTTP_ACCEPT="text/calendar").content.decode()
@@ -54,5 +54,5 @@ def test_a_stored_abbreviation_may_be_sent_back(client: APIClient, stored: dict[
     assert client.get(ANN).json()["timezone"] == "EST"
 
 
-def test_list_users_says_who_has_one(stored: dict[str, Any]) -> None:
+def test_list_users_warns_about_abbreviations(stored: dict[str, Any]) -> None:
     assert call("list_users").err == "ann@example.org: EST has no summer time. Is it America/New_York?\n"

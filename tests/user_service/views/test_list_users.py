@@ -4,7 +4,6 @@ import base64
 import re
 from collections.abc import Callable, Iterator
 from itertools import count, islice
-from typing import Any
 
 import pytest
 from rest_framework.test import APIClient
@@ -12,18 +11,17 @@ from rest_framework.test import APIClient
 from tests.support.problems import get_field_errors
 from tests.support.threads import call_concurrently
 from tests.support.user_data import UNUSUAL_EMAILS
+from tests.support.user_requests import CreateUser
 from user_service.store import keys, users
-
-Add = Callable[..., dict[str, Any]]
 
 
 def pages(client: APIClient, first: str) -> Iterator[list[str]]:
     """Yield the emails of each page, starting at a URL."""
     address: str | None = first
     while address:
-        answer = client.get(address)
-        assert answer.status_code == 200, answer.content
-        page = answer.json()
+        response = client.get(address)
+        assert response.status_code == 200, response.content
+        page = response.json()
         yield [user["email"] for user in page["results"]]
         address = page["next"]
 
@@ -33,17 +31,17 @@ def walk(client: APIClient, first: str) -> list[str]:
     return [email for page in pages(client, first) for email in page]
 
 
-def test_users_are_ordered_by_email(client: APIClient, create_user: Add) -> None:
+def test_users_are_ordered_by_email(client: APIClient, create_user: CreateUser) -> None:
     created = {email: create_user(email) for email in ("carl@example.org", "ann@example.org", "bob@example.org")}
 
     assert client.get("/users").json() == {"results": [created[email] for email in sorted(created)], "next": None}
 
 
-def test_an_empty_store_has_an_empty_list(client: APIClient) -> None:
+def test_empty_store_has_an_empty_list(client: APIClient) -> None:
     assert client.get("/users").json() == {"results": [], "next": None}
 
 
-def test_next_leads_to_the_next_page(client: APIClient, create_user: Add) -> None:
+def test_next_leads_to_the_next_page(client: APIClient, create_user: CreateUser) -> None:
     for letter in "abcde":
         create_user(f"{letter}@example.org")
 
@@ -61,31 +59,31 @@ def test_next_leads_to_the_next_page(client: APIClient, create_user: Add) -> Non
 
 
 @pytest.mark.parametrize("limit", [1, 2, 3, 4, 5, 6, 7, 1000])
-def test_pages_of_any_size_list_each_user_once(client: APIClient, create_user: Add, limit: int) -> None:
+def test_pages_of_any_size_list_each_user_once(client: APIClient, create_user: CreateUser, limit: int) -> None:
     emails = sorted(create_user(f"{number}@example.org")["email"] for number in range(6))
 
-    found = list(pages(client, f"/users?limit={limit}"))
+    listed = list(pages(client, f"/users?limit={limit}"))
 
-    assert [email for page in found for email in page] == emails
-    assert all(len(page) == limit for page in found[:-1])
-    assert found[-1]
+    assert [email for page in listed for email in page] == emails
+    assert all(len(page) == limit for page in listed[:-1])
+    assert listed[-1]
 
 
-def test_a_page_has_100_users_by_default(client: APIClient, create_user: Add) -> None:
+def test_page_has_100_users_by_default(client: APIClient, create_user: CreateUser) -> None:
     for number in range(101):
         create_user(f"{number}@example.org")
 
     assert list(map(len, pages(client, "/users"))) == [100, 1]
 
 
-def test_odd_emails_are_ordered_by_code_point(client: APIClient, create_user: Add) -> None:
+def test_unusual_emails_are_ordered_by_code_point(client: APIClient, create_user: CreateUser) -> None:
     for email in UNUSUAL_EMAILS:
         create_user(email)
 
     assert walk(client, "/users?limit=1") == sorted(UNUSUAL_EMAILS)
 
 
-def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, create_user: Add) -> None:
+def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, create_user: CreateUser) -> None:
     staying = [create_user(f"{number}@example.org")["email"] for number in range(10, 40)]
 
     def create_and_delete() -> list[str]:
@@ -98,31 +96,31 @@ def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, 
 
     walks = call_concurrently([create_and_delete, *[lambda: walk(APIClient(), "/users?limit=2") for _ in range(3)]])
 
-    for found in walks[1:]:
-        assert [email for email in found if "guest" not in email] == staying
-        assert found == sorted(set(found))
+    for listed in walks[1:]:
+        assert [email for email in listed if "guest" not in email] == staying
+        assert listed == sorted(set(listed))
 
 
-def test_new_users_before_the_cursor_do_not_shift_the_pages(client: APIClient, create_user: Add) -> None:
+def test_new_users_before_the_cursor_do_not_shift_the_pages(client: APIClient, create_user: CreateUser) -> None:
     for letter in "bcd":
         create_user(f"{letter}@example.org")
-    following = client.get("/users?limit=1").json()["next"]
+    next_url = client.get("/users?limit=1").json()["next"]
 
     create_user("a@example.org")
     assert client.delete("/users/b@example.org").status_code == 204
 
-    assert walk(client, following) == ["c@example.org", "d@example.org"]
+    assert walk(client, next_url) == ["c@example.org", "d@example.org"]
 
 
-def test_a_page_takes_two_round_trips_to_redis(
-    client: APIClient, create_user: Add, redis_commands: Callable[[], list[tuple[str, str]]]
+def test_page_takes_two_round_trips_to_redis(
+    client: APIClient, create_user: CreateUser, redis_commands: Callable[[], list[tuple[str, str]]]
 ) -> None:
     for number in range(30):
         create_user(f"{number:02}@example.org")
-    following = client.get("/users?limit=10").json()["next"]
+    next_url = client.get("/users?limit=10").json()["next"]
     redis_commands()
 
-    assert len(client.get(following).json()["results"]) == 10
+    assert len(client.get(next_url).json()["results"]) == 10
 
     calls = redis_commands()
     *indices, records = [command for _, command in calls]
@@ -138,23 +136,23 @@ def test_limit_is_1_to_1000(client: APIClient, limit: str) -> None:
 @pytest.mark.parametrize(
     "cursor", ["", "!", "ann@example.org", "YQ", "YQ=", "=", "a b", "ü", base64.b64encode(b"\xff").decode(), "AA=="]
 )
-def test_an_invalid_cursor_returns_400(client: APIClient, cursor: str) -> None:
+def test_invalid_cursor_returns_400(client: APIClient, cursor: str) -> None:
     assert [field for field, _ in get_field_errors(client.get("/users", {"cursor": cursor}))] == ["cursor"]
 
 
 @pytest.mark.parametrize("beyond", ["\x7f", "[", "(", "+", "-", "~" * 10_000, "\N{SNOWMAN}"])
-def test_any_valid_cursor_starts_a_page(client: APIClient, create_user: Add, beyond: str) -> None:
+def test_any_valid_cursor_starts_a_page(client: APIClient, create_user: CreateUser, beyond: str) -> None:
     create_user("m@example.org")
 
-    answer = client.get("/users", {"cursor": base64.urlsafe_b64encode(beyond.encode()).decode()})
+    response = client.get("/users", {"cursor": base64.urlsafe_b64encode(beyond.encode()).decode()})
 
-    assert [user["email"] for user in answer.json()["results"]] == ["m@example.org"] * (beyond < "m")
+    assert [user["email"] for user in response.json()["results"]] == ["m@example.org"] * (beyond < "m")
 
 
 def test_all_errors_of_a_query_are_reported(client: APIClient) -> None:
-    answer = client.get("/users?limit=0&cursor=!&offset=10")
+    response = client.get("/users?limit=0&cursor=!&offset=10")
 
-    assert get_field_errors(answer) == [("cursor", "invalid"), ("limit", "min_value"), ("offset", "unknown")]
+    assert get_field_errors(response) == [("cursor", "invalid"), ("limit", "min_value"), ("offset", "unknown")]
 
 
 def emails_in_one_bucket(prefix: str, number: int) -> list[str]:
@@ -165,7 +163,7 @@ def emails_in_one_bucket(prefix: str, number: int) -> list[str]:
 @pytest.mark.parametrize("crowd", [7, 8, 9, 16, 17])
 @pytest.mark.parametrize("limit", [7, 8, 9, 20])
 @pytest.mark.parametrize("others", ["", "a", "z"], ids=["alone", "after-others", "before-others"])
-def test_a_crowded_bucket_is_listed_completely(client: APIClient, crowd: int, limit: int, others: str) -> None:
+def test_crowded_bucket_is_listed_completely(client: APIClient, crowd: int, limit: int, others: str) -> None:
     """For pages of these sizes, the store reads 8 emails from each bucket at a time."""
     emails = emails_in_one_bucket("m", crowd)
     if others:

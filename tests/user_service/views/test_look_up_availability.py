@@ -7,35 +7,37 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.problems import get_field_errors
+from tests.support.user_requests import CreateUser
 
 PATH = "/users/availability"
-Add = Callable[..., dict[str, Any]]
 
 
-def test_several_weeks_come_in_one_response(client: APIClient, ann: dict[str, Any], create_user: Add) -> None:
+def test_several_users_are_returned_in_one_response(
+    client: APIClient, ann: dict[str, Any], create_user: CreateUser
+) -> None:
     create_user("bob@example.org", timezone="Asia/Kathmandu")
 
-    answer = client.get(f"{PATH}?email=bob@example.org&email=ann@example.org")
+    response = client.get(f"{PATH}?email=bob@example.org&email=ann@example.org")
 
-    assert answer.status_code == 200
+    assert response.status_code == 200
     weeks = [client.get(f"/users/{email}/availability").json() for email in ("ann@example.org", "bob@example.org")]
-    assert answer.json() == {"results": weeks, "unknown": []}
+    assert response.json() == {"results": weeks, "unknown": []}
 
 
 def test_unknown_emails_are_listed(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.get(PATH, {"email": ["z@example.org", "ann@example.org", "b@example.org"]}).json()
+    response = client.get(PATH, {"email": ["z@example.org", "ann@example.org", "b@example.org"]}).json()
 
-    assert [week["email"] for week in answer["results"]] == ["ann@example.org"]
-    assert answer["unknown"] == ["b@example.org", "z@example.org"]
+    assert [week["email"] for week in response["results"]] == ["ann@example.org"]
+    assert response["unknown"] == ["b@example.org", "z@example.org"]
 
 
 def test_duplicate_emails_are_ignored(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.get(
+    response = client.get(
         PATH, {"email": ["ann@example.org", " ANN@example.org", "Nobody@x.org", "nobody@x.org "]}
     ).json()
 
-    assert [week["email"] for week in answer["results"]] == ["ann@example.org"]
-    assert answer["unknown"] == ["nobody@x.org"]
+    assert [week["email"] for week in response["results"]] == ["ann@example.org"]
+    assert response["unknown"] == ["nobody@x.org"]
 
 
 def test_50_emails_work_and_51_return_400(client: APIClient) -> None:
@@ -50,8 +52,8 @@ def test_50_users_take_one_round_trip_to_redis(
 ) -> None:
     client.get(PATH, {"email": ["ann@example.org", *(f"{number}@example.org" for number in range(49))]})
 
-    ((how, command),) = redis_commands()
-    assert how == "tcp"
+    ((client_type, command),) = redis_commands()
+    assert client_type == "tcp"
     assert len(command.split()) == 1 + 50
 
 

@@ -19,18 +19,18 @@ def dates(client: APIClient, query: str = "") -> list[str]:
 
 
 def test_new_users_have_no_overrides(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.get(OVERRIDES_PATH)
+    response = client.get(OVERRIDES_PATH)
 
-    assert answer.status_code == 200
-    assert answer.json() == {"email": "ann@example.org", "timezone": "Europe/Berlin", "overrides": []}
+    assert response.status_code == 200
+    assert response.json() == {"email": "ann@example.org", "timezone": "Europe/Berlin", "overrides": []}
 
 
-def test_an_override_is_created_read_replaced_and_deleted(client: APIClient, ann: dict[str, Any]) -> None:
-    made = put_json(client, CHRISTMAS_EVE_PATH, MORNING)
-    assert made.status_code == 201, made.content
+def test_override_is_created_read_replaced_and_deleted(client: APIClient, ann: dict[str, Any]) -> None:
+    created = put_json(client, CHRISTMAS_EVE_PATH, MORNING)
+    assert created.status_code == 201, created.content
     override = {"date": "2026-12-24", "row": ROW, "intervals": MORNING["intervals"]}
-    assert made.json()["overrides"] == [override] == client.get(OVERRIDES_PATH).json()["overrides"]
-    assert made["ETag"] == client.get(OVERRIDES_PATH)["ETag"]
+    assert created.json()["overrides"] == [override] == client.get(OVERRIDES_PATH).json()["overrides"]
+    assert created["ETag"] == client.get(OVERRIDES_PATH)["ETag"]
 
     replaced = put_json(client, CHRISTMAS_EVE_PATH, {"row": ROW})
     assert replaced.status_code == 200
@@ -41,19 +41,19 @@ def test_an_override_is_created_read_replaced_and_deleted(client: APIClient, ann
     assert_problem(client.delete(CHRISTMAS_EVE_PATH), 404, "There is no override for 2026-12-24.")
 
 
-def test_an_empty_list_means_unavailable_all_day(client: APIClient, ann: dict[str, Any]) -> None:
+def test_empty_list_means_unavailable_all_day(client: APIClient, ann: dict[str, Any]) -> None:
     assert put_json(client, CHRISTMAS_EVE_PATH, AWAY).json()["overrides"] == [
         {"date": "2026-12-24", "row": [0] * 24, "intervals": []}
     ]
 
 
-def test_a_range_is_replaced_read_and_deleted(client: APIClient, ann: dict[str, Any]) -> None:
+def test_range_is_replaced_read_and_deleted(client: APIClient, ann: dict[str, Any]) -> None:
     put_json(client, CHRISTMAS_EVE_PATH, MORNING)
 
-    made = client.post(OVERRIDES_PATH, {"from": "2026-12-23", "to": "2026-12-26"} | AWAY, format="json")
+    created = client.post(OVERRIDES_PATH, {"from": "2026-12-23", "to": "2026-12-26"} | AWAY, format="json")
 
-    assert made.status_code == 200, made.content
-    assert [each["date"] for each in made.json()["overrides"]] == dates(client)
+    assert created.status_code == 200, created.content
+    assert [item["date"] for item in created.json()["overrides"]] == dates(client)
     assert dates(client) == ["2026-12-23", "2026-12-24", "2026-12-25", "2026-12-26"]
     assert dates(client, "?from=2026-12-24&to=2026-12-25") == ["2026-12-24", "2026-12-25"]
     assert dates(client, "?from=2026-12-26") == ["2026-12-26"]
@@ -67,9 +67,11 @@ def test_range_can_be_for_some_weekdays(client: APIClient, ann: dict[str, Any]) 
     """From Thursday to Tuesday, without the weekend."""
     weekdays = {"days": ["Monday", "tuesday", "wednesday", "thursday", "friday"]}
 
-    made = client.post(OVERRIDES_PATH, {"from": "2026-12-24", "to": "2026-12-29"} | weekdays | MORNING, format="json")
+    created = client.post(
+        OVERRIDES_PATH, {"from": "2026-12-24", "to": "2026-12-29"} | weekdays | MORNING, format="json"
+    )
 
-    assert made.status_code == 200, made.content
+    assert created.status_code == 200, created.content
     assert dates(client) == ["2026-12-24", "2026-12-25", "2026-12-28", "2026-12-29"]
     assert (
         client.post(
@@ -133,14 +135,14 @@ def test_invalid_input_changes_nothing(
         ({"from": "2026-01-01", "to": "2027-01-02"}, ("to", "too_many")),
     ],
 )
-def test_a_range_needs_both_ends_in_order(
+def test_range_needs_both_ends_in_order(
     client: APIClient, ann: dict[str, Any], bounds: dict[str, str], fault: tuple[str, str]
 ) -> None:
     assert get_field_errors(client.post(OVERRIDES_PATH, bounds | AWAY, format="json")) == [fault]
     assert dates(client) == []
 
 
-def test_a_user_has_at_most_1000_overrides(client: APIClient, ann: dict[str, Any]) -> None:
+def test_user_has_at_most_1000_overrides(client: APIClient, ann: dict[str, Any]) -> None:
     first = date(2026, 1, 1)
     for number, days in ((0, 366), (366, 366), (732, 268)):
         begin = first + timedelta(days=number)
@@ -153,7 +155,7 @@ def test_a_user_has_at_most_1000_overrides(client: APIClient, ann: dict[str, Any
     assert len(dates(client)) == 1000
 
 
-def test_a_stale_etag_changes_nothing(client: APIClient, ann: dict[str, Any]) -> None:
+def test_stale_etag_changes_nothing(client: APIClient, ann: dict[str, Any]) -> None:
     stale = client.get(OVERRIDES_PATH)["ETag"]
     put_json(client, CHRISTMAS_EVE_PATH, AWAY)
     match = {"If-Match": stale}
@@ -186,11 +188,11 @@ def test_unknown_users_return_404(client: APIClient) -> None:
     assert_problem(client.delete(f"{OVERRIDES_PATH}?from=2026-01-01&to=2026-12-31"), 404, code="unknown-user")
 
 
-def test_parallel_changes_are_all_kept(client: APIClient, ann: dict[str, Any]) -> None:
+def test_concurrent_changes_are_all_kept(client: APIClient, ann: dict[str, Any]) -> None:
     days = [f"2026-12-{number:02}" for number in range(1, 21)]
 
     with ThreadPoolExecutor(len(days)) as pool:
-        made = pool.map(lambda day: put_json(APIClient(), f"{OVERRIDES_PATH}/{day}", AWAY).status_code, days)
-        assert set(made) == {201}
+        created = pool.map(lambda day: put_json(APIClient(), f"{OVERRIDES_PATH}/{day}", AWAY).status_code, days)
+        assert set(created) == {201}
 
     assert dates(client) == days

@@ -19,10 +19,10 @@ def test_weeks_are_hexadecimal_and_grouped_by_time_zone(
     create_user("carl@example.org", timezone="Asia/Kathmandu", availability={"grid": [[1] * 24] * 7})
     emails = ["ann@example.org", "bob@example.org", "carl@example.org", "nobody@example.org"]
 
-    answer = query_availability(client, *emails, encoding="compact")
+    response = query_availability(client, *emails, encoding="compact")
 
-    assert answer.status_code == 200
-    assert answer.json() == {
+    assert response.status_code == 200
+    assert response.json() == {
         "timezones": {
             "Europe/Berlin": {"ann@example.org": f"{'007':0<42}", "bob@example.org": f"{'1':0>42}"},
             "Asia/Kathmandu": {"carl@example.org": "f" * 42},
@@ -32,7 +32,7 @@ def test_weeks_are_hexadecimal_and_grouped_by_time_zone(
 
 
 @pytest.mark.parametrize(
-    ("more", "has_results"),
+    ("extra", "has_results"),
     [
         ({}, True),
         ({"encoding": "plain"}, True),
@@ -42,15 +42,15 @@ def test_weeks_are_hexadecimal_and_grouped_by_time_zone(
     ],
 )
 def test_plain_encoding_adds_results_as_for_get(
-    client: APIClient, ann: dict[str, Any], more: dict[str, object], has_results: bool
+    client: APIClient, ann: dict[str, Any], extra: dict[str, object], has_results: bool
 ) -> None:
-    answer = query_availability(client, "ann@example.org", "nobody@example.org", **more).json()
+    response = query_availability(client, "ann@example.org", "nobody@example.org", **extra).json()
 
-    assert answer["timezones"] == {"Europe/Berlin": {"ann@example.org": f"{'007':0<42}"}}
-    assert ("results" in answer) == has_results
+    assert response["timezones"] == {"Europe/Berlin": {"ann@example.org": f"{'007':0<42}"}}
+    assert ("results" in response) == has_results
     if has_results:
         looked_up = client.get("/users/availability", {"email": ["ann@example.org", "nobody@example.org"]}).json()
-        assert {name: answer[name] for name in looked_up} == looked_up
+        assert {name: response[name] for name in looked_up} == looked_up
 
 
 def test_10000_users_take_two_round_trips_to_redis(
@@ -58,11 +58,11 @@ def test_10000_users_take_two_round_trips_to_redis(
 ) -> None:
     strangers = [f"{number}@example.org" for number in range(9_999)]
 
-    answer = query_availability(client, "ann@example.org", *strangers)
+    response = query_availability(client, "ann@example.org", *strangers)
 
-    assert len(answer.json()["unknown"]) == 9_999
-    trips = [command.partition(" ")[0] for how, command in redis_commands() if how == "tcp"]
-    assert trips == ["EVAL", "MGET"]  # the size first, to limit the memory for the response
+    assert len(response.json()["unknown"]) == 9_999
+    round_trips = [command.partition(" ")[0] for client_type, command in redis_commands() if client_type == "tcp"]
+    assert round_trips == ["EVAL", "MGET"]  # the size first, to limit the memory for the response
 
 
 def test_10001_emails_return_400_but_duplicates_do_not_count(client: APIClient) -> None:
@@ -74,9 +74,9 @@ def test_10001_emails_return_400_but_duplicates_do_not_count(client: APIClient) 
 
 @pytest.mark.parametrize("emails", [None, [], {}, "ann@example.org", 5, {"0": "ann@example.org"}])
 def test_at_least_one_email_is_required(client: APIClient, emails: object) -> None:
-    answer = client.post(BATCH_PATH, {"emails": emails}, format="json")
+    response = client.post(BATCH_PATH, {"emails": emails}, format="json")
 
-    assert [field for field, _ in get_field_errors(answer)] == ["emails"]
+    assert [field for field, _ in get_field_errors(response)] == ["emails"]
 
 
 @pytest.mark.parametrize(
@@ -104,7 +104,7 @@ def test_overrides_reach_one_day_beyond_the_window_in_utc(
 
 
 @pytest.mark.parametrize(("start", "end"), [(0, 0), (600, 600), (601, 600)])
-def test_an_empty_window_has_no_overrides(client: APIClient, ann: dict[str, Any], start: int, end: int) -> None:
+def test_empty_window_has_no_overrides(client: APIClient, ann: dict[str, Any], start: int, end: int) -> None:
     assert (
         client.put("/users/ann@example.org/overrides/1970-01-01", {"intervals": []}, format="json").status_code == 201
     )

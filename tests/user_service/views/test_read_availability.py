@@ -11,12 +11,12 @@ from tests.support.user_data import grid, interval
 WEEK = "/users/ann@example.org/availability"
 
 
-def test_a_week_has_a_grid_and_intervals(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.get(WEEK)
+def test_week_has_a_grid_and_intervals(client: APIClient, ann: dict[str, Any]) -> None:
+    response = client.get(WEEK)
 
-    assert answer.status_code == 200
-    assert answer["ETag"]
-    assert answer.json() == {
+    assert response.status_code == 200
+    assert response["ETag"]
+    assert response.json() == {
         "email": "ann@example.org",
         "timezone": "Europe/Berlin",
         "grid": grid((0, 9), (0, 10), (0, 11)),

@@ -12,10 +12,10 @@ ANN = "/users/ann@example.org"
 
 
 def test_name_and_time_zone_can_change(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.patch(ANN, {"name": "Ann B.", "timezone": "Asia/Kathmandu"}, format="json")
+    response = client.patch(ANN, {"name": "Ann B.", "timezone": "Asia/Kathmandu"}, format="json")
 
-    assert answer.status_code == 200
-    changed = answer.json()
+    assert response.status_code == 200
+    changed = response.json()
     assert changed == ann | {
         "name": "Ann B.",
         "timezone": "Asia/Kathmandu",
@@ -23,11 +23,11 @@ def test_name_and_time_zone_can_change(client: APIClient, ann: dict[str, Any]) -
     }
     read = client.get(ANN)
     assert read.json() == changed
-    assert read["ETag"] == answer["ETag"]
+    assert read["ETag"] == response["ETag"]
 
 
 @pytest.mark.parametrize("change", [{"name": "Ann B."}, {"timezone": "UTC"}, {}])
-def test_other_fields_stay(client: APIClient, ann: dict[str, Any], change: dict[str, str]) -> None:
+def test_other_fields_are_unchanged(client: APIClient, ann: dict[str, Any], change: dict[str, str]) -> None:
     week = client.get(f"{ANN}/availability").json()
 
     changed = client.patch(ANN, change, format="json").json()
@@ -44,7 +44,7 @@ def test_updated_at_is_later_than_created_at(client: APIClient, ann: dict[str, A
     assert datetime.fromisoformat(changed["updated_at"]) > datetime.fromisoformat(ann["updated_at"])
 
 
-def test_the_week_keeps_its_local_hours_in_another_time_zone(client: APIClient, ann: dict[str, Any]) -> None:
+def test_week_keeps_its_local_hours_in_another_time_zone(client: APIClient, ann: dict[str, Any]) -> None:
     assert client.patch(ANN, {"timezone": "America/Havana"}, format="json").status_code == 200
 
     assert client.get(f"{ANN}/availability").json()["timezone"] == "America/Havana"
@@ -57,7 +57,7 @@ def test_unknown_users_return_404_and_are_not_created(client: APIClient) -> None
 
 
 def test_all_errors_are_reported(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.patch(ANN, {"name": "", "timezone": "Mars", "email": "b@example.org"}, format="json")
+    response = client.patch(ANN, {"name": "", "timezone": "Mars", "email": "b@example.org"}, format="json")
 
-    assert [field for field, _ in get_field_errors(answer)] == ["email", "name", "timezone"]
+    assert [field for field, _ in get_field_errors(response)] == ["email", "name", "timezone"]
     assert client.get(ANN).json() == ann
