@@ -61,21 +61,23 @@ def store(count: int) -> None:
     import django  # noqa: PLC0415  the settings come from the environment
 
     django.setup()
-    from common.api.serializers import validate  # noqa: PLC0415
     from user_service.contrib.events.permissions import Credentials  # noqa: PLC0415
     from user_service.contrib.events.serializers.events import EventCreateSerializer  # noqa: PLC0415
-    from user_service.contrib.events.services.participants import save_answer  # noqa: PLC0415
-    from user_service.contrib.events.views.events import create_event  # noqa: PLC0415
-    from user_service.contrib.events.views.participants import ResponseInputSerializer  # noqa: PLC0415
+    from user_service.contrib.events.serializers.participants import ResponseInputSerializer  # noqa: PLC0415
+    from user_service.contrib.events.services.events import create_event  # noqa: PLC0415
+    from user_service.contrib.events.services.participants import save_response  # noqa: PLC0415
 
     rng = random.Random(0)
-    event = validate(EventCreateSerializer, EVENT)
+    event = EventCreateSerializer(data=EVENT)
+    event.is_valid(raise_exception=True)
+    event_input = event.save()
     for _ in range(count):
-        record, _ = create_event(event)
+        event_id = create_event(event_input).aggregate.event.id
         for number in range(PARTICIPANTS):
-            fields = validate(ResponseInputSerializer, build_response(rng))
-            save_answer(record.event.id, f"Person {number}", fields, Credentials())
-        sys.stdout.write(f"{record.event.id}\n")
+            response = ResponseInputSerializer(data=build_response(rng))
+            response.is_valid(raise_exception=True)
+            save_response(event_id, f"Person {number}", response.save(), Credentials())
+        sys.stdout.write(f"{event_id}\n")
 
 
 if __name__ == "__main__":

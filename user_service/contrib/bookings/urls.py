@@ -2,12 +2,16 @@
 
 from django.urls import path
 
-from user_service.contrib.bookings.lists import BookingsView, FeedView, QueryView
-from user_service.contrib.bookings.views import BookingView
+from user_service.contrib.bookings.views import (
+    BookingBatchQueryView,
+    BookingDetailView,
+    BookingFeedView,
+    BookingListView,
+)
 
 urlpatterns = [
-    path("users/availability/query", QueryView.as_view(), name="query"),
-    path("users/<path:email>/bookings/<word:secret>", FeedView.as_view(), name="feed"),
-    path("bookings", BookingsView.as_view(), name="bookings"),
-    path("bookings/<str:booking_id>", BookingView.as_view(), name="booking"),
+    path("users/availability/query", BookingBatchQueryView.as_view(), name="query"),
+    path("users/<path:email>/bookings/<word:secret>", BookingFeedView.as_view(), name="feed"),
+    path("bookings", BookingListView.as_view(), name="bookings"),
+    path("bookings/<str:booking_id>", BookingDetailView.as_view(), name="booking"),
 ]

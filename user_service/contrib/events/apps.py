@@ -1,4 +1,4 @@
-"""The Django application of events."""
+"""App configuration."""
 
 from typing import Any
 
@@ -9,22 +9,22 @@ from django.urls.converters import StringConverter
 
 
 class EventConverter(StringConverter):
-    """The id of an event, also in capitals, as some programs write links."""
+    """The id of an event, case-insensitive: some programs convert links to upper case."""
 
     to_python = staticmethod(str.lower)  # type: ignore[assignment]
 
 
 class EventsConfig(AppConfig):
-    """Settles events in the background. Their agreed times are in a calendar of each user."""
+    """Scheduling polls. A scheduled event reserves its time in a calendar of each participating user."""
 
     name = "user_service.contrib.events"
 
     def ready(self) -> None:
         register_converter(EventConverter, "event")
-        document: dict[str, Any] = settings.SPECTACULAR_SETTINGS
-        document["ENUM_NAME_OVERRIDES"]["EventStateEnum"] = f"{self.name}.models.STATES"
-        from user_service.contrib.events.services import reservations  # noqa: PLC0415  needs the settings
+        schema_settings: dict[str, Any] = settings.SPECTACULAR_SETTINGS
+        schema_settings["ENUM_NAME_OVERRIDES"]["EventStateEnum"] = f"{self.name}.models.EVENT_STATES"
+        from user_service.contrib.events import tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
-        worker.periodic_tasks_due.connect(reservations.sync_stalled_reservations)
-        worker.repair_due.connect(reservations.release_orphaned_reservations)
+        worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
+        worker.repair_due.connect(tasks.release_orphaned_reservations)

@@ -1,110 +1,153 @@
-"""Days, times and lengths in words for people."""
+"""Dates, times and durations of events as text."""
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 from itertools import pairwise
+from math import ceil
+from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext, gettext_noop, ngettext
 
-from common.domain import week
+from common.domain import timezones, week
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
-from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, to_local
+from common.domain.timezones import DAY_MINUTES, format_rfc3339, to_local
 from common.web.formatting import format_day, format_slot, format_weekday, join_words
 from common.web.i18n import BRITISH
-from user_service.contrib.events.models import Event, EventAggregate, Slot
+from user_service.contrib.events.models import Event, EventAggregate, Slot, from_epoch_minutes
 
-MAX_ITEMS_SHOWN = 4  # dates or people
-_REPEATS = {
+MAX_ITEMS_SHOWN = 4  # dates or names in a list
+_SERIES_FORMATS = {
     WEEKLY: gettext_noop("%(time)s, then every week until %(day)s"),
     FORTNIGHTLY: gettext_noop("%(time)s, then every two weeks until %(day)s"),
     MONTHLY: gettext_noop("%(time)s, then every month until %(day)s"),
 }
+_HOUR_FRACTIONS = {0: "", 15: "¼", 30: "½", 45: "¾"}
+
+
+class SeriesDate(NamedTuple):
+    """One date of a series. `label` is for display, and `value` is the ISO date in the event's time zone."""
+
+    label: str
+    has_meeting: bool
+    value: str
 
 
 def format_days(event: Event, language: str = BRITISH) -> str:
     """Return the dates or weekdays, such as `Tue 8 Jan or Wed 9 Jan`."""
     if not event.dates:
-        return join_words([format_weekday(week.DAYS[day]) for day in event.weekdays], gettext("or"))
+        return join_words([format_weekday(week.DAYS[weekday]) for weekday in event.weekdays], gettext("or"))
     if len(event.dates) <= MAX_ITEMS_SHOWN:
         return join_words([format_day(day, language).replace(",", "") for day in event.dates], gettext("or"))
-    first, last = (format_day(day, language) for day in (event.dates[0], event.dates[-1]))
-    values = {"count": len(event.dates), "first": first, "last": last}
-    return gettext("%(count)s days from %(first)s to %(last)s") % values
+    return gettext("%(count)s days from %(first)s to %(last)s") % {
+        "count": len(event.dates),
+        "first": format_day(event.dates[0], language),
+        "last": format_day(event.dates[-1], language),
+    }
 
 
-def format_truncated_list(words: Sequence[str]) -> str:
-    """Join the first words of a list, and say how many more there are."""
-    more = len(words) - MAX_ITEMS_SHOWN
-    return join_words([*words[:MAX_ITEMS_SHOWN], gettext("%(count)s more") % {"count": more}] if more > 0 else words)
+def format_truncated_list(items: Sequence[str]) -> str:
+    """Join the first items of a list and count the rest, such as `Ann, Ben, Cleo, Dan and 2 more`."""
+    hidden_count = len(items) - MAX_ITEMS_SHOWN
+    if hidden_count <= 0:
+        return join_words(items)
+    return join_words([*items[:MAX_ITEMS_SHOWN], gettext("%(count)s more") % {"count": hidden_count}])
 
 
-def format_schedule(event: Event, zone: ZoneInfo, now: datetime, language: str = BRITISH) -> str:
-    """Return the agreed time, such as `Tue 8 Jan, 12:00 to 13:00, then every week until Tue 26 Mar`, or ""."""
+def format_schedule(event: Event, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> str:
+    """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00, then every week until Tue 26 Mar`, or ""."""
     meeting = event.next_meeting(now)
-    time = format_slot(meeting, zone, language) if meeting else ""
+    time = format_slot(meeting, tz, language) if meeting else ""
     if event.series is None:
         return time
-    last = to_local(event.meetings[-1][0], zone)
-    return gettext(_REPEATS[event.series.repeat]) % {"time": time, "day": format_day(last, language)}
+    last_start, _ = event.meetings[-1]
+    last_day = format_day(to_local(last_start, tz), language)
+    return gettext(_SERIES_FORMATS[event.series.repeat]) % {"time": time, "day": last_day}
 
 
-def get_upcoming_dates(
-    event: Event, zone: ZoneInfo, now: datetime, language: str = BRITISH
-) -> list[tuple[str, bool, str]]:
-    """Return each coming date of a series: its name, if there is a meeting, and the date in the event's time zone."""
-    meetings = {*event.meetings}
+def get_upcoming_dates(event: Event, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> list[SeriesDate]:
+    """Return the upcoming dates of a scheduled event, including skipped ones."""
+    meetings = set(event.meetings)
     return [
-        (format_day(to_local(each[0], zone), language), each in meetings, str(day))
-        for day, each in event.all_occurrences.items()
-        if EPOCH + each[1] * MINUTE > now
+        SeriesDate(format_day(to_local(start, tz), language), (start, end) in meetings, day.isoformat())
+        for day, (start, end) in event.all_occurrences.items()
+        if from_epoch_minutes(end) > now
     ]
 
 
-def format_series_exceptions(event: Event, zone: ZoneInfo, now: datetime, language: str = BRITISH) -> list[str]:
-    """Return the dates without a meeting, and those from which on the clock of `zone` shows another time."""
-    skipped = [name for name, is_held, _ in get_upcoming_dates(event, zone, now, language) if not is_held]
-    texts = [gettext("No meeting on %(days)s") % {"days": format_truncated_list(skipped)}] if skipped else []
-    coming = [meeting for meeting in event.meetings if EPOCH + meeting[1] * MINUTE > now]
-    for before, after in pairwise(coming):
-        if not event.all_day_date(after) and to_local(before[0], zone).time() != to_local(after[0], zone).time():
-            texts.append(gettext("From %(time)s") % {"time": format_slot(after, zone, language)})
-    return texts
+def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> list[str]:
+    """Return a line for the skipped dates, and one for each date on which the local time in `tz` changes."""
+    lines = []
+    skipped = [day.label for day in get_upcoming_dates(event, tz, now, language) if not day.has_meeting]
+    if skipped:
+        lines.append(gettext("No meeting on %(days)s") % {"days": format_truncated_list(skipped)})
+    for previous, meeting in pairwise(event.upcoming_meetings(now)):
+        is_same_time = to_local(previous[0], tz).time() == to_local(meeting[0], tz).time()
+        if not is_same_time and not event.all_day_date(meeting):
+            lines.append(gettext("From %(time)s") % {"time": format_slot(meeting, tz, language)})
+    return lines
 
 
-def format_absences(record: EventAggregate, zone: ZoneInfo, now: datetime, language: str = BRITISH) -> list[str]:
-    """Return who cannot come to which coming dates of a series, such as `Without Ben and Cleo: Tue 15 Jan`."""
-    absences = {answer.name: {*map(str, answer.absences)} for answer in record.answers.values() if answer.absences}
-    dates = get_upcoming_dates(record.event, zone, now, language) if absences else []
-    missing = {shown: [name for name in absences if day in absences[name]] for shown, is_held, day in dates if is_held}
-    text = gettext("Without %(names)s: %(dates)s")
-    return [text % {"names": join_words(names), "dates": shown} for shown, names in missing.items() if names]
+def format_absences(aggregate: EventAggregate, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> list[str]:
+    """Return a line for each upcoming meeting that someone declined, such as `Without Ben and Cleo: Tue 15 Jan`."""
+    absences = {
+        participant.name: {day.isoformat() for day in participant.absences}
+        for participant in aggregate.participants.values()
+        if participant.absences
+    }
+    if not absences:
+        return []
+    lines = []
+    for day in get_upcoming_dates(aggregate.event, tz, now, language):
+        names = [name for name, declined_dates in absences.items() if day.value in declined_dates]
+        if names and day.has_meeting:
+            lines.append(gettext("Without %(names)s: %(dates)s") % {"names": join_words(names), "dates": day.label})
+    return lines
 
 
 def format_duration(minutes: int) -> str:
-    """Return a length of time, such as `1½ hours`."""
+    """Return a duration, such as `1½ hours`."""
     if minutes == DAY_MINUTES:
         return gettext("a whole day")
-    hours, rest = divmod(minutes, 60)
-    fraction = {0: "", 15: "¼", 30: "½", 45: "¾"}.get(rest)
-    if not hours or fraction is None:
+    hours, remainder = divmod(minutes, 60)
+    if not hours or remainder not in _HOUR_FRACTIONS:
         return gettext("%(count)s minutes") % {"count": minutes}
-    return ngettext("%(count)s hour", "%(count)s hours", -(-minutes // 60)) % {"count": f"{hours}{fraction}"}
+    count = f"{hours}{_HOUR_FRACTIONS[remainder]}"
+    return ngettext("%(count)s hour", "%(count)s hours", ceil(minutes / 60)) % {"count": count}
 
 
-def format_slot_value(slot: tuple[int, int]) -> str:
-    """Return a stretch of time as the forms of the page send it."""
-    return "/".join((EPOCH + minute * MINUTE).isoformat() for minute in slot)
+def format_day_hours(quarters: int) -> str:
+    """Return a bitmask of quarters as text, such as `09:00 to 12:00, 14:00 to 15:30`. It is "" for no hours."""
+    template = gettext("%(start)s to %(end)s")
+    return ", ".join(
+        template % {"start": week.format_time(start), "end": week.format_time(end)}
+        for start, end in week.to_runs(quarters)
+    )
 
 
-def format_meetings_value(dates: Mapping[date, Slot], meetings: Collection[Slot]) -> str:
-    """Return these of an event's `agreed_dates` as forms send them: the first one, and the dates without any."""
-    skipped = (str(day) for day, each in dates.items() if each not in meetings)
-    return "/".join([format_slot_value(min(meetings)), *skipped]) if meetings else ""
+def format_slot_value(slot: Slot) -> str:
+    """Return a slot as the value of a form field: `START/END`."""
+    return "/".join(from_epoch_minutes(minute).isoformat() for minute in slot)
 
 
-def format_day_hours(free: int) -> str:
-    """Return the free quarters of a day, such as `09:00 to 12:00, 14:00 to 15:30`, or "" if there are none."""
-    times = gettext("%(start)s to %(end)s")
-    runs = (map(week.format_time, run) for run in week.to_runs(free))
-    return ", ".join(times % {"start": start, "end": end} for start, end in runs)
+def format_meetings_value(occurrences: Mapping[date, Slot], meetings: Collection[Slot]) -> str:
+    """Return some of an event's occurrences as the value of a form field: the first slot, then the skipped dates."""
+    if not meetings:
+        return ""
+    skipped = [day.isoformat() for day, slot in occurrences.items() if slot not in meetings]
+    return "/".join([format_slot_value(min(meetings)), *skipped])
+
+
+def format_next_meeting(event: Event, now: datetime) -> dict[str, str] | None:
+    """Return the `start` and `end` of the next meeting in RFC 3339, in the event's time zone."""
+    meeting = event.next_meeting(now)
+    if meeting is None:
+        return None
+    start, end = meeting
+    tz = timezones.get_timezone(event.timezone)
+    return {"start": format_rfc3339(start, tz), "end": format_rfc3339(end, tz)}
+
+
+def format_utc(value: datetime) -> str:
+    """Return a time in RFC 3339, in UTC and without fractions of a second."""
+    return value.astimezone(UTC).isoformat(timespec="seconds").replace("+00:00", "Z")

@@ -1,156 +1,145 @@
-"""Credentials for events: the key of the organizer or of a person, or a user's token."""
+"""Who may do what with an event: organizers and participants have keys, and users have tokens."""
 
-from collections.abc import Callable
-from functools import partial
+from dataclasses import dataclass
+from enum import StrEnum
 from hmac import compare_digest
-from ipaddress import ip_address, ip_network
-from typing import NamedTuple
+from typing import Protocol
 
 from django.conf import settings
-from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.translation import gettext
-from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated, PermissionDenied
-from rest_framework.permissions import AllowAny
-from rest_framework.request import Request
+from rest_framework.exceptions import APIException, PermissionDenied
 
-from common.api import authentication
-from common.api.fields import EVENT_ID_PATTERN
-from common.api.schema import path_parameter
-from common.api.views import ServiceView, check_preconditions
-from user_service import exceptions
-from user_service.access.authentication import authenticate_token
-from user_service.access.models import ADMINISTRATOR, SELF, WRITE_USERS, Caller
+from user_service.access.models import Caller, Scope
 from user_service.access.services import enforce_rate_limit
-from user_service.contrib.events.identifiers import NO_KEY, hash_key, is_key
-from user_service.contrib.events.models import Event, EventAggregate, Participant
+from user_service.contrib.events.exceptions import KeyRequired
+from user_service.contrib.events.identifiers import NO_KEY, hash_key
+from user_service.contrib.events.models import Event, EventAggregate, Participant, bridge_old_names
+from user_service.exceptions import UnknownUser
 from user_service.store import tokens, users
 
-EVENT_ID_PARAMETER = path_parameter("event_id", EVENT_ID_PATTERN, "The last part of the event's link.")
 
-# What visitors at one address may do. Guests need no account, so they could fill Redis. A whole school may share one.
-REQUESTS_PER_MINUTE = {
-    "new": 300,  # events and answers of guests
-    "changes": 2000,  # requests of guests that change an answer, whether they succeed or not
-    "mail": 10,  # to addresses that people enter, logged in or not
-}
+class RateLimit(StrEnum):
+    """The actions that are limited per client address. The value is part of a Redis key."""
 
-_ORGANIZER_ONLY = "Only the organizer can do this. Send the organizer's key: Authorization: Bearer KEY."
+    CREATE = "new"  # a guest creates an event or a response
+    UPDATE = "changes"  # a guest tries to change a response, whether that succeeds or not
+    EMAIL = "mail"  # anyone, even a user, has an email sent to an address that they entered
 
 
-class KeyRequired(NotAuthenticated):
-    """The call needs a key or a token. Its text says which, unlike that of a plain NotAuthenticated."""
+# Guests need no account, so they could fill Redis. The limits are high because a whole school may share one address.
+REQUESTS_PER_MINUTE = {RateLimit.CREATE: 300, RateLimit.UPDATE: 2000, RateLimit.EMAIL: 10}
 
 
-class Credentials(NamedTuple):
-    """The credentials of a request: an event key, the calling user, if any, and else the address of a guest.
+class Precondition(Protocol):
+    """A callback that receives the current entity tags, and raises PreconditionFailed if the client expects others."""
 
-    The `creator` of an event needs no key. It is None on pages, where a personal link shows whose page it is.
-    A `visitor` is whom this browser remembers without logins: that only counts for people who were booked by others.
-    The `mailbox` is that of a visitor who has opened a link in our mail. `check_version` takes the current entity tags,
-    and raises PreconditionFailed if the request expects another one.
+    def __call__(self, *etags: str, exists: bool = True) -> None: ...
+
+
+def no_precondition(*etags: str, exists: bool = True) -> None:
+    """Accept any version."""
+
+
+@dataclass(frozen=True, slots=True)
+class Credentials:
+    """Everything in a request that can grant access to an event.
+
+    Attributes:
+        key: The key of the organizer or of a participant.
+        caller: The authenticated user or client.
+        address: The client's IP address, for rate limits.
+        creator_id: The user who needs no key for events that they created. It is None on pages, where the personal
+            link decides who the visitor is.
+        precondition: Checks the conditional headers of the request.
+        visitor_email: The email that the browser remembers if there are no logins. It only identifies participants
+            who were booked by someone else.
+        notification_email: The recipient of a notification whose link the visitor has opened.
+
     """
 
     key: str | None = None
     caller: Caller | None = None
     address: str = ""
-    creator: str | None = None
-    check_version: Callable[..., None] = lambda *tags, exists=True: None
-    visitor: str = ""
+    creator_id: str | None = None
+    precondition: Precondition = no_precondition
+    visitor_email: str = ""
     notification_email: str = ""
 
     def is_organizer(self, event: Event) -> bool:
-        creator = self.creator
-        if (
-            event.buffer is not None and self.caller and self.caller.has_scope(SELF)
-        ):  # on all devices, and on pages, too
-            creator = self.caller.user_id or None
-        return self._holds(event.key) or (creator is not None and creator == event.creator)
+        if self._matches_key(event.key_digest):
+            return True
+        creator_id = self.creator_id
+        # A user is the organizer of their own bookings on every device, also on pages.
+        if event.is_booking and self.caller and self.caller.has_scope(Scope.SELF):
+            creator_id = self.caller.user_id or None
+        return creator_id is not None and creator_id == event.creator_id
 
-    def is_participant(self, answer: Participant) -> bool:
-        """Whether the key, the mailbox or the user belongs to this answer."""
-        is_user = self.caller is not None and bool(answer.email) and self.caller.is_self(answer.email)
-        is_visitor = self.visitor == answer.email and answer.key == NO_KEY + answer.user_id
-        is_reader = self.notification_email != "" and self.notification_email == answer.notification_email
-        return self._holds(answer.key) or is_reader or ((is_user or is_visitor) and owns_email(answer))
+    def is_participant(self, participant: Participant) -> bool:
+        """Return whether the key, the notification address or the user is that of this participant."""
+        if self._matches_key(participant.key_digest):
+            return True
+        if self.notification_email and self.notification_email == participant.notification_email:
+            return True
+        is_caller = self.caller is not None and participant.is_user and self.caller.is_self(participant.email)
+        was_booked_by_other = participant.key_digest == NO_KEY + participant.user_id
+        is_visitor = was_booked_by_other and self.visitor_email == participant.email
+        return (is_caller or is_visitor) and owns_email(participant)
 
-    def get_own_participant(self, record: EventAggregate) -> Participant | None:
-        """Return the visitor's own answer. A personal link may open that of somebody else than the user logged in."""
-        people = record.answers.values()
-        of_key = (answer for answer in people if self._holds(answer.key))
-        return next(of_key, None) or next(filter(self.is_participant, people), None)
+    def get_own_participant(self, aggregate: EventAggregate) -> Participant | None:
+        """Return the visitor's participant. The key has priority: a personal link works whoever is logged in."""
+        participants = aggregate.participants.values()
+        for participant in participants:
+            if self._matches_key(participant.key_digest):
+                return participant
+        return next(filter(self.is_participant, participants), None)
 
     def check_organizer(self, event: Event) -> None:
-        """Raise KeyNeeded without a key, and PermissionDenied for another one."""
+        """Raise KeyRequired or PermissionDenied unless these are the organizer's credentials."""
         if not self.is_organizer(event):
-            raise PermissionDenied(_ORGANIZER_ONLY) if self.key else KeyRequired(_ORGANIZER_ONLY)
+            raise self._deny("Only the organizer can do this. Send the organizer's key: Authorization: Bearer KEY.")
 
-    def check_can_change(self, record: EventAggregate) -> None:
-        """Check the organizer's key, then the version of the event."""
-        self.check_organizer(record.event)
-        self.check_version(record.version(timezone.now()))
+    def check_participant_or_organizer(self, event: Event, participant: Participant) -> None:
+        """Raise KeyRequired or PermissionDenied unless these are the participant's or the organizer's credentials."""
+        if not (self.is_participant(participant) or self.is_organizer(event)):
+            raise self._deny(
+                "Only this participant and the organizer can do this. "
+                "Send one of their keys: Authorization: Bearer KEY."
+            )
 
-    def limit(self, what: str) -> None:
-        """Count what a visitor is about to do. Raise Throttled above the limit in PER_MINUTE."""
-        if self.address and (self.caller is None or what == "mail"):  # else, users are counted by their token
-            enforce_rate_limit(tokens.count_request(f"{what}:{self.address}", REQUESTS_PER_MINUTE[what]))
+    def check_can_change(self, aggregate: EventAggregate) -> None:
+        """Check that these are the organizer's credentials, and then that the client has the current version."""
+        self.check_organizer(aggregate.event)
+        self.precondition(aggregate.etag(timezone.now()))
 
-    def _holds(self, digest: str) -> bool:
-        return self.key is not None and compare_digest(hash_key(self.key), digest)
+    def check_rate_limit(self, limit: RateLimit) -> None:
+        """Count an action of this client address. Raise Throttled above its limit."""
+        is_limited = self.caller is None or limit == RateLimit.EMAIL  # other requests of users count for their token
+        if self.address and is_limited:
+            enforce_rate_limit(tokens.count_request(f"{limit}:{self.address}", REQUESTS_PER_MINUTE[limit]))
+
+    def _matches_key(self, key_digest: str) -> bool:
+        return self.key is not None and compare_digest(hash_key(self.key), key_digest)
+
+    def _deny(self, message: str) -> APIException:
+        return PermissionDenied(message) if self.key else KeyRequired(message)
 
 
-def owns_email(answer: Participant) -> bool:
-    """Return whether the email of an answer still belongs to the user who gave it."""
+def owns_email(participant: Participant) -> bool:
+    """Return whether the participant's email still belongs to the user who responded."""
     try:
-        return users.get(answer.email).id == answer.user_id
-    except exceptions.UnknownUser:
+        return users.get(participant.email).id == participant.user_id
+    except UnknownUser:
         return False
 
 
-class EventAuthentication(authentication.BearerAuthentication):
-    """Accept an event's key, and, with ACCESS=token, what other calls accept. No credentials are fine, too."""
-
-    def authenticate(self, request: Request) -> tuple[Caller | None, str] | None:
-        try:
-            token = authentication.get_request_token(request)
-            if token is None:
-                return None
-            if settings.IS_OPEN:
-                return ADMINISTRATOR, token
-            return (None if is_key(token) else authenticate_token(token)), token
-        except (AuthenticationFailed, PermissionDenied):
-            if authentication.AUTH_HEADER in request.headers:
-                raise
-            return None  # browsers also send the cookie of a session that has ended
-
-
-def get_credentials(request: Request) -> Credentials:
-    key = request.auth if isinstance(request.auth, str) and is_key(request.auth) else None
-    caller = request.user if isinstance(request.user, Caller) else None
-    # A token that can only read must not change an event.
-    creator = (caller.user_id or None) if caller and {SELF, WRITE_USERS} & caller.scopes else None
-    return Credentials(key, caller, get_client_address(request), creator, partial(check_preconditions, request))
-
-
 def check_can_create(caller: Caller | None) -> None:
-    """Raise KeyNeeded or PermissionDenied unless EVENTS lets the caller create an event."""
+    """Raise KeyRequired or PermissionDenied unless the EVENTS setting lets the caller create an event."""
     if settings.EVENTS == "nobody":
         raise PermissionDenied(gettext("Creating events is disabled: EVENTS=nobody."))
     if settings.EVENTS == "users" and caller is None:
         raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")
 
 
-def get_client_address(request: HttpRequest | Request) -> str:
-    """Return the client's address. X-Forwarded-For counts only from a proxy that gunicorn trusts as well."""
-    peer = str(request.META.get("REMOTE_ADDR", ""))
-    trusted = settings.FORWARDED_ALLOW_IPS
-    is_proxy = "*" in trusted or any(peer and ip_address(peer) in ip_network(each) for each in trusted)
-    forwarded = str(request.META.get("HTTP_X_FORWARDED_FOR", "")).rpartition(",")[2].strip()
-    return forwarded if is_proxy and forwarded else peer
-
-
-class EventBaseView(ServiceView):
-    """A call about an event. The link is enough to see it; keys protect what can be changed."""
-
-    authentication_classes = [EventAuthentication]
-    permission_classes = [AllowAny]
+# BRIDGE: use the new names
+bridge_old_names(Credentials, visitor="visitor_email", limit="check_rate_limit")

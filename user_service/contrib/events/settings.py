@@ -2,7 +2,7 @@
 
 from common import env
 
-# The callers who may create events, with ACCESS=token.
+# Who may create events if ACCESS=token.
 EVENTS = env.choice("EVENTS", "users", choices=("users", "everyone", "nobody"))
-# Proxies whose X-Forwarded-For counts, as for gunicorn.
+# The proxies whose X-Forwarded-For header is trusted. gunicorn reads the same variable.
 FORWARDED_ALLOW_IPS = env.string_list("FORWARDED_ALLOW_IPS", "127.0.0.1,::1")

@@ -1,10 +1,10 @@
-"""Events in Redis: one hash each, with a field for the event and one for the answer of each person.
+"""Events in Redis: one hash per event, with a field for the event and one for each participant.
 
-A hash changes in one step and expires as a whole, so nothing of an event can stay behind.
+A hash is updated atomically and expires as a whole, so no part of an event can be left behind.
 
-Changing an event and the records of its users takes several steps. So each change that makes users busy or free also
-queues the event. Then one process at a time has a lease to make the records follow. A new lease ends the previous one,
-whose process may have died, and goes on where it ended. Mail has a queue of its own (`bookings/store.py`).
+An event and the reservations of its users cannot be updated in one step. So every write that affects reservations also
+adds the event to the reservation queue, and one process at a time holds a lease to sync them. Acquiring a lease revokes
+the previous one, whose process may have died. The same write adds the event to the outbox of the notifications app.
 """
 
 import secrets
@@ -14,52 +14,53 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from django.conf import settings
-from django.utils.text import format_lazy
-from django.utils.translation import gettext_lazy
 
-from common.api.exceptions import Conflict, ServiceUnavailable, UnknownEvent
+from common.api.exceptions import UnknownEvent
 from common.domain.group import name_sort_key
-from user_service.contrib.events.models import RETENTION, Event, EventAggregate, Participant, compute_expiry
+from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChanges, TooManyParticipants
+from user_service.contrib.events.models import (
+    MAX_PARTICIPANTS,
+    RETENTION,
+    Event,
+    EventAggregate,
+    EventKind,
+    Participant,
+    Slot,
+    compute_expiry,
+)
 from user_service.store import keys, users
 from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, run_all, write
 from user_service.store.users import MAX_ATTEMPTS
 
-MAX_PARTICIPANTS = 250  # of an event
-_LAST_PLACES = 50
-
-_EVENT, _REVISION, _CHANGED_AT = "event", "revision", "changed_at"
-_PERSON = "person:"
-_LEASE = "turn"  # a field beside the emails
-
-# Seconds after the last progress of a lease until the calendar reader takes over.
+# A lease that makes no progress for this long is taken over by the worker.
 LEASE_SECONDS = 5
+# The last participants before MAX_PARTICIPANTS are added one at a time, so that concurrent writes cannot exceed it.
+_SERIALIZED_PARTICIPANTS = 50
+
+# Fields of the event's hash.
+_EVENT = "event"
+_REVISION = "revision"
+_CHANGED_AT = "changed_at"
+_PARTICIPANT_PREFIX = "person:"
+# The field for the lease token in the hash of emails whose reservations need a sync.
+_LEASE = "turn"
+
+# The replies that Redis commands must have for a write to proceed.
+Conditions = dict[Command, Any]
 
 
-class TooManyParticipants(Conflict):
-    """The event has as many answers as it may have."""
+def get(event_id: str, default: EventAggregate | None = None) -> EventAggregate:
+    """Return an event with its participants, or else `default`.
 
-    default_code = "too-many-people"
-    default_detail = format_lazy(gettext_lazy("An event has at most {count} people."), count=MAX_PARTICIPANTS)
+    Raises:
+        UnknownEvent: There is no such event, and no default.
 
-
-class LeaseLost(Conflict):
-    """Another process has begun with the same work, or the event has changed."""
-
-
-class TooManyEventChanges(ServiceUnavailable):
-    """Others changed the same event again and again in the meantime."""
-
-    default_detail = gettext_lazy("This event is being changed too often at the moment.")
-
-
-def get(event_id: str, new: EventAggregate | None = None) -> EventAggregate:
-    """Return an event with all answers. If there is none, return `new`, or raise UnknownEvent."""
-    [fields] = _fetch(keys.event(event_id))
-    return _forget_deleted(_decode(event_id, fields, new))
+    """
+    [fields] = _fetch_hashes(keys.event(event_id))
+    return _without_deleted_users(_decode(event_id, fields, default))
 
 
 def get_or_none(event_id: str) -> EventAggregate | None:
-    """Return an event with all answers, or None if it was deleted."""
     try:
         return get(event_id)
     except UnknownEvent:
@@ -67,201 +68,310 @@ def get_or_none(event_id: str) -> EventAggregate | None:
 
 
 def get_many(event_ids: Sequence[str]) -> list[EventAggregate]:
-    """Return those of the events that still exist, with all answers."""
-    return list(filter(None, map(get_or_none, event_ids)))
+    """Return the events that still exist, with their participants."""
+    return [aggregate for event_id in event_ids if (aggregate := get_or_none(event_id))]
 
 
 def get_events(event_ids: Sequence[str]) -> list[Event]:
-    """Return those of the events that still exist, without their answers."""
-    texts = run_all([command("HGET", keys.event(event_id), _EVENT) for event_id in event_ids])
-    return [Event.decode(event_id, text) for event_id, text in zip(event_ids, texts, strict=True) if text]
+    """Return the events that still exist, without their participants."""
+    replies = run_all([command("HGET", keys.event(event_id), _EVENT) for event_id in event_ids])
+    return [Event.decode(event_id, raw) for event_id, raw in zip(event_ids, replies, strict=True) if raw]
 
 
 def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
-    """Return how often each event was changed, or None for those that do not exist."""
-    found = run_all([command("HGET", keys.event(event_id), _REVISION) for event_id in event_ids])
-    return {event_id: revision and int(revision) for event_id, revision in zip(event_ids, found, strict=True)}
+    """Return the revision of each event, or None if it does not exist."""
+    replies = run_all([command("HGET", keys.event(event_id), _REVISION) for event_id in event_ids])
+    return {event_id: int(reply) if reply else None for event_id, reply in zip(event_ids, replies, strict=True)}
 
 
 def update(
-    event_id: str, edit: Callable[[EventAggregate], EventAggregate], lease: str = "", new: EventAggregate | None = None
+    event_id: str,
+    edit: Callable[[EventAggregate], EventAggregate],
+    lease_token: str = "",
+    default: EventAggregate | None = None,
 ) -> EventAggregate:
-    """Store the event and the answers that `edit` returns, in one step.
+    """Atomically save the aggregate that `edit` returns. If the event does not exist, `edit` receives `default`.
 
-    `edit` runs again if the event or one of these answers has changed meanwhile. Others can answer at the same time,
-    unless the event itself changes. If `edit` returns what is stored, the revision stays as well.
+    `edit` is called again if the event or an affected participant was changed concurrently. Changes of different
+    participants do not conflict. If `edit` changes nothing, the revision stays the same. Its exceptions propagate.
 
-    If there is no such event, `edit` gets `new`. Raise UnknownEvent without that, TooManyPeople,
-    TooManyEventChanges, what `edit` raises, and LeaseLost unless `lease` is the token of the current one.
+    Raises:
+        UnknownEvent: There is no such event, and no default.
+        TooManyParticipants: The change would exceed MAX_PARTICIPANTS.
+        LeaseLost: `lease_token` is given, and is not the token of the current lease.
+        TooManyEventChanges: Every attempt conflicted with another change.
+
     """
-    key = keys.event(event_id)
     for _ in range(MAX_ATTEMPTS):
-        [fields] = _fetch(key)
-        before = _decode(event_id, fields, new)
-        after = edit(_forget_deleted(before)).remember(before, int(time.time()) // 60)
-        is_booked = after.event.buffer is not None and after.answers.keys() != before.answers.keys()
-        if is_booked or after.event.slot != before.event.slot:
-            members = tuple(sorted(each.user_id for each in after.answers.values() if each.email and after.event.slot))
-            after = after._replace(event=replace(after.event, members=members))
-        is_same = before.revision > 0 and (after.event, after.answers) == (before.event, before.answers)
+        [fields] = _fetch_hashes(keys.event(event_id))
+        old = _decode(event_id, fields, default)
+        new = _with_schedule_history(old, edit(_without_deleted_users(old)))
+        is_unchanged = old.is_saved and new.event == old.event and new.participants == old.participants
         # With REDIS_REPLICAS, write no-ops too: a retry must still WAIT for the replicas.
-        if is_same and not settings.REDIS_REPLICAS and after.event.encode() == fields[_EVENT]:
-            return before
-        if len(after.answers) > max(MAX_PARTICIPANTS, len(before.answers)):
+        if is_unchanged and not settings.REDIS_REPLICAS and new.event.encode() == fields[_EVENT]:
+            return old
+        if len(new.participants) > max(MAX_PARTICIPANTS, len(old.participants)):
             raise TooManyParticipants
-        texts, now = _find_changes(before, after), before.changed_at if is_same else int(time.time())
-        # The last places are given one after the other.
-        is_alone = _EVENT in texts or len(after.answers) > max(MAX_PARTICIPANTS - _LAST_PLACES, len(before.answers))
-        seen = [_REVISION] if is_alone else [_EVENT, *texts]
-        conditions: dict[Command, Any] = {command("HGET", key, name): fields.get(name, b"") for name in seen}
-        changes = [command("HDEL", key, name) for name, text in texts.items() if not text]
-        changes += [command("HSET", key, name, text) for name, text in texts.items() if text]
-        changes += [command("HINCRBY", key, _REVISION, int(not is_same)), command("HSET", key, _CHANGED_AT, now)]
-        changes.append(command("EXPIREAT", key, compute_expiry(after.event, now)))
-        if before.invited or after.invited or after.event.waiting:
-            changes.append(command("ZADD", keys.outbox(keys.bucket_tag(event_id)), now, event_id))
-        changes += _queue(event_id, {email for email, *_ in before.busy ^ after.busy})
-        if write(compare_and_set(conditions | (_hold(event_id, lease) if lease else {}), changes)):
-            gone = {answer.notification_email for name, answer in before.answers.items() if name not in after.answers}
-            if after.event.uid is None and (left := before.invited.keys() - after.invited.keys() - gone):
-                write(command("HDEL", keys.delivery_log(event_id), *left))  # they hear no more, not even of the end
-            answers = {name: after.answers[name] for name in sorted(after.answers, key=name_sort_key)}
-            return after._replace(answers=answers, revision=before.revision + (not is_same), changed_at=now)
-        if lease and not run(compare_and_set(_hold(event_id, lease), [])):
+        if is_unchanged:
+            new = replace(new, revision=old.revision, changed_at=old.changed_at)
+        else:
+            new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
+
+        changed_fields = _diff(old, new)
+        conditions = _update_conditions(old, new, fields, changed_fields)
+        if lease_token:
+            conditions |= _if_lease_is(event_id, lease_token)
+        if write(compare_and_set(conditions, _update_commands(old, new, changed_fields))):
+            _forget_unsubscribed(old, new)
+            participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
+            return replace(new, participants=participants)
+        if lease_token and not run(compare_and_set(_if_lease_is(event_id, lease_token), [])):
             raise LeaseLost
     raise TooManyEventChanges
 
 
-def delete(event_id: str, check: Callable[[EventAggregate], object]) -> None:
-    """Remove an event with all answers, unless `check` raises. Raise UnknownEvent, and TooManyEventChanges."""
+def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> None:
+    """Delete an event with its participants, unless `precondition` raises.
+
+    Raises:
+        UnknownEvent: There is no such event.
+        TooManyEventChanges: Every attempt conflicted with another change.
+
+    """
     for _ in range(MAX_ATTEMPTS):
-        record = get(event_id)
-        check(record)
-        changes = [command("DEL", keys.event(event_id)), *_queue(event_id, {email for email, *_ in record.busy})]
-        if record.invited:
-            changes.append(command("ZADD", keys.outbox(keys.bucket_tag(event_id)), 0, event_id))
-        if write(compare_and_set(_keep(event_id, record.revision), changes)):
+        aggregate = get(event_id)
+        precondition(aggregate)
+        emails = {attendance.email for attendance in _get_attendances(aggregate)}
+        commands = [command("DEL", keys.event(event_id)), *_enqueue_sync(event_id, emails)]
+        if aggregate.recipients:
+            commands.append(_enqueue_notifications(event_id, due_at=0))
+        if write(compare_and_set(_if_revision_is(event_id, aggregate.revision), commands)):
             return
     raise TooManyEventChanges
 
 
-def _queue(event_id: str, emails: Collection[str]) -> list[Command]:
-    """Return what remembers the users whose busy time has to follow the event, and queues it."""
-    key = keys.pending_reservations(event_id)
-    entries = [part for email in emails for part in (email, "")]
-    remember = [command("HSET", key, *entries), command("EXPIRE", key, int(RETENTION.total_seconds()))]
-    return [*remember, _postpone(event_id)] if emails else []
-
-
-def _postpone(event_id: str) -> Command:
-    return command(
-        "ZADD", keys.reservation_queue(keys.bucket_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id
-    )
-
-
-def _hold(event_id: str, token: str | bytes) -> dict[Command, Any]:
-    """Return the condition that this lease is the latest one."""
-    return {command("HGET", keys.pending_reservations(event_id), _LEASE): token}
-
-
-def _keep(event_id: str, revision: int | str) -> dict[Command, Any]:
-    """Return the condition that the event has not changed."""
-    return {command("HGET", keys.event(event_id), _REVISION): revision}
-
-
-def _find_changes(before: EventAggregate, after: EventAggregate) -> dict[str, bytes]:
-    """Return the new text of each field that differs, or nothing if an answer is removed."""
-    texts = {
-        f"{_PERSON}{name}": after.answers[name].encode() if name in after.answers else b""
-        for name in {**before.answers, **after.answers}
-        if after.answers.get(name) != before.answers.get(name)
-    }
-    is_about_people = texts and before.revision and after.event == before.event
-    return texts if is_about_people else texts | {_EVENT: after.event.encode()}
-
-
-def _fetch(*hashes: str) -> list[dict[str, bytes]]:
-    found = run_all([command("HGETALL", key) for key in hashes])
-    return [{name.decode(): value for name, value in fields.items()} for fields in found]
-
-
-def _decode(event_id: str, fields: Mapping[str, bytes], new: EventAggregate | None) -> EventAggregate:
-    if not fields:
-        if new is None:
-            raise UnknownEvent
-        return new
-    people = sorted((name for name in fields if name.startswith(_PERSON)), key=name_sort_key)
-    answers = {name.removeprefix(_PERSON): Participant.decode(fields[name]) for name in people}
-    event = Event.decode(event_id, fields[_EVENT])
-    return EventAggregate(event, answers, int(fields[_REVISION]), int(fields[_CHANGED_AT]))
-
-
-def _forget_deleted(record: EventAggregate) -> EventAggregate:
-    """Leave out the answers of users who were deleted. The next change of the event removes them."""
-    emails = {answer.email for answer in record.answers.values() if answer.email}
-    ids = users.get_ids(sorted(emails)) if emails else {}
-    left = {
-        name: each for name, each in record.answers.items() if not each.email or ids.get(each.email) == each.user_id
-    }
-    if len(left) == len(record.answers):
-        return record
-    required = tuple(name for name in record.event.required if name in left)
-    return record._replace(event=replace(record.event, required=required), answers=left)
-
-
 class Lease(NamedTuple):
-    """A lease to update the records of an event's users. `emails` has all users whose record may be outdated.
+    """The exclusive right to sync the reservations of an event's users.
 
-    `record` is the event, or None if it was deleted.
+    Attributes:
+        aggregate: The event at `revision`, or None if it was deleted.
+        emails: The users whose reservations may be out of date.
+
     """
 
     event_id: str
     token: str
     revision: str
-    record: EventAggregate | None
+    aggregate: EventAggregate | None
     emails: list[str]
 
 
-def acquire_lease(event_id: str, more: Collection[str] = ()) -> Lease:
-    """Take the lease for an event, and end that of any other process. `more` are emails that are about to change.
+def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
+    """Acquire the lease of an event, and revoke that of any other process.
 
-    The calendar reader takes over if this process does not finish in time. Raise TooManyEventChanges.
+    `extra_emails` are users whose reservations are about to change. If this process does not release the lease in
+    time, the worker takes over.
+
+    Raises:
+        TooManyEventChanges: Every attempt conflicted with another change.
+
     """
-    token, key = secrets.token_hex(8), keys.pending_reservations(event_id)
+    token = secrets.token_hex(8)
+    sync_key = keys.pending_reservations(event_id)
     for _ in range(MAX_ATTEMPTS):
-        fields, stored = _fetch(keys.event(event_id), key)
-        record = _forget_deleted(_decode(event_id, fields, None)) if fields else None
-        revision, previous = fields.get(_REVISION, b"").decode(), stored.pop(_LEASE, b"")
-        emails = sorted({*more, *stored})
-        changes = [*_queue(event_id, emails), command("HSET", key, _LEASE, token)] if emails else _forget(event_id)
-        if write(compare_and_set(_keep(event_id, revision) | _hold(event_id, previous), changes)):
-            return Lease(event_id, token, revision, record, emails)
+        fields, pending = _fetch_hashes(keys.event(event_id), sync_key)
+        aggregate = _without_deleted_users(_decode(event_id, fields, None)) if fields else None
+        revision = fields.get(_REVISION, b"").decode()
+        previous_token = pending.pop(_LEASE, b"")
+        emails = sorted({*extra_emails, *pending})
+        if emails:
+            commands = [*_enqueue_sync(event_id, emails), command("HSET", sync_key, _LEASE, token)]
+        else:
+            commands = _dequeue_sync(event_id)
+        conditions = _if_revision_is(event_id, revision) | _if_lease_is(event_id, previous_token)
+        if write(compare_and_set(conditions, commands)):
+            return Lease(event_id, token, revision, aggregate, emails)
     raise TooManyEventChanges
 
 
-def _forget(event_id: str) -> list[Command]:
-    """Return what takes an event from the queue."""
-    return [
-        command("DEL", keys.pending_reservations(event_id)),
-        command("ZREM", keys.reservation_queue(keys.bucket_tag(event_id)), event_id),
-    ]
-
-
 def extend_lease(lease: Lease) -> None:
-    """Extend the lease, so that nobody takes over while there is progress. Raise LeaseLost if another process has."""
-    if not run(compare_and_set(_hold(lease.event_id, lease.token), [_postpone(lease.event_id)])):
+    """Keep the worker from taking over while this process makes progress. Raise LeaseLost if it is too late."""
+    if not run(compare_and_set(_if_lease_is(lease.event_id, lease.token), [_schedule_takeover(lease.event_id)])):
         raise LeaseLost
 
 
 def release_lease(lease: Lease) -> bool:
-    """Note that the records of all users have followed. Return False if the event has changed. Raise LeaseLost."""
-    is_current = _keep(lease.event_id, lease.revision) | _hold(lease.event_id, lease.token)
-    if write(compare_and_set(is_current, _forget(lease.event_id))):
+    """Mark the reservations as synced. Return False, and keep the lease, if the event has changed since.
+
+    Raises:
+        LeaseLost: Another process has taken over.
+
+    """
+    conditions = _if_revision_is(lease.event_id, lease.revision) | _if_lease_is(lease.event_id, lease.token)
+    if write(compare_and_set(conditions, _dequeue_sync(lease.event_id))):
         return True
     extend_lease(lease)
     return False
 
 
 def get_stalled_event_ids() -> list[str]:
-    """Return events whose lease makes no progress, at most one of each bucket."""
+    """Return queued events whose sync makes no progress, at most one per bucket."""
     return [event_id for _, event_id, _ in get_due_entries(keys.reservation_queue, int(time.time()))]
+
+
+def _fetch_hashes(*hash_keys: str) -> list[dict[str, bytes]]:
+    replies = run_all([command("HGETALL", key) for key in hash_keys])
+    return [{name.decode(): value for name, value in fields.items()} for fields in replies]
+
+
+def _decode(event_id: str, fields: Mapping[str, bytes], default: EventAggregate | None) -> EventAggregate:
+    if not fields:
+        if default is None:
+            raise UnknownEvent
+        return default
+    names = sorted((name for name in fields if name.startswith(_PARTICIPANT_PREFIX)), key=name_sort_key)
+    participants = {name.removeprefix(_PARTICIPANT_PREFIX): Participant.decode(fields[name]) for name in names}
+    event = Event.decode(event_id, fields[_EVENT])
+    return EventAggregate(event, participants, int(fields[_REVISION]), int(fields[_CHANGED_AT]))
+
+
+def _without_deleted_users(aggregate: EventAggregate) -> EventAggregate:
+    """Hide participants whose user was deleted. The next update of the event removes them from Redis."""
+    emails = {participant.email for participant in aggregate.user_participants}
+    if not emails:
+        return aggregate
+    user_ids = users.get_ids(sorted(emails))
+    participants = {
+        name: participant
+        for name, participant in aggregate.participants.items()
+        if not participant.is_user or user_ids.get(participant.email) == participant.user_id
+    }
+    if len(participants) == len(aggregate.participants):
+        return aggregate
+    required_names = tuple(name for name in aggregate.event.required_names if name in participants)
+    event = replace(aggregate.event, required_names=required_names)
+    return replace(aggregate, event=event, participants=participants)
+
+
+def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAggregate:
+    """Record which meetings an update removes, and which users take part when it schedules the event."""
+    new = new.with_past_schedule(old, int(time.time()) // 60)
+    attendees_changed = new.event.is_booking and new.participants.keys() != old.participants.keys()
+    if new.event.slot == old.event.slot and not attendees_changed:
+        return new
+    user_ids = sorted(participant.user_id for participant in new.user_participants) if new.event.slot else []
+    return new.with_event(replace(new.event, scheduled_user_ids=tuple(user_ids)))
+
+
+def _diff(old: EventAggregate, new: EventAggregate) -> dict[str, bytes | None]:
+    """Return the new value of each hash field that must be written. None deletes the field."""
+    changed_fields: dict[str, bytes | None] = {}
+    for name in {**old.participants, **new.participants}:
+        participant = new.participants.get(name)
+        if participant != old.participants.get(name):
+            changed_fields[f"{_PARTICIPANT_PREFIX}{name}"] = participant.encode() if participant else None
+    only_participants_changed = changed_fields and old.is_saved and new.event == old.event
+    if not only_participants_changed:
+        changed_fields[_EVENT] = new.event.encode()
+    return changed_fields
+
+
+def _update_conditions(
+    old: EventAggregate, new: EventAggregate, stored_fields: Mapping[str, bytes], changed_fields: Collection[str]
+) -> Conditions:
+    """Return the conditions of an update. They let different participants respond concurrently, where possible."""
+    is_nearly_full = len(new.participants) > max(MAX_PARTICIPANTS - _SERIALIZED_PARTICIPANTS, len(old.participants))
+    is_exclusive = _EVENT in changed_fields or is_nearly_full
+    watched = [_REVISION] if is_exclusive else [_EVENT, *changed_fields]
+    key = keys.event(old.event.id)
+    return {command("HGET", key, name): stored_fields.get(name, b"") for name in watched}
+
+
+def _update_commands(
+    old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
+) -> list[Command]:
+    """Return the commands that save an update, and queue the notifications and the reservation sync for it."""
+    event_id = old.event.id
+    key = keys.event(event_id)
+    commands = [command("HDEL", key, name) for name, value in changed_fields.items() if value is None]
+    commands += [command("HSET", key, name, value) for name, value in changed_fields.items() if value is not None]
+    commands += [
+        command("HINCRBY", key, _REVISION, new.revision - old.revision),
+        command("HSET", key, _CHANGED_AT, new.changed_at),
+        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at)),
+    ]
+    if old.recipients or new.recipients or new.event.response_thresholds:
+        commands.append(_enqueue_notifications(event_id, due_at=new.changed_at))
+    changed_attendances = _get_attendances(old) ^ _get_attendances(new)
+    return commands + _enqueue_sync(event_id, {attendance.email for attendance in changed_attendances})
+
+
+def _forget_unsubscribed(old: EventAggregate, new: EventAggregate) -> None:
+    """Remove unsubscribed emails from the delivery log, so that they do not even get a cancellation.
+
+    Removed participants, and invitees who are removed from an API booking, do get one.
+    """
+    if new.event.kind is EventKind.API_BOOKING:
+        return
+    removed = {
+        participant.notification_email for name, participant in old.participants.items() if name not in new.participants
+    }
+    if unsubscribed := old.recipients.keys() - new.recipients.keys() - removed:
+        write(command("HDEL", keys.delivery_log(old.event.id), *unsubscribed))
+
+
+class _Attendance(NamedTuple):
+    """The meetings that one user attends."""
+
+    email: str
+    user_id: str
+    meetings: tuple[Slot, ...]
+
+
+def _get_attendances(aggregate: EventAggregate) -> set[_Attendance]:
+    event = aggregate.event
+    if not event.slot:
+        return set()
+    return {
+        _Attendance(participant.email, participant.user_id, tuple(event.without_dates(participant.absences).meetings))
+        for participant in aggregate.user_participants
+    }
+
+
+def _enqueue_notifications(event_id: str, due_at: int) -> Command:
+    return command("ZADD", keys.outbox(keys.bucket_tag(event_id)), due_at, event_id)
+
+
+def _enqueue_sync(event_id: str, emails: Collection[str]) -> list[Command]:
+    """Return the commands that queue a reservation sync for these users."""
+    if not emails:
+        return []
+    sync_key = keys.pending_reservations(event_id)
+    fields_and_values = [item for email in emails for item in (email, "")]
+    return [
+        command("HSET", sync_key, *fields_and_values),
+        command("EXPIRE", sync_key, int(RETENTION.total_seconds())),
+        _schedule_takeover(event_id),
+    ]
+
+
+def _dequeue_sync(event_id: str) -> list[Command]:
+    return [
+        command("DEL", keys.pending_reservations(event_id)),
+        command("ZREM", keys.reservation_queue(keys.bucket_tag(event_id)), event_id),
+    ]
+
+
+def _schedule_takeover(event_id: str) -> Command:
+    """Return the command that makes the sync due for the worker in LEASE_SECONDS."""
+    return command(
+        "ZADD", keys.reservation_queue(keys.bucket_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id
+    )
+
+
+def _if_lease_is(event_id: str, token: str | bytes) -> Conditions:
+    return {command("HGET", keys.pending_reservations(event_id), _LEASE): token}
+
+
+def _if_revision_is(event_id: str, revision: int | str) -> Conditions:
+    return {command("HGET", keys.event(event_id), _REVISION): revision}

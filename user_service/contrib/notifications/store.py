@@ -10,9 +10,9 @@ import time
 
 import orjson
 
+from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import RETENTION
 from user_service.contrib.events.notice import Notice
-from user_service.contrib.events.store import LeaseLost
 from user_service.store import connection, keys
 from user_service.store.connection import run, run_all, write
 

@@ -28,8 +28,8 @@ from requests.utils import DEFAULT_CA_BUNDLE_PATH
 from common import downstream
 from common.api.exceptions import ServiceUnavailable
 from user_service.contrib.events import store as events
+from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.notice import Notice
-from user_service.contrib.events.store import LeaseLost
 from user_service.contrib.notifications import store as mail
 from user_service.contrib.notifications.services.pending import find_changes, identify, write_message
 

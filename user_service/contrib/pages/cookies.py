@@ -19,9 +19,10 @@ from common.web.views import PageView
 from user_service.access.authentication import get_optional_caller
 from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events import store as events
+from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.identifiers import ID_LENGTH, KEY_LENGTH, generate_key, is_key
 from user_service.contrib.events.models import Event, EventAggregate
-from user_service.contrib.events.permissions import Credentials, get_client_address
+from user_service.contrib.events.permissions import Credentials
 
 KEY_COOKIE = "w2meet_event"  # the key in use, of the organizer or of one person
 OTHERS = "w2meet_event_others"  # those of others who have used this browser

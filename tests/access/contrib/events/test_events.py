@@ -13,8 +13,8 @@ from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access.models import FREEBUSY, SELF
 from user_service.contrib.events import permissions
+from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE
-from user_service.contrib.events.store import MAX_PARTICIPANTS
 
 LUNCH = {
     "title": "Team lunch",

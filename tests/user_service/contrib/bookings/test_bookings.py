@@ -19,9 +19,10 @@ from tests.support import commands
 from tests.support.problems import assert_problem
 from tests.support.threads import call_concurrently
 from tests.user_service.contrib.events.test_agreeing import ALWAYS, MONDAY, busy_hours, hour, join
-from user_service.contrib.bookings.views import booking_event_id
-from user_service.contrib.events.models import format_utc
-from user_service.contrib.events.services.reservations import hold_reservations, sync_stalled_reservations
+from user_service.contrib.bookings.services import booking_event_id
+from user_service.contrib.events.formatting import format_utc
+from user_service.contrib.events.services.reservations import hold_reservations
+from user_service.contrib.events.tasks import sync_stalled_reservations
 
 __all__ = ["busy_hours", "join"]
 

@@ -16,15 +16,15 @@ from tests.support.commands import call as run_here
 from tests.support.problems import assert_problem
 from tests.support.redis_data import unwritable
 from tests.support.threads import call_concurrently
-from user_service.contrib.events.services.reservations import sync_stalled_reservations
+from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.store import (
     LEASE_SECONDS,
-    LeaseLost,
     acquire_lease,
     extend_lease,
     get_stalled_event_ids,
     release_lease,
 )
+from user_service.contrib.events.tasks import sync_stalled_reservations
 
 MONDAY = {"timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "18:00"}
 ALWAYS = {"intervals": [{"day": day, "start": "00:00", "end": "24:00"} for day in DAYS]}

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from user_service.contrib.events.views.events import MAX_POLLED_EVENTS
+from user_service.contrib.events.fields import MAX_POLLED_EVENTS
 
 
 def test_only_events_that_have_changed_are_returned(call: Any, make: Any, answer: Any) -> None:

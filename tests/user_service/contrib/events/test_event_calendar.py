@@ -9,7 +9,7 @@ import pytest
 from django.test import RequestFactory
 
 from common.contrib.people.links import build_google_calendar_url
-from user_service.contrib.events.permissions import get_client_address
+from user_service.contrib.events.authentication import get_client_address
 
 
 def _read(call: Any, event: Any) -> Any:

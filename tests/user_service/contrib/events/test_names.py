@@ -7,9 +7,9 @@ import pytest
 from common.domain.week import DAYS
 from tests.support.problems import assert_problem
 from tests.user_service.contrib.conftest import TUESDAY_NOON
+from user_service.contrib.events import bridges
+from user_service.contrib.events.exceptions import NameTaken
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services import participants
-from user_service.contrib.events.services.participants import NameTaken
 
 MARKS = {"hours": {"2030-01-08": 0xF << 48}, "if_needed": {}, "timezone": "Europe/Berlin"}
 
@@ -27,7 +27,7 @@ def people(call: Any) -> Any:
 
 def save(event: Any, key: str, name: str, before: str | None, fields: Any = MARKS) -> str:
     """Save an answer as the page does, and return its name."""
-    return participants.save_form(event.path[8:], name, fields, Credentials(key), before=before).answer.name
+    return bridges.save_form(event.path[8:], name, fields, Credentials(key), before=before).answer.name
 
 
 def test_corrected_name_is_the_same_person(call: Any, lunch: Any, answer: Any, people: Any) -> None:

@@ -10,7 +10,7 @@ from icalendar import Calendar
 
 from tests.support.pages import read_form
 from tests.user_service.contrib.visits import DAY, confirm, create, save
-from user_service.contrib.events.store import MAX_PARTICIPANTS
+from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.notifications import store as mail
 
 EVE = "eve@example.org"

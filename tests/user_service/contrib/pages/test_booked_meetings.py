@@ -323,7 +323,7 @@ def test_deleted_user_leaves_the_meeting(organizer: Client, people: Any, call: A
 def test_subscribed_calendar_has_it_and_the_list_for_programs_has_not(
     organizer: Client, people: Any, call: Any
 ) -> None:
-    from user_service.contrib.bookings.lists import renew_feed_secret  # noqa: PLC0415  needs the settings
+    from user_service.contrib.bookings.services import renew_feed_secret  # noqa: PLC0415  needs the settings
     from user_service.store import users  # noqa: PLC0415
 
     book(organizer, people)

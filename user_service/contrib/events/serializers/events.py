@@ -1,10 +1,10 @@
-"""The fields of an event: what requests may contain, and what they must be together."""
+"""Serializers for creating, updating and reading events."""
 
 from collections import Counter
-from collections.abc import Collection, Mapping
-from datetime import timedelta
-from typing import Any
+from collections.abc import Mapping
+from typing import Any, cast
 
+from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 from drf_spectacular.utils import extend_schema_serializer
@@ -21,91 +21,67 @@ from common.api.fields import (
     TimeZoneField,
 )
 from common.api.schema import with_examples
-from common.api.serializers import Errors, StrictSerializer, make_optional
+from common.api.serializers import Errors, ServiceSerializer, StrictSerializer, make_optional
 from common.domain import timezones, week
-from common.domain.timezones import EPOCH, MINUTE
-from user_service.contrib.events.identifiers import normalize_name
-from user_service.contrib.events.models import Event, hours_to_intervals
-from user_service.contrib.events.store import MAX_PARTICIPANTS
-from user_service.fields import DateField, EndTimeField, StartTimeField
+from common.domain.timezones import format_rfc3339
+from user_service.contrib.events.fields import DayStartField, NameField, RevisionsField
+from user_service.contrib.events.formatting import format_next_meeting, format_utc
+from user_service.contrib.events.links import build_event_url
+from user_service.contrib.events.models import (
+    DEFAULT_DURATION,
+    EVENT_STATES,
+    MAX_PARTICIPANTS,
+    EventAggregate,
+    EventChanges,
+    EventInput,
+    compute_expiry,
+    from_epoch_minutes,
+    to_epoch_minutes,
+)
+from user_service.contrib.events.serializers import examples
+from user_service.contrib.events.serializers.schedule import SeriesSerializer, SlotSerializer
+from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.events.services.events import EventWithKey, get_hours_errors, validate_event
+from user_service.fields import DateField, EndTimeField
 
 TITLE_MAX_LENGTH = 200
-NAME_MAX_LENGTH = 100
 MAX_DATES = 60
 MAX_EVENT_DAYS = 92  # from the first date to the last
-NEW_EVENT: dict[str, Any] = {
-    "title": "Team lunch",
-    "timezone": "Europe/Berlin",
-    "dates": ["2030-01-08", "2030-01-09"],
-    "start": "11:00",
-    "end": "15:00",
-}
 
 
-class NameField(TextField):
-    """The name of a person. It is part of a path."""
-
-    default_error_messages = {"slash": gettext_lazy("Write the name without a slash.")}
-
-    def __init__(self, **kwargs: Any) -> None:
-        super().__init__(min_length=1, max_length=NAME_MAX_LENGTH, **kwargs)
-
-    def to_internal_value(self, data: Any) -> str:
-        name = super().to_internal_value(data)
-        if "/" in name:
-            self.fail("slash")
-        return name
+def get_date_or_day_errors(attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+    """Return an error unless exactly one of `date` and `day` was sent."""
+    if len({"date", "day"} & {*attrs, *errors}) == 1:
+        return {}
+    return {"date": [ErrorDetail("Give either a date or a day.", code="one_of")]}
 
 
-class NewNameField(NameField):
-    """The name of a person who may be new."""
-
-    default_error_messages = {"dots": gettext_lazy("Write a name that is not only dots.")}
-
-    def to_internal_value(self, data: Any) -> str:
-        name = super().to_internal_value(data)
-        if normalize_name(name) in (".", ".."):  # clients resolve these in a path, which then means the whole event
-            self.fail("dots")
-        return name
+def _get_start_and_end_errors(attrs: Mapping[str, Any]) -> Errors:
+    if "start" not in attrs or "end" not in attrs:
+        return {}
+    return get_hours_errors(attrs["start"], attrs["end"])
 
 
-class FirstTimeField(StartTimeField):
-    """The first time of a day."""
-
-    default_error_messages = {"midnight": gettext_lazy("Write 00:00 and the next day: 24:00 can only be an end.")}
-
-    def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
-        """Return the number of the quarter, 0 to 95."""
-        quarter = super().to_internal_value(data)
-        if quarter == week.QUARTERS_PER_DAY:
-            self.fail("midnight")
-        return quarter
+def _get_day_key(attrs: Mapping[str, Any]) -> str:
+    """Return the ISO date or the weekday of a validated DayHoursSerializer."""
+    return str(attrs.get("date") or attrs["day"])
 
 
+@extend_schema_serializer(component_name="DayHours")
 class DayHoursSerializer(StrictSerializer):
     """The hours of one date or weekday of an event."""
 
     date = DateField(required=False)
     day = ChoiceField(choices=week.DAYS, required=False)
-    start = FirstTimeField()
+    start = DayStartField()
     end = EndTimeField(help_text="If it is not later than `start`, it is on the next day.")
 
-    def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
-        if len({"date", "day"} & (values.keys() | errors.keys())) != 1:
-            return {"date": [ErrorDetail("Give either a date or a day.", code="one_of")]}
-        return _check_hours(values)
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        return get_date_or_day_errors(attrs, errors) or _get_start_and_end_errors(attrs)
 
 
-def _check_hours(values: dict[str, Any]) -> Errors:
-    # From 00:00 to 00:00 is a whole day.
-    if not {"start", "end"} <= values.keys() or values["start"] != values["end"] or values["end"] == 0:
-        return {}
-    message = gettext("The end must differ from the start. A whole day is from 00:00 to 24:00.")
-    return {"end": [ErrorDetail(message, code="invalid_interval")]}
-
-
-class MeetingSerializer(serializers.Serializer[Any]):
-    """What meetings are called, and where they are."""
+class MeetingDetailsSerializer(ServiceSerializer):
+    """The fields that events and bookings share."""
 
     title = TextField(min_length=1, max_length=TITLE_MAX_LENGTH)
     place = TextField(
@@ -113,24 +89,27 @@ class MeetingSerializer(serializers.Serializer[Any]):
     )
 
 
-class PlainFieldsSerializer(MeetingSerializer):
-    """The fields of an event that requests, the store and responses have in the same form."""
+class PlainFieldsSerializer(MeetingDetailsSerializer):
+    """The fields of an event that have the same form in requests, in the model and in responses."""
 
     timezone = TimeZoneField()
     duration = IntegerField(
-        default=60, min_value=1, max_value=MAX_DURATION_MINUTES, help_text="How many minutes the group wants to meet."
+        default=DEFAULT_DURATION,
+        min_value=1,
+        max_value=MAX_DURATION_MINUTES,
+        help_text="The length of the meeting in minutes.",
     )
     min_attendees = IntegerField(
         default=None,
         allow_null=True,
         min_value=1,
         max_value=MAX_PARTICIPANTS,
-        help_text="How many of the people are enough. By default all of them.",
+        help_text="How many participants have to attend. By default all of them.",
     )
 
 
 class EventFieldsSerializer(StrictSerializer, PlainFieldsSerializer):
-    """The fields of an event, as they are created and changed."""
+    """The writable fields of an event."""
 
     dates = ListField(
         child=DateField(),
@@ -138,67 +117,95 @@ class EventFieldsSerializer(StrictSerializer, PlainFieldsSerializer):
         min_length=1,
         max_length=MAX_DATES,
         error_messages={"max_length": gettext_lazy("Choose at most {max_length} days.")},
-        help_text=f"On which dates the group could meet: up to {MAX_DATES} within {MAX_EVENT_DAYS} days.",
+        help_text=f"The candidate dates: up to {MAX_DATES} within {MAX_EVENT_DAYS} days.",
     )
     weekdays = ListField(
         child=ChoiceField(choices=week.DAYS),
         required=False,
         min_length=1,
         max_length=len(week.DAYS),
-        help_text="Instead of dates: on which days of any week.",
+        help_text="Instead of dates: the candidate days of any week.",
     )
-    start = FirstTimeField(help_text="The first time of each day, in quarters of an hour.")
+    start = DayStartField(help_text="The start of each day, in quarters of an hour.")
     end = EndTimeField(help_text="The end of each day. If it is not later than `start`, it is on the next day.")
     other_hours = ListField(
         child=DayHoursSerializer(),
         default=list,
         max_length=MAX_DATES,
-        help_text="The hours of days on which they differ from `start` and `end`.",
+        help_text="The hours of days that differ from `start` and `end`.",
     )
-    closes_at = RFC3339Field(default=None, allow_null=True, help_text="After this time only the organizer can answer.")
+    closes_at = RFC3339Field(
+        default=None, allow_null=True, help_text="After this time, only the organizer can save responses."
+    )
 
     def get_fields(self) -> dict[str, Any]:
-        """Return the fields in the order in which errors are listed: days and hours first, then all other limits."""
+        """Return the fields in the order in which errors are listed: days and hours before the other limits."""
         fields = super().get_fields()
-        return fields | {name: fields.pop(name) for name in ("duration", "min_attendees", "closes_at")}
+        for name in ("duration", "min_attendees", "closes_at"):
+            fields[name] = fields.pop(name)
+        return fields
 
-    def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
-        faults: Errors = {}
-        if {"dates", "weekdays"} <= values.keys():
-            faults["weekdays"] = [ErrorDetail("Give either dates or weekdays, not both.", code="one_of")]
-        dates = values.get("dates")
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        new_errors: Errors = {}
+        if "dates" in attrs and "weekdays" in attrs:
+            new_errors["weekdays"] = [ErrorDetail("Give either dates or weekdays, not both.", code="one_of")]
+        dates = attrs.get("dates")
         if dates and (max(dates) - min(dates)).days >= MAX_EVENT_DAYS:
             message = gettext("The dates must lie within %(count)s days.") % {"count": MAX_EVENT_DAYS}
-            faults["dates"] = [ErrorDetail(message, code="too_long")]
-        days = [str(each.get("date") or each["day"]) for each in values.get("other_hours", [])]
-        if repeated := [day for day, count in Counter(days).items() if count > 1]:
-            message = f"Give the hours of {', '.join(repeated)} only once."
-            faults["other_hours"] = [ErrorDetail(message, code="repeated")]
-        return faults | _check_hours(values)
+            new_errors["dates"] = [ErrorDetail(message, code="too_long")]
+        day_counts = Counter(_get_day_key(day_hours) for day_hours in attrs.get("other_hours", []))
+        if repeated_days := [day for day, count in day_counts.items() if count > 1]:
+            message = f"Give the hours of {', '.join(repeated_days)} only once."
+            new_errors["other_hours"] = [ErrorDetail(message, code="repeated")]
+        new_errors.update(_get_start_and_end_errors(attrs))
+        return new_errors
+
+    def to_model_values(self, attrs: Mapping[str, Any]) -> dict[str, Any]:
+        """Convert validated values to the form that `Event` has."""
+        values = dict(attrs)
+        if "dates" in attrs:
+            values["dates"] = tuple(sorted(set(attrs["dates"])))
+        if "weekdays" in attrs:
+            values["weekdays"] = tuple(sorted({week.DAYS.index(day) for day in attrs["weekdays"]}))
+        if "end" in attrs:
+            values["end"] = attrs["end"] or week.QUARTERS_PER_DAY
+        if "other_hours" in attrs:
+            values["other_hours"] = {
+                _get_day_key(day_hours): (day_hours["start"], day_hours["end"] or week.QUARTERS_PER_DAY)
+                for day_hours in attrs["other_hours"]
+            }
+        if attrs.get("closes_at"):
+            values["closes_at"] = to_epoch_minutes(attrs["closes_at"])
+        return values
 
 
-@with_examples({"Lunch on one of two days": NEW_EVENT})
+@with_examples({"Lunch on one of two days": examples.NEW_EVENT})
 @extend_schema_serializer(component_name="NewEvent")
 class EventCreateSerializer(EventFieldsSerializer):
     """A new event. It has either dates or weekdays."""
 
-    def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
-        if not {"dates", "weekdays"} & (values.keys() | errors.keys()):
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        if not {"dates", "weekdays"} & {*attrs, *errors}:
             return {"dates": [ErrorDetail("Give dates, such as 2026-12-24, or weekdays.", code="required")]}
-        if faults := super().cross_check(values, errors) or errors:
-            return faults
-        return find_faults(Event(id="", key="", created_at=timezone.now(), **normalize(values)), values)
+        return super().validate_partial(attrs, errors)
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        validate_event(self.create(attrs).to_event(created_at=timezone.now()), changed_fields=attrs.keys())
+        return attrs
+
+    def create(self, validated_data: dict[str, Any]) -> EventInput:
+        return EventInput(**self.to_model_values(validated_data))
 
 
 @with_examples({"One more date": {"dates": ["2030-01-08", "2030-01-10"]}})
 @extend_schema_serializer(component_name="EventChanges")
 class EventUpdateSerializer(EventFieldsSerializer):
-    """Changes of an event. Answers stay, also those for dates that are removed."""
+    """Changes to an event. Responses are kept, even for dates that are removed."""
 
     required_people = ListField(
         child=NameField(),
         max_length=MAX_PARTICIPANTS,
-        help_text="The names of the people who must come. The others are then optional. By default all count alike.",
+        help_text="The names of the required participants. The others are then optional. By default all count equally.",
     )
 
     def get_fields(self) -> dict[str, Any]:
@@ -206,57 +213,132 @@ class EventUpdateSerializer(EventFieldsSerializer):
         fields["timezone"].allow_legacy_names = True
         return fields
 
-
-class SlotSerializer(StrictSerializer):
-    """The time on which the group has agreed."""
-
-    start = RFC3339Field()
-    end = RFC3339Field(help_text="Exclusive. At most a day after `start`.")
-
-    def cross_check(self, values: dict[str, Any], errors: Errors) -> Errors:
-        # On the day when the clocks go back, there are 25 hours.
-        if errors or timedelta() < values["end"] - values["start"] <= timedelta(hours=25):
-            return {}
-        message = "The end must be later than the start, by at most a day."
-        return {"end": [ErrorDetail(message, code="invalid_interval")]}
+    def create(self, validated_data: dict[str, Any]) -> EventChanges:
+        return cast("EventChanges", self.to_model_values(validated_data))
 
 
-def normalize(values: Mapping[str, Any]) -> dict[str, Any]:
-    """Return validated fields of a request as an Event has them."""
-    fields = dict(values)
-    if "dates" in fields:
-        fields |= {"dates": tuple(sorted(set(fields["dates"]))), "weekdays": ()}
-    elif "weekdays" in fields:
-        fields |= {"weekdays": tuple(sorted(map(week.DAYS.index, set(fields["weekdays"])))), "dates": ()}
-    if fields.get("end") == 0:
-        fields["end"] = week.QUARTERS_PER_DAY
-    if "other_hours" in fields:
-        fields["other_hours"] = {
-            str(each.get("date") or each["day"]): (each["start"], each["end"] or week.QUARTERS_PER_DAY)
-            for each in fields["other_hours"]
-        }
-    if fields.get("closes_at"):
-        fields["closes_at"] = (fields["closes_at"] - EPOCH) // MINUTE
-    fields.pop("required_people", None)  # those are stored by the keys of their answers
-    return fields
+class EventQuerySerializer(StrictSerializer):
+    """The query string for reading an event."""
+
+    language = ChoiceField(
+        choices=[code for code, _ in settings.LANGUAGES],
+        required=False,
+        help_text="The language of the calendar. Calendar clients send no Accept-Language header.",
+    )
 
 
-def find_faults(event: Event, changed: Collection[str]) -> Errors:
-    """Check the fields of a changed event against each other. Return the errors."""
-    faults = _check_hours({"start": event.start, "end": event.end})
-    if strangers := [day for day in event.other_hours if day not in event.days]:
-        message = gettext("The event does not ask about %(days)s.") % {"days": ", ".join(strangers)}
-        faults["other_hours"] = [ErrorDetail(message, code="unknown")]
-    today = timezone.now().astimezone(timezones.get_timezone(event.timezone)).date()
-    if event.dates and "dates" in changed and event.dates[-1] < today:
-        faults["dates"] = [ErrorDetail(gettext("All of these dates are in the past."), code="past")]
-    has_new_hours = not {"dates", "start", "end", "timezone", "other_hours"}.isdisjoint(changed)
-    if (
-        event.dates
-        and has_new_hours
-        and not faults
-        and not hours_to_intervals(event.hours, event.timezone, *event.span())
-    ):
-        message = gettext("The clocks in %(zone)s go forward then, so these hours do not exist. Choose others.")
-        faults["start"] = [ErrorDetail(message % {"zone": event.timezone}, code="skipped")]
-    return faults
+@extend_schema_serializer(component_name="EventPerson")
+class ParticipantSummarySerializer(ServiceSerializer):
+    """A participant, without their response."""
+
+    name = serializers.CharField()
+    required = serializers.BooleanField(  # type: ignore[assignment]
+        help_text="False if the event has required participants, and this is not one of them."
+    )
+    answered_at = serializers.DateTimeField()
+    is_user = serializers.BooleanField(help_text="True if the response is a user's current availability.")
+    unconfirmed = serializers.BooleanField(
+        help_text="True if the event has days or hours that this participant has not seen yet. They count as "
+        "unavailable in those until they respond again."
+    )
+
+
+@with_examples({"An event": examples.EVENT})
+@extend_schema_serializer(component_name="Event")
+class EventSerializer(PlainFieldsSerializer):
+    """An event, with the names of its participants but not their responses."""
+
+    id = serializers.CharField()
+    dates = serializers.ListField(
+        child=serializers.DateField(), required=False, help_text="Either `dates` or `weekdays`."
+    )
+    weekdays = serializers.ListField(child=serializers.ChoiceField(choices=week.DAYS), required=False)
+    start = serializers.CharField()
+    end = serializers.CharField()
+    other_hours = DayHoursSerializer(many=True, required=False, help_text="Omitted if all days have the same hours.")
+    closes_at = serializers.DateTimeField(allow_null=True)
+    state = serializers.ChoiceField(choices=EVENT_STATES, help_text="Only an open event accepts responses.")
+    slot = SlotSerializer(allow_null=True, help_text="For a series, the next meeting.")
+    series = SeriesSerializer(required=False, help_text="How the scheduled time repeats, if it does.")
+    people = ParticipantSummarySerializer(many=True)
+    created_at = serializers.DateTimeField()
+    expires_at = serializers.DateTimeField(help_text="When the event and its responses are deleted.")
+    url = serializers.URLField(help_text="The page of the event, to share.")
+
+    def get_fields(self) -> dict[str, Any]:
+        """Mark the plain fields as required: a response always has them, although some have defaults in requests."""
+        fields = super().get_fields()
+        for name in PlainFieldsSerializer().get_fields():
+            fields[name].required = True
+            fields[name].default = serializers.empty
+        return fields
+
+    def to_representation(self, instance: EventAggregate) -> dict[str, Any]:
+        """Render by hand: the keys have another order than in the schema, and events are read often.
+
+        The context may have the `request`, from which `url` is built.
+        """
+        event = instance.event
+        now = timezone.now()
+        data: dict[str, Any] = {"id": event.id, "title": event.title, "timezone": event.timezone}
+        data["dates" if event.dates else "weekdays"] = event.days
+        data["start"] = week.format_time(event.start)
+        data["end"] = week.format_time(event.end)
+        if event.other_hours:
+            data["other_hours"] = [_serialize_day_hours(day, *bounds) for day, bounds in event.other_hours.items()]
+        data["place"] = event.place
+        data["duration"] = event.duration
+        data["min_attendees"] = event.min_attendees
+        data["closes_at"] = None
+        if event.closes_at is not None:
+            data["closes_at"] = format_rfc3339(event.closes_at, timezones.get_timezone(event.timezone))
+        data["state"] = event.state(now).value
+        data["slot"] = format_next_meeting(event, now)
+        if event.series:
+            data["series"] = SeriesSerializer().to_representation(event.series)
+        unconfirmed_names = get_unconfirmed_names(instance, now)
+        data["people"] = [
+            {
+                "name": participant.name,
+                "required": not event.required_names or name in event.required_names,
+                "answered_at": format_utc(participant.responded_at),
+                "is_user": participant.is_user,
+                "unconfirmed": name in unconfirmed_names,
+            }
+            for name, participant in instance.participants.items()
+        ]
+        data["created_at"] = format_utc(event.created_at)
+        data["expires_at"] = format_utc(from_epoch_minutes(compute_expiry(event, instance.changed_at) // 60))
+        data["url"] = build_event_url(event, self.context.get("request"))
+        return data
+
+
+def _serialize_day_hours(day: str, start: int, end: int) -> dict[str, str]:
+    return {"day" if day in week.DAYS else "date": day, "start": week.format_time(start), "end": week.format_time(end)}
+
+
+@with_examples({"A new event": examples.EVENT | {"people": [], "key": examples.KEY}})
+@extend_schema_serializer(component_name="CreatedEvent")
+class EventWithKeySerializer(EventSerializer):
+    """A new event, with the organizer's key."""
+
+    key = serializers.CharField(help_text="Shown only once.")
+
+    def to_representation(self, instance: EventWithKey) -> dict[str, Any]:  # type: ignore[override]
+        data = super().to_representation(instance.aggregate)
+        data["key"] = instance.key
+        return data
+
+
+@extend_schema_serializer(component_name="FollowedEvents")
+class KnownRevisionsSerializer(StrictSerializer):
+    """The events that a client polls for changes."""
+
+    events = RevisionsField(help_text="The last known revision of each event, by id. Start with 0.")
+
+
+@extend_schema_serializer(component_name="ChangedEvents")
+class ChangedRevisionsSerializer(ServiceSerializer):
+    """The current revision of each event that has changed."""
+
+    events = serializers.DictField(child=serializers.IntegerField(allow_null=True))

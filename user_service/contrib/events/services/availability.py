@@ -1,377 +1,420 @@
-"""When the people of an event have time, by their answers or by their stored weeks.
+"""When the participants of an event are available: guests by their responses, and users by their own availability.
 
-A stored week answers for the hours that the event had when the user saved it. Otherwise an organizer could read a whole
-calendar by adding hours. Answers of the first releases have no hours: they are for those of the event, until these
-change.
+A user's availability is only revealed for the hours that the event had when the user responded. Otherwise an organizer
+could read a whole calendar by adding hours. Responses from the first releases do not record these hours: they cover the
+event's current hours, until those change.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
-from datetime import datetime, timedelta
-from http import HTTPStatus
-from typing import Any
+from dataclasses import dataclass, replace
+from datetime import date, datetime, timedelta
+from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from django.utils import timezone
-from drf_spectacular.utils import extend_schema
-from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
-from rest_framework.request import Request
-from rest_framework.response import Response
 
-from common.api.exceptions import APIProblem
-from common.api.fields import (
-    MAX_DURATION_MINUTES,
-    DateOrDateTimeField,
-    EventIdField,
-    IntegerField,
-    RepeatField,
-    TimeZoneField,
-)
-from common.api.serializers import StrictSerializer
 from common.concurrency import acquire_heavy_request_permit
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER, Intervals, clip, compact, iter_whole_days, merge, subtract, widen
-from common.domain.sync_status import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds
 from common.domain.window import Window, WindowError, resolve
 from common.domain.yielding import yield_often
-from user_service.contrib.calendars import store as calendars
+from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
-from user_service.contrib.events import store as events
-from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot, hours_to_intervals
-from user_service.contrib.events.permissions import EventBaseView
+from user_service.contrib.events import store
+from user_service.contrib.events.exceptions import NoResponses
+from user_service.contrib.events.models import (
+    Event,
+    EventAggregate,
+    Participant,
+    Slot,
+    from_epoch_minutes,
+    hours_to_intervals,
+    to_epoch_minutes,
+)
 from user_service.contrib.events.services.reservations import get_other_busy_intervals
 from user_service.models import Availability
-from user_service.serializers.availability import AvailabilityBatchSerializer
 from user_service.store import availability
 
-_ALWAYS = week.to_hex((1 << week.QUARTERS_PER_WEEK) - 1)
-# Reports an incomplete calendar without naming its owner, in the same fields as represent_batch.
-_INCOMPLETE = encode_sync_statuses({ANONYMOUS_PARTICIPANT: CalendarSyncStatus(is_partial=True)})
-REACH = timedelta(days=366)  # of an answer to an event on weekdays, which asks about any week
-# Answers with many short intervals take up to a second of computation if there are more people.
-SMALL_PEOPLE = 50
-# In one answer, for all people together: 200 people with three busy times a day have fewer in a year.
+# How far ahead a user's response to an event on weekdays reveals their availability.
+WEEKDAY_RESPONSE_HORIZON = timedelta(days=366)
+# With more participants than this, responses with many short intervals can take a second of CPU time.
+HEAVY_QUERY_PARTICIPANTS = 50
+# For all participants of one query together. 200 participants with three busy times a day have fewer in a year.
 MAX_TOTAL_INTERVALS = 300_000
+# The same date in another time zone can begin or end this much later or earlier: a day, and 26 hours of UTC offsets.
+_ALL_DAY_MARGIN = 3 * DAY_MINUTES
 
 
-def change_hours(record: EventAggregate, event: Event) -> EventAggregate:
-    """Return the record with a changed event. Answers stay those to the hours that their people have seen."""
-    before = record.event
-    if (event.hours, event.timezone) == (before.hours, before.timezone):
-        return record._replace(event=event)
-    answers = dict(record.answers)
-    for name, answer in record.answers.items():
-        if answer.email and not answer.hours:
-            answers[name] = replace(answer, hours=before.hours, timezone=before.timezone)
-        elif not (answer.email or answer.asked):
-            answers[name] = replace(answer, asked=before.hours, asked_in=before.timezone)
-    return record._replace(event=event, answers=answers)
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EventQuery:
+    """A query for the availability of an event's participants. The event provides the defaults.
 
+    Attributes:
+        repeat: The frequency, if the query is for a series.
+        run_over: Minutes after `end` that the result covers as well.
 
-def get_unavailable_intervals(
-    event: Event, answer: Participant, user: Availability | None, hours: Intervals, now: datetime
-) -> Intervals:
-    """Return when a person is not free in these hours of the event. Hours that a user has not confirmed are included.
-
-    `user` is None for guests, and if the user was deleted. If the event is about whole days, theirs count: those of
-    their own time zone.
     """
-    if not hours or (answer.email and user is None):
-        return hours
-    start, end = hours[0][0], hours[-1][1]
-    days, zone = answer.hours, answer.timezone
-    if user:
-        days = dict(zip(week.DAYS, week.to_days(week.from_hex(user.week)), strict=True))
-        days |= {day: week.day_from_hex(free) for day, free in user.overrides.items()}
-        zone = user.timezone
-    free = hours_to_intervals(days, zone, *_reach(event, start, end))
-    if user:
-        free = subtract(free, tuple(user.busy))
-    if event.is_about_days:
-        free = _find_free_days(event, free, timezones.get_timezone(zone), (start, end), is_exact=user is not None)
-    busy = subtract(hours, free)
-    return merge([*busy, *subtract(hours, _find_asked(event, answer, start, end, now))]) if user else busy
+
+    event_id: str
+    start: datetime | date | None = None
+    end: datetime | date | None = None
+    timezone: str | None = None
+    min_attendees: int | None = None
+    repeat: str | None = None
+    run_over: int = 0
 
 
-def get_user_availability(event: Event, emails: Sequence[str], start: int, end: int) -> list[Availability]:
-    """Return the users with their availability between two minutes. Omit unknown emails."""
-    return availability.get_availabilities(emails, *_reach(event, start, end))[0]
+class Quorum(NamedTuple):
+    """Who has to attend, by name: at least `min_attendees` of the `attendees`, including all `required` ones."""
+
+    attendees: list[str]
+    optional_attendees: list[str]
+    min_attendees: int
+    required: list[str]
 
 
-def _reach(event: Event, start: int, end: int) -> tuple[int, int]:
-    """Return the time in which people can have whole days that the event has between two minutes."""
-    margin = 3 * DAY_MINUTES if event.is_about_days else 0  # the day of each side, and 26 hours between two clocks
-    return start - margin, end + margin
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EventAvailability:
+    """The result of an EventQuery.
 
+    Anyone with the link can read it. So it has no weekly availability, time zones, reasons or real names of users, and
+    nothing outside the hours of the event.
 
-def _find_free_days(event: Event, free: Intervals, own: ZoneInfo, span: Slot, *, is_exact: bool) -> Intervals:
-    """Return the whole days of the event for which someone whose clock is `own` has time.
+    Attributes:
+        hours: The hours of the event in the window.
+        busy: When each participant is unavailable in those hours, by name.
+        not_preferred: For guests with hours that are only possible if needed: those hours and their `busy` time.
+        has_incomplete_calendars: Whether the busy time of some user is not fully known.
 
-    Programs may ask people for the hours of the event by their own clock, which are on two dates. Then those on the
-    date itself are enough, unless `is_exact`.
     """
-    found, reach = [], _reach(event, *span)
-    own_days = dict(iter_whole_days(own, *reach))
-    for day, (start, end) in iter_whole_days(timezones.get_timezone(event.timezone), *reach):
-        whole = own_days.get(day, (0, 1))  # the first and last dates are outside the window
-        asked = max(whole[0], start), min(whole[1], end)
-        if not subtract([whole if is_exact or asked[0] >= asked[1] else asked], free):
-            found.append((start, end))
-    return merge(found)
+
+    event: Event
+    window: Window
+    quorum: Quorum
+    hours: Intervals
+    busy: Mapping[str, Intervals]
+    not_preferred: Mapping[str, Intervals]
+    has_incomplete_calendars: bool
 
 
-def get_unconfirmed_names(record: EventAggregate, now: datetime) -> set[str]:
-    """Return the keys of the answers that are not for all hours of the event, because it has got more."""
-    event = record.event
-    here = event.hours, event.timezone
-    others = {name: answer for name, answer in record.answers.items() if answer.resolve_seen_hours(event) != here}
-    if not others:
-        return set()
-    today = (now - EPOCH) // MINUTE
-    start, end = event.span() if event.dates else (today, today + len(week.DAYS) * DAY_MINUTES)
-    hours = hours_to_intervals(event.hours, event.timezone, start, end)
-    return {name for name, answer in others.items() if subtract(hours, _find_asked(event, answer, start, end, now))}
+def query_availability(query: EventQuery) -> EventAvailability:
+    """Return when the participants of an event are unavailable.
 
+    Raises:
+        UnknownEvent: There is no such event.
+        NoResponses: The event has no participants.
+        ValidationError: The window is invalid, has none of the event's hours, or has too many intervals.
 
-def _find_asked(event: Event, answer: Participant, start: int, end: int, now: datetime) -> Intervals:
-    if event.buffer is not None:  # a booking counts all hours
-        return ((start, end),)
-    hours, timezone = answer.resolve_seen_hours(event)
-    asked = hours_to_intervals(hours, timezone, start, end)
-    if answer.email and hours.keys() <= set(week.DAYS):
-        # Today has begun a day ago at most.
-        return tuple(clip(asked, (now - DAY - EPOCH) // MINUTE, (now + REACH - EPOCH) // MINUTE))
-    return asked
+    """
+    aggregate = store.get(query.event_id)
+    event, participants = aggregate.event, aggregate.participants
+    now = timezone.now()
+    if not participants:
+        raise NoResponses
+    if len(participants) > HEAVY_QUERY_PARTICIPANTS:
+        acquire_heavy_request_permit()
+
+    window = _resolve_window(event, query, now)
+    end = window.extend(query.run_over).end
+    hours = hours_to_intervals(event.hours, event.timezone, window.start, end)
+    if not hours:
+        raise _window_error("start", "The event has no hours in this window.")
+
+    users = _get_users_by_id(aggregate, window.start, end)
+    busy: dict[str, Intervals] = {}
+    not_preferred: dict[str, Intervals] = {}
+    interval_count = 0
+    for participant_count, participant in enumerate(yield_often(participants.values()), start=1):
+        name = participant.name
+        busy[name] = get_unavailable_intervals(event, participant, users.get(participant.user_id), hours, now)
+        if participant.if_needed:
+            not_preferred[name] = get_unavailable_intervals(event, _with_preferred_hours(participant), None, hours, now)
+        interval_count += len(busy[name]) + len(not_preferred.get(name, ()))
+        if interval_count > MAX_TOTAL_INTERVALS:
+            # Assume that the remaining participants have as many intervals.
+            allowed_share = MAX_TOTAL_INTERVALS * participant_count / (interval_count * len(participants))
+            raise _too_many_intervals_error(end - window.start, allowed_share)
+
+    return EventAvailability(
+        event=event,
+        window=window,
+        quorum=_resolve_quorum(aggregate, query),
+        hours=hours,
+        busy=busy,
+        not_preferred=not_preferred,
+        has_incomplete_calendars=any(user.calendars and user.calendars.is_incomplete(end) for user in users.values()),
+    )
 
 
 def get_conflicts(
-    record: EventAggregate,
-    people: Mapping[str, Participant | None],
+    aggregate: EventAggregate,
+    participants: Mapping[str, Participant | None],
     meetings: Sequence[Slot],
     buffer: int = 0,
     moved: EventAggregate | None = None,
 ) -> dict[str, list[Slot]]:
-    """Return to which of these meetings people cannot come, by name, whatever this event and `moved` have agreed on.
+    """Return the meetings that each participant cannot attend, ignoring reservations of this event and of `moved`.
 
-    People without an answer cannot come. Users also need `buffer` minutes between these and other meetings. For an
-    event, only those within the hours that they have seen count: the organizer must not learn about others. A booking
-    counts all, but only from now on, because nobody knows what past calendars had.
+    `participants` maps names to participants, or to None for someone who has not responded and so cannot attend.
+    Users also need `buffer` minutes between these meetings and others. In a poll, only busy time within a user's seen
+    hours counts, because the organizer must not learn about the rest. In a booking all busy time counts, but only from
+    now on, because calendars do not cover the past.
     """
     if not meetings:
         return {}
-    event, now, around = record.event, timezone.now(), widen(meetings, buffer)
-    answers = {answer.email: answer for answer in people.values() if answer and answer.email}
+    event = aggregate.event
+    now = timezone.now()
+    buffered = widen(meetings, buffer)
+    by_email = {
+        participant.email: participant for participant in participants.values() if participant and participant.is_user
+    }
 
-    def find_shown(user: Availability) -> Sequence[Slot]:
-        if event.is_about_days:
-            return [event.show(slot, user.timezone) for slot in meetings]
-        is_booking = event.buffer is not None
-        return around if is_booking else _find_asked(event, answers[user.email], around[0][0], around[-1][1], now)
+    def get_visible_slots(user: Availability) -> Sequence[Slot]:
+        if event.is_all_day:
+            return [event.localize_slot(slot, user.timezone) for slot in meetings]
+        if event.is_booking:
+            return buffered
+        return _get_seen_intervals(event, by_email[user.email], *_bounds(buffered), now)
 
-    found = get_user_availability(event, [*answers], meetings[0][0], meetings[-1][1])
-    left = exclude_reservations([record, moved] if moved else [record], found, find_shown, meetings, buffer)
-    users = {user.email: user for user in left if user.id == answers[user.email].user_id}
-    hours, missed = tuple(meetings), {}
-    for name, answer in yield_often(people.items()):
-        busy = get_unavailable_intervals(event, answer, users.get(answer.email), hours, now) if answer else hours
-        if event.buffer is not None:
-            busy = tuple(clip(busy, (now - EPOCH) // MINUTE, FOREVER))
-        if slots := [slot for slot in meetings if clip(busy, *slot)]:
-            missed[name] = slots
-    return missed
+    ignored_events = [aggregate, moved] if moved else [aggregate]
+    availabilities = get_user_availability(event, list(by_email), *_bounds(meetings))
+    users = {
+        user.email: user
+        for user in exclude_reservations(ignored_events, availabilities, get_visible_slots, meetings, buffer)
+        if user.id == by_email[user.email].user_id
+    }
+
+    hours = tuple(meetings)
+    conflicts = {}
+    for name, participant in yield_often(participants.items()):
+        busy = hours
+        if participant:
+            busy = get_unavailable_intervals(event, participant, users.get(participant.email), hours, now)
+        if event.is_booking:
+            busy = tuple(clip(busy, to_epoch_minutes(now), FOREVER))
+        if missed := [slot for slot in meetings if clip(busy, *slot)]:
+            conflicts[name] = missed
+    return conflicts
+
+
+def get_unavailable_intervals(
+    event: Event, participant: Participant, user: Availability | None, hours: Intervals, now: datetime
+) -> Intervals:
+    """Return when a participant is not free during `hours`. A user is not free in hours that they have not seen.
+
+    `user` is None for a guest, and for a deleted user. In an all-day event, the whole day in the participant's own time
+    zone has to be free.
+    """
+    if not hours or (participant.is_user and user is None):
+        return hours
+    start, end = _bounds(hours)
+    lookup_range = _get_lookup_range(event, start, end)
+    if user:
+        timezone_name = user.timezone
+        free = subtract(hours_to_intervals(_get_user_hours(user), timezone_name, *lookup_range), tuple(user.busy))
+    else:
+        timezone_name = participant.timezone
+        free = hours_to_intervals(participant.hours, timezone_name, *lookup_range)
+    if event.is_all_day:
+        tz = timezones.get_timezone(timezone_name)
+        free = _get_free_days(event, free, tz, lookup_range, needs_whole_day=user is not None)
+
+    busy = subtract(hours, free)
+    if user is None:
+        return busy
+    unseen = subtract(hours, _get_seen_intervals(event, participant, start, end, now))
+    return merge([*busy, *unseen])
+
+
+def get_user_availability(event: Event, emails: Sequence[str], start: int, end: int) -> list[Availability]:
+    """Load what `get_unavailable_intervals` needs of these users between `start` and `end`. Omit unknown emails."""
+    users, _ = availability.get_availabilities(emails, *_get_lookup_range(event, start, end))
+    return users
 
 
 def exclude_reservations(
-    records: Sequence[EventAggregate],
+    aggregates: Sequence[EventAggregate],
     users: Sequence[Availability],
-    find_slots: Callable[[Availability], Sequence[Slot]],
+    get_slots: Callable[[Availability], Sequence[Slot]],
     meetings: Sequence[Slot] = (),
     buffer: int = 0,
 ) -> Iterator[Availability]:
-    """Yield when users are available at some times without these events, whose agreed times only block others.
+    """Yield the users with their busy time during `get_slots(user)`, as if these events were not scheduled.
 
-    They need `buffer` minutes between `meetings` and others. Users who were deleted meanwhile are left out.
+    The busy time is widened by `buffer` minutes, which users need around `meetings`. Users who were deleted in the
+    meantime are omitted.
     """
-    ids, known = [record.event.id for record in records], {user.email: user for user in users}
-    for _, stored, own in yield_often(calendars.iter_user_calendars(list(known), RESERVATIONS_CALENDAR)):
-        user = known[stored.email]
-        earlier = [each for record in records for each in record.past_slots_for_user(user.id, user.timezone)]
-        busy = get_other_busy_intervals(own, ids, find_slots(user), earlier, meetings, buffer)
+    event_ids = [aggregate.event.id for aggregate in aggregates]
+    users_by_email = {user.email: user for user in users}
+    user_calendars = calendar_store.iter_user_calendars(list(users_by_email), RESERVATIONS_CALENDAR)
+    for _, owner, calendars in yield_often(user_calendars):
+        user = users_by_email[owner.email]
+        past_slots = [
+            past_slot for aggregate in aggregates for past_slot in aggregate.past_slots_for_user(user.id, user.timezone)
+        ]
+        busy = get_other_busy_intervals(calendars, event_ids, get_slots(user), past_slots, meetings, buffer)
         yield user._replace(busy=compact(widen(busy, buffer)))
 
 
-class GroupQuerySerializer(StrictSerializer):
-    """An event and a window, by default the rest of the event."""
-
-    event = EventIdField()
-    start = DateOrDateTimeField(
-        required=False, help_text="A time, or a date in `timezone`. Default: now, or the first date."
-    )
-    end = DateOrDateTimeField(
-        required=False, help_text="Exclusive. Default: the end of the event, or `start` and 7 days."
-    )
-    timezone = TimeZoneField(required=False, allow_legacy_names=True)
-    min_attendees = IntegerField(
-        required=False, min_value=1, help_text="How many people are enough. Default: as the event says, or all of them."
-    )
-    repeat = RepeatField()
-    run_over = IntegerField(
-        default=0, min_value=0, max_value=MAX_DURATION_MINUTES, help_text="Answer for so many minutes after `end`, too."
-    )
-
-
-class MinutesField(serializers.ListField):
-    """Pairs of minutes: a start and an end."""
-
-    child = serializers.ListField(child=serializers.IntegerField())
-
-
-class EventQuestionSerializer(serializers.Serializer[Any]):
-    """The question of an event."""
-
-    title = serializers.CharField()
-    duration = serializers.IntegerField()
-    window = serializers.ListField(
-        child=serializers.JSONField(), help_text="The first minute, the end, and the time zone of the response."
-    )
-    attendees = serializers.ListField(child=serializers.CharField())
-    optional_attendees = serializers.ListField(child=serializers.CharField())
-    min_attendees = serializers.IntegerField(help_text="How many of `attendees` are enough.")
-    must = serializers.ListField(child=serializers.CharField(), help_text="Who must be among them.")
-
-
-class EventAvailabilitySerializer(AvailabilityBatchSerializer):
-    """When the people of an event are busy in its hours, by name in place of emails.
-
-    All of them have a whole week in the time zone of the event: `busy` says when they are not free. Minutes are those
-    since 1970, in UTC.
-    """
-
-    event = EventQuestionSerializer()
-    hours = MinutesField(help_text="When the group can meet at all.")
-    if_needed = serializers.DictField(
-        child=MinutesField(),
-        required=False,
-        help_text="For people with times that suit only if needed: these, and their busy time.",
-    )
-
-
-class EventQueryView(EventBaseView):
-    """When the people of an event have time."""
-
-    serializer_class = GroupQuerySerializer
-
-    @extend_schema(operation_id="query_event", responses=EventAvailabilitySerializer)
-    def post(self, request: Request) -> Response:
-        """Read when the people of an event have time, for programs.
-
-        availability-service asks this. Changes nothing.
-        """
-        return Response(represent_group(**self.validate_body()))
-
-
-def represent_group(event: str, run_over: int, min_attendees: int | None = None, **asked: Any) -> dict[str, Any]:
-    """Return the question of the event, and the busy time of its people in its hours.
-
-    Everyone with the link can read this. So it has no weeks, time zones, reasons or real names, and nothing outside the
-    hours of the event. `asked` is a window or a time zone in place of the event's. Raise UnknownEvent, a Problem and
-    ValidationError.
-    """
-    record, now = events.get(event), timezone.now()
-    if not record.answers:
-        raise APIProblem("This event has no answers yet.", "no-answers", HTTPStatus.NOT_FOUND)
-    if len(record.answers) > SMALL_PEOPLE:
-        acquire_heavy_request_permit()
-    window = _find_window(record.event, asked, now)
-    end = window.extend(run_over).end
-    hours = hours_to_intervals(record.event.hours, record.event.timezone, window.start, end)
-    if not hours:
-        message = "The event has no hours in this window."
-        raise ValidationError({"start": ErrorDetail(message, code="invalid_window")})
-    users = _fetch_users(record, window.start, end)
-    busy: dict[str, Sequence[tuple[int, int]]] = {}
-    if_needed: dict[str, Sequence[tuple[int, int]]] = {}
-    count = 0
-    for place, answer in enumerate(yield_often(record.answers.values()), 1):
-        busy[answer.name] = get_unavailable_intervals(record.event, answer, users.get(answer.user_id), hours, now)
-        if answer.if_needed:
-            gladly = {day: free & ~answer.if_needed.get(day, 0) for day, free in answer.hours.items()}
-            if_needed[answer.name] = get_unavailable_intervals(
-                record.event, replace(answer, hours=gladly), None, hours, now
-            )
-        count += len(busy[answer.name]) + len(if_needed.get(answer.name, ()))
-        if count > MAX_TOTAL_INTERVALS:
-            share = MAX_TOTAL_INTERVALS * place / (count * len(record.answers))  # if the others have as many
-            weeks = max(1, int((end - window.start) * MINUTE / timedelta(weeks=1) * share))
-            message = f"These people are free at too many separate times. Ask about a window of {weeks} weeks at most."
-            raise ValidationError({"end": ErrorDetail(message, code="invalid_window")})
-    event_quorum = record.event.min_attendees or (1 if "repeat" in asked and not record.event.required else None)
+def get_unconfirmed_names(aggregate: EventAggregate, now: datetime) -> set[str]:
+    """Return the normalized names of participants who have not seen some hours, because those were added later."""
+    event = aggregate.event
+    current_hours = (event.hours, event.timezone)
+    outdated = {
+        name: participant
+        for name, participant in aggregate.participants.items()
+        if participant.resolve_seen_hours(event) != current_hours
+    }
+    if not outdated:
+        return set()
+    if event.dates:
+        start, end = event.span()
+    else:
+        start = to_epoch_minutes(now)
+        end = start + len(week.DAYS) * DAY_MINUTES
+    hours = hours_to_intervals(event.hours, event.timezone, start, end)
     return {
-        "event": {
-            "title": record.event.title,
-            "duration": record.event.duration,
-            "window": [window.start, window.end, window.zone.key],
-            **_choose_people(record, min_attendees or event_quorum),
-        },
-        "hours": hours,
-        "timezones": {record.event.timezone: dict.fromkeys(busy, _ALWAYS)},
-        "unknown": [],
-        "names": {},
-        "busy": busy,
-        **({"if_needed": if_needed} if if_needed else {}),
-        **(_INCOMPLETE if any(user.calendars and user.calendars.is_incomplete(end) for user in users.values()) else {}),
+        name
+        for name, participant in outdated.items()
+        if subtract(hours, _get_seen_intervals(event, participant, start, end, now))
     }
 
 
-def _choose_people(record: EventAggregate, quorum: int | None) -> dict[str, Any]:
-    """Return the people who count towards the quorum, the optional ones, and those who must come in any case."""
-    names = [answer.name for answer in record.answers.values()]
-    required = [answer.name for name, answer in record.answers.items() if name in record.event.required]
-    if required and quorum is None:
+def compute_earliest_start(event: Event, tz: ZoneInfo, now: datetime) -> int:
+    """Return when a meeting can start at the earliest: at the next quarter hour, or today for an all-day event."""
+    if event.is_all_day:
+        start_of_today, _ = get_day_bounds(now.astimezone(tz).date(), tz)
+        return start_of_today
+    quarters_rounded_up = -((EPOCH - now) // (week.QUARTER_MINUTES * MINUTE))
+    return quarters_rounded_up * week.QUARTER_MINUTES
+
+
+def _bounds(intervals: Sequence[Slot]) -> tuple[int, int]:
+    """Return the start of the first interval and the end of the last one."""
+    return intervals[0][0], intervals[-1][1]
+
+
+def _get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:
+    """Return the range of a participant's availability that matters for the event between `start` and `end`."""
+    margin = _ALL_DAY_MARGIN if event.is_all_day else 0
+    return start - margin, end + margin
+
+
+def _get_user_hours(user: Availability) -> dict[str, int]:
+    """Return a user's weekly availability and overrides as `Hours`."""
+    hours = dict(zip(week.DAYS, week.to_days(week.from_hex(user.week)), strict=True))
+    for day, digits in user.overrides.items():
+        hours[day] = week.day_from_hex(digits)
+    return hours
+
+
+def _with_preferred_hours(participant: Participant) -> Participant:
+    """Return a guest without the hours that are only possible if needed."""
+    preferred = {day: quarters & ~participant.if_needed.get(day, 0) for day, quarters in participant.hours.items()}
+    return replace(participant, hours=preferred)
+
+
+def _get_free_days(
+    event: Event, free: Intervals, participant_tz: ZoneInfo, lookup_range: tuple[int, int], *, needs_whole_day: bool
+) -> Intervals:
+    """Return the whole days of the event on whose date the participant is free in their own time zone.
+
+    An API client may convert the event's day to a guest's time zone, where it spans two dates. So unless
+    `needs_whole_day`, it is enough to be free in the part that falls on the date itself.
+    """
+    local_days = dict(iter_whole_days(participant_tz, *lookup_range))
+    free_days = []
+    for day, (start, end) in iter_whole_days(timezones.get_timezone(event.timezone), *lookup_range):
+        # The first and last dates may be missing. They are outside the window, so any slot that is not free will do.
+        local_start, local_end = local_days.get(day, (0, 1))
+        overlap_start, overlap_end = max(local_start, start), min(local_end, end)
+        if needs_whole_day or overlap_start >= overlap_end:
+            needed = (local_start, local_end)
+        else:
+            needed = (overlap_start, overlap_end)
+        if not subtract([needed], free):
+            free_days.append((start, end))
+    return merge(free_days)
+
+
+def _get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:
+    """Return the times between `start` and `end` that the participant's response covers."""
+    if event.is_booking:
+        return ((start, end),)
+    hours, timezone_name = participant.resolve_seen_hours(event)
+    seen = hours_to_intervals(hours, timezone_name, start, end)
+    if participant.is_user and hours.keys() <= set(week.DAYS):
+        earliest = to_epoch_minutes(now - DAY)  # includes all of today, in any time zone
+        return tuple(clip(seen, earliest, to_epoch_minutes(now + WEEKDAY_RESPONSE_HORIZON)))
+    return seen
+
+
+def _get_users_by_id(aggregate: EventAggregate, start: int, end: int) -> dict[str, Availability]:
+    """Return the availability of the participating users. It is keyed by id, because an email can change hands."""
+    event = aggregate.event
+    emails_by_id = {participant.user_id: participant.email for participant in aggregate.user_participants}
+    users = get_user_availability(event, list(emails_by_id.values()), start, end)
+    users = [user for user in users if user.id in emails_by_id]
+    if event.slot or event.past_schedules:
+        lookup_range = _get_lookup_range(event, start, end)
+        users = list(exclude_reservations([aggregate], users, lambda user: [lookup_range]))
+    return {user.id: user for user in users}
+
+
+def _resolve_quorum(aggregate: EventAggregate, query: EventQuery) -> Quorum:
+    event = aggregate.event
+    min_attendees = query.min_attendees or event.min_attendees
+    if min_attendees is None and query.repeat and not event.required_names:
+        min_attendees = 1
+    names = [participant.name for participant in aggregate.participants.values()]
+    required = [
+        participant.name for name, participant in aggregate.participants.items() if name in event.required_names
+    ]
+    if required and min_attendees is None:
         optional = [name for name in names if name not in required]
-        return {"attendees": required, "optional_attendees": optional, "min_attendees": len(required), "must": []}
-    # With fewer answers than the quorum, all must come.
-    quorum = min(quorum or len(names), len(names))
-    return {"attendees": names, "optional_attendees": [], "min_attendees": quorum, "must": required}
+        return Quorum(attendees=required, optional_attendees=optional, min_attendees=len(required), required=[])
+    # If there are fewer participants than the quorum, all of them have to attend.
+    min_attendees = min(min_attendees or len(names), len(names))
+    return Quorum(attendees=names, optional_attendees=[], min_attendees=min_attendees, required=required)
 
 
-def _find_window(event: Event, fields: Mapping[str, Any], now: datetime) -> Window:
-    """Return the remaining window of the event, or all of it once it is over. For weekdays, return seven whole days."""
-    # A whole day has the date of the event wherever it is asked for.
-    zone = timezones.get_timezone(event.timezone if event.is_about_days else fields.get("timezone", event.timezone))
-    start, end = fields.get("start"), fields.get("end")
-    if event.dates and "repeat" in fields:
+def _resolve_window(event: Event, query: EventQuery, now: datetime) -> Window:
+    """Return the window of a query. By default it is the rest of the event, or seven whole days for weekdays."""
+    # An all-day event has the same dates in every time zone.
+    tz = timezones.get_timezone(event.timezone if event.is_all_day else query.timezone or event.timezone)
+    if event.dates and query.repeat:
         message = "This event asks about single dates. Only an event on weekdays can repeat."
         raise ValidationError({"repeat": ErrorDetail(message, code="single_dates")})
+    start, end = query.start, query.end
     if event.dates:
-        first, last = event.span()
-        upcoming = compute_earliest_start(event, zone, now)
-        start = start or EPOCH + (max(first, upcoming) if upcoming < last else first) * MINUTE
-        end = end or EPOCH + last * MINUTE
+        event_start, event_end = event.span()
+        earliest = compute_earliest_start(event, tz, now)
+        is_over = earliest >= event_end
+        start = start or from_epoch_minutes(event_start if is_over else max(event_start, earliest))
+        end = end or from_epoch_minutes(event_end)
     else:
-        here = now.astimezone(timezones.get_timezone(event.timezone))
-        midnight = here.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
-        hours = hours_to_intervals(event.hours, event.timezone, (midnight - EPOCH) // MINUTE, (now - EPOCH) // MINUTE)
-        start = start or (midnight + DAY if hours else midnight)  # each weekday once, with all of its hours
+        start = start or _compute_week_start(event, now)
     try:
-        return resolve(start, end, zone, now, is_series="repeat" in fields)
-    except WindowError as fault:
-        raise ValidationError({fault.field: ErrorDetail(str(fault), code="invalid_window")}) from None
+        return resolve(start, end, tz, now, is_series=query.repeat is not None)
+    except WindowError as exc:
+        raise _window_error(exc.field, str(exc)) from None
 
 
-def compute_earliest_start(event: Event, zone: ZoneInfo, now: datetime) -> int:
-    """Return the minute from which on a meeting can still begin: a quarter of an hour, or today for a whole day."""
-    if event.is_about_days:
-        return get_day_bounds(now.astimezone(zone).date(), zone)[0]
-    return -((EPOCH - now) // (week.QUARTER_MINUTES * MINUTE)) * week.QUARTER_MINUTES
+def _compute_week_start(event: Event, now: datetime) -> datetime:
+    """Return the midnight from which a week contains each weekday once, with all of its hours still ahead."""
+    local_now = now.astimezone(timezones.get_timezone(event.timezone))
+    midnight = local_now.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
+    past_hours = hours_to_intervals(event.hours, event.timezone, to_epoch_minutes(midnight), to_epoch_minutes(now))
+    return midnight + DAY if past_hours else midnight
 
 
-def _fetch_users(record: EventAggregate, start: int, end: int) -> dict[str, Availability]:
-    """Return the users who answer by stored week, by id: another user may have the email by now."""
-    ids = {answer.user_id: answer.email for answer in record.answers.values() if answer.email}
-    found = [user for user in get_user_availability(record.event, [*ids.values()], start, end) if user.id in ids]
-    is_known = record.event.slot or record.event.earlier
-    users = exclude_reservations([record], found, lambda _: [_reach(record.event, start, end)]) if is_known else found
-    return {user.id: user for user in users}
+def _too_many_intervals_error(window_minutes: int, allowed_share: float) -> ValidationError:
+    weeks = max(1, int(window_minutes * MINUTE / timedelta(weeks=1) * allowed_share))
+    message = f"The participants are free at too many separate times. Query a window of {weeks} weeks at most."
+    return _window_error("end", message)
+
+
+def _window_error(field: str, message: str) -> ValidationError:
+    return ValidationError({field: ErrorDetail(message, code="invalid_window")})

@@ -1,297 +1,374 @@
-"""The operations on the answers of an event, for the API and the pages."""
+"""Save and remove the responses of participants."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from http import HTTPStatus
-from typing import Any, NamedTuple
+from datetime import date, datetime
+from typing import NamedTuple
 
 from django.utils import timezone
-from django.utils.translation import gettext, gettext_lazy
+from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, PermissionDenied, ValidationError
 
-from common.api import authentication
-from common.api.exceptions import APIProblem, Conflict
+from common.api.authentication import acts_on_other_user
 from common.domain import week
-from user_service.access.models import WRITE_USERS
-from user_service.contrib.events import store as events
-from user_service.contrib.events.ical import represent_slot
+from user_service.access.models import Scope
+from user_service.contrib.events import store
+from user_service.contrib.events.exceptions import EventClosed, NameTaken, TooManyParticipants, UnknownParticipant
+from user_service.contrib.events.formatting import format_next_meeting
 from user_service.contrib.events.identifiers import derive_key, generate_key, hash_key
-from user_service.contrib.events.models import OPEN, Event, EventAggregate, Hours, Participant
-from user_service.contrib.events.permissions import Credentials, KeyRequired
+from user_service.contrib.events.models import (
+    MAX_PARTICIPANTS,
+    Event,
+    EventAggregate,
+    EventState,
+    Hours,
+    Participant,
+    ResponseInput,
+    ResponseInterval,
+)
+from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.contrib.events.services.schedule import update_if_free
-from user_service.contrib.events.store import MAX_PARTICIPANTS, TooManyParticipants
-from user_service.models import NOBODY, User
+from user_service.models import SharingRule, User
 from user_service.services.sharing import get_effective_sharing
 from user_service.store import users
 
 
-class NameTaken(APIProblem):
-    """Another person has answered under this name."""
-
-    status_code = HTTPStatus.FORBIDDEN
-    default_code = "name-taken"
-
-    def __init__(self, answer: Participant) -> None:
-        super().__init__(
-            gettext("%(name)s has answered already. If that is you, use your personal link; otherwise add an initial.")
-            % {"name": answer.name}
-        )
-
-
-class EventClosed(Conflict):
-    """The event takes no more answers. `slot` is the time on which the group has agreed, if that is why."""
-
-    default_code = "event-closed"
-    default_detail = gettext_lazy("This event takes no more answers. Only the organizer can still change them.")
-
-
-class UnknownParticipant(APIProblem):
-    """There is no answer under this name."""
-
-    status_code = HTTPStatus.NOT_FOUND
-    default_code = "unknown-person"
-
-    def __init__(self, name: str) -> None:
-        super().__init__(gettext("There is no answer by %(name)s.") % {"name": name})
-
-
 class SavedResponse(NamedTuple):
-    """An answer. A new one comes with the person's key, unless the caller chose it."""
+    """The result of saving a response. `key` is that of a new participant, if the request had no key."""
 
     event: Event
-    answer: Participant
-    is_new: bool
+    participant: Participant
+    created: bool
     key: str | None
 
 
-def save_answer(event_id: str, name: str, fields: Mapping[str, Any], credentials: Credentials) -> SavedResponse:
-    """Store when the person of this name can come. A new answer belongs to the caller's key, or to a new one.
+def save_response(event_id: str, name: str, response: ResponseInput, credentials: Credentials) -> SavedResponse:
+    """Create or replace the response under this name. A new participant gets the request's key, or a new one.
 
-    `fields` are those of a NewAnswerSerializer, or `hours` and `if_needed` as an Answer has them. Raise NameTaken,
-    EventClosed, NotFree, TooManyPeople, ValidationError for times outside of the event, UnknownEvent, UnknownUser,
-    PermissionDenied for another user's email, Throttled, and what `check_version` raises.
+    Raises:
+        UnknownEvent: There is no such event.
+        NameTaken: The name exists, and the credentials are neither that participant's nor the organizer's.
+        EventClosed: The event accepts no more responses.
+        TooManyParticipants: The event is full.
+        ValidationError: An interval does not fit the days of the event.
+        UnknownUser, PermissionDenied: See `get_responding_user`.
+        NotFree: The response has `if_free`, and the participant is not free at the scheduled time.
+        PreconditionFailed, Throttled: See `Credentials`.
+
     """
 
-    def find(record: EventAggregate) -> Participant | None:
-        answer = record.find(name)
-        if answer and not (credentials.is_organizer(record.event) or credentials.is_participant(answer)):
-            raise NameTaken(answer)
-        return answer
+    def get_existing(aggregate: EventAggregate) -> Participant | None:
+        participant = aggregate.get_participant(name)
+        if participant and not (credentials.is_organizer(aggregate.event) or credentials.is_participant(participant)):
+            raise NameTaken(participant.name)
+        return participant
 
-    return _save(event_id, name, fields, credentials, find)
+    return _save(event_id, name, response, credentials, get_existing, credentials.key)
 
 
-def save_form(
-    event_id: str, name: str, fields: Mapping[str, Any], credentials: Credentials, *, before: str | None
+def save_own_response(
+    event_id: str, name: str, response: ResponseInput | None, credentials: Credentials, previous_name: str = ""
 ) -> SavedResponse:
-    """Store an answer as a form shows it, in which people can correct their name.
+    """Save a response that the visitor has been editing, possibly under a new name. Without `response`, only rename.
 
-    `before` is the name that the form showed, "" if it had none yet, or None to answer for someone else. The same form
-    can be sent again, also from another tab, and the answer of another person is never replaced. Without `fields`, only
-    the name changes. Raise what `save_answer` raises.
+    `previous_name` is the name that the form showed, if any. The same form can be submitted again, also from another
+    tab, and never replaces the response of someone else. Raises the same errors as `save_response`, and
+    UnknownParticipant if there is nobody to rename.
     """
-    # Another person gets a key of their own. It is derived, so sending the form twice gives the same key.
-    key = credentials.key if before is not None else derive_key(credentials.key or generate_key(), name)
-    person = credentials._replace(key=key)
 
-    def find(record: EventAggregate) -> Participant | None:
-        shown = None if before is None else _find_shown(record, before, credentials)
-        taken = record.find(name) or shown
-        if taken and taken is not shown and (shown or not person.is_participant(taken)):
-            raise NameTaken(taken)
-        return taken
+    def get_existing(aggregate: EventAggregate) -> Participant | None:
+        edited = _get_edited_participant(aggregate, previous_name, credentials)
+        namesake = aggregate.get_participant(name)
+        if namesake is None or namesake is edited:
+            return edited
+        if edited or not credentials.is_participant(namesake):
+            raise NameTaken(namesake.name)
+        return namesake
 
-    return _save(event_id, name, fields, credentials, find, key)
-
-
-def _find_shown(record: EventAggregate, before: str, credentials: Credentials) -> Participant | None:
-    """Return the answer that a form showed, also if it was renamed since. Otherwise return the visitor's own."""
-    name = record.find_key(before)
-    renamed = (answer for answer in record.answers.values() if name and answer.former_name == name)
-    shown = record.answers.get(name) or next(renamed, None)
-    is_organizer = credentials.is_organizer(record.event)
-    if shown and (is_organizer or credentials.is_participant(shown)):
-        return shown
-    return None if name and is_organizer else credentials.get_own_participant(record)
+    return _save(event_id, name, response, credentials, get_existing, credentials.key)
 
 
-def _save(
-    event_id: str,
-    name: str,
-    fields: Mapping[str, Any],
-    credentials: Credentials,
-    find: Callable[[EventAggregate], Participant | None],
-    key: str | None = None,
+def add_participant(
+    event_id: str, name: str, response: ResponseInput | None, credentials: Credentials
 ) -> SavedResponse:
-    """Store the answer in place of the one that `find` returns, or as a new one."""
-    credentials.limit("changes")
-    fields, now, own_key = dict(fields), timezone.now(), key or credentials.key or generate_key()
-    store = update_if_free if fields.pop("if_free", False) else events.update
-    if "email" in fields:
-        user = get_responding_user(fields["email"], credentials)
-        fields |= {"email": user.email, "user_id": user.id}
-    saved: list[SavedResponse] = []
+    """Save a response on behalf of someone else. Raises the same errors as `save_own_response`."""
+    # The participant gets a key of their own. It is derived, so that submitting the form twice gives the same key.
+    key = derive_key(credentials.key or generate_key(), name)
+    participant_credentials = replace(credentials, key=key)
 
-    def edit(record: EventAggregate) -> EventAggregate:
-        event, before = record.event, find(record)
-        # If-Match may also name the version of the event that the person has seen.
-        credentials.check_version(record.version(now), *([before.version] if before else []), exists=before is not None)
-        if event.buffer is not None or (event.state(now) != OPEN and not credentials.is_organizer(event)):
-            if event.slot:
-                text = gettext("A time was agreed meanwhile. Your answer was not saved.")
-                raise EventClosed(text, slot=represent_slot(event, now))
-            raise EventClosed
-        if before is None and not fields:
-            raise UnknownParticipant(name)
-        times = _read_times(event, before, fields) if fields else {}
-        if before is None and not saved:
-            if len(record.answers) >= MAX_PARTICIPANTS:
-                raise TooManyParticipants
-            credentials.limit("new")
-        answer = before or Participant(name=name, key=hash_key(own_key), answered_at=now)
-        old = next((each for each, stored in record.answers.items() if stored is before), "")
-        former_name = old if old != record.find_key(name) else answer.former_name
-        changed = replace(answer, name=name, former_name=former_name, **times)
-        # The same answer again keeps its time.
-        answer = changed if changed == before else replace(changed, answered_at=now.replace(microsecond=0))
-        saved[:] = [SavedResponse(event, answer, before is None, None if before or credentials.key else own_key)]
-        return _replace_answer(record, old, answer)
+    def get_existing(aggregate: EventAggregate) -> Participant | None:
+        namesake = aggregate.get_participant(name)
+        if namesake and not participant_credentials.is_participant(namesake):
+            raise NameTaken(namesake.name)
+        return namesake
 
-    if store(event_id, edit).event.slot:
-        sync_reservations(event_id)
-    return saved[0]
+    return _save(event_id, name, response, credentials, get_existing, key)
 
 
-def _read_times(event: Event, before: Participant | None, fields: Mapping[str, Any]) -> dict[str, Any]:
-    """Return when the person can come, and for which hours of the event that is: those seen now or before."""
-    seen, zone = event.hours, event.timezone
-    if fields.get("asked"):
-        seen, zone = fields["asked"], fields["asked_in"]
-        # An organizer may have answered for the user before, so a stored week answers for the hours of now alone.
-        earlier, earlier_zone = before.resolve_seen_hours(event) if before and "email" not in fields else ({}, "")
-        if earlier_zone == zone:
-            seen = {day: earlier.get(day, 0) | seen.get(day, 0) for day in {**earlier, **seen}}
-    if "email" in fields:
-        return {**fields, "timezone": zone, "hours": seen, "if_needed": {}, "asked": {}, "asked_in": ""}
-    is_whole = (seen, zone) == (event.hours, event.timezone)
-    asked = {"asked": {}, "asked_in": ""} if is_whole else {"asked": seen, "asked_in": zone}
-    times = {"timezone": event.timezone, "email": "", "user_id": "", **fields, **asked}
-    return times | _read_hours(event, times.pop("intervals")) if "intervals" in times else times
+def get_participant(event_id: str, name: str, credentials: Credentials) -> tuple[Event, Participant]:
+    """Return an event and one of its participants.
 
+    Raises:
+        UnknownEvent, UnknownParticipant: There is no such event or participant.
+        KeyRequired, PermissionDenied: The credentials are neither the participant's nor the organizer's.
 
-def _replace_answer(record: EventAggregate, old: str, answer: Participant | None) -> EventAggregate:
-    """Return the record with an answer in place of the one that was stored under `old`, or without it for None.
-
-    Whether a person must come belongs to the answer, so it follows a new name, and ends with the answer.
     """
-    answers = {name: each for name, each in record.answers.items() if name != old}
-    required = {*record.event.required} & answers.keys()
-    if answer:
-        name = record.find_key(answer.name)
-        answers[name] = answer
-        required = required - {name} | ({name} if old in record.event.required else set())
-    return record._replace(event=replace(record.event, required=tuple(sorted(required))), answers=answers)
+    aggregate = store.get(event_id)
+    return aggregate.event, _get_permitted_participant(aggregate, name, credentials)
 
 
 def remove_participant(event_id: str, name: str, credentials: Credentials) -> None:
-    """Remove one person's answer. Raise UnknownEvent, UnknownPerson, KeyNeeded, and PermissionDenied."""
+    """Remove a participant. Raises the same errors as `get_participant`, and PreconditionFailed."""
 
-    def edit(record: EventAggregate) -> EventAggregate:
-        answer = _find(record, name, credentials)
-        credentials.check_version(answer.version)
-        record = _replace_answer(record, record.find_key(name), None)
-        if record.event.slot is None or credentials.is_organizer(record.event):
-            return record
-        left = dict.fromkeys([*record.event.left, answer.name])  # for the organizer, who may not notice otherwise
-        return record._replace(event=replace(record.event, left=tuple(left)))
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        participant = _get_permitted_participant(aggregate, name, credentials)
+        credentials.precondition(participant.etag)
+        aggregate = _without_participant(aggregate, aggregate.resolve_name(name))
+        event = aggregate.event
+        if event.slot is None or credentials.is_organizer(event) or participant.name in event.withdrawn_names:
+            return aggregate
+        # Otherwise the organizer might not notice that someone has left a scheduled meeting.
+        return aggregate.with_event(replace(event, withdrawn_names=(*event.withdrawn_names, participant.name)))
 
-    if events.update(event_id, edit).event.slot:
+    if store.update(event_id, edit).event.slot:
         sync_reservations(event_id)
 
 
 def set_absence(event_id: str, name: str, day: str, credentials: Credentials, *, is_absent: bool) -> None:
-    """Note that a person cannot come on a date of the agreed series, or can again. Users are free then.
+    """Decline one ISO date of a series, which releases a user's reservation, or accept it again.
 
-    Another date changes nothing. Raise UnknownEvent, UnknownPerson, KeyNeeded, and PermissionDenied.
+    A date that is not part of the series changes nothing. Raises the same errors as `get_participant`, and Throttled.
     """
 
-    def edit(record: EventAggregate) -> EventAggregate:
-        answer = _find(record, name, credentials)
-        chosen = {each for each in record.event.occurrences if str(each) == day}
-        absences = {*answer.absences} | chosen if is_absent else {*answer.absences} - chosen
-        answer = replace(answer, absences=tuple(sorted(absences)))
-        return record._replace(answers={**record.answers, record.find_key(name): answer})
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        participant = _get_permitted_participant(aggregate, name, credentials)
+        matching_dates = {occurrence for occurrence in aggregate.event.occurrences if occurrence.isoformat() == day}
+        absences = set(participant.absences)
+        absences = absences | matching_dates if is_absent else absences - matching_dates
+        return aggregate.with_participant(name, replace(participant, absences=tuple(sorted(absences))))
 
-    credentials.limit("changes")
-    events.update(event_id, edit)
+    credentials.check_rate_limit(RateLimit.UPDATE)
+    store.update(event_id, edit)
     sync_reservations(event_id)
 
 
 def renew_participant_key(event_id: str, name: str, credentials: Credentials) -> str:
-    """Replace the lost key of a person, and return the new one. Raise UnknownEvent and UnknownPerson."""
+    """Replace a participant's key, and return the new one. Only the organizer may do this."""
     key = generate_key()
 
-    def edit(record: EventAggregate) -> EventAggregate:
-        credentials.check_organizer(record.event)
-        answer = replace(_find(record, name, credentials), key=hash_key(key))
-        return record._replace(answers={**record.answers, record.find_key(name): answer})
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        credentials.check_organizer(aggregate.event)
+        participant = _get_permitted_participant(aggregate, name, credentials)
+        return aggregate.with_participant(name, replace(participant, key_digest=hash_key(key)))
 
-    events.update(event_id, edit)
+    store.update(event_id, edit)
     return key
 
 
-def get_participant(event_id: str, name: str, credentials: Credentials) -> tuple[Event, Participant]:
-    """Return one person's answer. Raise UnknownEvent, UnknownPerson, KeyNeeded, and PermissionDenied."""
-    record = events.get(event_id)
-    return record.event, _find(record, name, credentials)
-
-
-def _find(record: EventAggregate, name: str, credentials: Credentials) -> Participant:
-    answer = record.find(name)
-    if answer is None:
-        raise UnknownParticipant(name)
-    if not (credentials.is_participant(answer) or credentials.is_organizer(record.event)):
-        message = "Only this person and the organizer can do this. Send one of their keys: Authorization: Bearer KEY."
-        raise PermissionDenied(message) if credentials.key else KeyRequired(message)
-    return answer
-
-
 def get_responding_user(email: str, credentials: Credentials) -> User:
-    """Return the user who answers with the stored week. Raise UnknownUser, or PermissionDenied for another one."""
+    """Return the user whose availability is to be used as a response.
+
+    Raises:
+        PermissionDenied: The caller may not respond for this user. An event key does not permit that.
+        UnknownUser: There is no such user.
+
+    """
     caller = credentials.caller
-    if caller is None or not (caller.has_scope(WRITE_USERS) or caller.is_self(email)):  # an event key does not allow it
+    if caller is None or not (caller.has_scope(Scope.WRITE_USERS) or caller.is_self(email)):
         raise PermissionDenied(
             gettext("Log in as %(email)s to answer with that week, or send intervals.") % {"email": email}
         )
     user = users.get_with_id(email)
     if not (caller.sees_all or caller.is_self(email)):
-        if get_effective_sharing(user).rule == NOBODY:  # everyone with the link would see when they are free
+        if (
+            get_effective_sharing(user).rule == SharingRule.NOBODY
+        ):  # anyone with the link would see when the user is free
             raise PermissionDenied(
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )
-        authentication.acts_on_other_user.set(True)
+        acts_on_other_user.set(True)
     return user
 
 
-def _read_hours(event: Event, intervals: Sequence[Mapping[str, Any]]) -> dict[str, Hours]:
-    """Return the quarters of each day, in which overlapping intervals are merged. Raise ValidationError."""
-    known, other = ("date", "day") if event.dates else ("day", "date")
+def _save(
+    event_id: str,
+    name: str,
+    response: ResponseInput | None,
+    credentials: Credentials,
+    get_existing: Callable[[EventAggregate], Participant | None],
+    key: str | None,
+) -> SavedResponse:
+    """Update the participant that `get_existing` returns, or create one with `key`, by default a random one."""
+    credentials.check_rate_limit(RateLimit.UPDATE)
+    now = timezone.now()
+    key = key or generate_key()
+    user = get_responding_user(response.email, credentials) if response and response.email else None
+    saved: SavedResponse | None = None
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        nonlocal saved
+        event = aggregate.event
+        existing = get_existing(aggregate)
+        # If-Match may have the version of the response, or the version of the event that the participant has seen.
+        etags = [aggregate.etag(now), existing.etag] if existing else [aggregate.etag(now)]
+        credentials.precondition(*etags, exists=existing is not None)
+        _check_accepts_responses(event, credentials, now)
+        if existing is None and response is None:
+            raise UnknownParticipant(name)
+
+        participant = existing or Participant(name=name, key_digest=hash_key(key), responded_at=now)
+        if response:
+            participant = _apply_response(event, participant, response, user, is_new=existing is None)
+        if existing is None and saved is None:  # count a new participant once, although this function may be retried
+            if len(aggregate.participants) >= MAX_PARTICIPANTS:
+                raise TooManyParticipants
+            credentials.check_rate_limit(RateLimit.CREATE)
+
+        stored_name = next((stored for stored, other in aggregate.participants.items() if other is existing), "")
+        is_renamed = stored_name != aggregate.resolve_name(name)
+        participant = replace(
+            participant, name=name, former_name=stored_name if is_renamed else participant.former_name
+        )
+        if participant != existing:  # repeating a response keeps its timestamp
+            participant = replace(participant, responded_at=now.replace(microsecond=0))
+        new_key = None if existing or credentials.key else key
+        saved = SavedResponse(event, participant, created=existing is None, key=new_key)
+        return _replace_participant(aggregate, stored_name, participant)
+
+    aggregate = update_if_free(event_id, edit) if response and response.if_free else store.update(event_id, edit)
+    if aggregate.event.slot:
+        sync_reservations(event_id)
+    assert saved is not None
+    return saved
+
+
+def _check_accepts_responses(event: Event, credentials: Credentials, now: datetime) -> None:
+    """Raise EventClosed unless the event is open. The organizer can always change responses, except in a booking."""
+    if not event.is_booking and (event.state(now) is EventState.OPEN or credentials.is_organizer(event)):
+        return
+    if event.slot:
+        message = gettext("A time was agreed meanwhile. Your answer was not saved.")
+        raise EventClosed(message, slot=format_next_meeting(event, now))
+    raise EventClosed
+
+
+def _apply_response(
+    event: Event, participant: Participant, response: ResponseInput, user: User | None, *, is_new: bool
+) -> Participant:
+    """Return the participant with this response, and with the hours of the event that it covers."""
+    if response.shown_hours:
+        seen_hours, seen_timezone = response.shown_hours, response.shown_timezone
+    else:
+        seen_hours, seen_timezone = event.hours, event.timezone
+
+    if user:
+        # The organizer may have saved the previous response, so a user only reveals the hours that are shown now.
+        return replace(
+            participant,
+            email=user.email,
+            user_id=user.id,
+            hours=seen_hours,
+            timezone=seen_timezone,
+            if_needed={},
+            shown_hours={},
+            shown_timezone="",
+        )
+
+    if response.shown_hours and not is_new:
+        previous_hours, previous_timezone = participant.resolve_seen_hours(event)
+        if previous_timezone == seen_timezone:
+            seen_hours = _merge_hours(previous_hours, seen_hours)
+    if (seen_hours, seen_timezone) == (event.hours, event.timezone):
+        seen_hours, seen_timezone = {}, ""
+    if response.intervals is None:
+        hours, if_needed = response.hours, response.if_needed
+    else:
+        hours, if_needed = _intervals_to_hours(event, response.intervals)
+    return replace(
+        participant,
+        email="",
+        user_id="",
+        hours=hours,
+        timezone=response.timezone or event.timezone,
+        if_needed=if_needed,
+        shown_hours=seen_hours,
+        shown_timezone=seen_timezone,
+    )
+
+
+def _merge_hours(first: Hours, second: Hours) -> Hours:
+    return {day: first.get(day, 0) | second.get(day, 0) for day in {**first, **second}}
+
+
+def _intervals_to_hours(event: Event, intervals: Sequence[ResponseInterval]) -> tuple[Hours, Hours]:
+    """Return all hours of these intervals, and those that are only possible if needed. Overlaps are merged."""
     hours: dict[str, int] = {}
     if_needed: dict[str, int] = {}
     for index, interval in enumerate(intervals):
-        if known not in interval:
-            raise _invalid_interval(index, other, f"This event needs a {known}.", "unknown")
-        day = str(interval[known])
-        if event.dates and not event.is_near(interval["date"]):
-            message = f"The event is between {event.dates[0]} and {event.dates[-1]}."
-            raise _invalid_interval(index, "date", message, "outside")
-        quarters = week.from_run(interval["start"], interval["end"])
+        _validate_interval(event, interval, index)
+        day = str(interval.day)
+        quarters = week.from_run(interval.start, interval.end)
         hours[day] = hours.get(day, 0) | quarters
-        if interval["if_needed"]:
+        if interval.if_needed:
             if_needed[day] = if_needed.get(day, 0) | quarters
-    return {"hours": hours, "if_needed": if_needed}
+    return hours, if_needed
 
 
-def _invalid_interval(index: int, field: str, message: str, code: str) -> ValidationError:
+def _validate_interval(event: Event, interval: ResponseInterval, index: int) -> None:
+    """Raise ValidationError unless the interval has the event's kind of day, and a date that the event can have."""
+    if not isinstance(interval.day, date):
+        if event.dates:
+            raise _interval_error(index, "day", "This event needs a date.", "unknown")
+    elif not event.dates:
+        raise _interval_error(index, "date", "This event needs a day.", "unknown")
+    elif not event.may_include_date(interval.day):
+        raise _interval_error(index, "date", f"The event is between {event.dates[0]} and {event.dates[-1]}.", "outside")
+
+
+def _interval_error(index: int, field: str, message: str, code: str) -> ValidationError:
     return ValidationError({"intervals": {f"[{index}]": {field: [ErrorDetail(message, code=code)]}}})
+
+
+def _get_permitted_participant(aggregate: EventAggregate, name: str, credentials: Credentials) -> Participant:
+    participant = aggregate.get_participant(name)
+    if participant is None:
+        raise UnknownParticipant(name)
+    credentials.check_participant_or_organizer(aggregate.event, participant)
+    return participant
+
+
+def _get_edited_participant(
+    aggregate: EventAggregate, previous_name: str, credentials: Credentials
+) -> Participant | None:
+    """Return the participant that a form showed, even after a rename. Fall back to the visitor's own participant."""
+    stored_name = aggregate.resolve_name(previous_name)
+    participant = aggregate.participants.get(stored_name)
+    if participant is None and stored_name:
+        renamed = (other for other in aggregate.participants.values() if other.former_name == stored_name)
+        participant = next(renamed, None)
+    is_organizer = credentials.is_organizer(aggregate.event)
+    if participant and (is_organizer or credentials.is_participant(participant)):
+        return participant
+    if stored_name and is_organizer:  # the organizer was editing a participant who has been removed
+        return None
+    return credentials.get_own_participant(aggregate)
+
+
+def _without_participant(aggregate: EventAggregate, stored_name: str) -> EventAggregate:
+    """Return the aggregate without this participant, who is then no longer required either."""
+    participants = {name: other for name, other in aggregate.participants.items() if name != stored_name}
+    required_names = tuple(sorted(participants.keys() & aggregate.event.required_names))
+    return replace(aggregate, event=replace(aggregate.event, required_names=required_names), participants=participants)
+
+
+def _replace_participant(aggregate: EventAggregate, stored_name: str, participant: Participant) -> EventAggregate:
+    """Return the aggregate with `participant` in place of `stored_name`. A renamed participant stays required."""
+    new_name = aggregate.resolve_name(participant.name)
+    was_required = stored_name in aggregate.event.required_names
+    remaining = _without_participant(aggregate, stored_name)
+    required_names = set(remaining.event.required_names) - {new_name}
+    if was_required:
+        required_names.add(new_name)
+    event = replace(remaining.event, required_names=tuple(sorted(required_names)))
+    return replace(remaining, event=event, participants={**remaining.participants, new_name: participant})

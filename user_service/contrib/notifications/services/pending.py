@@ -25,13 +25,14 @@ from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE, to_local
 from common.web.formatting import format_day, format_slot
 from user_service.contrib.calendars.crypto import get_fernet
+from user_service.contrib.events.bridges import find_notice, write_meeting
 from user_service.contrib.events.formatting import (
     format_absences,
     format_schedule,
     format_series_exceptions,
     format_truncated_list,
 )
-from user_service.contrib.events.ical import build_event_url, find_notice, write_meeting
+from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import OPEN, EventAggregate, compute_expiry, move_slot
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.services.availability import get_conflicts, get_unconfirmed_names

@@ -26,11 +26,14 @@ from common.web.formatting import join_words
 from common.web.i18n import get_page_language
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView
-from user_service import exceptions
+from user_service import exceptions as user_service_exceptions
 from user_service.access.models import Caller
 from user_service.access.permissions import get_caller
-from user_service.contrib.bookings.views import BookingInputSerializer
+from user_service.contrib.bookings.serializers import BookingInputSerializer
+from user_service.contrib.events import exceptions
 from user_service.contrib.events import store as events
+from user_service.contrib.events.authentication import get_client_address
+from user_service.contrib.events.fields import NAME_MAX_LENGTH
 from user_service.contrib.events.formatting import format_schedule, format_truncated_list
 from user_service.contrib.events.identifiers import (
     ID_LENGTH,
@@ -42,8 +45,9 @@ from user_service.contrib.events.identifiers import (
     normalize_name,
 )
 from user_service.contrib.events.models import Event, EventAggregate, Participant
-from user_service.contrib.events.permissions import Credentials, check_can_create, get_client_address
-from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, TITLE_MAX_LENGTH
+from user_service.contrib.events.permissions import Credentials, check_can_create
+from user_service.contrib.events.serializers import schedule
+from user_service.contrib.events.serializers.events import TITLE_MAX_LENGTH
 from user_service.contrib.events.services import schedule as slots
 from user_service.contrib.pages.cookies import EventPageView, keep_key
 from user_service.store import users
@@ -82,7 +86,7 @@ class BookView(PageView):
                 buffer=planned.event.buffer or 0,
                 new=planned._replace(answers={}),
             )
-        except slots.NotFree as fault:
+        except exceptions.NotFree as fault:
             return self._show(planned, key, missing=fault.advice, status=fault.status_code)
         response = HttpResponseRedirect(f"/event/{planned.event.id}")
         keep_key(request, response, planned.event.id, key)
@@ -156,7 +160,7 @@ def plan(request: HttpRequest, key: str) -> EventAggregate:
         buffer=fields["buffer"],
         creator=caller.user_id or None,
     )
-    event = slots.with_booking_time(event, slots.to_slot(fields), slots.to_series(fields))
+    event = slots.with_booking_time(event, schedule.to_slot(fields), schedule.to_series(fields))
     if EPOCH + event.meetings[-1][1] * MINUTE <= now:
         raise ValidationError({"end": [ErrorDetail(gettext("This time has passed."), code="past")]})
     return EventAggregate(event, people, 0, 0)
@@ -171,7 +175,7 @@ def find_people(
     """
     found, unknown = slots.get_bookable_users(caller, emails)
     if unknown:
-        raise exceptions.UnknownUser(", ".join(unknown))
+        raise user_service_exceptions.UnknownUser(", ".join(unknown))
     people: dict[str, Participant] = {}
     for user in found:
         user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without one

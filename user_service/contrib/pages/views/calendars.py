@@ -18,7 +18,8 @@ from common.domain.timezones import to_local
 from common.middleware import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
 from user_service.access.permissions import is_owner
-from user_service.contrib.bookings.lists import build_feed_url, renew_feed_secret
+from user_service.contrib.bookings.links import build_feed_url
+from user_service.contrib.bookings.services import renew_feed_secret
 from user_service.contrib.calendars import exceptions, models, services
 from user_service.contrib.calendars import store as calendars
 from user_service.contrib.calendars.connect import services as connections

@@ -27,18 +27,20 @@ from common.web.formatting import format_slot
 from common.web.i18n import get_page_language, week_starts_on_sunday
 from common.web.links import START_PATH
 from common.web.views import PageView
+from user_service.contrib.events import models
 from user_service.contrib.events import store as events
+from user_service.contrib.events.authentication import get_client_address
+from user_service.contrib.events.bridges import create_event_from_fields, normalize, update_event_from_fields
 from user_service.contrib.events.formatting import format_days, format_duration
 from user_service.contrib.events.models import Event, EventAggregate
-from user_service.contrib.events.permissions import Credentials, check_can_create, get_client_address
+from user_service.contrib.events.permissions import Credentials, check_can_create
 from user_service.contrib.events.serializers.events import (
     MAX_DATES,
     TITLE_MAX_LENGTH,
     EventCreateSerializer,
     EventUpdateSerializer,
-    normalize,
 )
-from user_service.contrib.events.views.events import create_event, delete_event, update_event
+from user_service.contrib.events.services.events import delete_event
 from user_service.contrib.pages.cookies import keep_key, list_opened, read_caller
 from user_service.contrib.pages.views.schedule import AskingView
 from user_service.timeparse import MIDNIGHT
@@ -105,7 +107,7 @@ class EventForm(SerializerForm):
         label=gettext_lazy("How many must come?"),
         help_text=gettext_lazy("Leave empty for all."),
         min_value=1,
-        max_value=events.MAX_PARTICIPANTS,
+        max_value=models.MAX_PARTICIPANTS,
         required=False,
         widget=forms.NumberInput({"inputmode": "numeric"}),
     )
@@ -311,7 +313,7 @@ class ChangeEventView(AskingView):
         form = ChangeEventForm(request.POST, event=record.event, sunday=week_starts_on_sunday(request))
         if form.is_valid() and (question := self._ask_about(record, form.changes)):
             return question
-        if form.save(lambda: update_event(event_id, form.changes, self.credentials())):
+        if form.save(lambda: update_event_from_fields(event_id, form.changes, self.credentials())):
             return HttpResponseRedirect(f"/event/{event_id}")
         return self.render_to_response({"event": record.event, "form": form}, status=form.status)
 
@@ -394,7 +396,7 @@ class NewEventView(PageView):
 
         def create() -> HttpResponse:
             Credentials(None, caller, get_client_address(request)).limit("new")
-            record, key = create_event(form.event)
+            record, key = create_event_from_fields(form.event)
             response = HttpResponseRedirect(f"/event/{record.event.id}")
             keep_key(request, response, record.event.id, key)
             return response

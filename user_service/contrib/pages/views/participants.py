@@ -28,13 +28,13 @@ from common.domain.window import MAX_SERIES_DAYS
 from common.web import i18n
 from common.web import links as web_links
 from common.web.formatting import format_day_and_time
-from user_service.contrib.events import formatting
+from user_service.contrib.events import bridges, exceptions, formatting
 from user_service.contrib.events import store as events
-from user_service.contrib.events.ical import build_event_url
+from user_service.contrib.events.fields import NAME_MAX_LENGTH, NewNameField
 from user_service.contrib.events.identifiers import generate_key
+from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import OPEN, Event, EventAggregate, Participant, hours_to_intervals
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.serializers.events import NAME_MAX_LENGTH, NewNameField
 from user_service.contrib.events.services import participants
 from user_service.contrib.events.services.availability import (
     get_unavailable_intervals,
@@ -66,7 +66,7 @@ class AnswerForm(SerializerForm):
     shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the marks so far, as the cells write them
     week = forms.CharField(widget=forms.HiddenInput, required=False)
 
-    taken = {participants.NameTaken: "name"}
+    taken = {exceptions.NameTaken: "name"}
 
     def clean(self) -> None:
         sent = {name: self.cleaned_data.get(name, "") for name in AnswerFormSerializer().get_fields()}
@@ -151,7 +151,7 @@ class AnswerPageView(cookies.EventPageView):
             fields |= {"asked": pages_grid.read_asked(request.POST.getlist("asked")), "asked_in": sent["asked_in"]}
         is_new = request.GET.get("person") == "" and credentials.is_organizer(record.event)
         before = None if is_new else sent["before"]
-        return participants.save_form(record.event.id, name, fields, credentials, before=before)
+        return bridges.save_form(record.event.id, name, fields, credentials, before=before)
 
     def find_zone(self, record: EventAggregate) -> ZoneInfo:
         """Return the time zone of the marks that were sent, else the visitor's own, unless they want the event's.

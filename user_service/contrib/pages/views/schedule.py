@@ -21,19 +21,22 @@ from common.domain.timezones import compute_meeting_end, from_local, to_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR
 from common.web.formatting import format_day
 from common.web.i18n import get_page_language
+from user_service.contrib.events import exceptions
 from user_service.contrib.events import store as events
+from user_service.contrib.events.bridges import update_event_from_fields
 from user_service.contrib.events.formatting import (
     format_meetings_value,
     format_schedule,
     format_slot_value,
     format_truncated_list,
 )
-from user_service.contrib.events.ical import build_appointment_calendar, build_event_url
+from user_service.contrib.events.ical import build_appointment_calendar
+from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
+from user_service.contrib.events.serializers import schedule
 from user_service.contrib.events.services import participants
 from user_service.contrib.events.services import schedule as slots
 from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.events.views.events import update_event
 from user_service.contrib.pages.cookies import LEFT, EventPageView, set_cookie
 
 
@@ -82,7 +85,7 @@ class SlotPageView(AskingView):
                     return question
                 people = None
             slots.schedule_event(event_id, event.slot, self.credentials(), event.series, people)
-        except (slots.NotFree, slots.OutsideHours) as fault:
+        except (exceptions.NotFree, exceptions.OutsideHours) as fault:
             if event.buffer is not None:
                 raise
             return self._ask_to_agree(event, fault)
@@ -132,10 +135,10 @@ class SlotPageView(AskingView):
         slot = format_meetings_value(event.occurrences, held)
         return self._ask_anyway(event, gettext("Not everyone can come then"), format_truncated_list(texts), slot=slot)
 
-    def _ask_to_agree(self, event: Event, fault: slots.NotFree | slots.OutsideHours) -> HttpResponse:
+    def _ask_to_agree(self, event: Event, fault: exceptions.NotFree | exceptions.OutsideHours) -> HttpResponse:
         title = gettext("That’s outside the hours of this event")
         text = gettext("You asked about other hours than %(time)s. Agree on it anyway?")
-        if isinstance(fault, slots.NotFree):
+        if isinstance(fault, exceptions.NotFree):
             title = fault.advice
             text = gettext("%(time)s: agree on it anyway?")
         text %= {"time": self._name(event)}
@@ -189,8 +192,8 @@ def _read_slot(request: HttpRequest, record: EventAggregate) -> tuple[Event, slo
     elif repeat := request.POST.get("repeat"):
         until = request.POST.get("until")
         sent |= {"repeat": repeat, "skipped": more} | ({"until": until} if until else {})
-    values = validate(slots.ScheduleSerializer, sent)
-    return replace(event, slot=slots.to_slot(values), series=slots.to_series(values)), people
+    values = validate(schedule.ScheduleSerializer, sent)
+    return replace(event, slot=schedule.to_slot(values), series=schedule.to_series(values)), people
 
 
 class PeoplePageView(AskingView):
@@ -215,7 +218,7 @@ class PeoplePageView(AskingView):
         self.check_organizer(record.event)
         name = request.POST.get("renew")
         if not name:
-            update_event(event_id, {"required_people": request.POST.getlist("required")}, credentials)
+            update_event_from_fields(event_id, {"required_people": request.POST.getlist("required")}, credentials)
             return HttpResponseRedirect(f"/event/{event_id}#people")
         if not self.is_sure("renew"):
             title = gettext("New link for %(name)s?") % {"name": name}

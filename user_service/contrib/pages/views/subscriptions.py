@@ -21,12 +21,12 @@ from common.api.emails import parse_email
 from common.api.exceptions import Conflict, InvalidRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as events
-from user_service.contrib.events.ical import build_event_url
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
+from user_service.contrib.events.links import build_event_url
+from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate
 from user_service.contrib.events.notice import Notice
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.participants import UnknownParticipant, remove_participant
-from user_service.contrib.events.store import MAX_PARTICIPANTS, TooManyParticipants
+from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.notifications import store as mail
 from user_service.contrib.notifications.services.pending import read_token, write_time, write_token
 from user_service.contrib.pages.cookies import keep_key

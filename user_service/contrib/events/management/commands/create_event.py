@@ -1,20 +1,22 @@
-"""Create an event for a group."""
+"""Create an event."""
 
 from typing import Any
 
 from django.core.management.base import CommandParser
 
 from common.api.fields import IntegerField, format_help_text
-from common.api.serializers import validate
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
-from user_service.contrib.events.ical import build_event_url, represent_event
-from user_service.contrib.events.serializers.events import EventCreateSerializer, PlainFieldsSerializer
-from user_service.contrib.events.views.events import create_event
+from user_service.contrib.events.serializers.events import (
+    EventCreateSerializer,
+    EventWithKeySerializer,
+    PlainFieldsSerializer,
+)
+from user_service.contrib.events.services.events import create_event
 
 
 class Command(ServiceCommand):
-    """Do what POST /events does, whatever EVENTS says."""
+    """The equivalent of POST /events. The EVENTS setting does not apply."""
 
     help = (
         "Create an event. Print its link for everyone, and the organizer's link, which is shown only once.\n\n"
@@ -30,19 +32,20 @@ class Command(ServiceCommand):
         days.add_argument("--weekdays", nargs="+", metavar="DAY", help=f"Some of {', '.join(DAYS)}.")
         parser.add_argument("--start", required=True, metavar="TIME", help="Start of each day, such as 09:00.")
         parser.add_argument("--end", required=True, metavar="TIME", help="End of each day, such as 17:00.")
-        for name, field in PlainFieldsSerializer().get_fields().items():
+        for name, field in PlainFieldsSerializer().fields.items():
             if name != "title":
-                kind = int if isinstance(field, IntegerField) else str
+                option_type = int if isinstance(field, IntegerField) else str
                 option = f"--{name.replace('_', '-')}"
-                parser.add_argument(option, required=field.required, type=kind, help=format_help_text(field))
+                parser.add_argument(option, required=field.required, type=option_type, help=format_help_text(field))
         parser.add_argument("--closes-at", metavar="TIME", help="Such as 2030-01-07T18:00:00+01:00. Default: never.")
 
-    def answer(self, values: dict[str, Any]) -> dict[str, Any]:
-        """Return the new event with the organizer's key."""
-        fields = {name: values[name] for name in EventCreateSerializer().get_fields() if values.get(name) is not None}
-        record, key = create_event(validate(EventCreateSerializer, fields))
-        return represent_event(record) | {"url": build_event_url(record.event), "key": key}
-
-    def show(self, answer: dict[str, Any]) -> None:
-        self.write(f"For everyone       {answer['url']}")
-        self.write(f"For the organizer  {answer['url']}#{answer['key']}")
+    def handle(self, *args: Any, **options: Any) -> None:
+        values = {name: options[name] for name in EventCreateSerializer().get_fields() if options.get(name) is not None}
+        serializer = EventCreateSerializer(data=values)
+        serializer.is_valid(raise_exception=True)
+        data = EventWithKeySerializer(create_event(serializer.save())).data
+        if options["json"]:
+            self.write_json(data)
+        else:
+            self.write(f"For everyone       {data['url']}")
+            self.write(f"For the organizer  {data['url']}#{data['key']}")

@@ -1,0 +1,48 @@
+"""Bookings as iCalendar (RFC 5545)."""
+
+from collections.abc import Sequence
+
+from icalendar import Calendar, Component
+
+from common import ical
+from common.domain import timezones
+from user_service.contrib.events.ical import (
+    add_subscription_properties,
+    build_meeting,
+    build_meeting_calendar,
+    build_vevent,
+    get_uid,
+)
+from user_service.contrib.events.models import Event, EventAggregate
+
+
+def build_booking_uid(booking_id: str, event: Event) -> str:
+    """Return the UID of a booking.
+
+    It includes the time of creation, because calendars ignore a canceled UID whose SEQUENCE starts again.
+    """
+    return ical.build_uid("booking", booking_id, event.created_at.isoformat())
+
+
+def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer: str | None = None) -> Calendar:
+    """Return a booking as a calendar file. With an `organizer`, it is an invitation (RFC 5546) to the attendees."""
+    calendar = build_meeting_calendar(build_meeting(aggregate, uid=build_booking_uid(booking_id, aggregate.event)))
+    if organizer:
+        ical.add_attendees(calendar.events[0], organizer, list(aggregate.participants))
+        calendar.add("METHOD", "REQUEST")
+    return calendar
+
+
+def build_bookings_feed(aggregates: Sequence[EventAggregate]) -> Calendar:
+    """Return a calendar to subscribe to. It has titles, places and times, but no attendees or links."""
+    meetings = [build_meeting(aggregate, uid=get_uid(aggregate.event)) for aggregate in aggregates]
+    components: list[Component] = []
+    if timezone_names := {meeting.recurrence.timezone for meeting in meetings if meeting.recurrence}:
+        start = min(meeting.start for meeting in meetings)
+        end = max(meeting.last_end for meeting in meetings)
+        for name in sorted(timezone_names):
+            components += ical.build_vtimezones(timezones.get_timezone(name), start, end)
+    components += [build_vevent(meeting) for meeting in meetings]
+    calendar = ical.build_calendar(*components)
+    add_subscription_properties(calendar, "W2Meet")
+    return calendar

@@ -1,0 +1,17 @@
+"""Public URLs."""
+
+from urllib.parse import quote
+
+from django.http import HttpRequest
+
+from common import ical
+from user_service.contrib.events.links import build_public_url
+from user_service.models import User
+
+
+def build_feed_url(request: HttpRequest, user: User) -> str:
+    """Return the secret URL of a user's booking feed, or "" if they have none."""
+    if not user.feed:
+        return ""
+    path = f"/users/{quote(user.email, safe='@')}/bookings/{user.feed}?format={ical.FORMAT}"
+    return build_public_url(request, path)

@@ -1,0 +1,79 @@
+"""Bookings: meetings that API clients schedule for users with a single request.
+
+A booking is stored as an event that is scheduled from the start. So it reserves time in the same way as any other
+event, and neither kind can take the time of the other.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import NamedTuple
+
+from user_service.contrib.events.models import EventAggregate, Series, Slot
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class BookingInput:
+    """The validated fields of a booking.
+
+    Attributes:
+        timezone: The time zone in which a series keeps its local time. Defaults to that of the attendees.
+        buffer: Minutes that the attendees need free before and after each meeting.
+        invitees: The emails that get invitations and updates.
+        if_free: Whether to reject the booking if an attendee is not free.
+        moved_booking_id: Another booking whose reservations are not conflicts.
+
+    """
+
+    title: str
+    attendees: Sequence[str]
+    slot: Slot
+    place: str | None = None
+    series: Series | None = None
+    timezone: str | None = None
+    buffer: int = 0
+    invitees: Sequence[str] = ()
+    if_free: bool = True
+    moved_booking_id: str | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class BookingFilter:
+    """Selects the bookings of any of the `attendees` in a window. By default, the window is from now on."""
+
+    attendees: Sequence[str]
+    start: datetime | date | None = None
+    end: datetime | date | None = None
+    timezone: str | None = None
+
+
+class BookingPosition(NamedTuple):
+    """The place of a booking in a list, which is ordered by the start of the first meeting in the window."""
+
+    first_start: int
+    event_id: str
+
+    @property
+    def key(self) -> str:
+        """A string with the same order, for cursors."""
+        return f"{self.first_start:010} {self.event_id}"
+
+
+class ListedBooking(NamedTuple):
+    """A booking, and those of its meetings that are in the requested window."""
+
+    aggregate: EventAggregate
+    meetings: list[Slot]
+
+
+class ETags(NamedTuple):
+    """The entity tags of the two representations of a booking."""
+
+    json: str
+    ical: str
+
+
+def get_etags(aggregate: EventAggregate) -> ETags:
+    # Revisions start again if a canceled booking's id is reused, so the tags include the time of creation.
+    version = f"{aggregate.revision}-{aggregate.event.created_at.timestamp()}"
+    return ETags(json=f'"{version}"', ical=f'"{version}-ics"')

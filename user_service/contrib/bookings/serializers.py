@@ -1,0 +1,216 @@
+"""Validation of requests about bookings, and their JSON representations."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from django.conf import settings
+from drf_spectacular.utils import extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.exceptions import ValidationError
+
+from common.api.emails import parse_email
+from common.api.fields import (
+    BookingIdField,
+    BooleanField,
+    BufferField,
+    DateOrDateTimeField,
+    EmailField,
+    EmailListField,
+    QueryTimeZoneField,
+    RFC3339Field,
+)
+from common.api.schema import with_examples
+from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.domain import timezones
+from common.domain.timezones import format_rfc3339
+from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, locate_times
+from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking
+from user_service.contrib.events.formatting import format_utc
+from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, Slot, from_epoch_minutes
+from user_service.contrib.events.serializers.events import MeetingDetailsSerializer
+from user_service.contrib.events.serializers.schedule import (
+    SeriesFieldsSerializer,
+    SeriesSerializer,
+    SlotSerializer,
+    to_series,
+    to_slot,
+    validate_series_fields,
+)
+from user_service.pagination import PageQuerySerializer
+from user_service.serializers.availability import BatchQuerySerializer
+
+_EXAMPLE_SLOT = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
+_EXAMPLE_BOOKING = {
+    "title": "Interview",
+    "place": None,
+    "attendees": ["ann@example.org", "ben@example.org"],
+    **_EXAMPLE_SLOT,
+    "buffer": 15,
+}
+_EXAMPLE_PAGE = {"results": [{"id": "interview-4711", **_EXAMPLE_BOOKING, "meetings": [_EXAMPLE_SLOT]}], "next": None}
+
+
+def validate_invitees(emails: list[str]) -> None:
+    """Reject invitations that could not be sent."""
+    if emails and not settings.MAIL_URL:
+        raise ValidationError("This server sends no email. Its operator has to set MAIL_URL.", code="no_mail")
+    for email in emails:
+        parse_email(email)
+
+
+@with_examples({"An interview": _EXAMPLE_BOOKING})
+class BookingFieldsSerializer(MeetingDetailsSerializer, SeriesFieldsSerializer):
+    """The fields that requests and responses share, so that a response can be sent again."""
+
+    start = RFC3339Field()
+    end = RFC3339Field()
+    timezone = QueryTimeZoneField(required=False)
+    attendees = EmailListField(
+        allow_empty=False,
+        max_length=MAX_PARTICIPANTS,
+        help_text=f"The emails of up to {MAX_PARTICIPANTS} users, or rooms.",
+    )
+    buffer = BufferField()
+    invite = EmailListField(
+        default=[],
+        max_length=MAX_PARTICIPANTS,
+        validators=[validate_invitees],
+        help_text="Who gets an invitation and updates by email: attendees, or anyone else.",
+    )
+
+
+@extend_schema_serializer(component_name="NewBooking")
+class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
+    """A meeting to book for users."""
+
+    start = RFC3339Field(allow_naive=True, help_text="With `timezone`, no offset is needed.")
+    end = RFC3339Field(allow_naive=True, help_text="Exclusive. At most a day after `start`.")
+    if_free = BooleanField(default=True, help_text="If false, attendees are booked even if they are not free.")
+    booking = BookingIdField(
+        required=False,
+        help_text="The id of another booking that is not a conflict, such as a series from which one date is moved.",
+    )
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        return locate_times(dict(attrs), dict(errors))
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        locate_times(attrs, {})
+        attrs = super().validate(attrs)
+        validate_series_fields(attrs)
+        return attrs
+
+    def create(self, validated_data: dict[str, Any]) -> BookingInput:
+        return BookingInput(
+            title=validated_data["title"],
+            place=validated_data["place"],
+            attendees=validated_data["attendees"],
+            slot=to_slot(validated_data),
+            series=to_series(validated_data),
+            timezone=validated_data.get("timezone"),
+            buffer=validated_data["buffer"],
+            invitees=validated_data.get("invite", ()),
+            if_free=validated_data.get("if_free", True),
+            moved_booking_id=validated_data.get("booking"),
+        )
+
+
+@extend_schema_serializer(component_name="Booking")
+class BookingSerializer(BookingFieldsSerializer):
+    """A booking. It can be sent again as the body of a PUT request."""
+
+    def to_representation(self, instance: EventAggregate) -> dict[str, Any]:
+        """Render a single meeting in UTC, and a series in its own time zone."""
+        event = instance.event
+        assert event.slot, "a booking is always scheduled"
+        data: dict[str, Any] = {
+            "title": event.title,
+            "place": event.place,
+            "attendees": list(instance.participants),
+            "buffer": event.buffer,
+        }
+        if event.subscribers:
+            data["invite"] = list(event.subscribers)
+        if event.series is None:
+            data.update(_serialize_utc_slot(event.slot))
+            return data
+        start, end = event.slot
+        tz = timezones.get_timezone(event.timezone)
+        data.update(start=format_rfc3339(start, tz), end=format_rfc3339(end, tz), timezone=event.timezone)
+        data.update(SeriesSerializer().to_representation(event.series))
+        return data
+
+
+@extend_schema_serializer(component_name="ListedBooking")
+class ListedBookingSerializer(BookingSerializer):
+    """A booking, and its meetings in the requested window."""
+
+    id = serializers.CharField(allow_null=True, help_text="Null if an earlier release stored it, until its next PUT.")
+    meetings = SlotSerializer(many=True, help_text="The meetings in the window. A series may have several.")
+
+    def to_representation(self, instance: ListedBooking) -> dict[str, Any]:  # type: ignore[override]
+        return {
+            "id": instance.aggregate.event.booking_id,
+            **super().to_representation(instance.aggregate),
+            "meetings": [_serialize_utc_slot(slot) for slot in instance.meetings],
+        }
+
+
+@with_examples({"An interview": _EXAMPLE_PAGE})
+@extend_schema_serializer(component_name="BookingPage")
+class BookingPageSerializer(ServiceSerializer):
+    """A page of bookings, in chronological order."""
+
+    results = ListedBookingSerializer(many=True)
+    next = serializers.URLField(allow_null=True, help_text="The URL of the next page, if there is one.")
+
+
+class BookingQuerySerializer(StrictSerializer):
+    """The query string for reading a booking."""
+
+    organizer = EmailField(
+        required=False,
+        help_text="With `format=ics`: the sender of the invitation. Default: no invitation, and no list of attendees.",
+    )
+
+
+class BookingListQuerySerializer(PageQuerySerializer):
+    """The attendees whose bookings to list, and a window."""
+
+    attendees = EmailListField(
+        allow_empty=False, max_length=MAX_ATTENDEES_IN_URL, help_text="Users or rooms: the bookings of any of them."
+    )
+    start = DateOrDateTimeField(
+        allow_naive=True, required=False, help_text="A time, or a date in `timezone`. Default: now."
+    )
+    end = DateOrDateTimeField(allow_naive=True, required=False, help_text="Exclusive. Default: no end.")
+    timezone = QueryTimeZoneField(required=False)
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        return locate_times(dict(attrs), dict(errors))
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        locate_times(attrs, {})
+        return attrs
+
+    def create(self, validated_data: dict[str, Any]) -> BookingFilter:
+        return BookingFilter(
+            attendees=validated_data["attendees"],
+            start=validated_data.get("start"),
+            end=validated_data.get("end"),
+            timezone=validated_data.get("timezone"),
+        )
+
+
+@extend_schema_serializer(component_name="BookingBatchQuery")
+class BookingBatchQuerySerializer(BatchQuerySerializer):
+    """The users to look up, and a booking to ignore."""
+
+    booking = BookingIdField(
+        required=False, help_text="The users count as free at the time of this booking. Needs the scope `users:write`."
+    )
+
+
+def _serialize_utc_slot(slot: Slot) -> dict[str, str]:
+    start, end = slot
+    return {"start": format_utc(from_epoch_minutes(start)), "end": format_utc(from_epoch_minutes(end))}

@@ -1,0 +1,270 @@
+"""Create, list and cancel bookings."""
+
+import base64
+import hashlib
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import date, datetime
+from hmac import compare_digest
+from typing import NamedTuple
+
+from django.utils import timezone
+from rest_framework.exceptions import NotFound, ValidationError
+
+from common.api.exceptions import UnknownAttendees, UnknownEvent
+from common.api.fields import BookingIdField
+from common.api.validators import get_order_errors, validate_path_param
+from common.domain import timezones, week
+from common.domain.intervals import FOREVER
+from common.domain.window import Window, to_minute
+from common.domain.yielding import yield_often
+from common.scheduling.exceptions import TIMEZONE_REQUIRED_MESSAGE
+from common.web.i18n import BRITISH
+from user_service.contrib.bookings.exceptions import UnknownBooking
+from user_service.contrib.bookings.ical import build_booking_uid
+from user_service.contrib.bookings.models import BookingFilter, BookingInput, BookingPosition, ListedBooking, get_etags
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.exceptions import NotFree
+from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, ID_LENGTH, NO_KEY, generate_key
+from user_service.contrib.events.models import (
+    RETENTION,
+    Event,
+    EventAggregate,
+    Participant,
+    Slot,
+    from_epoch_minutes,
+    to_epoch_minutes,
+)
+from user_service.contrib.events.permissions import Precondition, no_precondition
+from user_service.contrib.events.services.availability import exclude_reservations
+from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations
+from user_service.contrib.events.services.schedule import ParticipantsByName, update_if_free, validate_series
+from user_service.exceptions import UnknownUser
+from user_service.models import Availability
+from user_service.store import availability, users
+
+
+class _Attendees(NamedTuple):
+    ids_by_email: dict[str, str]
+    timezones: set[str]
+
+
+def booking_event_id(booking_id: str) -> str:
+    """Return the id of the event that stores a booking. Raise ValidationError if `booking_id` is malformed.
+
+    The result has upper-case letters, so it cannot be reached through the URLs of events.
+    """
+    validate_path_param("booking_id", BookingIdField(), booking_id)
+    digest = base64.b32encode(hashlib.sha256(booking_id.encode()).digest()).decode()
+    return f"{BOOKING_ID_PREFIX}{digest}"[:ID_LENGTH]
+
+
+def get_booking(booking_id: str) -> EventAggregate:
+    """Return a booking, or raise UnknownBooking."""
+    try:
+        return event_store.get(booking_event_id(booking_id))
+    except UnknownEvent:
+        raise UnknownBooking from None
+
+
+def save_booking(
+    booking_id: str, booking: BookingInput, precondition: Precondition = no_precondition
+) -> tuple[EventAggregate, bool]:
+    """Create or replace a booking, and reserve the time of its attendees. Return it, and whether it was created.
+
+    Nothing changes if this raises.
+
+    Raises:
+        UnknownAttendees: An attendee is not a user.
+        UnknownBooking: `moved_booking_id` does not exist.
+        ValidationError: The time has passed, or the series is not possible.
+        NotFree: An attendee is not free.
+        PreconditionFailed: From `precondition`.
+
+    """
+    now = timezone.now()
+    attendees = _get_attendees(booking.attendees)
+    blank = _build_blank_booking(booking_event_id(booking_id), now)
+    moved = get_booking(booking.moved_booking_id) if booking.moved_booking_id else None
+    dates = _get_utc_dates(booking.slot)
+    created = False
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        nonlocal created
+        created = not aggregate.is_saved
+        precondition(*get_etags(aggregate), exists=not created)
+        event = replace(
+            aggregate.event,
+            title=booking.title,
+            place=booking.place,
+            slot=booking.slot,
+            series=booking.series,
+            timezone=_choose_booking_timezone(booking, attendees, aggregate),
+            dates=dates,
+            buffer=booking.buffer,
+            uid=build_booking_uid(booking_id, aggregate.event),
+            booking_id=booking_id,
+            subscribers=dict.fromkeys(booking.invitees, BRITISH),
+        )
+        validate_series(event)
+        # An existing booking can be changed until Redis deletes it.
+        _, last_end = event.meetings[-1]
+        if from_epoch_minutes(last_end) <= (now if created else now - RETENTION):
+            raise ValidationError({"end": ["This time has passed."]}, code="past")
+        participants = _build_participants(attendees, dates, aggregate.participants, now)
+        return replace(aggregate, event=event, participants=participants)
+
+    def select_participants(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
+        return new.participants if booking.if_free else {}
+
+    try:
+        saved = update_if_free(blank.event.id, edit, select_participants, booking.buffer, default=blank, moved=moved)
+    except NotFree as exc:
+        if created:
+            raise
+        # The client may be retrying a request whose response it never got.
+        raise NotFree(f"{exc.detail} The booking stands as it was.", **exc.extra) from None
+    return saved, created
+
+
+def cancel_booking(booking_id: str, precondition: Precondition = no_precondition) -> None:
+    """Delete a booking, and release its reservations. Raise UnknownBooking, or PreconditionFailed."""
+    event_id = get_booking(booking_id).event.id
+    event_store.delete(event_id, lambda aggregate: precondition(*get_etags(aggregate)))
+    sync_reservations(event_id)
+
+
+def resolve_window(booking_filter: BookingFilter) -> Window:
+    """Return the window of a filter. Dates are in the attendees' time zone, unless the filter has one.
+
+    Raises:
+        UnknownAttendees: An attendee is not a user.
+        ValidationError: The window is empty.
+
+    """
+    attendees = _get_attendees(booking_filter.attendees)
+    tz = timezones.get_timezone(booking_filter.timezone or _get_shared_timezone(attendees))
+    start = to_minute(booking_filter.start or timezone.now(), tz, up=False)
+    end = to_minute(booking_filter.end, tz, up=True) if booking_filter.end else FOREVER
+    if errors := get_order_errors({"start": start, "end": end}, code="invalid_window"):
+        raise ValidationError(errors)
+    return Window(start, end, tz)
+
+
+def get_positions(attendees: Sequence[str], window: Window, after: str, count: int) -> list[BookingPosition]:
+    """Return the first `count` bookings of any of these users in a window whose key is greater than `after`."""
+    positions = sorted(
+        BookingPosition(first_start, event_id)
+        for event_id, first_start in get_reserved_events(attendees, window.start, window.end).items()
+        if event_id.startswith(BOOKING_ID_PREFIX)
+    )
+    return [position for position in positions if position.key > after][:count]
+
+
+def get_listed_bookings(positions: Sequence[BookingPosition], window: Window) -> list[ListedBooking]:
+    """Load bookings with their meetings in a window. Omit those that were moved or canceled in the meantime."""
+    bookings = []
+    for aggregate in yield_often(event_store.get_many([position.event_id for position in positions])):
+        meetings = [
+            (start, end) for start, end in aggregate.event.meetings if start < window.end and end > window.start
+        ]
+        if meetings:
+            bookings.append(ListedBooking(aggregate, meetings))
+    return bookings
+
+
+def exclude_booking(
+    booking: EventAggregate, availabilities: Sequence[Availability], window: Slot
+) -> list[Availability]:
+    """Return the availability of users in a window as it would be without this booking."""
+    attendees = [user for user in availabilities if user.email in booking.participants]
+    updated = {user.email: user for user in exclude_reservations([booking], attendees, lambda user: [window])}
+    return [updated.get(user.email, user) for user in availabilities]
+
+
+def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
+    """Return a user's bookings, from the API and from the pages, without the dates that the user declined.
+
+    Raises:
+        NotFound: There is no such user, or `secret` is not that of their feed.
+
+    """
+    try:
+        user = users.get(email)
+    except UnknownUser:
+        user = None
+    if user is None or not compare_digest(user.feed.encode(), secret.encode()):
+        raise NotFound("There is no such calendar. Its owner may have replaced the address.")
+    event_ids = get_reserved_events([user.email], to_epoch_minutes(timezone.now() - RETENTION), FOREVER)
+    bookings = []
+    for aggregate in event_store.get_many(list(event_ids)):
+        event = aggregate.event_for_user(user.email, user.id)
+        if event and event.is_booking and event.slot:
+            bookings.append(aggregate.with_event(event))
+    return bookings
+
+
+def renew_feed_secret(email: str, current_secret: str) -> None:
+    """Give a user's feed a new secret, unless `current_secret` has already been replaced. Raise UnknownUser."""
+    users.transform(email, lambda user: replace(user, feed=generate_key()) if user.feed == current_secret else user)
+
+
+def _get_attendees(emails: Sequence[str]) -> _Attendees:
+    availabilities, unknown_emails = availability.get_availabilities(emails)
+    if unknown_emails:
+        raise UnknownAttendees(unknown_emails)
+    # Early releases stored users without an id.
+    ids_by_email = {user.email: user.id or users.get_with_id(user.email).id for user in availabilities}
+    return _Attendees(ids_by_email, {user.timezone for user in availabilities})
+
+
+def _get_shared_timezone(attendees: _Attendees) -> str:
+    """Return the time zone that all attendees have, or UTC if they differ."""
+    return next(iter(attendees.timezones)) if len(attendees.timezones) == 1 else timezones.DEFAULT_TIMEZONE
+
+
+def _choose_booking_timezone(booking: BookingInput, attendees: _Attendees, stored: EventAggregate) -> str:
+    """Return the time zone in which a series keeps its local time. A single meeting is stored in UTC."""
+    if booking.series is None:
+        return timezones.DEFAULT_TIMEZONE
+    if booking.timezone:
+        return booking.timezone
+    if stored.event.series and attendees.ids_by_email.keys() == stored.participants.keys():
+        return stored.event.timezone  # a repeated request has the same result, even if an attendee has moved since
+    if len(attendees.timezones) > 1:
+        raise ValidationError({"timezone": [TIMEZONE_REQUIRED_MESSAGE]}, code="required")
+    return _get_shared_timezone(attendees)
+
+
+def _get_utc_dates(slot: Slot) -> tuple[date, ...]:
+    """Return the UTC dates that a slot touches. A slot of 25 hours can touch three."""
+    start, end = slot
+    minutes = (start, (start + end) // 2, end - 1)
+    return tuple(sorted({from_epoch_minutes(minute).date() for minute in minutes}))
+
+
+def _build_blank_booking(event_id: str, now: datetime) -> EventAggregate:
+    """Return the state from which a new booking is edited."""
+    event = Event(
+        id=event_id,
+        created_at=now,
+        key_digest=NO_KEY,
+        title="",
+        timezone=timezones.DEFAULT_TIMEZONE,
+        start=0,
+        end=week.QUARTERS_PER_DAY,
+        buffer=0,
+    )
+    return EventAggregate(event)
+
+
+def _build_participants(
+    attendees: _Attendees, dates: Sequence[date], existing: Mapping[str, Participant], now: datetime
+) -> dict[str, Participant]:
+    """Return a participant for each attendee. In an API booking, their name is their email."""
+    blank = Participant(name="", key_digest=NO_KEY, responded_at=now)
+    hours = {day.isoformat(): week.ALL_DAY for day in dates}
+    return {
+        email: replace(existing.get(email, blank), name=email, email=email, user_id=user_id, hours=hours)
+        for email, user_id in attendees.ids_by_email.items()
+    }

@@ -1,0 +1,95 @@
+"""Errors of events."""
+
+from http import HTTPStatus
+
+from django.utils.text import format_lazy
+from django.utils.translation import gettext, gettext_lazy
+from rest_framework.exceptions import NotAuthenticated
+
+from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable
+from user_service.contrib.events.formatting import format_truncated_list
+from user_service.contrib.events.models import MAX_PARTICIPANTS
+
+
+class KeyRequired(NotAuthenticated):
+    """The request needs an event key or a token. Unlike that of NotAuthenticated, the message is kept."""
+
+
+class NameTaken(APIProblem):
+    """Another participant has this name."""
+
+    status_code = HTTPStatus.FORBIDDEN
+    default_code = "name-taken"
+
+    def __init__(self, name: str) -> None:
+        super().__init__(
+            gettext("%(name)s has answered already. If that is you, use your personal link; otherwise add an initial.")
+            % {"name": name}
+        )
+
+
+class UnknownParticipant(APIProblem):
+    """The event has no participant with this name."""
+
+    status_code = HTTPStatus.NOT_FOUND
+    default_code = "unknown-person"
+
+    def __init__(self, name: str) -> None:
+        super().__init__(gettext("There is no answer by %(name)s.") % {"name": name})
+
+
+class NoResponses(APIProblem):
+    """The event has no participants, so there is no availability to query."""
+
+    status_code = HTTPStatus.NOT_FOUND
+    default_code = "no-answers"
+    default_detail = "This event has no answers yet."
+
+
+class EventClosed(Conflict):
+    """The event accepts no more responses. If it is scheduled, the extra member `slot` has the time."""
+
+    default_code = "event-closed"
+    default_detail = gettext_lazy("This event takes no more answers. Only the organizer can still change them.")
+
+
+class TooManyParticipants(Conflict):
+    """The event already has the maximum number of participants."""
+
+    default_code = "too-many-people"
+    default_detail = format_lazy(gettext_lazy("An event has at most {count} people."), count=MAX_PARTICIPANTS)
+
+
+class NotFree(Conflict):
+    """Some participants have conflicts.
+
+    The extra member `people` has their names. For a series, `absences` has the dates that each of them would miss.
+    """
+
+    default_code = "not-free"
+
+    @property
+    def advice(self) -> str:
+        """The message that pages show."""
+        return gettext("%(names)s can’t come then") % {"names": format_truncated_list(self.extra["people"])}
+
+
+class OutsideHours(Conflict):
+    """The slot is not within the hours of the event."""
+
+    default_code = "outside-hours"
+    default_detail = "This time is outside the event's hours. Choose another one, or leave out if_free."
+
+
+class ReservationConflict(Conflict):
+    """The participants or their availability changed after they were checked. The operation is retried."""
+
+
+class LeaseLost(Conflict):
+    """Another process has taken over the lease, or the event has changed."""
+
+
+class TooManyEventChanges(ServiceUnavailable):
+    """Concurrent changes of the same event made every attempt fail."""
+
+    default_detail = gettext_lazy("This event is being changed too often at the moment.")

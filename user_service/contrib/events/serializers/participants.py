@@ -1,0 +1,152 @@
+"""Serializers for the responses of participants."""
+
+from collections.abc import Mapping
+from datetime import date
+from typing import Any, ClassVar
+
+from drf_spectacular.utils import extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.exceptions import ErrorDetail
+
+from common.api.fields import BooleanField, ChoiceField, EmailField, ListField, TimeZoneField
+from common.api.schema import with_examples
+from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.api.validators import get_order_errors
+from common.domain import week
+from user_service.contrib.events.fields import NameField
+from user_service.contrib.events.formatting import format_utc
+from user_service.contrib.events.models import Event, Participant, ResponseInput, ResponseInterval
+from user_service.contrib.events.permissions import owns_email
+from user_service.contrib.events.serializers import examples
+from user_service.contrib.events.serializers.events import get_date_or_day_errors
+from user_service.fields import OVERNIGHT_HINT, DateField, EndTimeField, StartTimeField
+from user_service.timeparse import MIDNIGHT
+
+MAX_RESPONSE_INTERVALS = 1000
+
+
+@extend_schema_serializer(component_name="AnswerInterval")
+class ResponseIntervalSerializer(StrictSerializer):
+    """The participant is available from `start` to `end` on a date, or on a day of each week."""
+
+    date = DateField(required=False, help_text="For an event with dates.")
+    day = ChoiceField(choices=week.DAYS, required=False, help_text="For an event on weekdays.")
+    start = StartTimeField(help_text="In quarters of an hour, as local time in `timezone`.")
+    end = EndTimeField(help_text=f"Later than `start`. {MIDNIGHT} ends a day.")
+    if_needed = BooleanField(default=False, help_text="True for times that are possible but not preferred.")
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        return get_date_or_day_errors(attrs, errors) or get_order_errors(attrs, hint=OVERNIGHT_HINT)
+
+
+@with_examples({"After noon": {"intervals": examples.INTERVALS}, "A user's week": {"email": "ben@example.org"}})
+@extend_schema_serializer(component_name="NewAnswer")
+class ResponseInputSerializer(StrictSerializer):
+    """The response of one participant: intervals, or the email of a user whose availability to use."""
+
+    alternatives: ClassVar[tuple[str, ...]] = ("intervals", "email")
+
+    intervals = ListField(
+        child=ResponseIntervalSerializer(),
+        required=False,
+        max_length=MAX_RESPONSE_INTERVALS,
+        help_text="In any order. An empty list means that the participant is never available.",
+    )
+    timezone = TimeZoneField(required=False, allow_legacy_names=True)  # defaults to that of the event
+    email = EmailField(
+        required=False, help_text="Respond with this user's current weekly availability, overrides and calendars."
+    )
+    if_free = BooleanField(
+        required=False,
+        help_text="Only join a scheduled event if this participant is free at its time. Default: false.",
+    )
+    name = NameField(
+        required=False, help_text="Renames the participant. If this is the only field, the response is kept."
+    )
+
+    def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+        sent_fields = {*attrs, *errors}
+        if sent_fields == {"name"}:
+            return {}
+        has_intervals, has_email = "intervals" in sent_fields, "email" in sent_fields
+        if has_intervals and has_email:
+            return {"non_field_errors": [ErrorDetail("Give either intervals or email, not both.", code="one_of")]}
+        if not has_intervals and not has_email:
+            return {"non_field_errors": [ErrorDetail("Give either intervals or email.", code="one_of")]}
+        if has_email and "timezone" in attrs:
+            message = "Leave this out: a user's availability has its own time zone."
+            return {"timezone": [ErrorDetail(message, code="unknown")]}
+        return {}
+
+    def create(self, validated_data: dict[str, Any]) -> ResponseInput:
+        if_free = validated_data.get("if_free", False)
+        if "email" in validated_data:
+            return ResponseInput(email=validated_data["email"], if_free=if_free)
+        intervals = [
+            ResponseInterval(item.get("date") or item["day"], item["start"], item["end"], item["if_needed"])
+            for item in validated_data["intervals"]
+        ]
+        return ResponseInput(intervals=intervals, timezone=validated_data.get("timezone", ""), if_free=if_free)
+
+
+@with_examples({"A response": examples.RESPONSE})
+@extend_schema_serializer(component_name="Answer")
+class ParticipantSerializer(ServiceSerializer):
+    """The response of one participant."""
+
+    name = serializers.CharField()
+    answered_at = serializers.DateTimeField()
+    timezone = serializers.CharField()
+    intervals = ResponseIntervalSerializer(
+        many=True, required=False, help_text="Omitted if the response is a user's availability."
+    )
+    email = serializers.CharField(required=False, help_text="The user whose availability is the response.")
+    key = serializers.CharField(
+        required=False, help_text="The key of a new participant. Omitted if the request had one."
+    )
+
+    def to_representation(self, instance: Participant) -> dict[str, Any]:
+        """Render a participant. The context has the `event`, and may have a new `key`."""
+        data: dict[str, Any] = {
+            "name": instance.name,
+            "answered_at": format_utc(instance.responded_at),
+            "timezone": instance.timezone,
+        }
+        if not instance.is_user:
+            data["intervals"] = _serialize_intervals(self.context["event"], instance)
+        elif owns_email(instance):
+            data["email"] = instance.email
+        else:  # the user was deleted, and the email may belong to someone else
+            data["intervals"] = []
+        if key := self.context.get("key"):
+            data["key"] = key
+        return data
+
+
+@with_examples({"A new key": {"key": examples.KEY}})
+@extend_schema_serializer(component_name="AnswerKey")
+class ParticipantKeySerializer(ServiceSerializer):
+    """The new key of a participant."""
+
+    key = serializers.CharField()
+
+
+def _serialize_intervals(event: Event, participant: Participant) -> list[dict[str, Any]]:
+    """Return a guest's intervals in order. Days that no longer fit the event are omitted, so they can be sent again."""
+    if event.dates:
+        day_field = "date"
+        dates = sorted(day for day in participant.hours if day not in week.DAYS)
+        days = [day for day in dates if event.may_include_date(date.fromisoformat(day))]
+    else:
+        day_field = "day"
+        days = [day for day in week.DAYS if day in participant.hours]
+    intervals = []
+    for day in days:
+        if_needed = participant.if_needed.get(day, 0)
+        runs = [(start, end, False) for start, end in week.to_runs(participant.hours[day] & ~if_needed)]
+        runs += [(start, end, True) for start, end in week.to_runs(if_needed)]
+        intervals += [
+            {day_field: day, "start": week.format_time(start), "end": week.format_time(end), "if_needed": is_if_needed}
+            for start, end, is_if_needed in sorted(runs)
+        ]
+    return intervals

@@ -1,0 +1,120 @@
+"""Serializers for the scheduled time of an event."""
+
+from collections.abc import Mapping
+from datetime import date, timedelta
+from typing import Any
+
+from django.utils import timezone
+from django.utils.translation import gettext
+from drf_spectacular.utils import extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.exceptions import ValidationError
+
+from common.api.fields import BufferField, ChoiceField, ListField, RFC3339Field
+from common.api.serializers import ServiceSerializer, StrictSerializer
+from common.domain.recurrence import FREQUENCIES
+from common.domain.timezones import EPOCH, MINUTE
+from common.domain.window import MAX_SERIES_DAYS
+from user_service.contrib.events.fields import ParticipantSelectionField
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Series, Slot, to_epoch_minutes
+from user_service.contrib.events.services.schedule import NO_CHECK_FOR_SERIES
+from user_service.fields import DateField
+
+_MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
+
+
+@extend_schema_serializer(component_name="Slot")
+class SlotSerializer(StrictSerializer):
+    """The start and end of a meeting."""
+
+    start = RFC3339Field()
+    end = RFC3339Field(help_text="Exclusive. At most a day after `start`.")
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        if not timedelta() < attrs["end"] - attrs["start"] <= _MAX_SLOT_LENGTH:
+            message = "The end must be later than the start, by at most a day."
+            raise ValidationError({"end": message}, code="invalid_interval")
+        return attrs
+
+
+class SeriesFieldsSerializer(ServiceSerializer):
+    """The optional fields that turn a slot into a series. Check them with `validate_series_fields`."""
+
+    repeat = ChoiceField(
+        choices=FREQUENCIES,
+        required=False,
+        help_text="How often the meeting repeats. An event can only repeat if it has `weekdays`.",
+    )
+    until = DateField(
+        required=False, help_text=f"With `repeat`: its last date, at most {MAX_SERIES_DAYS} days after `start`."
+    )
+    skipped = ListField(
+        child=DateField(),
+        required=False,
+        max_length=MAX_SERIES_DAYS,
+        help_text="With `repeat`: dates without a meeting.",
+    )
+
+
+@extend_schema_serializer(component_name="NewSlot")
+class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
+    """The time at which to schedule an event."""
+
+    if_free = ParticipantSelectionField(
+        required=False,
+        max_length=MAX_PARTICIPANTS,
+        help_text="Only schedule the event if these participants are free: their names, or `true` for the required "
+        "participants, which are all of them unless the event names some. By default, this is not checked.",
+    )
+    buffer = BufferField()
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        attrs = super().validate(attrs)
+        validate_series_fields(attrs)
+        now = timezone.now()
+        if attrs["end"] <= now and attrs.get("until", date.min) < now.date():
+            raise ValidationError({"end": gettext("This time has passed.")}, code="past")
+
+        check_fields = ["if_free"] if "if_free" in attrs else []
+        if attrs["buffer"]:
+            check_fields.append("buffer")
+        if check_fields and "repeat" in attrs:
+            raise ValidationError(dict.fromkeys(check_fields, NO_CHECK_FOR_SERIES), code="one_of")
+        if check_fields == ["buffer"]:
+            raise ValidationError({"buffer": "A buffer needs a check: send if_free as well."}, code="one_of")
+        return attrs
+
+
+@extend_schema_serializer(component_name="Series")
+class SeriesSerializer(ServiceSerializer):
+    """How a scheduled time repeats."""
+
+    repeat = serializers.ChoiceField(choices=FREQUENCIES)
+    until = serializers.DateField(help_text="The last possible date.")
+    skipped = serializers.ListField(child=serializers.DateField(), help_text="Dates without a meeting.")
+
+
+def validate_series_fields(attrs: Mapping[str, Any]) -> None:
+    """Raise ValidationError unless the values of a SeriesFieldsSerializer fit together, and fit `start`."""
+    if "repeat" not in attrs:
+        if stray_fields := [name for name in ("until", "skipped") if name in attrs]:
+            message = "Only a series has this: send repeat as well."
+            raise ValidationError(dict.fromkeys(stray_fields, message), code="one_of")
+    elif "until" not in attrs:
+        raise ValidationError({"until": gettext("A series needs its last date.")}, code="required")
+    elif not 0 <= (attrs["until"] - attrs["start"].date()).days <= MAX_SERIES_DAYS:
+        message = gettext("The last date must be after the start, by at most %(count)s days.")
+        raise ValidationError({"until": message % {"count": MAX_SERIES_DAYS}}, code="invalid_window")
+
+
+def to_slot(attrs: Mapping[str, Any]) -> Slot:
+    """Return the validated values of a SlotSerializer as a slot, widened to whole minutes."""
+    end_rounded_up = -((EPOCH - attrs["end"]) // MINUTE)
+    return to_epoch_minutes(attrs["start"]), end_rounded_up
+
+
+def to_series(attrs: Mapping[str, Any]) -> Series | None:
+    """Return the validated values of a SeriesFieldsSerializer as a series, or None for a single meeting."""
+    if "repeat" not in attrs:
+        return None
+    return Series(attrs["repeat"], attrs["until"], tuple(attrs.get("skipped", ())))

@@ -1,0 +1,158 @@
+"""Create, update and delete events."""
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from django.utils import timezone
+from django.utils.translation import gettext
+from rest_framework.exceptions import ErrorDetail, ValidationError
+
+from common.api.validators import validate_new_timezone
+from common.domain import timezones
+from user_service.contrib.events import store
+from user_service.contrib.events.identifiers import ID_LENGTH, generate_key, hash_key
+from user_service.contrib.events.models import (
+    Event,
+    EventAggregate,
+    EventChanges,
+    EventInput,
+    apply_changes,
+    hours_to_intervals,
+)
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.reservations import sync_reservations
+
+_EDITABLE_BOOKING_FIELDS = {"title", "place"}
+_HOURS_FIELDS = {"dates", "start", "end", "timezone", "other_hours"}
+
+
+class EventWithKey(NamedTuple):
+    """An event and its organizer's key. Only a digest of the key is stored, so it can be shown only once."""
+
+    aggregate: EventAggregate
+    key: str
+
+
+def create_event(event_input: EventInput, creator_id: str | None = None) -> EventWithKey:
+    """Create an event. The user with `creator_id` can manage it without the key."""
+    key = generate_key()
+    event = event_input.to_event(
+        event_id=generate_key(ID_LENGTH), created_at=timezone.now(), key_digest=hash_key(key), creator_id=creator_id
+    )
+    aggregate = store.update(event.id, lambda aggregate: aggregate, default=EventAggregate(event))
+    return EventWithKey(aggregate, key)
+
+
+def update_event(event_id: str, changes: EventChanges, credentials: Credentials) -> EventAggregate:
+    """Update an event. Responses are kept, and do not extend to hours that are added.
+
+    Raises:
+        UnknownEvent: There is no such event.
+        KeyRequired, PermissionDenied, PreconditionFailed: See `Credentials.check_can_change`.
+        ValidationError: The changes do not fit the stored event.
+
+    """
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        credentials.check_can_change(aggregate)
+        if aggregate.event.is_booking:
+            _validate_booking_changes(changes)
+        validate_new_timezone(changes, aggregate.event.timezone)
+        event = apply_changes(aggregate.event, changes)
+        if "other_hours" not in changes:
+            other_hours = {day: hours for day, hours in event.other_hours.items() if day in event.days}
+            event = replace(event, other_hours=other_hours)
+        validate_event(event, changes.keys())
+        if "required_people" in changes:
+            event = replace(event, required_names=_resolve_required_names(aggregate, changes["required_people"]))
+        if (event.hours, event.timezone) != (aggregate.event.hours, aggregate.event.timezone):
+            aggregate = _record_seen_hours(aggregate)
+        return aggregate.with_event(event)
+
+    aggregate = store.update(event_id, edit)
+    if aggregate.event.series:  # it keeps its local time, so a new time zone moves its meetings
+        sync_reservations(event_id)
+    return aggregate
+
+
+def delete_event(event_id: str, credentials: Credentials) -> None:
+    """Delete an event with all responses, and release its reservations.
+
+    Raises:
+        UnknownEvent: There is no such event.
+        KeyRequired, PermissionDenied, PreconditionFailed: See `Credentials.check_can_change`.
+
+    """
+    store.delete(event_id, credentials.check_can_change)
+    sync_reservations(event_id)
+
+
+def renew_organizer_key(event_id: str) -> str:
+    """Replace the organizer's key, and return the new one. This checks no credentials: it is for operators."""
+    key = generate_key()
+    store.update(event_id, lambda aggregate: aggregate.with_event(replace(aggregate.event, key_digest=hash_key(key))))
+    return key
+
+
+def get_changed_revisions(known_revisions: Mapping[str, int]) -> dict[str, int | None]:
+    """Return the current revision of each event whose revision differs. It is None if the event does not exist."""
+    revisions = store.get_revisions(list(known_revisions))
+    return {event_id: revision for event_id, revision in revisions.items() if revision != known_revisions[event_id]}
+
+
+def validate_event(event: Event, changed_fields: Collection[str]) -> None:
+    """Raise ValidationError if the fields of a new or updated event do not fit together."""
+    errors = get_hours_errors(event.start, event.end)
+    if unknown_days := [day for day in event.other_hours if day not in event.days]:
+        message = gettext("The event does not ask about %(days)s.") % {"days": ", ".join(unknown_days)}
+        errors["other_hours"] = [ErrorDetail(message, code="unknown")]
+    today = timezone.now().astimezone(timezones.get_timezone(event.timezone)).date()
+    if event.dates and "dates" in changed_fields and event.dates[-1] < today:
+        errors["dates"] = [ErrorDetail(gettext("All of these dates are in the past."), code="past")]
+    if errors:
+        raise ValidationError(errors)
+
+    has_new_hours = not _HOURS_FIELDS.isdisjoint(changed_fields)
+    if event.dates and has_new_hours and not hours_to_intervals(event.hours, event.timezone, *event.span()):
+        message = gettext("The clocks in %(zone)s go forward then, so these hours do not exist. Choose others.")
+        raise ValidationError({"start": [ErrorDetail(message % {"zone": event.timezone}, code="skipped")]})
+
+
+def get_hours_errors(start: int, end: int) -> dict[str, list[ErrorDetail]]:
+    """Return an error if a day starts and ends at the same quarter. From 00:00 to 00:00 is a whole day."""
+    if start != end or end == 0:
+        return {}
+    message = gettext("The end must differ from the start. A whole day is from 00:00 to 24:00.")
+    return {"end": [ErrorDetail(message, code="invalid_interval")]}
+
+
+def _validate_booking_changes(changes: EventChanges) -> None:
+    if read_only_fields := changes.keys() - _EDITABLE_BOOKING_FIELDS:
+        message = "This meeting was booked: only its title and place can change here. PUT .../slot moves it."
+        raise ValidationError({name: [ErrorDetail(message, code="booked")] for name in sorted(read_only_fields)})
+
+
+def _resolve_required_names(aggregate: EventAggregate, names: Sequence[str]) -> tuple[str, ...]:
+    """Return the normalized names of these participants. Raise ValidationError if one is unknown."""
+    names_by_normalized = {aggregate.resolve_name(name): name for name in names}
+    unknown_names = [
+        name for normalized, name in names_by_normalized.items() if normalized not in aggregate.participants
+    ]
+    if unknown_names:
+        message = gettext("There is no answer by %(name)s. Names: %(known)s.") % {
+            "name": ", ".join(unknown_names),
+            "known": ", ".join(participant.name for participant in aggregate.participants.values()) or "-",
+        }
+        raise ValidationError({"required_people": [ErrorDetail(message, code="unknown")]})
+    return tuple(sorted(names_by_normalized))
+
+
+def _record_seen_hours(aggregate: EventAggregate) -> EventAggregate:
+    """Before the event's hours change, store them with each participant whose response implicitly refers to them."""
+    hours, timezone_name = aggregate.event.hours, aggregate.event.timezone
+    participants = {
+        name: participant if participant.seen_hours else participant.with_seen_hours(hours, timezone_name)
+        for name, participant in aggregate.participants.items()
+    }
+    return replace(aggregate, participants=participants)

@@ -1,0 +1,42 @@
+"""Background tasks that repair reservations. They are receivers of the worker's signals."""
+
+import time
+from collections import defaultdict
+from collections.abc import Sequence
+from functools import cache
+from typing import Any
+
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.events import store
+from user_service.contrib.events.models import ReservationState, decode_reservations
+from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.models import User
+
+
+def sync_stalled_reservations(**kwargs: Any) -> None:
+    """Finish the reservation syncs that failed requests have left behind."""
+    for event_id in store.get_stalled_event_ids():
+        sync_reservations(event_id)
+
+
+def release_orphaned_reservations(page: Sequence[User], **kwargs: Any) -> None:
+    """Release reservations that no event accounts for. Releases up to 1.2 leave later meetings of a series behind."""
+    now = int(time.time()) // 60
+    get_aggregate = cache(store.get_or_none)
+    users = {user.email: user for user in page if user.calendars}
+    emails_by_event: dict[str, set[str]] = defaultdict(set)
+    for email, calendar in calendar_store.get_reservations_calendars(list(users)).items():
+        user = users[email]
+        reservations = decode_reservations(calendar.reservations)
+        # An event that holds a slot may not be saved yet. If its process has died, the stalled sync releases it.
+        pending_ids = {
+            reservation.event_id for reservation in reservations if reservation.state is ReservationState.HELD
+        }
+        for reservation in reservations:
+            if reservation.end <= now or reservation.event_id in pending_ids:
+                continue
+            aggregate = get_aggregate(reservation.event_id)
+            if aggregate is None or reservation.slot not in aggregate.slots_for_user(email, user.id, user.timezone):
+                emails_by_event[reservation.event_id].add(email)
+    for event_id, emails in emails_by_event.items():
+        sync_reservations(event_id, emails)

@@ -1,0 +1,30 @@
+"""The endpoint from which availability-service reads the availability of an event's participants."""
+
+from drf_spectacular.utils import extend_schema
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from user_service.contrib.events.serializers.availability import (
+    EventAvailabilityQuerySerializer,
+    EventAvailabilitySerializer,
+)
+from user_service.contrib.events.services.availability import query_availability
+from user_service.contrib.events.views.base import EventBaseView
+
+
+class EventAvailabilityView(EventBaseView):
+    """Query the availability of an event's participants."""
+
+    name = "Event Query"
+    serializer_class = EventAvailabilityQuerySerializer
+
+    @extend_schema(operation_id="query_event", responses=EventAvailabilitySerializer)
+    def post(self, request: Request) -> Response:
+        """Read the availability of an event's participants in a compact form.
+
+        availability-service uses this endpoint. It changes nothing.
+        """
+        serializer = EventAvailabilityQuerySerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        availability = query_availability(serializer.save())
+        return Response(EventAvailabilitySerializer(availability).data)

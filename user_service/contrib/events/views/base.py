@@ -1,0 +1,41 @@
+"""What the views of events share."""
+
+from typing import Any
+
+from django.http import HttpRequest
+from django.http.response import HttpResponseBase
+from django.utils import timezone
+from django.views.decorators.csrf import csrf_exempt
+from rest_framework.permissions import AllowAny
+from rest_framework.response import Response
+
+from common.api.fields import EVENT_ID_PATTERN
+from common.api.schema import path_parameter
+from common.api.views import ServiceView
+from common.views import NotFoundView
+from user_service.contrib.events.authentication import EventAuthentication
+from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.serializers.events import EventSerializer
+
+EVENT_ID_PARAMETER = path_parameter("event_id", EVENT_ID_PATTERN, "The last part of the event's link.")
+
+
+class EventBaseView(ServiceView):
+    """An endpoint of events. Anyone with the link can read an event; the services check keys for changes."""
+
+    authentication_classes = [EventAuthentication]
+    permission_classes = [AllowAny]
+
+    def render_event(self, aggregate: EventAggregate) -> Response:
+        serializer = EventSerializer(aggregate, context={"request": self.request})
+        return Response(serializer.data, headers={"ETag": aggregate.etag(timezone.now())})
+
+
+@csrf_exempt
+def not_found(request: HttpRequest, **kwargs: Any) -> HttpResponseBase:
+    """Return a 404 for an unknown path below /events, instead of a 401 for the event key that was sent with it.
+
+    This is a function, because the browsable API would show a view class in the breadcrumbs of other endpoints.
+    """
+    view = NotFoundView.as_view(authentication_classes=[EventAuthentication], permission_classes=[AllowAny])
+    return view(request)

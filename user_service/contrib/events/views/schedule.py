@@ -1,0 +1,57 @@
+"""The endpoint that schedules and reopens an event."""
+
+from drf_spectacular.utils import OpenApiExample, extend_schema
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from common.api.schema import with_etag
+from user_service.contrib.events.authentication import get_credentials
+from user_service.contrib.events.serializers import examples
+from user_service.contrib.events.serializers.events import EventSerializer
+from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.events.services.schedule import schedule_event
+from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
+
+
+@with_etag(EVENT_ID_PARAMETER)
+class ScheduleView(EventBaseView):
+    """Set or remove the scheduled time of an event."""
+
+    name = "Slot"
+    serializer_class = ScheduleSerializer
+
+    @extend_schema(
+        operation_id="agree_on_slot",
+        responses=EventSerializer,
+        examples=[
+            OpenApiExample("Noon", examples.SLOT, request_only=True),
+            OpenApiExample("Agreed", examples.EVENT | {"state": "agreed", "slot": examples.SLOT}, response_only=True),
+        ],
+    )
+    def put(self, request: Request, event_id: str) -> Response:
+        """Schedule an event.
+
+        Needs the organizer's key. The event then accepts no more responses, and participants who are users are busy at
+        this time in all other events and queries. `repeat` schedules a series. With `if_free`, the response is a 409
+        if participants are no longer free, with their names in `people`.
+        """
+        serializer = ScheduleSerializer(data=request.data)
+        serializer.is_valid(raise_exception=True)
+        attrs = serializer.validated_data
+        aggregate = schedule_event(
+            event_id,
+            to_slot(attrs),
+            get_credentials(request),
+            series=to_series(attrs),
+            if_free=attrs.get("if_free"),
+            buffer=attrs["buffer"],
+        )
+        return self.render_event(aggregate)
+
+    @extend_schema(operation_id="drop_slot", responses={200: EventSerializer})
+    def delete(self, request: Request, event_id: str) -> Response:
+        """Remove the scheduled time.
+
+        Needs the organizer's key. The event accepts responses again.
+        """
+        return self.render_event(schedule_event(event_id, None, get_credentials(request)))
