@@ -1,1 +1,1 @@
-"""Calendars of users: where their busy time comes from."""
+"""Users' calendars: the sources of their busy times."""

@@ -1,5 +1,6 @@
-"""Encryption of calendar URLs, passwords and tokens."""
+"""Encryption of calendar URLs, passwords and tokens with CALENDAR_KEYS."""
 
+from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Any
 
@@ -9,42 +10,54 @@ from django.conf import settings
 
 from common.api.exceptions import APIProblem
 from common.env import KEYGEN_COMMAND
-from user_service.contrib.calendars.models import Calendar
+from user_service.contrib.calendars.models import Calendar, CalendarCredentials
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.models import User
 
 DECRYPTION_FAILED = "Its address can no longer be decrypted. Add this calendar again."
 
 
-def encrypt_credentials(secret: dict[str, Any], calendar: Calendar, user: User) -> str:
-    """Encrypt the secret of a user's calendar with the first key. Raise a Problem without CALENDAR_KEYS."""
+def get_fernet() -> MultiFernet:
+    """Return a cipher that encrypts with the first key and decrypts with any. Raise ValueError if there is no key."""
+    return MultiFernet([Fernet(key) for key in settings.CALENDAR_KEYS])
+
+
+def encrypt_credentials(credentials: CalendarCredentials, calendar: Calendar, user: User) -> str:
+    """Return the value for `calendar.secret`. Raise a Problem (503) if CALENDAR_KEYS is not set."""
+    return encrypt(credentials, calendar, user)
+
+
+def decrypt_credentials(calendar: Calendar, user: User) -> CalendarCredentials:
+    """Decrypt `calendar.secret`. Raise UserActionRequired if that fails."""
+    credentials: CalendarCredentials = decrypt(calendar.secret, calendar, user)
+    return credentials
+
+
+def encrypt(value: Mapping[str, Any], calendar: Calendar, user: User) -> str:
+    """Encrypt a JSON object and bind it to one calendar of one user."""
     if not settings.CALENDAR_KEYS:
         remedy = f"Its operator has to set CALENDAR_KEYS to a key, made with: {KEYGEN_COMMAND}"
         detail = f"This server cannot store addresses and passwords of calendars yet. {remedy}"
         raise APIProblem(detail, "no-calendar-keys", HTTPStatus.SERVICE_UNAVAILABLE)
-    return get_fernet().encrypt(orjson.dumps(_name_owner(calendar, user) | {"secret": secret})).decode()
+    payload = {**_build_associated_data(calendar, user), "secret": value}
+    return get_fernet().encrypt(orjson.dumps(payload)).decode()
 
 
-def decrypt_credentials(calendar: Calendar, user: User) -> dict[str, Any]:
-    """Decrypt the secret of a user's calendar. Raise Refused if no key fits, or if it belongs to another calendar."""
+def decrypt(ciphertext: str, calendar: Calendar, user: User) -> Any:
+    """Reverse `encrypt`. Raise UserActionRequired if no key matches or the value belongs to another calendar."""
     try:
-        content = orjson.loads(get_fernet().decrypt(calendar.secret.encode()))
-    except (InvalidToken, ValueError):  # the latter without any key
+        payload = orjson.loads(get_fernet().decrypt(ciphertext.encode()))
+    except (InvalidToken, ValueError):  # ValueError: there is no key
         raise UserActionRequired(DECRYPTION_FAILED) from None
-    secret: dict[str, Any] = content.pop("secret")
-    if content != _name_owner(calendar, user):
+    value = payload.pop("secret")
+    if payload != _build_associated_data(calendar, user):
         raise UserActionRequired(DECRYPTION_FAILED)
-    return secret
+    return value
 
 
-def _name_owner(calendar: Calendar, user: User) -> dict[str, str]:
-    """Return what a secret is bound to: with the id, it is of no use to a later user with the same email.
+def _build_associated_data(calendar: Calendar, user: User) -> dict[str, str]:
+    """Return the data that binds a ciphertext to its calendar. Fernet has no such feature, so it joins the payload.
 
-    Fernet has no associated data, so this is part of the content.
+    The user id makes the ciphertext useless to a later user with the same email.
     """
     return {"owner": f"{user.id} {user.email}", "calendar": calendar.name}
-
-
-def get_fernet() -> MultiFernet:
-    """Return what encrypts with CALENDAR_KEYS. Raise ValueError without any."""
-    return MultiFernet([Fernet(key) for key in settings.CALENDAR_KEYS])

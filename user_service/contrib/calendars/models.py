@@ -153,7 +153,7 @@ _RECORD_KEYS = {
     "owner": "owner",
     "account": "account",
     "as_of": "as_of",
-    "next_read": "next_read",
+    "next_sync": "next_read",
     "covers": "covers",
     "busy": "busy",
     "unread_events": "unread_events",
@@ -164,7 +164,7 @@ _RECORD_KEYS = {
     "digest": "digest",
 }
 # These can hold megabytes, so they are stored in a separate hash, the sync cache.
-_SYNC_CACHE_KEYS = {"kept": "kept", "progress": "progress"}
+_SYNC_CACHE_KEYS = {"cached_content": "kept", "sync_state_json": "progress"}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -184,11 +184,11 @@ class Calendar:
         unread_events: The number of events that could not be parsed completely.
         failures: The number of consecutive failed or incomplete syncs.
         secret: The encrypted CalendarCredentials.
-        kept: Use `get_file` or `reservations`, depending on the calendar.
+        cached_content: Use `get_file` or `reservations`, depending on the calendar.
         validators: The ETag and Last-Modified headers of a feed, for conditional requests.
         digest: The parameters of a feed's last sync, followed by a hash of its content.
-        progress: Use `sync_state`.
-        unknown: Fields of a later release. They are stored again but never shown.
+        sync_state_json: Use `sync_state`.
+        unknown_fields: Fields of a later release. They are stored again but never shown.
 
     """
 
@@ -202,18 +202,18 @@ class Calendar:
     owner: str = ""
     account: str = ""
     as_of: int | None = None
-    next_read: int | None = None
+    next_sync: int | None = None
     covers: Interval | None = None
     busy: Intervals = ()
     unread_events: int = 0
     missing: tuple[MissingCalendar, ...] = ()
     failures: int = 0
     secret: str = ""
-    kept: bytes = b""  # BRIDGE: outside this app, use `reservations` and `for_reservations`
+    cached_content: bytes = b""
     validators: tuple[str, str] = ("", "")
     digest: str = ""
-    progress: bytes = b""
-    unknown: Mapping[str, Any] = field(default_factory=dict)
+    sync_state_json: bytes = b""
+    unknown_fields: Mapping[str, Any] = field(default_factory=dict)
 
     @classmethod
     def for_reservations(cls, reservations: dict[str, Interval], *, busy: Intervals, as_of: int) -> Self:
@@ -224,7 +224,7 @@ class Calendar:
             state=SyncStatus.OK,
             as_of=as_of,
             busy=busy,
-            kept=orjson.dumps(reservations),
+            cached_content=orjson.dumps(reservations),
         )
 
     @property
@@ -232,25 +232,29 @@ class Calendar:
         """The reservations by their stored key. Empty for any calendar but the reservations calendar."""
         if not is_reservations_calendar(self):
             return {}
-        return {key: (start, end) for key, (start, end) in orjson.loads(self.kept).items()}
+        return {key: (start, end) for key, (start, end) in orjson.loads(self.cached_content).items()}
 
     @property
     def sync_state(self) -> SyncState:
-        return SyncState.decode(self.progress)
+        return SyncState.decode(self.sync_state_json)
 
     @property
     def tentative_is_busy(self) -> bool:
         return self.tentative != TentativePolicy.FREE
 
+    @property
+    def next_read(self) -> int | None:  # BRIDGE: next_sync
+        return self.next_sync
+
     def get_file(self, max_bytes: int) -> bytes:
         """Return the start of the uploaded file. After the first sync, it holds only event times and rules."""
-        return zlib.decompressobj().decompress(self.kept, max_bytes)
+        return zlib.decompressobj().decompress(self.cached_content, max_bytes)
 
     def with_file(self, file: bytes) -> Self:
-        return replace(self, kept=zlib.compress(file))
+        return replace(self, cached_content=zlib.compress(file))
 
     def with_sync_state(self, sync_state: SyncState) -> Self:
-        return replace(self, progress=sync_state.encode())
+        return replace(self, sync_state_json=sync_state.encode())
 
     def hide_names(self) -> Self:
         """Return the calendar as shown to others: only the owner may see the names of an account's calendars."""
@@ -261,10 +265,10 @@ class Calendar:
         record = {key: getattr(self, attribute) for attribute, key in _RECORD_KEYS.items()}
         record["busy"] = pack(self.busy)
         record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
-        record.update(self.unknown)
+        record.update(self.unknown_fields)
         return orjson.dumps(record)
 
-    def encode_for_reading(self) -> bytes:
+    def encode_sync_cache(self) -> bytes:
         cache = {key: getattr(self, attribute) for attribute, key in _SYNC_CACHE_KEYS.items()}
         return orjson.dumps({key: base64.b64encode(value).decode() for key, value in cache.items()})
 
@@ -281,7 +285,7 @@ class Calendar:
         values["validators"] = tuple(values["validators"])
         values["covers"] = tuple(values["covers"]) if values["covers"] else None
         values["missing"] = tuple(MissingCalendar(item["name"], item["reason"]) for item in values.get("missing", []))
-        return cls(**values, unknown=stored)
+        return cls(**values, unknown_fields=stored)
 
 
 def is_reservations_calendar(calendar: Calendar) -> bool:
@@ -289,7 +293,9 @@ def is_reservations_calendar(calendar: Calendar) -> bool:
 
     The calendar must have been loaded with its sync cache.
     """
-    return calendar.name == RESERVATIONS_CALENDAR and calendar.kind == CalendarKind.BUSY and bool(calendar.kept)
+    return (
+        calendar.name == RESERVATIONS_CALENDAR and calendar.kind == CalendarKind.BUSY and bool(calendar.cached_content)
+    )
 
 
 def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from user_service.contrib.calendars.sandbox.files import MAX_BYTES, looks_like_c
 
 
 class CalendarFileParser(BaseParser):
-    """Accept a calendar file as bytes. A web worker only looks at how it begins; the reader reads it."""
+    """Returns a calendar file as bytes. Only its first line is checked here: the worker parses it in the sandbox."""
 
     media_type = ical.MEDIA_TYPE
 
@@ -20,7 +20,7 @@ class CalendarFileParser(BaseParser):
 
 
 def read_calendar_file(stream: IO[Any]) -> bytes:
-    """Return the whole file. Raise BodyTooLarge, or ParseError if it does not begin like a calendar."""
+    """Return the whole file. Raise BodyTooLarge, or ParseError if it does not start like a calendar."""
     content = read_limited(stream, "calendar", MAX_BYTES)
     if not looks_like_calendar(content):
         raise ParseError("This is not a calendar file: it does not begin with BEGIN:VCALENDAR.")

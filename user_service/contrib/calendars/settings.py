@@ -1,25 +1,25 @@
-"""Settings of calendars."""
+"""Settings of the calendars app."""
 
 from common import env
 
-# The interval between two reads of a calendar. Jitter is added.
+# The interval between two syncs of a calendar. Jitter is added.
 CALENDAR_SECONDS = env.seconds("CALENDAR_SECONDS", 15 * 60.0)
-# After this time, another reader may take over a calendar. Longer than fetching and reading may take.
+# After this time, another worker may take over a claimed calendar. It must exceed the time to fetch and parse one.
 CALENDAR_LEASE_SECONDS = env.seconds("CALENDAR_LEASE_SECONDS", 60.0)
-# How many calendars a reader process reads at once.
+# How many calendars a worker syncs concurrently.
 CALENDAR_READERS = env.integer("CALENDAR_READERS", 4)
-# Keys for the URLs and passwords of calendars. The first one encrypts, all decrypt.
+# Encryption keys for calendar URLs, passwords and tokens. The first key encrypts; all keys decrypt.
 CALENDAR_KEYS = env.secret_keys("CALENDAR_KEYS")
 # For tests: private networks from which calendars may be fetched.
 CALENDAR_PRIVATE_NETWORKS = env.networks("CALENDAR_PRIVATE_NETWORKS")
 
-# W2Meet as an OAuth client, to read calendars of Google and Microsoft 365.
+# W2Meet's OAuth clients for Google Calendar and Microsoft 365.
 GOOGLE_CLIENT_ID = env.string("GOOGLE_CLIENT_ID", "")
 GOOGLE_CLIENT_SECRET = env.string("GOOGLE_CLIENT_SECRET", "")
 MICROSOFT_CLIENT_ID = env.string("MICROSOFT_CLIENT_ID", "")
 MICROSOFT_CLIENT_SECRET = env.string("MICROSOFT_CLIENT_SECRET", "")
 MICROSOFT_TENANT = env.string("MICROSOFT_TENANT", "common")
 MICROSOFT_CLOUD = env.choice("MICROSOFT_CLOUD", "global", choices=("global", "us-government", "us-dod", "china"))
-# For tests: addresses that replace all hosts of Google and Microsoft.
+# For tests: base URLs that replace all hosts of Google and Microsoft.
 GOOGLE_URL = env.url("GOOGLE_URL")
 MICROSOFT_URL = env.url("MICROSOFT_URL")

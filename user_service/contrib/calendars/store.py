@@ -1,12 +1,11 @@
-"""Calendars in Redis: a hash for each user, and a queue of the next readings for each bucket.
+"""Calendars in Redis: a hash per user, and a sync queue per bucket.
 
-A calendar changes in one step with the busy time in the record of its user.
+The user's record holds the merged busy times of all their calendars. It is updated atomically with each calendar.
 """
 
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import chain
 from typing import NamedTuple
 
 from common.api.exceptions import Conflict
@@ -14,10 +13,10 @@ from common.domain.intervals import merge, pack
 from common.domain.yielding import yield_often
 from user_service.contrib.calendars.exceptions import TooManyCalendars, UnknownCalendar
 from user_service.contrib.calendars.models import (
-    BUSY,
     MAX_CALENDARS,
     RESERVATIONS_CALENDAR,
     Calendar,
+    CalendarKind,
     is_reservations_calendar,
     summarize_sync_status,
 )
@@ -36,93 +35,129 @@ from user_service.store.connection import (
 )
 from user_service.store.users import MAX_ATTEMPTS
 
-Edit = Callable[[User, Calendar | None], Calendar | None]
-CalendarsByName = dict[str, Calendar]  # all calendars of a user, by name
+CalendarsByName = dict[str, Calendar]
 
-# When this process last claimed a calendar of each bucket, on the monotonic clock.
-_claimed_at: dict[str, float] = {}
+# When this process last claimed a calendar of each bucket, by `time.monotonic()`.
+_last_claimed_at: dict[str, float] = {}
+
+
+class UserCalendars(NamedTuple):
+    """A user and their calendars. `record` is the user's stored form, for compare-and-set."""
+
+    record: bytes
+    user: User
+    calendars: CalendarsByName
 
 
 class Claim(NamedTuple):
-    """A calendar that only one reader may read until the lease ends."""
+    """A worker's exclusive right to sync a calendar until its lease expires."""
 
     email: str
     name: str
     token: str
 
 
-def exceeds_calendar_limit(after: Collection[str], before: Collection[str]) -> bool:
-    """Return whether these are too many calendars. A user who already has too many may keep that number."""
-    own, own_before = ({*names} - {RESERVATIONS_CALENDAR} for names in (after, before))
-    return len(own) > max(MAX_CALENDARS, len(own_before))
+def exceeds_calendar_limit(new_names: Collection[str], old_names: Collection[str]) -> bool:
+    """Return whether a change leaves too many calendars. A user who is already over the limit may keep that many."""
+    new_count = len(set(new_names) - {RESERVATIONS_CALENDAR})
+    old_count = len(set(old_names) - {RESERVATIONS_CALENDAR})
+    return new_count > max(MAX_CALENDARS, old_count)
 
 
-def get_user_calendars(email: str, name: str = "") -> tuple[User, dict[str, Calendar]]:
-    """Return a user and their calendars by name, in order. Raise UnknownUser.
+def get_user_calendars(email: str, with_cache_of: str = "") -> tuple[User, CalendarsByName]:
+    """Return a user and their calendars, sorted by name. Raise UnknownUser.
 
-    Only the calendar `name` has what its reading needs, which may be megabytes.
+    A sync cache can hold megabytes, so it is loaded only for the calendar named `with_cache_of`.
     """
-    for _, user, calendars in iter_user_calendars([email], name):
+    for _, user, calendars in iter_user_calendars([email], with_cache_of):
         return user, calendars
     raise UnknownUser(email)
 
 
-def iter_user_calendars(emails: Sequence[str], name: str) -> Iterator[tuple[bytes, User, CalendarsByName]]:
-    """Read these users now. Yield the record, the user and the calendars of each who exists, as `fetch` does."""
-    asked = (
-        (
+def iter_user_calendars(emails: Sequence[str], with_cache_of: str) -> Iterator[UserCalendars]:
+    """Like `get_user_calendars` for several users, skipping unknown ones. Reads at once, but decodes lazily."""
+    commands = []
+    for email in emails:
+        commands += [
             command("GET", keys.user(email)),
             command("HGETALL", keys.calendars(email)),
-            command("HGET", keys.sync_cache(email), name),
+            command("HGET", keys.sync_cache(email), with_cache_of),
+        ]
+    replies = iter(run_all(commands))
+    return (
+        UserCalendars(
+            record, decode_user(email, record), _decode_calendars(calendar_records, with_cache_of, sync_cache)
         )
-        for email in emails
+        for email, record, calendar_records, sync_cache in zip(emails, replies, replies, replies, strict=True)
+        if record is not None
     )
-    answers = iter(run_all(list(chain.from_iterable(asked))))
 
-    def read(
-        email: str, record: bytes, texts: Mapping[bytes, bytes], kept: bytes | None
-    ) -> tuple[bytes, User, CalendarsByName]:
-        stored = {each.decode(): text for each, text in sorted(texts.items())}
-        found = {each: Calendar.decode(text, kept if each == name else None) for each, text in stored.items()}
-        return record, decode_user(email, record), found
 
-    return (read(*each) for each in zip(emails, answers, answers, answers, strict=True) if each[1] is not None)
+def _decode_calendars(records: Mapping[bytes, bytes], with_cache_of: str, sync_cache: bytes | None) -> CalendarsByName:
+    calendars = {}
+    for field, record in sorted(records.items()):
+        name = field.decode()
+        calendars[name] = Calendar.decode(record, sync_cache if name == with_cache_of else None)
+    return calendars
 
 
 def get_calendar(
-    email: str, name: str, kinds: Collection[str] = (), *, for_reading: bool = False
+    email: str, name: str, kinds: Collection[str] = (), *, with_cache: bool = False
 ) -> tuple[User, Calendar]:
-    """Return a user and one of their calendars. Raise UnknownUser, and UnknownCalendar, also for another kind."""
-    user, stored = get_user_calendars(email, name if for_reading else "")
-    if name not in stored or (kinds and stored[name].kind not in kinds):
+    """Return a user and one of their calendars.
+
+    Raises:
+        UnknownUser: There is no such user.
+        UnknownCalendar: There is no such calendar, or it is not of one of the `kinds`.
+
+    """
+    user, calendars = get_user_calendars(email, name if with_cache else "")
+    calendar = calendars.get(name)
+    if calendar is None or (kinds and calendar.kind not in kinds):
         raise UnknownCalendar(name)
-    return user, stored[name]
+    return user, calendar
 
 
 def get_reservations_calendars(emails: Sequence[str]) -> dict[str, Calendar]:
-    """Return the calendar of agreed times of those users who have one, with all of its fields."""
-    places = (key(email) for email in emails for key in (keys.calendars, keys.sync_cache))
-    found = iter(run_all([command("HGET", place, RESERVATIONS_CALENDAR) for place in places]))
-    pairs = zip(emails, found, found, strict=True)
-    return {email: Calendar.decode(text, kept) for email, text, kept in pairs if text}
+    """Return the reservations calendar, with its sync cache, of each of these users who has one, by email."""
+    commands = []
+    for email in emails:
+        commands += [
+            command("HGET", keys.calendars(email), RESERVATIONS_CALENDAR),
+            command("HGET", keys.sync_cache(email), RESERVATIONS_CALENDAR),
+        ]
+    replies = iter(run_all(commands))
+    return {
+        email: Calendar.decode(record, sync_cache)
+        for email, record, sync_cache in zip(emails, replies, replies, strict=True)
+        if record
+    }
 
 
-def change_calendar(email: str, name: str, edit: Edit, claim: Claim | None = None) -> None:
-    """Store the calendar that `edit` returns, or delete it if that is None, as `change_calendars` does.
+def change_calendar(
+    email: str, name: str, edit: Callable[[User, Calendar | None], Calendar | None], claim: Claim | None = None
+) -> None:
+    """Create, replace or delete a calendar with compare-and-set.
 
-    If the claim is lost, nothing changes. Raise UnknownUser, TooManyCalendars, what `edit` raises, and Conflict for the
-    calendar of agreed times.
+    `edit` receives the user and the current calendar, and returns the new calendar, or None to delete it. It may be
+    called again after a concurrent change, and may raise to abort. If `claim` has been lost, nothing is written.
+
+    Raises:
+        UnknownUser: There is no such user.
+        TooManyCalendars: The user would have more than MAX_CALENDARS.
+        Conflict: `name` is that of the reservations calendar.
+
     """
 
-    def edit_own(user: User, calendars: CalendarsByName) -> Calendar | None:
-        before = calendars.get(name)
-        # Earlier versions let users give a calendar of their own this name.
-        if name == RESERVATIONS_CALENDAR and (before is None or is_reservations_calendar(before)):
+    def edit_unless_reserved(user: User, calendars: CalendarsByName) -> Calendar | None:
+        current = calendars.get(name)
+        # Earlier releases allowed this name, so a user may still have an ordinary calendar under it.
+        if name == RESERVATIONS_CALENDAR and (current is None or is_reservations_calendar(current)):
             detail = f"The calendar {name} follows the agreed times of events. Use another name, or change the event."
             raise Conflict(detail, "reserved-calendar")
-        return edit(user, before)
+        return edit(user, current)
 
-    if not change_calendars([email], name, edit_own, claim=claim):
+    if not change_calendars([email], name, edit_unless_reserved, claim=claim):
         raise UnknownUser(email)
 
 
@@ -130,93 +165,129 @@ def change_calendars(
     emails: Sequence[str],
     name: str,
     edit: Callable[[User, CalendarsByName], Calendar | None],
-    check: Callable[[], object] = tuple,
+    before_write: Callable[[], object] | None = None,
     claim: Claim | None = None,
 ) -> bool:
-    """Change a calendar of each of these users, and their busy time with it, all at once. Return whether any exists.
+    """Change the calendar `name` of several users in one round trip. Return whether any of the users exists.
 
-    `edit` is called again for those who have changed meanwhile. The record is written in any case, so every slower
-    change that was decided on before fails. `check` runs between reading and writing, and may raise.
+    `edit` is called again for users who changed concurrently. Each user's record is always rewritten, so that any
+    slower change that is based on an earlier read fails. `before_write` runs between reading and writing, and may
+    raise to abort.
     """
-    held = _hold(claim) if claim else {}
+    claim_condition = _build_claim_condition(claim) if claim else {}
     for _ in range(MAX_ATTEMPTS):
         writes = {}
         for record, user, calendars in yield_often(iter_user_calendars(emails, name)):
-            before, new = calendars.get(name), edit(user, calendars)
-            # Another source is another calendar: fields of a later release may be about the previous one.
-            if before and new and (before.generation == new.generation or before.kind == new.kind == BUSY):
-                new = replace(new, unknown=before.unknown)
-            after = {each: stored for each, stored in {**calendars, name: new}.items() if stored}
-            if exceeds_calendar_limit(after, calendars):
-                raise TooManyCalendars
-            busy = pack(merge(interval for each in after.values() for interval in each.busy))
-            # The counter makes the record differ after each change, as compare-and-set and migrations need.
-            summary = summarize_sync_status(after.values()) | {"change": (user.calendars.get("change") or 0) + 1}
-            changed = replace(user, busy=busy, calendars=summary)
-            changes = [command("SET", keys.user(user.email), changed.encode())]
-            own = keys.calendars(user.email), keys.sync_cache(user.email)
-            if new:
-                texts = new.encode(), new.encode_for_reading()
-                changes += [command("HSET", key, name, text) for key, text in zip(own, texts, strict=True)]
-            else:  # delete first: then a full Redis accepts the SET
-                changes[:0] = [command("HDEL", key, name) for key in own]
-            changes += _queue(user.email, name, None if new is None or new.next_read is None else new.next_read * 60)
-            writes[user.email] = compare_and_set({command("GET", keys.user(user.email)): record, **held}, changes)
-        check()
-        done = write_all(list(writes.values()))
-        emails = [email for email, is_done in zip(writes, done, strict=True) if not is_done]
-        if not emails or (held and not run(compare_and_set(held, []))):
+            commands = _build_change_commands(user, calendars, name, edit(user, calendars))
+            writes[user.email] = compare_and_set(
+                {command("GET", keys.user(user.email)): record, **claim_condition}, commands
+            )
+        if before_write:
+            before_write()
+        results = write_all(list(writes.values()))
+        emails = [email for email, succeeded in zip(writes, results, strict=True) if not succeeded]
+        if not emails or (
+            claim_condition and not run(compare_and_set(claim_condition, []))
+        ):  # done, or the claim is lost
             return bool(writes)
     raise TooManyChanges
+
+
+def _build_change_commands(user: User, calendars: CalendarsByName, name: str, new: Calendar | None) -> list[Command]:
+    """Return the commands that store or delete a calendar, update the user's busy times, and schedule the next sync."""
+    new_calendars = dict(calendars)
+    if new is None:
+        new_calendars.pop(name, None)
+    else:
+        new = new_calendars[name] = _carry_over_unknown_fields(new, calendars.get(name))
+    if exceeds_calendar_limit(new_calendars, calendars):
+        raise TooManyCalendars
+
+    busy = merge(interval for calendar in new_calendars.values() for interval in calendar.busy)
+    sync_status = summarize_sync_status(new_calendars.values())
+    # The counter makes the record differ after every change, which compare-and-set and migrations rely on.
+    sync_status["change"] = (user.calendars.get("change") or 0) + 1
+    save_user = command("SET", keys.user(user.email), replace(user, busy=pack(busy), calendars=sync_status).encode())
+
+    calendars_key, cache_key = keys.calendars(user.email), keys.sync_cache(user.email)
+    if new is None:
+        # Delete first, so that a full Redis accepts the SET.
+        return [
+            command("HDEL", calendars_key, name),
+            command("HDEL", cache_key, name),
+            save_user,
+            *_build_queue_commands(user.email, name, None),
+        ]
+    return [
+        save_user,
+        command("HSET", calendars_key, name, new.encode()),
+        command("HSET", cache_key, name, new.encode_sync_cache()),
+        *_build_queue_commands(user.email, name, new.next_sync),
+    ]
+
+
+def _carry_over_unknown_fields(new: Calendar, old: Calendar | None) -> Calendar:
+    """Preserve the fields of a later release, unless the source was replaced: they may describe the old source."""
+    if old and (old.generation == new.generation or old.kind == new.kind == CalendarKind.BUSY):
+        return replace(new, unknown_fields=old.unknown_fields)
+    return new
 
 
 def update_calendar(
     email: str, name: str, generation: str, edit: Callable[[Calendar], Calendar], claim: Claim | None = None
 ) -> None:
-    """Change a calendar, unless it was removed or replaced since it had this generation. Raise what `change` raises."""
-    change_calendar(
-        email, name, lambda _, before: edit(before) if before and before.generation == generation else before, claim
-    )
+    """Like `change_calendar`, but do nothing if the calendar was deleted or replaced since it had this generation."""
+
+    def edit_if_current(user: User, current: Calendar | None) -> Calendar | None:
+        if current and current.generation == generation:
+            return edit(current)
+        return current
+
+    change_calendar(email, name, edit_if_current, claim)
 
 
 def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:
-    """Claim a calendar that is due, or return None. `now` is in seconds since 1970.
+    """Claim a calendar whose sync is due, or return None. `now` is in seconds since the epoch.
 
-    If the reader dies, another can claim the calendar after the lease. Buckets take turns, so a user with many slow
-    calendars only delays the users of the same bucket.
+    If the worker dies, another can claim the calendar when the lease expires. Buckets are served round robin, so a user
+    with many slow calendars delays only the users of the same bucket.
     """
-    waiting = [
-        (_claimed_at.get(tag, 0.0), due, member, tag) for due, member, tag in get_due_entries(keys.sync_queue, now)
+    candidates = [
+        (_last_claimed_at.get(tag, 0.0), due, member, tag) for due, member, tag in get_due_entries(keys.sync_queue, now)
     ]
-    for _, due, member, tag in sorted(waiting):
-        claimed = [command("ZADD", keys.sync_queue(tag), now + lease_seconds, member)]
-        claimed.append(command("HSET", keys.sync_claims(tag), member, token))
-        # Another reader may claim it before us.
-        if write(compare_and_set({command("ZSCORE", keys.sync_queue(tag), member): int(due)}, claimed)):
-            _claimed_at[tag] = time.monotonic()
+    for _, due, member, tag in sorted(candidates):
+        commands = [
+            command("ZADD", keys.sync_queue(tag), now + lease_seconds, member),
+            command("HSET", keys.sync_claims(tag), member, token),
+        ]
+        # The condition fails if another worker was faster.
+        if write(compare_and_set({command("ZSCORE", keys.sync_queue(tag), member): int(due)}, commands)):
+            _last_claimed_at[tag] = time.monotonic()
             email, _, name = member.partition("\n")
             return Claim(email, name, token)
     return None
 
 
 def dequeue(claim: Claim) -> None:
-    """Remove a claimed calendar that no longer exists from the queue."""
-    write(compare_and_set(_hold(claim), _queue(claim.email, claim.name, None)))
+    """Remove a claimed calendar from the sync queue."""
+    write(compare_and_set(_build_claim_condition(claim), _build_queue_commands(claim.email, claim.name, None)))
 
 
-def _hold(claim: Claim) -> dict[Command, str]:
-    """Return the condition that a reader still has its claim: one that was too slow must not overwrite the next one."""
-    return {
-        command("HGET", keys.sync_claims(keys.bucket_tag(claim.email)), f"{claim.email}\n{claim.name}"): claim.token
-    }
+def _build_claim_condition(claim: Claim) -> dict[Command, str]:
+    """Return the condition that a claim is still held. A slow worker must not overwrite its successor's result."""
+    claims_key = keys.sync_claims(keys.bucket_tag(claim.email))
+    return {command("HGET", claims_key, _build_queue_member(claim.email, claim.name)): claim.token}
 
 
-def _queue(email: str, name: str, due: int | None) -> list[Command]:
-    """Return what makes a calendar due at this second, or never, and ends its claim."""
-    tag, member = keys.bucket_tag(email), f"{email}\n{name}"
-    queue = (
-        command("ZREM", keys.sync_queue(tag), member)
-        if due is None
-        else command("ZADD", keys.sync_queue(tag), due, member)
-    )
-    return [queue, command("HDEL", keys.sync_claims(tag), member)]
+def _build_queue_commands(email: str, name: str, next_sync: int | None) -> list[Command]:
+    """Return the commands that release a calendar's claim and schedule its next sync for this minute, or never."""
+    tag, member = keys.bucket_tag(email), _build_queue_member(email, name)
+    if next_sync is None:
+        schedule = command("ZREM", keys.sync_queue(tag), member)
+    else:
+        schedule = command("ZADD", keys.sync_queue(tag), next_sync * 60, member)
+    return [schedule, command("HDEL", keys.sync_claims(tag), member)]
+
+
+def _build_queue_member(email: str, name: str) -> str:
+    return f"{email}\n{name}"

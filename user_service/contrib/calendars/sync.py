@@ -1,262 +1,342 @@
-"""Read the calendars that are due. `reading` fetches and parses foreign content, in processes of its own."""
+"""Syncs a calendar with its source, and schedules the next sync.
+
+Untrusted content is fetched and parsed in the sandbox. Nothing here writes to the store: `tasks` saves the result.
+"""
 
 import hashlib
 import logging
 import math
 import os
 import re
-import secrets as random_secrets
+import secrets
 import time
-import zlib
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import Any
 
-import orjson
 from django.conf import settings
 
-from common.domain.intervals import FOREVER, Intervals, clip, merge, pack, unpack
-from common.domain.timezones import DAY, DAY_MINUTES, MINUTE
-from user_service.contrib.calendars import models
+from common.domain.intervals import FOREVER, Intervals, clip, merge
+from common.domain.timezones import DAY_MINUTES
 from user_service.contrib.calendars.connect.providers import get_oauth_app
-from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt_credentials
+from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt, encrypt_credentials
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
-from user_service.contrib.calendars.models import Calendar, MissingCalendar
-from user_service.contrib.calendars.sandbox import exceptions
-from user_service.contrib.calendars.sandbox import files as sandbox_files
+from user_service.contrib.calendars.models import (
+    Calendar,
+    CalendarKind,
+    MissingCalendar,
+    RemoteBusyTimes,
+    SyncState,
+    SyncStatus,
+)
+from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
 from user_service.contrib.calendars.sandbox.exceptions import (
     CalendarParseError,
+    OperatorActionRequired,
     RetryableSyncError,
+    SerializedError,
     SyncError,
+    TransientSyncError,
     UserActionRequired,
 )
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES, parse_calendars
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
 from user_service.contrib.calendars.sandbox.runner import run_in_sandbox
-from user_service.contrib.calendars.services import current_minute
+from user_service.contrib.calendars.services import current_minute, get_sync_window
 from user_service.models import User
 
-DAYS_BACK, DAYS_AHEAD = 1, 400
-MAX_PAUSE = 6 * 60  # minutes
-SPREAD = 0.1  # of a pause, at random: otherwise all calendars would be read at once
-# Google and Outlook write the time of the request into each event. Busy time depends on none of these.
-_STAMP = re.compile(rb"^(?:CREATED|DTSTAMP|LAST-MODIFIED):\d{8}T\d{6}Z", re.MULTILINE)
+MAX_BACKOFF_MINUTES = 6 * 60
+MAX_COUNTED_FAILURES = 10
+# The fraction of a delay that is added at random, so that calendars are not all synced at once.
+JITTER = 0.1
 
-# The last successful read of one calendar in an account: its busy time, and the number of unread events.
-Part = tuple[Intervals, int]
+# Google and Outlook write the time of the request into every event. Busy times depend on none of these properties.
+_TIMESTAMP_LINE = re.compile(rb"^(?:CREATED|DTSTAMP|LAST-MODIFIED):\d{8}T\d{6}Z", re.MULTILINE)
 
 logger = logging.getLogger(__name__)
 
 
-def get_sync_window() -> tuple[int, int]:
-    """Return the minutes between which calendars are read: whole days, so that the window moves once a day."""
-    today = current_minute() - current_minute() % DAY_MINUTES
-    return today - DAYS_BACK * DAY_MINUTES, today + (DAYS_AHEAD + 1) * DAY_MINUTES
-
-
 def sync(calendar: Calendar, user: User) -> Calendar:
+    """Return the calendar with new busy times, or with the error and its old busy times, and its next sync time."""
     start, end = get_sync_window()
     try:
-        result = SOURCES[calendar.kind](calendar, user, start, end)
-    except SyncError as fault:
-        return _postpone(fault.calendar or calendar, fault)
-    pause = DAY_MINUTES if calendar.kind == models.UPLOAD else settings.CALENDAR_SECONDS / 60
-    failures = result.failures if result.failures > calendar.failures else 0
-    if failures:  # there was no time for all of it
-        pause = min(2**calendar.failures, pause)
-    next_read = max(result.next_read or 0, current_minute() + _spread(pause))
-    return replace(result, state=models.OK, reason="", failures=failures, as_of=current_minute(), next_read=next_read)
+        synced = SOURCES[calendar.kind](calendar, user, start, end)
+    except SyncError as exc:
+        return _schedule_retry(exc.calendar or calendar, exc)
 
-
-def _postpone(calendar: Calendar, fault: SyncError) -> Calendar:
-    """Return a calendar that could not be read, with the reason and the time of the next attempt."""
-    if calendar.kind == models.UPLOAD:  # the file stays as it is
-        return replace(calendar, state=models.REFUSED, reason=fault.reason, next_read=None, kept=b"")
-    first = 1 if isinstance(fault, exceptions.TransientSyncError) else settings.CALENDAR_SECONDS / 60
-    pause = DAY_MINUTES if isinstance(fault, UserActionRequired) else min(first * 2**calendar.failures, MAX_PAUSE)
-    if isinstance(fault, exceptions.OperatorActionRequired):
-        logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, fault.reason)
+    delay = DAY_MINUTES if calendar.kind == CalendarKind.UPLOAD else settings.CALENDAR_SECONDS / 60
+    # A source counts a failure if it ran out of time before it had synced all calendars of an account.
+    is_incomplete = synced.failures > calendar.failures
+    if is_incomplete:
+        delay = min(2**calendar.failures, delay)
+    now = current_minute()
     return replace(
-        calendar,
-        state=models.REFUSED if isinstance(fault, UserActionRequired) else models.FAILING,
-        reason=fault.reason,
-        failures=min(calendar.failures + 1, 10),
-        next_read=current_minute() + _spread(max(pause, fault.retry_after / 60)),
+        synced,
+        state=SyncStatus.OK,
+        reason="",
+        failures=synced.failures if is_incomplete else 0,
+        as_of=now,
+        next_sync=max(synced.next_sync or 0, now + _add_jitter(delay)),
     )
 
 
-def _spread(minutes: float) -> int:
-    return max(1, math.ceil(minutes * (1 + SPREAD * random_secrets.randbelow(100) / 100)))
+def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
+    """Return a calendar whose sync failed, with the error message and the time of the next attempt."""
+    if calendar.kind == CalendarKind.UPLOAD:  # the file cannot change, so a retry would fail again
+        return replace(calendar, state=SyncStatus.REFUSED, reason=error.reason, next_sync=None, cached_content=b"")
+    if isinstance(error, OperatorActionRequired):
+        logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, error.reason)
+
+    delay: float
+    if isinstance(error, UserActionRequired):
+        state, delay = SyncStatus.REFUSED, DAY_MINUTES
+    else:
+        base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
+        state, delay = SyncStatus.FAILING, min(base_delay * 2**calendar.failures, MAX_BACKOFF_MINUTES)
+    return replace(
+        calendar,
+        state=state,
+        reason=error.reason,
+        failures=min(calendar.failures + 1, MAX_COUNTED_FAILURES),
+        next_sync=current_minute() + _add_jitter(max(delay, error.retry_after / 60)),
+    )
+
+
+def _add_jitter(minutes: float) -> int:
+    return max(1, math.ceil(minutes * (1 + JITTER * secrets.randbelow(100) / 100)))
 
 
 def sync_file(calendar: Calendar, user: User, start: int, end: int, *contents: bytes) -> Calendar:
-    """Read a calendar file or, without one, what is stored of it: an upload, or the part that the last read kept."""
-    files = list(contents) or [zlib.decompressobj().decompress(calendar.kept, MAX_BYTES + 1)]
-    [(fault, busy, unread, until)], [kept] = _read_calendars([files], calendar, user, start, end)
-    if fault:
-        raise CalendarParseError(fault)
-    return replace(calendar, busy=_to_intervals(busy), covers=(start, until), kept=kept, unread_events=unread)
-
-
-def read_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
-    """Read a feed, unless its busy time is surely the same as after the last read.
-
-    Once a day, when the window moves, it is read as a whole, so that a better parser reaches all feeds.
-    """
-    question = f"{user.timezone} {calendar.owner} {calendar.tentative} {start} {end} "
-    # Earlier releases keep the events, and leave the digest as it was.
-    known = "" if calendar.kept else calendar.digest
-    validators = calendar.validators if known.startswith(question) else ("", "")
-    url = decrypt_credentials(calendar, user)["url"]
-    found, contents = run_in_sandbox(
-        http.FETCH_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, *validators
+    """Parse `contents`, or by default the stored file, and store its reduced form for the next sync."""
+    calendar_files = list(contents) or [calendar.get_file(files.MAX_BYTES + 1)]
+    [result], [reduced_file] = _parse_in_sandbox([calendar_files], calendar, user, start, end)
+    if result["error"]:
+        raise CalendarParseError(result["error"])
+    return replace(
+        calendar,
+        busy=_to_intervals(result["busy"]),
+        covers=(start, result["covers_until"]),
+        cached_content=reduced_file,
+        unread_events=result["unread_events"],
     )
-    if not contents:
-        return calendar
-    digest = question + hashlib.sha256(_STAMP.sub(b"", contents[0])).hexdigest()
-    calendar = replace(calendar, validators=tuple(found), digest=digest)
-    return calendar if digest == known else replace(sync_file(calendar, user, start, end, *contents), kept=b"")
 
 
-def read_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
-    """Read the calendars of a CalDAV account that have changed. The server is asked for whole days."""
-    secret, stored = decrypt_credentials(calendar, user), orjson.loads(calendar.progress or b"{}")
-    notes = stored.get("notes", {})
-    # All-day events begin at another time in another time zone.
-    state = notes["state"] if notes.get("timezone") == user.timezone else {}
-    days = range(start * MINUTE // DAY, -(-end * MINUTE // DAY))
-    credentials = http.Credentials(secret["username"], secret["password"])
-    arguments = get_network_policy(), secret["url"], credentials, state, days, secret.get("calendars", [])
-    found, texts = run_in_sandbox(caldav.CALDAV_SECONDS, RetryableSyncError, caldav.fetch_account, *arguments)
-    state, counts = found["state"], found["counts"]
-    names = {url: name for url, (name, is_counted) in found["names"].items() if is_counted}
-    missing = {url: SyncError.unpack(*fault) for url, fault in found["faults"].items()}
-    parts, _ = find_parts(calendar, stored, names)
-    left = iter(texts)
-    files = [list(islice(left, count)) for count in counts.values()]
-    readings, _ = _read_calendars(files, calendar, user, start, end, *state["addresses"]) if files else ([], [])
-    for url, (fault, busy, unread, _) in zip(counts, readings, strict=True):
-        if fault:
-            missing[url] = CalendarParseError(fault)
-        else:
-            parts[url] = _to_intervals(busy), unread
-    state["seen"] = {url: version for url, version in state["seen"].items() if url not in missing}
-    notes = {"state": state, "timezone": user.timezone, "names": encrypt_credentials(found["names"], calendar, user)}
-    if len(missing) == len(names):  # the next read begins with another one
-        fault = next(iter(missing.values()))
-        fault.calendar = replace(calendar, progress=orjson.dumps(stored | {"notes": notes}))
-        raise fault
-    failures = min(calendar.failures + 1, 10) if state["next"] and counts else 0
-    calendar = replace(calendar, covers=(start, end), kept=b"", failures=failures)
-    return combine(calendar, parts, missing, names, notes)
+def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
+    """Fetch a feed, and parse it unless neither its content nor the parameters have changed.
 
-
-def read_connected(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
-    """Read the busy times of an account at Google or Microsoft, and store its new tokens with them.
-
-    Google limits the number of requests: the next weeks are read each time, and the far ones once a day.
+    The window moves once a day. Each feed is then parsed again, so improvements of the parser reach all of them.
     """
-    secret, stored = decrypt_credentials(calendar, user), orjson.loads(calendar.progress or b"{}")
-    if "refresh_token" not in secret:
+    parameters = f"{user.timezone} {calendar.owner} {calendar.tentative} {start} {end} "
+    # Earlier releases cache the content without updating the digest, so it cannot be trusted after a rollback.
+    previous_digest = "" if calendar.cached_content else calendar.digest
+    etag, last_modified = calendar.validators if previous_digest.startswith(parameters) else ("", "")
+    url = decrypt_credentials(calendar, user)["url"]
+    validators, contents = run_in_sandbox(
+        http.FETCH_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, etag, last_modified
+    )
+    if not contents:  # 304 Not Modified
+        return calendar
+
+    digest = parameters + hashlib.sha256(_TIMESTAMP_LINE.sub(b"", contents[0])).hexdigest()
+    calendar = replace(calendar, validators=tuple(validators), digest=digest)
+    if digest == previous_digest:
+        return calendar
+    return replace(sync_file(calendar, user, start, end, *contents), cached_content=b"")
+
+
+def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
+    """Fetch and parse those calendars of a CalDAV account that have changed."""
+    previous_state = calendar.sync_state
+    account, vevents = _fetch_caldav_account(calendar, previous_state, user, start, end)
+    names = {url: name for url, (name, is_selected) in account["names"].items() if is_selected}
+    errors = _deserialize_errors(account["errors"])
+    caldav_state = caldav.AccountState.from_json(account["state"])
+    busy_times = _get_stored_busy_times(calendar, previous_state, names)
+
+    if event_counts := account["event_counts"]:
+        remaining_vevents = iter(vevents)
+        vevents_by_calendar = [list(islice(remaining_vevents, count)) for count in event_counts.values()]
+        results, _ = _parse_in_sandbox(vevents_by_calendar, calendar, user, start, end, caldav_state.location.emails)
+        for url, result in zip(event_counts, results, strict=True):
+            if result["error"]:
+                errors[url] = CalendarParseError(result["error"])
+            else:
+                busy_times[url] = RemoteBusyTimes(_to_intervals(result["busy"]), result["unread_events"])
+
+    # Without its version, a calendar that failed is fetched again next time.
+    versions = {url: version for url, version in caldav_state.versions.items() if url not in errors}
+    sync_state = SyncState(
+        remote_calendars=previous_state.remote_calendars,
+        caldav_state=replace(caldav_state, versions=versions).to_json(),
+        timezone=user.timezone,
+        encrypted_names=encrypt(account["names"], calendar, user),
+    )
+    if len(errors) == len(names):
+        # Store the state anyway, so that the next sync starts with another calendar.
+        error = next(iter(errors.values()))
+        error.calendar = calendar.with_sync_state(sync_state)
+        raise error
+
+    is_incomplete = caldav_state.resume_url and event_counts
+    failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
+    calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures)
+    return _merge_account(calendar, busy_times, errors, names, sync_state)
+
+
+def _fetch_caldav_account(
+    calendar: Calendar, sync_state: SyncState, user: User, start: int, end: int
+) -> tuple[caldav.AccountResult, list[bytes]]:
+    credentials = decrypt_credentials(calendar, user)
+    # All-day events depend on the user's time zone, so a new one invalidates the state.
+    caldav_state = sync_state.caldav_state if sync_state.timezone == user.timezone else None
+    return run_in_sandbox(
+        caldav.CALDAV_SECONDS,
+        RetryableSyncError,
+        caldav.fetch_account,
+        get_network_policy(),
+        credentials["url"],
+        http.Credentials(credentials["username"], credentials["password"]),
+        caldav_state or {},
+        range(start // DAY_MINUTES, math.ceil(end / DAY_MINUTES)),
+        credentials.get("calendars", []),
+    )
+
+
+def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
+    """Fetch the busy times of a Google or Microsoft account. The result also holds any refreshed tokens.
+
+    Google limits the number of requests, so only the next weeks are fetched each time, and the rest once a day.
+    """
+    credentials = decrypt_credentials(calendar, user)
+    if "refresh_token" not in credentials:
         raise UserActionRequired("It is not connected yet.")
     try:
         app = get_oauth_app(calendar.kind)
-    except ProviderNotConfigured as fault:
-        raise exceptions.OperatorActionRequired(str(fault.detail)) from None
-    seconds, notes = int(time.time()), stored.get("notes", {})
-    known, are_all_read = find_parts(calendar, stored, secret.get("calendars", [oauth.PRIMARY_CALENDAR]))
-    before = {name: busy for name, (busy, _) in known.items()}
-    is_near = calendar.kind == models.GOOGLE and are_all_read and seconds < notes.get("far_due", 0)
-    until = start + oauth.GOOGLE_MINUTES if is_near else end
-    window = oauth.SyncWindow(start, until, user.timezone, calendar.tentative != models.FREE)
-    found, _ = run_in_sandbox(
-        oauth.ACCOUNT_SECONDS, RetryableSyncError, oauth.fetch_account, app, secret, seconds, before, window
+    except ProviderNotConfigured as exc:
+        raise OperatorActionRequired(str(exc.detail)) from None
+
+    now = int(time.time())
+    sync_state = calendar.sync_state
+    calendar_ids = credentials.get("calendars", [oauth.PRIMARY_CALENDAR])
+    busy_times = _get_stored_busy_times(calendar, sync_state, calendar_ids)
+    is_partial_sync = (
+        calendar.kind == CalendarKind.GOOGLE
+        and all(_hash_id(calendar_id) in sync_state.remote_calendars for calendar_id in calendar_ids)
+        and now < (sync_state.full_sync_due or 0)
     )
-    calendar = replace(calendar, secret=encrypt_credentials(found["secret"], calendar, user))
-    missing = {name: SyncError.unpack(*fault) for name, fault in found["faults"].items()}
-    if not found["read"]:
-        first = next(iter(missing.values()))
-        first.calendar = calendar
-        raise first
-    until = found["until"]
-    if is_near:
-        until = max(until, calendar.covers[1]) if calendar.covers else until
-    elif until == end:
-        notes = {"far_due": seconds + 60 * DAY_MINUTES}
-    parts = known | {name: (_to_intervals(busy), unread) for name, (busy, unread) in found["read"].items()}
-    return combine(replace(calendar, covers=(start, until)), parts, missing, secret.get("names", {}), notes)
+    fetch_until = start + oauth.GOOGLE_QUERY_MINUTES if is_partial_sync else end
+    window = oauth.SyncWindow(start, fetch_until, user.timezone, calendar.tentative_is_busy)
+    previous_busy = {calendar_id: stored.busy for calendar_id, stored in busy_times.items()}
+    account: oauth.AccountResult
+    account, _ = run_in_sandbox(
+        oauth.ACCOUNT_SECONDS, RetryableSyncError, oauth.fetch_account, app, credentials, now, previous_busy, window
+    )
+
+    calendar = replace(calendar, secret=encrypt_credentials(account["credentials"], calendar, user))
+    errors = _deserialize_errors(account["errors"])
+    if not account["busy_times"]:
+        error = next(iter(errors.values()))
+        error.calendar = calendar
+        raise error
+
+    covers_until = account["covers_until"]
+    if is_partial_sync:
+        if calendar.covers:
+            covers_until = max(covers_until, calendar.covers[1])
+    elif covers_until == end:
+        sync_state = SyncState(full_sync_due=now + DAY_MINUTES * 60)
+    for calendar_id, (busy, unread_events) in account["busy_times"].items():
+        busy_times[calendar_id] = RemoteBusyTimes(_to_intervals(busy), unread_events)
+    calendar = replace(calendar, covers=(start, covers_until))
+    return _merge_account(calendar, busy_times, errors, credentials.get("names", {}), sync_state)
 
 
-# Each reads a calendar of a user between two minutes since 1970, or raises CalendarFault.
-SOURCES: dict[str, Callable[..., Calendar]] = {
-    models.UPLOAD: sync_file,
-    models.FEED: read_feed,
-    models.CALDAV: read_caldav,
-    models.GOOGLE: read_connected,
-    models.MICROSOFT: read_connected,
+# The sync function of each kind. It receives the window in minutes since the epoch, and may raise SyncError.
+SOURCES: dict[str, Callable[[Calendar, User, int, int], Calendar]] = {
+    CalendarKind.UPLOAD: sync_file,
+    CalendarKind.FEED: sync_feed,
+    CalendarKind.CALDAV: sync_caldav,
+    CalendarKind.GOOGLE: sync_oauth_account,
+    CalendarKind.MICROSOFT: sync_oauth_account,
 }
 
 
 def get_network_policy() -> http.NetworkPolicy:
-    """Return the settings that limit which servers calendars are fetched from."""
     return http.NetworkPolicy(tuple(settings.CALENDAR_PRIVATE_NETWORKS), os.environ.get("REQUESTS_CA_BUNDLE"))
 
 
-def _read_calendars(
-    files: list[list[bytes]], calendar: Calendar, user: User, start: int, end: int, *addresses: str
-) -> tuple[Any, list[bytes]]:
-    """Return what `read_calendars` does. `addresses` are emails under which the server knows the user."""
-    emails = [user.email, *filter(None, calendar.owner.split(",")), *addresses]
-    arguments = files, emails, user.timezone, start, end, calendar.tentative != models.FREE
-    return run_in_sandbox(sandbox_files.PARSE_SECONDS, CalendarParseError, parse_calendars, *arguments)
-
-
-def _to_intervals(busy: list[list[int]]) -> Intervals:
-    return tuple((first, last) for first, last in busy)
-
-
-def find_parts(calendar: Calendar, progress: Mapping[str, Any], names: Collection[str]) -> tuple[dict[str, Part], bool]:
-    """Return the stored part of each calendar of an account, by name, and whether all of them have been read."""
-    stored = progress.get("parts", {})
-    # Earlier releases stored the busy time of all calendars as one.
-    unknown = (calendar.busy if calendar.state != models.WAITING and not stored else ()), 0
-    keys = {name: _make_key(name) for name in names}
-    parts = {name: (unpack(stored[key][0]), stored[key][1]) if key in stored else unknown for name, key in keys.items()}
-    return parts, stored.keys() >= set(keys.values())
-
-
-def combine(
+def _parse_in_sandbox(
+    files_by_calendar: list[list[bytes]],
     calendar: Calendar,
-    parts: Mapping[str, Part],
-    missing: Mapping[str, SyncError],
-    shown: Mapping[str, str],
-    notes: dict[str, Any],
-) -> Calendar:
-    """Return an account with the busy time of all its calendars, by their name there.
+    user: User,
+    start: int,
+    end: int,
+    server_emails: Sequence[str] = (),
+) -> tuple[list[files.ParseResult], list[bytes]]:
+    """Run `parse_calendars` in the sandbox. `server_emails` are the user's addresses at a CalDAV server."""
+    emails = [user.email, *filter(None, calendar.owner.split(",")), *server_emails]
+    options = files.ParseOptions(emails, user.timezone, start, end, calendar.tentative_is_busy)
+    return run_in_sandbox(files.PARSE_SECONDS, CalendarParseError, files.parse_calendars, files_by_calendar, options)
 
-    `missing` has the faults of calendars that could not be read: their part is the last known one. `shown` has the
-    names to show to the owner. The next read is not before the time that a fault asks for. Raise UnreadableCalendar if
-    there are too many busy times.
+
+def _to_intervals(pairs: Sequence[Sequence[int]]) -> Intervals:
+    """Restore the tuples that JSON has turned into lists."""
+    return tuple((start, end) for start, end in pairs)
+
+
+def _deserialize_errors(errors: Mapping[str, SerializedError]) -> dict[str, SyncError]:
+    return {calendar_id: SyncError.deserialize(*error) for calendar_id, error in errors.items()}
+
+
+def _get_stored_busy_times(
+    calendar: Calendar, sync_state: SyncState, calendar_ids: Collection[str]
+) -> dict[str, RemoteBusyTimes]:
+    """Return the last synced busy times of these calendars of an account, by id or URL."""
+    stored = sync_state.remote_calendars
+    # Earlier releases stored only the merged busy times of the account. Use them until each calendar has its own.
+    is_legacy = not stored and calendar.state != SyncStatus.WAITING
+    default = RemoteBusyTimes(calendar.busy if is_legacy else (), 0)
+    return {calendar_id: stored.get(_hash_id(calendar_id), default) for calendar_id in calendar_ids}
+
+
+def _merge_account(
+    calendar: Calendar,
+    busy_times: Mapping[str, RemoteBusyTimes],
+    errors: Mapping[str, SyncError],
+    display_names: Mapping[str, str],
+    sync_state: SyncState,
+) -> Calendar:
+    """Return an account with the merged busy times of its calendars. All mappings are by id or URL.
+
+    A calendar in `errors` contributes its last synced busy times, and its `retry_after` delays the next sync.
+
+    Raises:
+        CalendarParseError: There are too many busy times.
+
     """
     start = calendar.covers[0] if calendar.covers else 0
-    parts = {name: (tuple(clip(busy, start, FOREVER)), unread) for name, (busy, unread) in parts.items()}
-    busy = merge(interval for part, _ in parts.values() for interval in part)
-    if len(busy) > MAX_BUSY_TIMES:
+    remote_calendars = {
+        _hash_id(calendar_id): RemoteBusyTimes(tuple(clip(busy, start, FOREVER)), unread_events)
+        for calendar_id, (busy, unread_events) in busy_times.items()
+    }
+    merged = merge(interval for remote in remote_calendars.values() for interval in remote.busy)
+    if len(merged) > MAX_BUSY_TIMES:
         raise CalendarParseError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
-    packed = {_make_key(name): (pack(part), unread) for name, (part, unread) in parts.items()}
-    wait = max((fault.retry_after for fault in missing.values()), default=0)
+
+    missing = tuple(
+        MissingCalendar(display_names.get(calendar_id, calendar_id), error.reason)
+        for calendar_id, error in errors.items()
+    )
+    retry_after = max((error.retry_after for error in errors.values()), default=0)
     return replace(
-        calendar,
-        busy=busy,
-        unread_events=sum(unread for _, unread in parts.values()),
-        missing=tuple(MissingCalendar(shown.get(name, name), fault.reason) for name, fault in missing.items()),
-        next_read=math.ceil((time.time() + wait) / 60),
-        progress=orjson.dumps({"parts": packed, "notes": notes}),
+        calendar.with_sync_state(replace(sync_state, remote_calendars=remote_calendars)),
+        busy=merged,
+        unread_events=sum(remote.unread_events for remote in remote_calendars.values()),
+        missing=missing,
+        next_sync=math.ceil((time.time() + retry_after) / 60),
     )
 
 
-def _make_key(name: str) -> str:
-    """Return the key of a calendar among the stored parts. Its name may be the address of another person."""
-    return hashlib.sha256(name.encode()).hexdigest()[:16]
+def _hash_id(calendar_id: str) -> str:
+    """Return the key of a calendar in `SyncState.remote_calendars`. The id itself may be another person's email."""
+    return hashlib.sha256(calendar_id.encode()).hexdigest()[:16]

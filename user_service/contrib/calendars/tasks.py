@@ -41,7 +41,7 @@ def sync_calendar(claim: store.Claim) -> None:
     if calendar.kind not in sync.SOURCES:  # a later release stored it, and that release's worker will claim it
         return
     synced = sync.sync(calendar, user)
-    logger.info("Synced a %s calendar: %s", calendar.kind, synced.state)
+    logger.info("Synced a calendar of the kind %s: %s", calendar.kind, synced.state)
     with suppress(exceptions.UnknownUser):  # deleted in the meantime
         store.update_calendar(claim.email, claim.name, synced.generation, lambda _: synced, claim)
 
@@ -53,5 +53,5 @@ def resume_abandoned_calendars(page: Iterable[User]) -> None:
             _, calendars = store.get_user_calendars(email)
             for name, calendar in calendars.items():
                 is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
-                if is_connected and calendar.state == SyncStatus.REFUSED and calendar.next_read is None:
+                if is_connected and calendar.state == SyncStatus.REFUSED and calendar.next_sync is None:
                     refresh_calendar(email, name)

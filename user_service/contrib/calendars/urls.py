@@ -1,12 +1,12 @@
-"""URLs of calendars."""
+"""URL patterns of the calendars API."""
 
 from django.urls import path
 
-from user_service.contrib.calendars.views import BusyView, CalendarsView, CalendarView, RefreshView
+from user_service.contrib.calendars import views
 
 urlpatterns = [
-    path("users/<path:email>/busy", BusyView.as_view(), name="busy"),
-    path("users/<path:email>/calendars", CalendarsView.as_view(), name="calendars"),
-    path("users/<path:email>/calendars/<word:name>", CalendarView.as_view(), name="calendar"),
-    path("users/<path:email>/calendars/<word:name>/refresh", RefreshView.as_view(), name="refresh"),
+    path("users/<path:email>/busy", views.BusyTimesView.as_view(), name="busy"),
+    path("users/<path:email>/calendars", views.CalendarListView.as_view(), name="calendars"),
+    path("users/<path:email>/calendars/<word:name>", views.CalendarDetailView.as_view(), name="calendar"),
+    path("users/<path:email>/calendars/<word:name>/refresh", views.CalendarRefreshView.as_view(), name="refresh"),
 ]

@@ -305,8 +305,8 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
     def read(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
         credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
         found, _ = caldav.fetch_account(sync.get_network_policy(), hostile.url, credentials, state, days)
-        assert {reason for _, reason, _ in found["faults"].values()} <= {"127.0.0.1 does not answer in time."}
-        return found["state"], [url[-2] for url in found["faults"]]
+        assert {reason for _, reason, _ in found["errors"].values()} <= {"127.0.0.1 does not answer in time."}
+        return found["state"], [url[-2] for url in found["errors"]]
 
     first, missing = read({})
     assert missing == ["b", "c"]

@@ -221,7 +221,7 @@ def test_connection_that_an_earlier_release_has_given_up_is_read_again(
 ) -> None:
     connect(client, provider)
     store.change_calendar(
-        "ann@example.org", "work", lambda _, work: work and replace(work, state="refused", next_read=None)
+        "ann@example.org", "work", lambda _, work: work and replace(work, state="refused", next_sync=None)
     )
     assert state(client)["next_read"] is None
 

@@ -110,4 +110,4 @@ def read(app: OAuthApp, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[st
     """Return the busy time of the calendars in a secret, and the reasons of those that cannot be read."""
     known = dict.fromkeys(secret["calendars"], ())
     found, _ = fetch_account(app, dict(secret), 0, known, SyncWindow(START, END))
-    return found["read"], {name: reason for name, (_, reason, _) in found["faults"].items()}
+    return found["busy_times"], {name: reason for name, (_, reason, _) in found["errors"].items()}

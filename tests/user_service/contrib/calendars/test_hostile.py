@@ -128,7 +128,7 @@ def test_kept_part_may_not_expand_beyond_the_largest_file():
     bomb = zlib.compress(b"\n" * (1 << 26))
 
     with pytest.raises(CalendarParseError, match="larger than 10 MiB"):
-        read_file(known=Calendar(name="work", kind="upload", kept=bomb))
+        read_file(known=Calendar(name="work", kind="upload", cached_content=bomb))
 
 
 def run(work: runner.SandboxTask, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:

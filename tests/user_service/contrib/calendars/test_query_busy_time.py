@@ -65,7 +65,7 @@ def test_busy_time_is_read_in_parts_and_refused_above_the_limit(
 
     monkeypatch.setattr(availability, "MAX_BUSY_INTERVALS", 12 * len(emails) - 1)
     refused = query_availability(client, *emails, **window)
-    assert_problem(refused, 413, "These people have more than", code="too-much-busy-time")
+    assert_problem(refused, 413, "Return whether the rule could have more than", code="too-much-busy-time")
     assert query_availability(client, *emails, **window | {"end": MONDAY + 12 * 60}).status_code == 200
 
 

@@ -503,7 +503,7 @@ def test_kept_part_has_no_titles_places_or_people():
         ),
     )
 
-    kept = zlib.decompress(read_file(content).kept)
+    kept = zlib.decompress(read_file(content).cached_content)
 
     assert b"RRULE:FREQ=DAILY;COUNT=3" in kept
     assert b"secret" not in kept.lower()
@@ -517,7 +517,7 @@ def test_kept_part_is_expanded_again_as_time_goes_on():
     later = read_file(known=reading, start="2027-11-01 00:00", end="2027-12-01 00:00")
 
     assert later.busy == (minutes("2027-11-23 08:00/09:00"),)
-    assert len(later.kept) < len(reading.kept)
+    assert len(later.cached_content) < len(reading.cached_content)
 
 
 @pytest.mark.parametrize(

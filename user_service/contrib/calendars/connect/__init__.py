@@ -1,1 +1,1 @@
-"""Google Calendar and Microsoft 365, connected by OAuth. Only busy times are read."""
+"""Connects Google Calendar and Microsoft 365 accounts through OAuth. Only busy times are fetched."""

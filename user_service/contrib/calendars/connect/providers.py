@@ -1,15 +1,15 @@
-"""The configuration of W2Meet as an OAuth client of Google and Microsoft."""
+"""W2Meet's configuration as an OAuth client of Google and Microsoft."""
 
 from urllib.parse import urlsplit
 
 from django.conf import settings
 
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
-from user_service.contrib.calendars.models import GOOGLE, OAUTH_KINDS
-from user_service.contrib.calendars.sandbox.clients import oauth
+from user_service.contrib.calendars.models import OAUTH_KINDS, CalendarKind
+from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES, OAuthApp
 
-# The hosts of each Microsoft cloud: where people log in, and where Microsoft Graph is.
-CLOUDS = {
+# The login host and the Microsoft Graph host of each Microsoft cloud.
+MICROSOFT_CLOUDS = {
     "global": ("https://login.microsoftonline.com", "https://graph.microsoft.com"),
     "us-government": ("https://login.microsoftonline.us", "https://graph.microsoft.us"),
     "us-dod": ("https://login.microsoftonline.us", "https://dod-graph.microsoft.us"),
@@ -18,54 +18,68 @@ CLOUDS = {
 
 
 def get_configured_kinds() -> list[str]:
-    return [kind for kind in OAUTH_KINDS if all(_credentials(kind))]
+    """Return the OAuth kinds for which the operator has set a client id and secret."""
+    return [kind for kind in OAUTH_KINDS if all(_get_client_credentials(kind))]
 
 
 def get_authorization_origins() -> list[str]:
-    """Return the origins at which people give consent, of the kinds that the operator has configured."""
-    addresses = [urlsplit(get_oauth_app(kind).authorize_url) for kind in get_configured_kinds()]
-    return [f"{address.scheme}://{address.netloc}" for address in addresses]
+    """Return the origins of the configured providers' authorization endpoints."""
+    urls = [urlsplit(get_oauth_app(kind).authorize_url) for kind in get_configured_kinds()]
+    return [f"{url.scheme}://{url.netloc}" for url in urls]
 
 
-def get_oauth_app(kind: str) -> oauth.OAuthApp:
-    """Return the client for a kind. Raise NotConfigured."""
-    client = kind, *_credentials(kind)
-    if not all(client):
+def get_oauth_app(kind: str) -> OAuthApp:
+    """Return the OAuth configuration for a kind. Raise ProviderNotConfigured."""
+    client_id, client_secret = _get_client_credentials(kind)
+    if not (client_id and client_secret):
         prefix = kind.upper()
         raise ProviderNotConfigured(
-            f"{oauth.PROVIDER_NAMES[kind]} is not available here. The operator has to register W2Meet there, and set "
+            f"{PROVIDER_NAMES[kind]} is not available here. The operator has to register W2Meet there, and set "
             f"{prefix}_CLIENT_ID and {prefix}_CLIENT_SECRET."
         )
-    if kind == GOOGLE:
-        test = settings.GOOGLE_URL
-        api = f"{test or 'https://www.googleapis.com'}/calendar/v3"
-        return oauth.OAuthApp(
-            *client,
-            authorize_url=f"{test or 'https://accounts.google.com'}/o/oauth2/v2/auth",
-            token_url=f"{test or 'https://oauth2.googleapis.com'}/token",
-            api_url=f"{api}/freeBusy",
-            revoke_url=f"{test or 'https://oauth2.googleapis.com'}/revoke",
-            scope="openid email https://www.googleapis.com/auth/calendar.freebusy",
-            needed_scope="calendar.freebusy",
-            list_url=f"{api}/users/me/calendarList",
-            list_scope="https://www.googleapis.com/auth/calendar.calendarlist.readonly",
-        )
-    login_host, graph_host = CLOUDS[settings.MICROSOFT_CLOUD]
-    login = f"{settings.MICROSOFT_URL or login_host}/{settings.MICROSOFT_TENANT}/oauth2/v2.0"
-    graph = f"{settings.MICROSOFT_URL or graph_host}/v1.0/me"
-    return oauth.OAuthApp(
-        *client,
-        authorize_url=f"{login}/authorize",
-        token_url=f"{login}/token",
-        api_url=graph,
-        # `profile` adds the name of accounts that have no email.
-        scope=f"openid email profile offline_access {graph_host}/Calendars.ReadBasic",
-        needed_scope="Calendars.ReadBasic",
-        list_url=f"{graph}/calendars",
+    if kind == CalendarKind.GOOGLE:
+        return _build_google_app(client_id, client_secret)
+    return _build_microsoft_app(client_id, client_secret)
+
+
+def _get_client_credentials(kind: str) -> tuple[str, str]:
+    if kind == CalendarKind.GOOGLE:
+        return settings.GOOGLE_CLIENT_ID, settings.GOOGLE_CLIENT_SECRET
+    return settings.MICROSOFT_CLIENT_ID, settings.MICROSOFT_CLIENT_SECRET
+
+
+def _build_google_app(client_id: str, client_secret: str) -> OAuthApp:
+    accounts_host = settings.GOOGLE_URL or "https://accounts.google.com"
+    oauth_host = settings.GOOGLE_URL or "https://oauth2.googleapis.com"
+    api_host = settings.GOOGLE_URL or "https://www.googleapis.com"
+    return OAuthApp(
+        kind=CalendarKind.GOOGLE,
+        client_id=client_id,
+        client_secret=client_secret,
+        authorize_url=f"{accounts_host}/o/oauth2/v2/auth",
+        token_url=f"{oauth_host}/token",
+        api_url=f"{api_host}/calendar/v3/freeBusy",
+        revoke_url=f"{oauth_host}/revoke",
+        scope="openid email https://www.googleapis.com/auth/calendar.freebusy",
+        required_scope="calendar.freebusy",
+        list_url=f"{api_host}/calendar/v3/users/me/calendarList",
+        list_scope="https://www.googleapis.com/auth/calendar.calendarlist.readonly",
     )
 
 
-def _credentials(kind: str) -> tuple[str, str]:
-    if kind == GOOGLE:
-        return settings.GOOGLE_CLIENT_ID, settings.GOOGLE_CLIENT_SECRET
-    return settings.MICROSOFT_CLIENT_ID, settings.MICROSOFT_CLIENT_SECRET
+def _build_microsoft_app(client_id: str, client_secret: str) -> OAuthApp:
+    login_host, graph_host = MICROSOFT_CLOUDS[settings.MICROSOFT_CLOUD]
+    oauth_url = f"{settings.MICROSOFT_URL or login_host}/{settings.MICROSOFT_TENANT}/oauth2/v2.0"
+    api_url = f"{settings.MICROSOFT_URL or graph_host}/v1.0/me"
+    return OAuthApp(
+        kind=CalendarKind.MICROSOFT,
+        client_id=client_id,
+        client_secret=client_secret,
+        authorize_url=f"{oauth_url}/authorize",
+        token_url=f"{oauth_url}/token",
+        api_url=api_url,
+        # `profile` provides a name for accounts that have no email.
+        scope=f"openid email profile offline_access {graph_host}/Calendars.ReadBasic",
+        required_scope="Calendars.ReadBasic",
+        list_url=f"{api_url}/calendars",
+    )

@@ -1,8 +1,9 @@
-"""Why a calendar cannot be read, what happens next, and what each answer of a provider means.
+"""Errors of a calendar sync, and the mapping from provider responses to them.
 
-The class of an error decides when the sync is retried. Nothing ends a
-connection for good but its user, by removing the calendar. The owner sees the reason, so it contains no secrets and no
-private addresses.
+The class of an error decides when the sync is retried. No error disconnects a calendar: only its user can remove it.
+
+Error messages are stored and shown to the calendar's owner, so they must not contain secrets or private addresses. The
+pages translate them by matching their English wording, so rewording one loses its translations.
 """
 
 import math
@@ -11,14 +12,22 @@ import time
 from collections.abc import Mapping
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
+from typing import NamedTuple
 
 from user_service.contrib.calendars.models import Calendar
 
+# The class name, the message and `retry_after`.
+SerializedError = tuple[str, str, int]
+
 
 class SyncError(Exception):
-    """The base of the faults below. `retry_after`: how many seconds to wait at least before the next attempt.
+    """Base class of sync errors.
 
-    `calendar` has what has to be stored although the read failed, such as new tokens.
+    Attributes:
+        reason: The message for the calendar's owner.
+        retry_after: The minimum number of seconds until the next attempt.
+        calendar: Changes that must be stored although the sync failed, such as refreshed tokens.
+
     """
 
     calendar: Calendar | None = None
@@ -28,147 +37,184 @@ class SyncError(Exception):
         self.reason = reason
         self.retry_after = retry_after
 
-    @staticmethod
-    def unpack(name: str, reason: str, retry_after: int) -> "SyncError":
-        """Return the fault that `pack` has turned into plain values."""
-        return _KINDS[name](reason, retry_after=retry_after)
+    def serialize(self) -> SerializedError:
+        """Return the error as JSON values, which the sandbox can send to its parent."""
+        class_name = next(name for name, error_class in _ERROR_CLASSES.items() if isinstance(self, error_class))
+        return class_name, self.reason, self.retry_after
 
-    def pack(self) -> tuple[str, str, int]:
-        """Return the fault as values that can be sent to another process."""
-        return next(name for name, kind in _KINDS.items() if isinstance(self, kind)), self.reason, self.retry_after
+    @staticmethod
+    def deserialize(class_name: str, reason: str, retry_after: int) -> "SyncError":
+        return _ERROR_CLASSES[class_name](reason, retry_after=retry_after)
 
 
 class RetryableSyncError(SyncError):
-    """Read again later, at growing intervals: a timeout, a calendar that is not found, a response that is too large."""
+    """Retried with exponential backoff: a timeout, a calendar that is not found, a response that is too large."""
 
 
 class TransientSyncError(RetryableSyncError):
-    """Read again soon, from a minute on: an outage, or too many requests."""
+    """An outage or a rate limit. The backoff starts at one minute."""
 
 
 class OperatorActionRequired(RetryableSyncError):  # noqa: N818
-    """The operator has to act. Read again later."""
+    """W2Meet is misconfigured at the provider."""
 
 
 class UserActionRequired(SyncError):  # noqa: N818
-    """The user has to act: a wrong password, a revoked access. Read again once a day, in case the server was wrong."""
+    """A wrong password or revoked access. Still retried once a day, in case the server was wrong."""
 
 
 class CalendarParseError(SyncError):
-    """The content is no calendar, or reading it takes too long."""
+    """The content is not a calendar, or parsing it exceeds a limit."""
 
 
-# Before its base, each kind.
-_KINDS: dict[str, type[SyncError]] = {
-    kind.__name__: kind
-    for kind in (TransientSyncError, OperatorActionRequired, RetryableSyncError, UserActionRequired, CalendarParseError)
+# Subclasses come before their base, because `serialize` takes the first match.
+_ERROR_CLASSES: dict[str, type[SyncError]] = {
+    error_class.__name__: error_class
+    for error_class in (
+        TransientSyncError,
+        OperatorActionRequired,
+        RetryableSyncError,
+        UserActionRequired,
+        CalendarParseError,
+    )
 }
-
 
 MAX_RETRY_AFTER = 24 * 60 * 60
 RECONNECT = "Connect it again."
+# The key of the fallback in a table of error codes.
+DEFAULT_CODE = ""
 
-OTHER = ""  # any other code
-Meaning = tuple[type[SyncError], str]
 
-_TROUBLE = "{server} has a problem at the moment ({code})."
-_REJECTED = "{server} does not accept W2Meet ({code}). The operator has to look at it."
-_NOT_ADDED = (
-    "{server} does not accept W2Meet for this organization ({code}). Its administrator has to allow W2Meet, or the "
-    "operator has to look at it."
+class ErrorTemplate(NamedTuple):
+    """An error class, and a message with the placeholders `server` and `code`."""
+
+    error_class: type[SyncError]
+    message: str
+
+    def build(self, server: str, code: object, retry_after: int = 0) -> SyncError:
+        return self.error_class(self.message.format(server=server, code=code), retry_after=retry_after)
+
+
+_UNEXPECTED_STATUS = "{server} answered with status {code}."
+
+_OUTAGE = ErrorTemplate(TransientSyncError, "{server} has a problem at the moment ({code}).")
+_RATE_LIMITED = ErrorTemplate(TransientSyncError, "{server} gets too many requests from W2Meet.")
+_CLIENT_REJECTED = ErrorTemplate(
+    OperatorActionRequired, "{server} does not accept W2Meet ({code}). The operator has to look at it."
 )
-_ENDED = f"{{server}} no longer gives access: it has been revoked or has expired. {RECONNECT}"
-_ASKS = f"{{server}} asks you to log in and agree again. {RECONNECT}"
-_NO_ACCESS = f"{{server}} does not let W2Meet read busy times. {RECONNECT}"
+_CLIENT_NOT_APPROVED = ErrorTemplate(
+    OperatorActionRequired,
+    "{server} does not accept W2Meet for this organization ({code}). Its administrator has to allow W2Meet, or the "
+    "operator has to look at it.",
+)
+_API_DISABLED = ErrorTemplate(
+    OperatorActionRequired, "The API of {server} is not enabled. The operator has to enable it."
+)
+_CONSENT_DENIED = ErrorTemplate(UserActionRequired, "You did not allow W2Meet to read {server}.")
+_CONSENT_REQUIRED = ErrorTemplate(UserActionRequired, f"{{server}} asks you to log in and agree again. {RECONNECT}")
+_SCOPE_MISSING = ErrorTemplate(UserActionRequired, f"{{server}} does not let W2Meet read busy times. {RECONNECT}")
+_CALENDAR_NOT_FOUND = ErrorTemplate(
+    RetryableSyncError, "{server} does not find this calendar, or does not show it to this account."
+)
 
-_OAUTH: dict[str, Meaning] = {
-    **dict.fromkeys(("server_error", "temporarily_unavailable"), (TransientSyncError, _TROUBLE)),
-    **dict.fromkeys(("unauthorized_client", "invalid_resource"), (OperatorActionRequired, _NOT_ADDED)),
-    OTHER: (OperatorActionRequired, _REJECTED),
+_OAUTH_ERRORS = {
+    "server_error": _OUTAGE,
+    "temporarily_unavailable": _OUTAGE,
+    "unauthorized_client": _CLIENT_NOT_APPROVED,
+    "invalid_resource": _CLIENT_NOT_APPROVED,
+    DEFAULT_CODE: _CLIENT_REJECTED,
 }
-# Errors with which the browser comes back (RFC 6749, section 4.1.2.1). They concern that one request.
-AUTHORIZATION_ERRORS = _OAUTH | {
-    **dict.fromkeys(
-        ("access_denied", "consent_required"), (UserActionRequired, "You did not allow W2Meet to read {server}.")
-    ),
-    "login_required": (UserActionRequired, "You are not logged in at {server}."),
-    "interaction_required": (UserActionRequired, "{server} asks for another step."),
+# Errors in the redirect from the authorization endpoint (RFC 6749, section 4.1.2.1). They affect only that request.
+AUTHORIZATION_ERRORS = {
+    **_OAUTH_ERRORS,
+    "access_denied": _CONSENT_DENIED,
+    "consent_required": _CONSENT_DENIED,
+    "login_required": ErrorTemplate(UserActionRequired, "You are not logged in at {server}."),
+    "interaction_required": ErrorTemplate(UserActionRequired, "{server} asks for another step."),
 }
-# Errors of the token endpoint: RFC 6749, section 5.2, and what Microsoft and Google add to it.
-TOKEN = _OAUTH | {
-    "invalid_grant": (UserActionRequired, _ENDED),
-    **dict.fromkeys(("interaction_required", "consent_required", "login_required"), (UserActionRequired, _ASKS)),
-    "admin_policy_enforced": (
-        UserActionRequired,
-        "The administrator of this account does not allow W2Meet to read {server}.",
+# Errors of the token endpoint: RFC 6749, section 5.2, and the extensions of Microsoft and Google.
+TOKEN_ERRORS = {
+    **_OAUTH_ERRORS,
+    "invalid_grant": ErrorTemplate(
+        UserActionRequired, f"{{server}} no longer gives access: it has been revoked or has expired. {RECONNECT}"
     ),
-}
-# Codes in errors of the Google Calendar API and Microsoft Graph. They say more than the status.
-CODES: dict[str, Meaning] = {
-    "rateLimitExceeded": (TransientSyncError, "{server} gets too many requests from W2Meet."),
-    "userRateLimitExceeded": (TransientSyncError, "{server} gets too many requests from W2Meet."),
-    "quotaExceeded": (TransientSyncError, "{server} gets too many requests from W2Meet."),
-    "dailyLimitExceeded": (TransientSyncError, "{server} gets too many requests from W2Meet."),
-    "internalError": (TransientSyncError, "{server} cannot read this calendar at the moment."),
-    "accessNotConfigured": (
-        OperatorActionRequired,
-        "The API of {server} is not enabled. The operator has to enable it.",
-    ),
-    "SERVICE_DISABLED": (OperatorActionRequired, "The API of {server} is not enabled. The operator has to enable it."),
-    **dict.fromkeys(("insufficientPermissions", "ACCESS_TOKEN_SCOPE_INSUFFICIENT"), (UserActionRequired, _NO_ACCESS)),
-    "insufficient_claims": (UserActionRequired, _ASKS),
-    "notFound": (RetryableSyncError, "{server} does not find this calendar, or does not show it to this account."),
-    "ErrorItemNotFound": (
-        RetryableSyncError,
-        "{server} does not find this calendar, or does not show it to this account.",
-    ),
-    "MailboxNotEnabledForRESTAPI": (RetryableSyncError, "This account has no calendar at {server}."),
-    "groupTooBig": (UserActionRequired, "This calendar is a group with too many members. Choose other calendars."),
-    "tooManyCalendarsRequested": (UserActionRequired, "These are too many calendars for {server}. Choose fewer."),
-    OTHER: (RetryableSyncError, "{server} cannot read this calendar."),
-}
-# HTTP statuses of the two APIs. All others mean the same as for calendars at a web address.
-API: dict[int, Meaning] = {
-    HTTPStatus.BAD_REQUEST: (OperatorActionRequired, _REJECTED),
-    HTTPStatus.UNAUTHORIZED: (UserActionRequired, _NO_ACCESS),
-    HTTPStatus.FORBIDDEN: (RetryableSyncError, "{server} does not let W2Meet read this calendar."),
-    HTTPStatus.NOT_FOUND: (RetryableSyncError, "{server} does not find this calendar."),
-    HTTPStatus.GONE: (RetryableSyncError, "{server} no longer has this calendar."),
-    **dict.fromkeys(
-        (HTTPStatus.CONFLICT, HTTPStatus.PRECONDITION_FAILED, HTTPStatus.LOCKED), (TransientSyncError, _TROUBLE)
+    "interaction_required": _CONSENT_REQUIRED,
+    "consent_required": _CONSENT_REQUIRED,
+    "login_required": _CONSENT_REQUIRED,
+    "admin_policy_enforced": ErrorTemplate(
+        UserActionRequired, "The administrator of this account does not allow W2Meet to read {server}."
     ),
 }
-# HTTP statuses of feeds and CalDAV servers. Google and Outlook sometimes answer 403 or 404 for some minutes.
-STATUSES: dict[int, Meaning] = {
-    HTTPStatus.UNAUTHORIZED: (UserActionRequired, "{server} does not accept this username and password."),
-    HTTPStatus.FORBIDDEN: (RetryableSyncError, "{server} denies access to this address."),
-    HTTPStatus.NOT_FOUND: (RetryableSyncError, "{server} has nothing at this address."),
-    HTTPStatus.GONE: (UserActionRequired, "{server} no longer has this calendar."),
-    HTTPStatus.TOO_MANY_REQUESTS: (TransientSyncError, "{server} answered with status {code}."),
+# Error codes of the Google Calendar API and Microsoft Graph. They take precedence over the HTTP status.
+API_ERROR_CODES = {
+    "rateLimitExceeded": _RATE_LIMITED,
+    "userRateLimitExceeded": _RATE_LIMITED,
+    "quotaExceeded": _RATE_LIMITED,
+    "dailyLimitExceeded": _RATE_LIMITED,
+    "internalError": ErrorTemplate(TransientSyncError, "{server} cannot read this calendar at the moment."),
+    "accessNotConfigured": _API_DISABLED,
+    "SERVICE_DISABLED": _API_DISABLED,
+    "insufficientPermissions": _SCOPE_MISSING,
+    "ACCESS_TOKEN_SCOPE_INSUFFICIENT": _SCOPE_MISSING,
+    "insufficient_claims": _CONSENT_REQUIRED,
+    "notFound": _CALENDAR_NOT_FOUND,
+    "ErrorItemNotFound": _CALENDAR_NOT_FOUND,
+    "MailboxNotEnabledForRESTAPI": ErrorTemplate(RetryableSyncError, "This account has no calendar at {server}."),
+    "groupTooBig": ErrorTemplate(
+        UserActionRequired, "This calendar is a group with too many members. Choose other calendars."
+    ),
+    "tooManyCalendarsRequested": ErrorTemplate(
+        UserActionRequired, "These are too many calendars for {server}. Choose fewer."
+    ),
+    DEFAULT_CODE: ErrorTemplate(RetryableSyncError, "{server} cannot read this calendar."),
+}
+# HTTP statuses of these two APIs. Other statuses fall back to HTTP_STATUS_ERRORS.
+API_STATUS_ERRORS: dict[int, ErrorTemplate] = {
+    HTTPStatus.BAD_REQUEST: _CLIENT_REJECTED,
+    HTTPStatus.UNAUTHORIZED: _SCOPE_MISSING,
+    HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, "{server} does not let W2Meet read this calendar."),
+    HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, "{server} does not find this calendar."),
+    HTTPStatus.GONE: ErrorTemplate(RetryableSyncError, "{server} no longer has this calendar."),
+    HTTPStatus.CONFLICT: _OUTAGE,
+    HTTPStatus.PRECONDITION_FAILED: _OUTAGE,
+    HTTPStatus.LOCKED: _OUTAGE,
+}
+# HTTP statuses of feeds and CalDAV servers. Google and Outlook sometimes return 403 or 404 for a few minutes.
+HTTP_STATUS_ERRORS: dict[int, ErrorTemplate] = {
+    HTTPStatus.UNAUTHORIZED: ErrorTemplate(UserActionRequired, "{server} does not accept this username and password."),
+    HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, "{server} denies access to this address."),
+    HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, "{server} has nothing at this address."),
+    HTTPStatus.GONE: ErrorTemplate(UserActionRequired, "{server} no longer has this calendar."),
+    HTTPStatus.TOO_MANY_REQUESTS: ErrorTemplate(TransientSyncError, _UNEXPECTED_STATUS),
 }
 
 
-def error_for_code(meanings: Mapping[str, Meaning], code: object, server: str) -> SyncError:
-    kind, reason = meanings.get(str(code), meanings[OTHER])
-    return kind(reason.format(server=server, code=str(code)[:40]))
+def error_for_code(templates: Mapping[str, ErrorTemplate], code: object, server: str) -> SyncError:
+    """Look up a provider's error code in one of the tables above."""
+    template = templates.get(str(code), templates[DEFAULT_CODE])
+    return template.build(server, str(code)[:40])
 
 
-def error_for_status(
-    status: int, headers: Mapping[str, str], server: str, *, codes: tuple[str, ...] | None = None
-) -> SyncError:
-    """Return the fault that an HTTP status means. `codes` are those in an error of an API, from general to detailed."""
-    named = [CODES[code] for code in reversed(codes or ()) if code != OTHER and code in CODES]
-    api = API if codes is not None else {}
-    kind = RetryableSyncError if status < HTTPStatus.INTERNAL_SERVER_ERROR else TransientSyncError
-    default: Meaning = kind, "{server} answered with status {code}."
-    meant, reason = [*named, api.get(status) or STATUSES.get(status) or default][0]
-    return meant(reason.format(server=server, code=status), retry_after=parse_retry_after(headers))
+def error_for_status(status: int, headers: Mapping[str, str], server: str) -> SyncError:
+    """Return the error for an unsuccessful response of a feed or a CalDAV server."""
+    error_class = RetryableSyncError if status < HTTPStatus.INTERNAL_SERVER_ERROR else TransientSyncError
+    template = HTTP_STATUS_ERRORS.get(status) or ErrorTemplate(error_class, _UNEXPECTED_STATUS)
+    return template.build(server, status, parse_retry_after(headers))
+
+
+def error_for_api_response(status: int, headers: Mapping[str, str], server: str, codes: tuple[str, ...]) -> SyncError:
+    """Return the error for a response of Google or Microsoft. `codes` are ordered from general to specific."""
+    templates = (API_ERROR_CODES[code] for code in reversed(codes) if code != DEFAULT_CODE and code in API_ERROR_CODES)
+    template = next(templates, None) or API_STATUS_ERRORS.get(status)
+    if template is None:
+        return error_for_status(status, headers, server)
+    return template.build(server, status, parse_retry_after(headers))
 
 
 def parse_retry_after(headers: Mapping[str, str]) -> int:
-    """Return how many seconds to wait by a Retry-After header, rounded up. Return 0 without a valid one.
+    """Return the Retry-After header in seconds, rounded up, or 0 if it is missing or invalid.
 
-    It may have a date, and at Microsoft fractions of a second.
+    The value may be a date. Microsoft also sends fractions of a second.
     """
     value = headers.get("Retry-After", "").strip()
     try:

@@ -1,6 +1,6 @@
-"""Reads when the owner of a calendar file is busy.
+"""Parses calendar files into busy times.
 
-A file is unpacked, and `scan` reduces it to what busy time needs: times and rules, without titles, places and people.
+A file is first reduced to what busy times depend on: times and recurrence rules, without titles, locations or people.
 """
 
 import re
@@ -8,145 +8,192 @@ import zlib
 from collections import Counter
 from collections.abc import Iterable
 from datetime import date, timedelta
+from enum import Enum, auto
 from io import BytesIO
+from typing import NamedTuple, TypedDict
 from urllib.parse import unquote
-from zipfile import BadZipFile, ZipFile
-from zoneinfo import ZoneInfo
+from zipfile import BadZipFile, ZipFile, ZipInfo
 
 import idna
 
 from common.domain import timezones
 from common.domain.intervals import Intervals
 from common.domain.timezones import DAY, EPOCH, MINUTE
-from user_service.contrib.calendars.sandbox.recurrence import TRAVEL, compute_busy_times
+from user_service.contrib.calendars.sandbox.recurrence import TRAVEL_DURATION, compute_busy_times
 from user_service.ical import components as ical
 from user_service.ical import tzid
 from user_service.ical.components import CalendarError, Component, Property, parse_lines, serialize, unfold
 
 MAX_BYTES = 10 << 20
-MAX_REDUCED_BYTES = 1 << 20
+MAX_REDUCED_BYTES = 1 << 20  # compressed
 MAX_FILES = 100
 MAX_EVENTS = 60_000
-PARSE_SECONDS = 20.0  # the CPU time is limited more strictly; on a busy machine it takes longer
+PARSE_SECONDS = 20.0  # wall-clock time. It exceeds the CPU limit, because a loaded machine is slower
 
-_BEGIN = b"BEGIN:VCALENDAR"
-_ZIP = b"PK\x03\x04"
-_ENDINGS = (".ics", ".ical", ".vcs")
-_ENOUGH = 4 * 64  # bytes for the first line, in the widest encoding
+_BEGIN_VCALENDAR = b"BEGIN:VCALENDAR"
+_ZIP_MAGIC = b"PK\x03\x04"
+_ZIP_ENCRYPTED_FLAG = 0x1
+_FILE_EXTENSIONS = (".ics", ".ical", ".vcs")
+_SNIFF_BYTES = 4 * 64  # enough for the first line in UTF-32
 
-_METHOD = "METHOD"
-_EXCHANGE = "Microsoft Exchange Server"
-_PUBLISHED = timedelta(days=90)
-_OBSERVANCE = ("DTSTART", "RRULE", "RDATE", "TZOFFSETFROM", "TZOFFSETTO")
-_RECURRENCE = ("RRULE", "RDATE", "EXDATE", "EXRULE", "RECURRENCE-ID")
-_EVENT = ("DTSTART", "DTEND", "DURATION", *_RECURRENCE, "SEQUENCE", "UID", TRAVEL)
-# The properties that are kept of a component, and the components that are kept inside it.
-_KEPT: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
-    "VCALENDAR": (
+_EXCHANGE_PRODID = "Microsoft Exchange Server"
+_EXCHANGE_DEFAULT_RANGE = timedelta(days=90)
+_OUTLOOK_BUSY_STATUS = "X-MICROSOFT-CDO-BUSYSTATUS"
+
+
+class _Allowlist(NamedTuple):
+    """The properties and subcomponents that remain in a reduced component."""
+
+    properties: tuple[str, ...]
+    components: tuple[str, ...] = ()
+
+
+_OBSERVANCE_PROPERTIES = ("DTSTART", "RRULE", "RDATE", "TZOFFSETFROM", "TZOFFSETTO")
+_RECURRENCE_PROPERTIES = ("RRULE", "RDATE", "EXDATE", "EXRULE", "RECURRENCE-ID")
+_ALLOWLISTS = {
+    "VCALENDAR": _Allowlist(
         ("PRODID", ical.DEFAULT_TIMEZONE_PROPERTY, tzid.USED_TIMEZONES_PROPERTY),
         (ical.VTIMEZONE, "VEVENT", "VFREEBUSY"),
     ),
-    "VEVENT": ((*_EVENT, "STATUS", "TRANSP"), ()),
-    "VFREEBUSY": (("FREEBUSY",), ()),
-    ical.VTIMEZONE: (("TZID",), ("STANDARD", "DAYLIGHT")),
-    "STANDARD": (_OBSERVANCE, ()),
-    "DAYLIGHT": (_OBSERVANCE, ()),
+    "VEVENT": _Allowlist(
+        (
+            "DTSTART",
+            "DTEND",
+            "DURATION",
+            *_RECURRENCE_PROPERTIES,
+            "SEQUENCE",
+            "UID",
+            TRAVEL_DURATION,
+            "STATUS",
+            "TRANSP",
+        )
+    ),
+    "VFREEBUSY": _Allowlist(("FREEBUSY",)),
+    ical.VTIMEZONE: _Allowlist(("TZID",), ("STANDARD", "DAYLIGHT")),
+    "STANDARD": _Allowlist(_OBSERVANCE_PROPERTIES),
+    "DAYLIGHT": _Allowlist(_OBSERVANCE_PROPERTIES),
 }
-_KEPT_PARAMETERS = {"TZID", "RANGE", "FBTYPE"}
-_OUTLOOK = "X-MICROSOFT-CDO-BUSYSTATUS"
-_READ = {"BEGIN", "END", "ATTENDEE", "X-LIC-LOCATION", _METHOD, _OUTLOOK}.union(*(names for names, _ in _KEPT.values()))
-_WANTED = re.compile(rf"^(?:{'|'.join(_READ)})(?:[;:].*|$)".encode(), re.IGNORECASE | re.MULTILINE)
-# Google names a calendar by the address of its owner; Outlook has a property for it.
-_OWNER = re.compile(
+_ALLOWED_PARAMETERS = {"TZID", "RANGE", "FBTYPE"}
+# The allowed properties, and those that are needed only during the reduction.
+_PARSED_NAMES = {"BEGIN", "END", "ATTENDEE", "X-LIC-LOCATION", "METHOD", _OUTLOOK_BUSY_STATUS}.union(
+    *(allowlist.properties for allowlist in _ALLOWLISTS.values())
+)
+_RELEVANT_LINE = re.compile(rf"^(?:{'|'.join(_PARSED_NAMES)})(?:[;:].*|$)".encode(), re.IGNORECASE | re.MULTILINE)
+# Google names a calendar after its owner's address. Outlook has a property for the owner.
+_OWNER_EMAIL = re.compile(
     rb"^(?:X-WR-CALNAME(?:;[^:\n]*)?:|X-OWNER[;:](?:.*:)?mailto:)([^\s:;<>]+@[^\s:;<>]+)\s*$",
     re.IGNORECASE | re.MULTILINE,
 )
 
-_FREE = {"TRANSP": [Property({}, "TRANSPARENT")]}
-_TENTATIVE = {"STATUS": [Property({}, "TENTATIVE")]}
-_BUSY: dict[str, list[Property]] = {}
-_BY_OUTLOOK = {"FREE": _FREE, "WORKINGELSEWHERE": _FREE, "TENTATIVE": _TENTATIVE, "BUSY": _BUSY, "OOF": _BUSY}
-_UNTIL = re.compile(r"(?:^|;)UNTIL=(\d{8})", re.ASCII | re.IGNORECASE)
-_EXISTING_DAY = re.compile(r"\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|1\d|2[0-8])", re.ASCII)
-_DAY = re.compile(r"\d{8}(?:T|$)", re.ASCII)
-# An event is surely over in all time zones so long after its last day.
-_MARGIN = timedelta(days=3)
-# A change may shorten or move an occurrence that would reach until today, if it lasted that long.
-_LONGEST_CHANGED = timedelta(days=400)
+_UNTIL_DATE = re.compile(r"(?:^|;)UNTIL=(\d{8})", re.ASCII | re.IGNORECASE)
+# Only days 1 to 28, which exist in every month.
+_VALID_DATE = re.compile(r"\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|1\d|2[0-8])", re.ASCII)
+_DATE_PREFIX = re.compile(r"\d{8}(?:T|$)", re.ASCII)
+# This long after its last date, an event has ended in every time zone.
+_PAST_MARGIN = timedelta(days=3)
+# An override of a past occurrence still matters if the original lasted until today. This is the longest one assumed.
+_MAX_OVERRIDDEN_DURATION = timedelta(days=400)
 
-# Loaded once, in the server that the processes are forked from: that takes longer than reading a small file.
+
+class _BusyStatus(Enum):
+    FREE = auto()
+    TENTATIVE = auto()
+    BUSY = auto()
+
+
+_OUTLOOK_STATUSES = {
+    "FREE": _BusyStatus.FREE,
+    "WORKINGELSEWHERE": _BusyStatus.FREE,
+    "TENTATIVE": _BusyStatus.TENTATIVE,
+    "BUSY": _BusyStatus.BUSY,
+    "OOF": _BusyStatus.BUSY,
+}
+# How a reduced event records its status. A busy one has neither property.
+_TRANSPARENT = [Property({}, "TRANSPARENT")]
+_TENTATIVE = [Property({}, "TENTATIVE")]
+
+# Load the time zone names once, in the fork server: this takes longer than parsing a small file.
 timezones.get_timezone_names()
 
 
+class ParseOptions(NamedTuple):
+    """The owner's normalized emails and IANA time zone, and the window in minutes since the epoch."""
+
+    emails: list[str]
+    timezone: str
+    start: int
+    end: int
+    tentative_is_busy: bool
+
+
+class ParseResult(TypedDict):
+    """The busy times of one calendar."""
+
+    error: str  # empty on success
+    busy: Intervals
+    unread_events: int  # events that could not be parsed completely
+    covers_until: int
+
+
 def parse_calendars(
-    calendars: list[list[bytes]], emails: list[str], home: str, start: int, end: int, tentative_is_busy: bool
-) -> tuple[list[tuple[str, Intervals, int, int]], list[bytes]]:
-    """Read when calendars, each of which consists of files, make their owner busy between two minutes since 1970.
+    files_by_calendar: list[list[bytes]], options: ParseOptions
+) -> tuple[list[ParseResult], list[bytes]]:
+    """Sandbox task: parse calendars that each consist of one or more files.
 
-    `emails` are those of the owner, normalized, and `home` is the IANA name of their time zone.
-    For each, return why it cannot be read or nothing, its busy time, the number of events that could not be read, or
-    not wholly, and the minute until which it is known. The files are what `scan` has kept of it, compressed.
+    Return a result and a compressed, reduced file for each calendar.
     """
-    found, kept = [], []
-    for files in calendars:
+    results, reduced_files = [], []
+    for files in files_by_calendar:
         try:
-            answer, text = _read_one(files, emails, timezones.get_timezone(home), start, end, tentative_is_busy)
-        except CalendarError as fault:
-            answer, text = (str(fault), (), 0, end), b""
-        found.append(answer)
-        kept.append(text)
-    return found, kept
+            result, reduced_file = _parse_calendar(files, options)
+        except CalendarError as exc:
+            result = ParseResult(error=str(exc), busy=(), unread_events=0, covers_until=options.end)
+            reduced_file = b""
+        results.append(result)
+        reduced_files.append(reduced_file)
+    return results, reduced_files
 
 
-def _read_one(
-    files: list[bytes], emails: list[str], home: ZoneInfo, start: int, end: int, tentative_is_busy: bool
-) -> tuple[tuple[str, Intervals, int, int], bytes]:
-    calendars, faults = [], []
+def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseResult, bytes]:
+    user_tz = timezones.get_timezone(options.timezone)
+    calendars, errors = [], []
     contents = [content for file in files for content in extract_files(file)]
     for content in contents:
         try:
-            calendars += extract_calendars(content, emails, start)
-        except CalendarError as fault:
-            faults.append(fault)
-            # Counts as an unread event, also when the kept part is read again.
+            calendars += extract_calendars(content, options.emails, options.start)
+        except CalendarError as exc:
+            errors.append(exc)
+            # An empty event counts as unread, also when the reduced file is parsed again.
             calendars.append(Component("VCALENDAR", components=[Component("VEVENT")]))
-    if faults and len(faults) == len(contents):
-        raise faults[0]
-    busy, unread = compute_busy_times(calendars, home, start, end, tentative_is_busy=tentative_is_busy)
-    kept = zlib.compress(serialize(*calendars))
-    if len(kept) > MAX_REDUCED_BYTES:
+    if errors and len(errors) == len(contents):
+        raise errors[0]
+
+    busy, unread_events = compute_busy_times(
+        calendars, user_tz, options.start, options.end, tentative_is_busy=options.tentative_is_busy
+    )
+    reduced_file = zlib.compress(serialize(*calendars))
+    if len(reduced_file) > MAX_REDUCED_BYTES:
         raise CalendarError("It has too many times and rules to be stored.")
-    return ("", busy, unread, min(find_last_published(calendars, start) or end, end)), kept
+    covers_until = min(_compute_published_end(calendars, options.start) or options.end, options.end)
+    return ParseResult(error="", busy=busy, unread_events=unread_events, covers_until=covers_until), reduced_file
 
 
 def looks_like_calendar(content: bytes) -> bool:
-    """Return whether the file begins like a calendar or a ZIP file. Takes no time, however long the file is."""
-    return content.startswith(_ZIP) or ical.to_utf8(content[:_ENOUGH]).lstrip()[: len(_BEGIN)].upper() == _BEGIN
+    """Return whether a file starts like a calendar or a ZIP archive. Runs in constant time."""
+    if content.startswith(_ZIP_MAGIC):
+        return True
+    return ical.to_utf8(content[:_SNIFF_BYTES]).lstrip().upper().startswith(_BEGIN_VCALENDAR)
 
 
 def extract_files(content: bytes) -> list[bytes]:
-    """Return the calendars of a ZIP file, such as Google's export, or the file itself. Raise CalendarError."""
+    """Return the calendar files in a ZIP archive, such as Google's export, or the file itself. Raise CalendarError."""
     if len(content) > MAX_BYTES:
         raise CalendarError(f"It is larger than {MAX_BYTES >> 20} MiB.")
-    if not content.startswith(_ZIP):
+    if not content.startswith(_ZIP_MAGIC):
         return [content]
     try:
         with ZipFile(BytesIO(content)) as archive:
-            names = ((each, each.filename.rpartition("/")[2].lower()) for each in archive.infolist())
-            # macOS adds a second file with attributes for each: __MACOSX/._work.ics
-            found = [each for each, name in names if name.endswith(_ENDINGS) and not name.startswith("._")]
-            if len(found) > MAX_FILES:
-                raise CalendarError(f"The ZIP file contains more than {MAX_FILES} calendars.")
-            if any(each.flag_bits & 1 for each in found):
-                raise CalendarError("The ZIP file is protected by a password. Upload it without one.")
-            files: list[bytes] = []
-            left = MAX_BYTES
-            for each in found:
-                with archive.open(each) as file:
-                    files.append(file.read(left + 1))
-                left -= len(files[-1])
-                if left < 0:
-                    raise CalendarError(f"The calendars in the ZIP file are larger than {MAX_BYTES >> 20} MiB.")
+            files = _read_archive(archive)
     except (BadZipFile, EOFError, NotImplementedError, OSError, zlib.error):
         raise CalendarError("The ZIP file is damaged.") from None
     if not files:
@@ -154,138 +201,194 @@ def extract_files(content: bytes) -> list[bytes]:
     return files
 
 
-def extract_calendars(content: bytes, addresses: Iterable[str], start: int) -> list[Component]:
-    """Return the calendars of a file with what busy time from the minute `start` on needs. Raise CalendarError.
+def _read_archive(archive: ZipFile) -> list[bytes]:
+    members = [member for member in archive.infolist() if _is_calendar_file(member)]
+    if len(members) > MAX_FILES:
+        raise CalendarError(f"The ZIP file contains more than {MAX_FILES} calendars.")
+    if any(member.flag_bits & _ZIP_ENCRYPTED_FLAG for member in members):
+        raise CalendarError("The ZIP file is protected by a password. Upload it without one.")
+    files = []
+    remaining_bytes = MAX_BYTES
+    for member in members:
+        with archive.open(member) as stream:
+            content = stream.read(remaining_bytes + 1)
+        remaining_bytes -= len(content)
+        if remaining_bytes < 0:
+            raise CalendarError(f"The calendars in the ZIP file are larger than {MAX_BYTES >> 20} MiB.")
+        files.append(content)
+    return files
 
-    `addresses` are the emails of the owner. TRANSP marks the events for which they are not busy, STATUS the tentative
-    ones. Time zones get their IANA names, UIDs become numbers. Events that are over are dropped, as are free ones that
-    change no others. `write` makes a file of the result that can be scanned again.
+
+def _is_calendar_file(member: ZipInfo) -> bool:
+    name = member.filename.rpartition("/")[2].lower()
+    # macOS adds a metadata file for each file: __MACOSX/._work.ics
+    return name.endswith(_FILE_EXTENSIONS) and not name.startswith("._")
+
+
+def extract_calendars(content: bytes, emails: Iterable[str], start: int) -> list[Component]:
+    """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
+
+    `emails` are the owner's. In the result, TRANSP marks the events during which the owner is free, and STATUS the
+    tentative ones. Time zones have IANA names, and UIDs are numbers. Past events are dropped, and so are free ones that
+    override nothing. Serializing the result and parsing it again yields the same busy times.
+
+    Raises:
+        CalendarError: The file is not a calendar, or has too many events.
+
     """
     text = unfold(content)
-    owner = {address for each in addresses for address in _spell(each)}
-    owner |= {found.decode(errors="replace").lower() for found in _OWNER.findall(text)}
-    sieve = _Sieve(owner, (EPOCH + start * MINUTE).date())
-    # Most lines are not needed, and parsing one takes far longer than skipping it.
-    lines = (found[0].decode(errors="replace") for found in _WANTED.finditer(text))
-    outermost = parse_lines(lines, sieve.is_wanted).components
-    calendars = [found for found in outermost if found.name == "VCALENDAR"]
+    owner_emails = {spelling for email in emails for spelling in _get_spellings(email)}
+    owner_emails.update(email.decode(errors="replace").lower() for email in _OWNER_EMAIL.findall(text))
+    reducer = _EventReducer(owner_emails, (EPOCH + start * MINUTE).date())
+    # Most lines are irrelevant, and skipping a line is much faster than parsing it.
+    lines = (match[0].decode(errors="replace") for match in _RELEVANT_LINE.finditer(text))
+    top_level = parse_lines(lines, reducer.accept).components
+
+    calendars = [component for component in top_level if component.name == "VCALENDAR"]
     if not calendars:
         raise CalendarError("It has no line BEGIN:VCALENDAR.")
-    if stray := [found for found in outermost if found.name in ("VEVENT", "VFREEBUSY")]:
-        calendars.append(Component("VCALENDAR", components=stray))
+    if orphans := [component for component in top_level if component.name in ("VEVENT", "VFREEBUSY")]:
+        calendars.append(Component("VCALENDAR", components=orphans))
     for calendar in calendars:
-        if calendar.text(_METHOD).upper() == "CANCEL":  # whatever STATUS says (RFC 5546, section 3.2.5)
-            for inner in calendar.components:
-                inner.properties |= _FREE
-        uids = Counter(inner.text("UID") for inner in calendar.components if inner.name == "VEVENT")
-        calendar.components = [
-            inner for inner in calendar.components if "TRANSP" not in inner.properties or uids[inner.text("UID")] > 1
-        ]
+        if calendar.text("METHOD").upper() == "CANCEL":  # regardless of STATUS (RFC 5546, section 3.2.5)
+            for component in calendar.components:
+                component.properties["TRANSP"] = _TRANSPARENT
+        _drop_free_events(calendar)
         tzid.normalize_timezones(calendar)
-        _reduce(calendar)
+        _reduce_component(calendar)
     return calendars
 
 
-def find_last_published(calendars: list[Component], start: int) -> int | None:
-    """Return the minute at which a calendar that Exchange publishes ends. None for all others, which have no end.
+def _drop_free_events(calendar: Component) -> None:
+    """Drop free events, except those that share their UID: they may override an occurrence, or have overrides."""
+    uid_counts = Counter(component.text("UID") for component in calendar.components if component.name == "VEVENT")
+    calendar.components = [
+        component
+        for component in calendar.components
+        if "TRANSP" not in component.properties or uid_counts[component.text("UID")] > 1
+    ]
 
-    Its owner chose a range, three months unless they changed it. A later event shows that they did.
+
+def _compute_published_end(calendars: list[Component], start: int) -> int | None:
+    """Return the minute at which a calendar published by Exchange ends, or None for other calendars.
+
+    Exchange publishes three months by default. A later event shows that the owner has chosen a longer range.
     """
-    if not any(calendar.text("PRODID").startswith(_EXCHANGE) for calendar in calendars):
+    if not any(calendar.text("PRODID").startswith(_EXCHANGE_PRODID) for calendar in calendars):
         return None
-    events = [inner for calendar in calendars for inner in calendar.components if inner.name == "VEVENT"]
-    days = [match[0] for event in events if (match := _EXISTING_DAY.match(event.text("DTSTART")))]
-    last = date.fromisoformat(max(days, default=f"{EPOCH:%Y%m%d}")) - EPOCH.date()
-    return max((last + DAY) // MINUTE, start + _PUBLISHED // MINUTE)
+    vevents = [component for calendar in calendars for component in calendar.components if component.name == "VEVENT"]
+    start_dates = [match[0] for vevent in vevents if (match := _VALID_DATE.match(vevent.text("DTSTART")))]
+    last_date = date.fromisoformat(max(start_dates)) if start_dates else EPOCH.date()
+    return max((last_date - EPOCH.date() + DAY) // MINUTE, start + _EXCHANGE_DEFAULT_RANGE // MINUTE)
 
 
-def _spell(email: str) -> set[str]:
-    """Return an address as calendars write it: the domain may be in Unicode or not."""
-    local, _, domain = email.lower().rpartition("@")
-    return {f"{local}@{domain}", f"{local}@{domain if domain.isascii() else idna.encode(domain).decode()}"}
+def _get_spellings(email: str) -> set[str]:
+    """Return an email in lower case, with its domain both as it is and in ASCII (IDNA)."""
+    local_part, _, domain = email.lower().rpartition("@")
+    ascii_domain = domain if domain.isascii() else idna.encode(domain).decode()
+    return {f"{local_part}@{domain}", f"{local_part}@{ascii_domain}"}
 
 
-class _Sieve:
-    """Reduces each event as soon as it has been parsed, so that long calendars take little memory."""
+class _EventReducer:
+    """Reduces each event as soon as it is parsed, so that large calendars need little memory."""
 
-    def __init__(self, owner: set[str], today: date) -> None:
-        self._owner = owner
-        self._over = f"{today - _MARGIN:%Y%m%d}"
-        self._unchanged = f"{today - _LONGEST_CHANGED:%Y%m%d}"
-        self._uids: dict[str, int] = {}
-        self._count = 0
+    def __init__(self, owner_emails: set[str], today: date) -> None:
+        self._owner_emails = owner_emails
+        self._past_cutoff = f"{today - _PAST_MARGIN:%Y%m%d}"
+        self._override_cutoff = f"{today - _MAX_OVERRIDDEN_DURATION:%Y%m%d}"
+        self._uid_numbers: dict[str, int] = {}
+        self._event_count = 0
 
-    def is_wanted(self, component: Component) -> bool:
-        """Reduce an event, and return whether it may matter. Raise CalendarError beyond MAX_EVENTS."""
+    def accept(self, component: Component) -> bool:
+        """Return whether a component can affect busy times; reduce an event. Raise CalendarError beyond MAX_EVENTS."""
         if component.name != "VEVENT":
-            return component.name in _KEPT
-        if self._is_over(component):
+            return component.name in _ALLOWLISTS
+        if self._is_past(component):
             return False
-        self._count += 1
-        if self._count > MAX_EVENTS:
+        self._event_count += 1
+        if self._event_count > MAX_EVENTS:
             raise CalendarError(f"It has more than {MAX_EVENTS:,} events that are not over.")
-        component.properties |= {"STATUS": [], "TRANSP": []} | _weigh(component, self._owner)
-        # A UID may contain a name, and most contain an address. An event without one gets its own.
-        uid = component.text("UID") or f"\n{self._count}"
-        component.properties["UID"] = [Property({}, str(self._uids.setdefault(uid, len(self._uids))))]
-        _reduce(component)
+
+        status = _busy_status(component, self._owner_emails)
+        component.properties["TRANSP"] = _TRANSPARENT if status is _BusyStatus.FREE else []
+        component.properties["STATUS"] = _TENTATIVE if status is _BusyStatus.TENTATIVE else []
+        # A UID may contain a name, and most contain a domain. An event without a UID gets a unique one.
+        uid = component.text("UID") or f"\n{self._event_count}"
+        uid_number = self._uid_numbers.setdefault(uid, len(self._uid_numbers))
+        component.properties["UID"] = [Property({}, str(uid_number))]
+        _reduce_component(component)
         return True
 
-    def _is_over(self, event: Component) -> bool:
-        """Return whether all of an event is surely over: it has a readable end, and so does its series."""
-        properties = event.properties
+    def _is_past(self, vevent: Component) -> bool:
+        """Return whether an event, including its series, has certainly ended. Dates are compared as strings."""
+        properties = vevent.properties
         if "RDATE" in properties or "DURATION" in properties:
             return False
-        days = [event.text("DTSTART"), event.text("DTEND") or event.text("DTSTART")]
-        untils = [_UNTIL.search(rule.value) for rule in properties.get("RRULE", [])]
-        days += [until[1] if until else "" for until in untils]
         if "RECURRENCE-ID" in properties:
-            [replaced, *_] = properties["RECURRENCE-ID"]
-            if "RANGE" in replaced.params or not replaced.value[:8] < self._unchanged:
+            recurrence_id = properties["RECURRENCE-ID"][0]
+            if "RANGE" in recurrence_id.params or recurrence_id.value[:8] >= self._override_cutoff:
                 return False
-        return all(_DAY.match(day) and day[:8] < self._over for day in days)
+        dates = [vevent.text("DTSTART"), vevent.text("DTEND") or vevent.text("DTSTART")]
+        for rule in properties.get("RRULE", []):
+            until = _UNTIL_DATE.search(rule.value)
+            if not until:
+                return False
+            dates.append(until[1])
+        return all(_DATE_PREFIX.match(value) and value[:8] < self._past_cutoff for value in dates)
 
 
-def _weigh(event: Component, owner: set[str]) -> dict[str, list[Property]]:
-    """Return the TRANSP and STATUS that an event has for its owner."""
-    answers = {
+def _busy_status(vevent: Component, owner_emails: set[str]) -> _BusyStatus:
+    """Return how an event affects its owner, considering its status and the owner's reply."""
+    partstats = {
         params.get("PARTSTAT", "").upper()
-        for params, address, _ in event.properties.get("ATTENDEE", [])
-        # iCloud writes a path instead of the address, and that as a parameter (RFC 7986, section 6.2).
-        if not owner.isdisjoint((_read_address(address), _read_address(params.get("EMAIL", ""))))
+        for params, address, _ in vevent.properties.get("ATTENDEE", [])
+        # iCloud writes a path as the address, and the email as a parameter (RFC 7986, section 6.2).
+        if not owner_emails.isdisjoint((_normalize_address(address), _normalize_address(params.get("EMAIL", ""))))
     }
-    status = event.text("STATUS").upper()
-    # One of several addresses of the owner may have accepted.
-    has_declined = "DECLINED" in answers and not answers & {"ACCEPTED", "TENTATIVE"}
-    if status in ("CANCELLED", "CANCELED") or has_declined:
-        return _FREE
-    # Phones write a number (vCalendar 1.0).
-    transparent = _FREE if event.text("TRANSP").upper() in ("TRANSPARENT", "1") else None
-    said = transparent or (_TENTATIVE if status == "TENTATIVE" else _BUSY)
-    # Outlook has a more precise property of its own (MS-OXCICAL), but every invitation begins as tentative.
-    by_outlook = event.text(_OUTLOOK).upper()
-    if by_outlook != "TENTATIVE" or not (transparent or "ACCEPTED" in answers):
-        said = _BY_OUTLOOK.get(by_outlook, said)
-    return said or (_TENTATIVE if "TENTATIVE" in answers else _BUSY)
+    event_status = vevent.text("STATUS").upper()
+    # The owner may have accepted under one address and declined under another.
+    has_declined = "DECLINED" in partstats and not partstats & {"ACCEPTED", "TENTATIVE"}
+    if event_status in ("CANCELLED", "CANCELED") or has_declined:
+        return _BusyStatus.FREE
+
+    is_transparent = vevent.text("TRANSP").upper() in ("TRANSPARENT", "1")  # phones write a number (vCalendar 1.0)
+    if is_transparent:
+        status = _BusyStatus.FREE
+    elif event_status == "TENTATIVE":
+        status = _BusyStatus.TENTATIVE
+    else:
+        status = _BusyStatus.BUSY
+
+    # Outlook's own property is more precise (MS-OXCICAL), except that every invitation starts out as tentative.
+    outlook_status = vevent.text(_OUTLOOK_BUSY_STATUS).upper()
+    if outlook_status != "TENTATIVE" or not (is_transparent or "ACCEPTED" in partstats):
+        status = _OUTLOOK_STATUSES.get(outlook_status, status)
+
+    if status is _BusyStatus.BUSY and "TENTATIVE" in partstats:
+        return _BusyStatus.TENTATIVE
+    return status
 
 
-def _read_address(text: str) -> str:
-    return unquote(text).strip().lower().removeprefix("mailto:")
+def _normalize_address(address: str) -> str:
+    return unquote(address).strip().lower().removeprefix("mailto:")
 
 
-def _reduce(component: Component) -> None:
-    """Remove the properties and components that are not kept."""
-    names, inside = _KEPT[component.name]
-    kept = ((name, component.properties.get(name)) for name in names)
-    component.properties = {name: [_reduce_property(each) for each in found] for name, found in kept if found}
-    component.components = [inner for inner in component.components if inner.name in inside]
-    for inner in component.components:
-        if inner.name != "VEVENT":
-            _reduce(inner)
+def _reduce_component(component: Component) -> None:
+    """Remove the properties, parameters and subcomponents that are not allowed."""
+    allowlist = _ALLOWLISTS[component.name]
+    component.properties = {
+        name: [_reduce_property(prop) for prop in props]
+        for name in allowlist.properties
+        if (props := component.properties.get(name))
+    }
+    component.components = [child for child in component.components if child.name in allowlist.components]
+    for child in component.components:
+        if child.name != "VEVENT":  # already reduced by _EventReducer
+            _reduce_component(child)
 
 
-def _reduce_property(found: Property) -> Property:
-    params, value, fault = found
-    if not fault and params.keys() <= _KEPT_PARAMETERS:
-        return found
-    return Property({key: params[key] for key in params.keys() & _KEPT_PARAMETERS}, value, "" if value else fault)
+def _reduce_property(prop: Property) -> Property:
+    params, value, error = prop
+    if not error and params.keys() <= _ALLOWED_PARAMETERS:
+        return prop
+    return Property({key: params[key] for key in params.keys() & _ALLOWED_PARAMETERS}, value, "" if value else error)

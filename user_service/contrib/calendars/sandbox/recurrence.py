@@ -1,6 +1,6 @@
-"""When events make their owner busy: each one, its recurrence, exceptions and changes (RFC 5545, section 3.8.5).
+"""Expands events into busy times, with their recurrences, exceptions and overrides (RFC 5545, section 3.8.5).
 
-A fault in one part of an event leaves the others as they are: they still count.
+Parsing is lenient: if one property of an event is invalid, the rest of the event still counts as busy.
 """
 
 import re
@@ -10,339 +10,433 @@ from dataclasses import dataclass
 from datetime import datetime, time, timedelta, tzinfo
 from functools import lru_cache
 from itertools import chain
+from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Interval, Intervals, clip, merge
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local
-from user_service.contrib.calendars.sandbox.times import LAST_YEAR, Clocks, Moment, Nominal, Rule, read_rule, to_utc
+from user_service.contrib.calendars.sandbox.times import (
+    LAST_YEAR,
+    DateOrTime,
+    NominalDuration,
+    RecurrenceRule,
+    TimeZoneResolver,
+    parse_rrule,
+    to_utc,
+)
 from user_service.ical.components import CalendarError, Component, Property, parse_duration
 
 MAX_BUSY_TIMES = 20_000
-_MERGED_AT_ONCE = 50_000
-# The libraries raise these for values that they do not understand, and for years that do not exist.
-UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
-# For an event with an unreadable end. Most calendar programs suggest this length for a new event.
-UNKNOWN_LENGTH = timedelta(hours=1)
-TRAVEL = "X-APPLE-TRAVEL-DURATION"
-_DAYS_READ = 402  # from yesterday to 400 days ahead
+# What the libraries raise for invalid values, and for years that are out of range.
+PARSE_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
+# For an event with an invalid end. Most calendar programs suggest this duration for a new event.
+FALLBACK_DURATION = timedelta(hours=1)
+TRAVEL_DURATION = "X-APPLE-TRAVEL-DURATION"
+
+# To limit memory use, intervals are merged whenever there are more than this.
+_MERGE_THRESHOLD = 50_000
+_WINDOW_DAYS = 402  # from yesterday to 400 days ahead
 _NAIVE_EPOCH = EPOCH.replace(tzinfo=None)
-_LONGEST = 40 * 366 * DAY  # as far back as a time since 1970 can go
-_find_midnight = lru_cache(maxsize=1 << 12)(from_local)
-_LAST = datetime(LAST_YEAR, 12, 31)  # noqa: DTZ001  local time
+_MAX_MARGIN = 40 * 366 * DAY  # keeps the start of an expanded window after the epoch
+_END_OF_TIME = datetime(LAST_YEAR, 12, 31)  # noqa: DTZ001  local time
 
-
-def compute_busy_times(
-    calendars: list[Component], home: ZoneInfo, start: int, end: int, *, tentative_is_busy: bool
-) -> tuple[Intervals, int]:
-    """Return the busy minutes from `start` to `end`, merged, and how many events could not be read, or not wholly.
-
-    The calendars are those of `scan`; `home` is the time zone of their owner. Raise CalendarError.
-    """
-    found: list[tuple[int, int]] = []
-    unread = 0
-    for calendar in calendars:
-        clocks = Clocks(calendar, home)
-        series: dict[str, list[Event]] = defaultdict(list)
-        for component in calendar.components:
-            faults = clocks.faults
-            try:
-                if component.name == "VEVENT":
-                    event = read_event(component, clocks, tentative_is_busy=tentative_is_busy)
-                    series[component.text("UID")].append(event)
-                elif component.name == "VFREEBUSY":
-                    periods = read_periods(component, clocks, tentative_is_busy=tentative_is_busy)
-                    found += clip((to_minutes(since, length, home) for since, length in periods), start, end)
-            except UNREADABLE:
-                clocks.faults += 1
-            unread += clocks.faults > faults
-        for events in series.values():
-            try:
-                found += clip(expand(events, clocks, start, end), start, end)
-            except UNREADABLE:
-                unread += 1
-            if len(found) > _MERGED_AT_ONCE:
-                found = list(merge(found))
-    busy = merge(found)
-    if len(busy) > MAX_BUSY_TIMES:
-        raise CalendarError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
-    return busy, unread
+_cached_first_minute = lru_cache(maxsize=1 << 12)(from_local)
 
 
 @dataclass(frozen=True, slots=True)
-class Event:
-    """An event, or a change of the occurrence at `replaces` (and perhaps of all later ones).
+class VEvent:
+    """A parsed VEVENT. With a `recurrence_id`, it overrides one occurrence of a series.
 
-    `length` is real time, whole days if `start` is a day, or Nominal. If it is negative, the event is before `start`.
-    Added periods may have lengths of their own.
+    Attributes:
+        duration: Elapsed time, whole days if `start` is a date, or a NominalDuration. If it is negative, the event ends
+            at `start`.
+        is_this_and_future: Whether an override also applies to all later occurrences.
+        rdates: Additional occurrences. A period has its own duration.
+
     """
 
-    start: Moment
-    length: timedelta
-    travel: timedelta
+    start: DateOrTime
+    duration: timedelta
+    travel_time: timedelta
     is_free: bool
     sequence: int
-    replaces: Moment | None
-    is_for_later_ones: bool
-    rules: list[Rule]
-    excluding: list[Rule]
-    added: list[tuple[Moment, timedelta | None]]
-    left_out: list[Moment]
+    recurrence_id: DateOrTime | None
+    is_this_and_future: bool
+    rrules: list[RecurrenceRule]
+    exrules: list[RecurrenceRule]
+    rdates: list[tuple[DateOrTime, timedelta | None]]
+    exdates: list[DateOrTime]
 
 
-def read_event(event: Component, clocks: Clocks, *, tentative_is_busy: bool) -> Event:
-    """Read an event that `scan` has reduced. Raise one of UNREADABLE if it has no readable start.
+def compute_busy_times(
+    calendars: list[Component], user_tz: ZoneInfo, start: int, end: int, *, tentative_is_busy: bool
+) -> tuple[Intervals, int]:
+    """Return the merged busy times between two minutes, and the number of events that were not parsed completely.
 
-    A guess takes the place of other parts that cannot be read, and counts among the faults of `clocks`.
+    `calendars` come from `extract_calendars`. Raise CalendarError if there are too many busy times.
     """
-    properties = event.properties
-    is_change = "RECURRENCE-ID" in properties
-    # A change without a start only cancels or shortens: it stays where it was.
-    starts = properties.get("DTSTART") or properties["RECURRENCE-ID"]
-    ends = [*properties.get("DTEND", [])[:1], *properties.get("DURATION", [])[:1]]
-    # A start without a zone means that of its end, and the other way round.
-    tzid = next((end.params["TZID"] for end in ends if "TZID" in end.params), "")
-    floating = clocks.find(tzid) if tzid and not starts[0].params.get("TZID") else None
-    start = next((moment for moment, _ in _read_times(clocks, starts, floating)), None)
-    if start is None:
-        raise ValueError("it has no readable start")
-    zone = start.tzinfo if isinstance(start, datetime) else None
-    replaced = properties.get("RECURRENCE-ID", [])
-    sequence = event.text("SEQUENCE") or "0"
-    clocks.faults += not sequence.isdecimal()
-    travel = timedelta()
-    for found in properties.get(TRAVEL, [])[:1]:
+    intervals: list[Interval] = []
+    unread_events = 0
+    for calendar in calendars:
+        resolver = TimeZoneResolver(calendar, user_tz)
+        events_by_uid, periods, parse_failures = _parse_components(calendar, resolver, tentative_is_busy)
+        intervals += clip(periods, start, end)
+        unread_events += parse_failures
+        for events in events_by_uid.values():
+            try:
+                intervals += clip(expand_events(events, resolver, start, end), start, end)
+            except PARSE_ERRORS:
+                unread_events += 1
+            if len(intervals) > _MERGE_THRESHOLD:
+                intervals = list(merge(intervals))
+    busy = merge(intervals)
+    if len(busy) > MAX_BUSY_TIMES:
+        raise CalendarError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
+    return busy, unread_events
+
+
+def _parse_components(
+    calendar: Component, resolver: TimeZoneResolver, tentative_is_busy: bool
+) -> tuple[dict[str, list[VEvent]], list[Interval], int]:
+    """Return a calendar's events by UID, its free/busy periods, and the number of components that had errors."""
+    events_by_uid: dict[str, list[VEvent]] = defaultdict(list)
+    periods: list[Interval] = []
+    failures = 0
+    for component in calendar.components:
+        previous_error_count = resolver.error_count
         try:
-            travel = max(parse_duration(found.value), travel)
-        except UNREADABLE:
-            clocks.faults += 1
-    return Event(
+            if component.name == "VEVENT":
+                event = parse_vevent(component, resolver, tentative_is_busy=tentative_is_busy)
+                events_by_uid[component.text("UID")].append(event)
+            elif component.name == "VFREEBUSY":
+                parsed = parse_vfreebusy(component, resolver, tentative_is_busy=tentative_is_busy)
+                periods += [to_interval(start, duration, resolver.user_tz) for start, duration in parsed]
+        except PARSE_ERRORS:
+            resolver.error_count += 1
+        if resolver.error_count > previous_error_count:
+            failures += 1
+    return events_by_uid, periods, failures
+
+
+def parse_vevent(component: Component, resolver: TimeZoneResolver, *, tentative_is_busy: bool) -> VEvent:
+    """Parse a reduced VEVENT. Raise one of PARSE_ERRORS if it has no valid start.
+
+    Any other invalid property is replaced with a guess, and counted in `resolver.error_count`.
+    """
+    properties = component.properties
+    is_override = "RECURRENCE-ID" in properties
+    # An override without DTSTART only cancels or shortens its occurrence, so the start is unchanged.
+    start_props = properties.get("DTSTART") or properties["RECURRENCE-ID"]
+    end_props = [*properties.get("DTEND", [])[:1], *properties.get("DURATION", [])[:1]]
+    # A floating start uses the time zone of the end, and vice versa.
+    end_tzid = next((prop.params["TZID"] for prop in end_props if "TZID" in prop.params), "")
+    floating_tz = resolver.get_timezone(end_tzid) if end_tzid and not start_props[0].params.get("TZID") else None
+    start = _parse_first_time(resolver, start_props, floating_tz)
+    if start is None:
+        raise ValueError("the event has no valid start")
+
+    tz = _get_tzinfo(start)
+    recurrence_id_props = properties.get("RECURRENCE-ID", [])
+    sequence = component.text("SEQUENCE") or "0"
+    if not sequence.isdecimal():
+        resolver.error_count += 1
+        sequence = "0"
+    return VEvent(
         start=start,
-        length=_read_length(clocks, start, ends),
-        travel=travel,
+        duration=_compute_duration(resolver, start, end_props),
+        travel_time=_parse_travel_time(resolver, properties.get(TRAVEL_DURATION, [])),
         is_free="TRANSP" in properties or ("STATUS" in properties and not tentative_is_busy),
-        sequence=int(sequence) if sequence.isdecimal() else 0,
-        replaces=next((moment for moment, _ in _read_times(clocks, replaced, zone)), None) if replaced else None,
-        is_for_later_ones=any(found.params.get("RANGE", "").upper() == "THISANDFUTURE" for found in replaced),
-        rules=[] if is_change else list(_read_rules(clocks, properties.get("RRULE", []), start)),
-        excluding=[] if is_change else list(_read_rules(clocks, properties.get("EXRULE", []), start)),
-        added=list(_read_times(clocks, properties.get("RDATE", []), zone)),
-        left_out=[moment for moment, _ in _read_times(clocks, properties.get("EXDATE", []), zone)],
+        sequence=int(sequence),
+        recurrence_id=_parse_first_time(resolver, recurrence_id_props, tz) if is_override else None,
+        is_this_and_future=any(prop.params.get("RANGE", "").upper() == "THISANDFUTURE" for prop in recurrence_id_props),
+        rrules=[] if is_override else _parse_rules(resolver, properties.get("RRULE", []), start),
+        exrules=[] if is_override else _parse_rules(resolver, properties.get("EXRULE", []), start),
+        rdates=list(_parse_times(resolver, properties.get("RDATE", []), tz)),
+        exdates=[exdate for exdate, _ in _parse_times(resolver, properties.get("EXDATE", []), tz)],
     )
 
 
-def read_periods(free_busy: Component, clocks: Clocks, *, tentative_is_busy: bool) -> list[tuple[Moment, timedelta]]:
-    """Return the busy periods of a VFREEBUSY. A missing or unknown type means BUSY (RFC 5545, section 3.2.9)."""
-    free = {"FREE"} if tentative_is_busy else {"FREE", "BUSY-TENTATIVE"}
-    properties = free_busy.properties.get("FREEBUSY", [])
-    busy = [found for found in properties if found.params.get("FBTYPE", "").upper() not in free]
-    periods = list(_read_times(clocks, busy, None))
-    clocks.faults += any(length is None for _, length in periods)
-    return [(start, UNKNOWN_LENGTH if length is None else length) for start, length in periods]
+def parse_vfreebusy(
+    component: Component, resolver: TimeZoneResolver, *, tentative_is_busy: bool
+) -> list[tuple[DateOrTime, timedelta]]:
+    """Return the busy periods of a VFREEBUSY. A missing or unknown FBTYPE means BUSY (RFC 5545, section 3.2.9)."""
+    free_types = {"FREE"} if tentative_is_busy else {"FREE", "BUSY-TENTATIVE"}
+    props = component.properties.get("FREEBUSY", [])
+    busy_props = [prop for prop in props if prop.params.get("FBTYPE", "").upper() not in free_types]
+    periods = list(_parse_times(resolver, busy_props, None))
+    if any(duration is None for _, duration in periods):
+        resolver.error_count += 1
+    return [(start, FALLBACK_DURATION if duration is None else duration) for start, duration in periods]
 
 
-def _read_times(
-    clocks: Clocks, properties: list[Property], floating: tzinfo | None
-) -> Iterator[tuple[Moment, timedelta | None]]:
-    """Yield the times of a list, and the lengths of periods."""
-    for params, values, fault in properties:
-        clocks.faults += bool(fault)
+def _get_tzinfo(value: DateOrTime) -> tzinfo | None:
+    return value.tzinfo if isinstance(value, datetime) else None
+
+
+def _parse_times(
+    resolver: TimeZoneResolver, props: list[Property], floating_tz: tzinfo | None
+) -> Iterator[tuple[DateOrTime, timedelta | None]]:
+    """Yield the valid values of list properties, each with its duration if it is a period."""
+    for params, values, error in props:
+        if error:
+            resolver.error_count += 1
         for value in filter(None, values.replace("\\", "").split(",")):
-            start, _, end = value.partition("/")
+            start_text, _, end_text = value.partition("/")
             try:
-                moment = clocks.read(start, params.get("TZID"), floating)
-            except UNREADABLE:
-                clocks.faults += 1
-            else:
-                yield moment, _read_length(clocks, moment, [Property(params, end)]) if end else None
+                start = resolver.parse(start_text, params.get("TZID"), floating_tz)
+            except PARSE_ERRORS:
+                resolver.error_count += 1
+                continue
+            duration = _compute_duration(resolver, start, [Property(params, end_text)]) if end_text else None
+            yield start, duration
 
 
-def _read_length(clocks: Clocks, start: Moment, ends: list[Property]) -> timedelta:
-    """Return the time until the first readable end or duration. It may be negative.
+def _parse_first_time(
+    resolver: TimeZoneResolver, props: list[Property], floating_tz: tzinfo | None
+) -> DateOrTime | None:
+    return next((value for value, _ in _parse_times(resolver, props, floating_tz)), None)
 
-    Without any, an event lasts a day, or no time if it starts at a time of day (RFC 5545, section 3.6.1).
+
+def _parse_travel_time(resolver: TimeZoneResolver, props: list[Property]) -> timedelta:
+    if not props:
+        return timedelta()
+    try:
+        return max(parse_duration(props[0].value), timedelta())
+    except PARSE_ERRORS:
+        resolver.error_count += 1
+        return timedelta()
+
+
+def _compute_duration(resolver: TimeZoneResolver, start: DateOrTime, end_props: list[Property]) -> timedelta:
+    """Return the duration according to the first valid end or duration. The result may be negative.
+
+    Without either, an all-day event lasts one day, and any other has no duration (RFC 5545, section 3.6.1).
     """
-    shortest = timedelta() if isinstance(start, datetime) else DAY
-    for end in ends:
-        is_duration = end.value.upper().lstrip("+-").startswith("P")
+    is_all_day = not isinstance(start, datetime)
+    min_duration = DAY if is_all_day else timedelta()
+    for prop in end_props:
+        is_duration = prop.value.upper().lstrip("+-").startswith("P")
         try:
-            length = _read_duration(start, end.value) if is_duration else _read_end(clocks, start, end)
-        except UNREADABLE:
-            length = -DAY
-        if length >= timedelta():
-            return max(length, shortest)
-        clocks.faults += 1
-        if length > -DAY and not (is_duration or shortest):
-            # From 22:45 to 22:30, they are swapped. From 23:00 to 1:00 of the same date, the next day is meant.
-            return length if length >= -DAY / 2 else length + DAY
-    return max(UNKNOWN_LENGTH, shortest) if ends else shortest
+            duration = _parse_duration(start, prop.value) if is_duration else _parse_end(resolver, start, prop)
+        except PARSE_ERRORS:
+            resolver.error_count += 1
+            continue
+        if duration >= timedelta():
+            return max(duration, min_duration)
+        resolver.error_count += 1
+        if duration > -DAY and not is_duration and not is_all_day:
+            # From 22:45 to 22:30, start and end are swapped. From 23:00 to 1:00, the end is on the next day.
+            return duration if duration >= -DAY / 2 else duration + DAY
+    return max(FALLBACK_DURATION, min_duration) if end_props else min_duration
 
 
-def _read_end(clocks: Clocks, start: Moment, end: Property) -> timedelta:
-    zone = start.tzinfo if isinstance(start, datetime) else None
-    moment = clocks.read(end.value, end.params.get("TZID"), zone)
+def _parse_end(resolver: TimeZoneResolver, start: DateOrTime, prop: Property) -> timedelta:
+    """Return the time from `start` to the end in a property. One may be a date while the other is a time."""
+    tz = _get_tzinfo(start)
+    end = resolver.parse(prop.value, prop.params.get("TZID"), tz)
     if not isinstance(start, datetime):
-        if not isinstance(moment, datetime):
-            return moment - start
-        # A day that ends at a time is busy as a whole.
-        local = moment.astimezone(clocks.home)
-        return local.date() - start + (local.time() != time()) * DAY
-    if not isinstance(moment, datetime):
-        moment = datetime.combine(moment, time(), zone)
-        moment += DAY * (moment.date() == start.date())
-    length = to_utc(moment) - to_utc(start)
-    if length <= timedelta() and moment.tzinfo is zone:
-        # If a clock change skips the start, no real time may be left until the end: go by what the clock shows.
-        length = moment.replace(tzinfo=None) - start.replace(tzinfo=None)
-    return length
+        if not isinstance(end, datetime):
+            return end - start
+        # An all-day event that ends during a day covers that whole day.
+        local_end = end.astimezone(resolver.user_tz)
+        whole_days = local_end.date() - start
+        return whole_days if local_end.time() == time() else whole_days + DAY
+    if not isinstance(end, datetime):
+        end_date = end + DAY if end == start.date() else end
+        end = datetime.combine(end_date, time(), tz)
+    duration = to_utc(end) - to_utc(start)
+    if duration <= timedelta() and end.tzinfo is tz:
+        # If the start is in a daylight saving gap, no time may elapse until the end. Use wall-clock time instead.
+        duration = end.replace(tzinfo=None) - start.replace(tzinfo=None)
+    return duration
 
 
-def _read_duration(start: Moment, text: str) -> timedelta:
-    length = parse_duration(text)
-    # P1D is a day of the calendar, PT24H is not (RFC 5545, section 3.3.6).
-    is_nominal = isinstance(start, datetime) and length.days > 0 and not re.search(r"PT\d+[HMS]", text.upper())
-    return Nominal(length.days, length.seconds) if is_nominal else length
+def _parse_duration(start: DateOrTime, text: str) -> timedelta:
+    duration = parse_duration(text)
+    # P1D is a calendar day, but PT24H is exact (RFC 5545, section 3.3.6).
+    is_nominal = isinstance(start, datetime) and duration.days > 0 and not re.search(r"PT\d+[HMS]", text.upper())
+    return NominalDuration(duration.days, duration.seconds) if is_nominal else duration
 
 
-def _read_rules(clocks: Clocks, properties: list[Property], start: Moment) -> Iterator[Rule]:
-    zone = start.tzinfo if isinstance(start, datetime) else None
-    first = start.replace(tzinfo=None) if isinstance(start, datetime) else datetime.combine(start, time())
-    for _, text, _ in properties:
+def _parse_rules(resolver: TimeZoneResolver, props: list[Property], start: DateOrTime) -> list[RecurrenceRule]:
+    """Return the rules that can be expanded. The others count as errors."""
+    tz = _get_tzinfo(start)
+    is_all_day = not isinstance(start, datetime)
+    naive_start = start.replace(tzinfo=None) if isinstance(start, datetime) else datetime.combine(start, time())
+    rules = []
+    for prop in props:
         try:
-            rule, is_whole = read_rule(
-                text, lambda until: clocks.read(until, None, zone), is_day=not isinstance(start, datetime)
+            rule, is_complete = parse_rrule(
+                prop.value, lambda until: resolver.parse(until, None, tz), is_all_day=is_all_day
             )
-            days = (rule.until.toordinal() - start.toordinal() if rule.until else _DAYS_READ) + 2
-            if rule.is_too_frequent(min(days, _DAYS_READ)):
-                raise ValueError("it recurs too often")
-            rule.expand(first, first, first)  # dateutil raises ValueError for some combinations
-        except UNREADABLE:
-            clocks.faults += 1
-        else:
-            clocks.faults += not is_whole
-            yield rule
+            days = rule.until.toordinal() - start.toordinal() + 2 if rule.until else _WINDOW_DAYS
+            if rule.is_too_frequent(min(days, _WINDOW_DAYS)):
+                raise ValueError("the rule has too many occurrences")
+            rule.expand(naive_start, naive_start, naive_start)  # dateutil raises ValueError for some combinations
+        except PARSE_ERRORS:
+            resolver.error_count += 1
+            continue
+        if not is_complete:
+            resolver.error_count += 1
+        rules.append(rule)
+    return rules
 
 
-def expand(events: list[Event], clocks: Clocks, start: int, end: int) -> Iterator[Interval]:
-    """Yield the intervals of all events with one UID, at least those between two minutes.
+def expand_events(events: list[VEvent], resolver: TimeZoneResolver, start: int, end: int) -> Iterator[Interval]:
+    """Yield the intervals of all events that share a UID: those between two minutes, and possibly others.
 
-    They need not be one series: timetables and phones use a UID several times. Then only a higher SEQUENCE for the same
-    start, or for the same occurrence, replaces an event.
+    The events need not form one series, because timetables and phones reuse UIDs. In that case, an event is superseded
+    only by one with a higher SEQUENCE and the same start or RECURRENCE-ID.
     """
-    heads = [event for event in events if not event.replaces]
-    sequences, are_recurring = {event.sequence for event in heads}, {bool(event.rules) for event in heads}
-    if len(sequences) == len(heads) and len(are_recurring) == 1:
-        # Each has a SEQUENCE of its own, and all recur or none does: these are revisions, and the last one counts.
-        last = max(sequences)
-        events = [event for event in events if event.replaces or event.sequence == last]
-    [first, *others] = events
-    if not (others or first.rules or first.added or first.left_out):
+    events = _drop_old_revisions(events)
+    first = events[0]
+    if len(events) == 1 and not (first.rrules or first.rdates or first.exdates):
         if not first.is_free:
-            yield to_minutes(first.start, first.length, clocks.home, first.travel)
+            yield to_interval(first.start, first.duration, resolver.user_tz, first.travel_time)
         return
-    heads = _drop_replaced(events, [None if event.replaces else event.start for event in events])
-    series = [_Series(head, clocks) for head in heads]
-    changes = _drop_replaced(events, [event.replaces for event in events])
-    changes = [change for change in changes if not any(each.has_deleted(change) for each in series)]
-    for change in changes:
-        if not change.is_free:
-            yield to_minutes(change.start, change.length, clocks.home, change.travel)
-    for each in series:
-        yield from each.recur(changes, start, end)
+
+    masters = _keep_highest_sequence([(event.start, event) for event in events if not event.recurrence_id])
+    all_series = [_Series(master, resolver) for master in masters]
+    overrides = _keep_highest_sequence([(event.recurrence_id, event) for event in events if event.recurrence_id])
+    overrides = [override for override in overrides if not any(series.has_deleted(override) for series in all_series)]
+    for override in overrides:
+        if not override.is_free:
+            yield to_interval(override.start, override.duration, resolver.user_tz, override.travel_time)
+    for series in all_series:
+        yield from series.expand(overrides, start, end)
 
 
-def to_minutes(start: Moment, length: timedelta, home: ZoneInfo, travel: timedelta = timedelta()) -> Interval:
-    """Return the first busy minute and the one after the last. An event without length takes none."""
+def _drop_old_revisions(events: list[VEvent]) -> list[VEvent]:
+    """Keep only the last master if the masters look like revisions: distinct SEQUENCEs, and all or none recurring."""
+    masters = [event for event in events if not event.recurrence_id]
+    sequences = {master.sequence for master in masters}
+    if len(sequences) != len(masters) or len({bool(master.rrules) for master in masters}) != 1:
+        return events
+    latest = max(sequences)
+    return [event for event in events if event.recurrence_id or event.sequence == latest]
+
+
+def _keep_highest_sequence(keyed_events: list[tuple[DateOrTime, VEvent]]) -> list[VEvent]:
+    """Return the events that have the highest SEQUENCE among those with the same key."""
+    highest: dict[DateOrTime, int] = {}
+    for key, event in keyed_events:
+        highest[key] = max(event.sequence, highest.get(key, event.sequence))
+    return [event for key, event in keyed_events if event.sequence == highest[key]]
+
+
+def to_interval(
+    start: DateOrTime, duration: timedelta, user_tz: ZoneInfo, travel_time: timedelta = timedelta()
+) -> Interval:
+    """Return an occurrence in minutes since the epoch, rounded outward. One without a duration stays empty."""
     if not isinstance(start, datetime):
-        last = min(datetime.combine(start, time()), _LAST) + min(length, _LAST - datetime.combine(start, time()))
-        return _find_midnight(datetime.combine(start, time()), home), _find_midnight(last, home)
-    at = to_utc(start) - EPOCH
-    since, until = sorted((at, at + (length.measure(start) if isinstance(length, Nominal) else length)))
-    first = (since - travel) // MINUTE
-    return first, -(-until // MINUTE) if length or travel else first
+        midnight = datetime.combine(start, time())
+        end_midnight = min(midnight, _END_OF_TIME) + min(duration, _END_OF_TIME - midnight)
+        return _cached_first_minute(midnight, user_tz), _cached_first_minute(end_midnight, user_tz)
+    elapsed = duration.elapsed_from(start) if isinstance(duration, NominalDuration) else duration
+    since_epoch = to_utc(start) - EPOCH
+    begin, end = sorted((since_epoch, since_epoch + elapsed))
+    start_minute = (begin - travel_time) // MINUTE
+    if not duration and not travel_time:
+        return start_minute, start_minute
+    return start_minute, -(-end // MINUTE)
 
 
-def _drop_replaced(events: list[Event], keys: list[Moment | None]) -> list[Event]:
-    """Return the events that have a key. If several have the same key, only the highest SEQUENCE stays."""
-    highest: dict[Moment, int] = {}
-    for event, key in zip(events, keys, strict=True):
-        if key:
-            highest[key] = max(event.sequence, highest.get(key, event.sequence))
-    return [event for event, key in zip(events, keys, strict=True) if key and event.sequence == highest[key]]
+class _Segment(NamedTuple):
+    """The occurrences of a series from `first_start` on. They are moved by `shift`, and otherwise follow `event`."""
+
+    first_start: datetime
+    shift: timedelta
+    event: VEvent
 
 
 class _Series:
-    """An event with its recurrence. That follows the clock in the time zone of its start, so all times are naive."""
+    """A master event and its recurrence. That follows the wall clock of its time zone, so all datetimes are naive."""
 
-    def __init__(self, head: Event, clocks: Clocks) -> None:
-        self._head = head
-        self._clocks = clocks
-        self._zone = head.start.tzinfo if isinstance(head.start, datetime) else clocks.home
-        self._first = self._show(head.start)
-        self._left_out = {self._align(moment) for moment in head.left_out}
-        self._ends = [_LAST if rule.until is None else self._find_last(rule.until) for rule in head.rules]
+    def __init__(self, master: VEvent, resolver: TimeZoneResolver) -> None:
+        self._master = master
+        self._resolver = resolver
+        self._tz = master.start.tzinfo if isinstance(master.start, datetime) else resolver.user_tz
+        self._first_start = self._to_local(master.start)
+        self._exdates = {self._to_occurrence_start(exdate) for exdate in master.exdates}
+        self._rule_ends = [self._get_rule_end(rule) for rule in master.rrules]
 
-    def has_deleted(self, change: Event) -> bool:
-        """Return whether a later version of the series leaves out an occurrence that was changed before.
+    def has_deleted(self, override: VEvent) -> bool:
+        """Return whether a later revision of the series has deleted the occurrence of an override.
 
-        In the same version, an EXDATE only says that it does not take place at its old time.
+        Within the same revision, an EXDATE only means that the occurrence does not take place at its original time.
         """
-        if change.replaces is None or change.sequence >= self._head.sequence:
+        if override.recurrence_id is None or override.sequence >= self._master.sequence:
             return False
-        at = self._align(change.replaces)
-        return at in self._left_out or at > max(self._ends, default=_LAST)
+        occurrence = self._to_occurrence_start(override.recurrence_id)
+        return occurrence in self._exdates or occurrence > max(self._rule_ends, default=_END_OF_TIME)
 
-    def recur(self, changes: list[Event], start: int, end: int) -> Iterator[Interval]:
-        """Yield the intervals between two minutes, without the occurrences that are changed."""
-        replacing = [(self._align(change.replaces), change) for change in changes if change.replaces]
-        replaced = self._left_out.union(at for at, _ in replacing)
-        # A change of all later occurrences moves them all by the same time.
-        versions = [(self._first, self._head), *((at, change) for at, change in replacing if change.is_for_later_ones)]
-        versions.sort(key=lambda version: version[0])
-        if all(event.is_free for _, event in versions):
+    def expand(self, overrides: list[VEvent], start: int, end: int) -> Iterator[Interval]:
+        """Yield the intervals between two minutes, except those of overridden occurrences."""
+        overridden = [
+            (self._to_occurrence_start(override.recurrence_id), override)
+            for override in overrides
+            if override.recurrence_id
+        ]
+        # A THISANDFUTURE override starts a new segment, in which all occurrences move by the same amount.
+        segment_events = [(self._first_start, self._master)]
+        segment_events += [(occurrence, override) for occurrence, override in overridden if override.is_this_and_future]
+        segment_events.sort(key=lambda pair: pair[0])
+        if all(event.is_free for _, event in segment_events):
             return
-        moves = [(since, self._show(event.start) - since, event) for since, event in versions]
-        added = [(self._align(moment), length) for moment, length in self._head.added]
-        reach = [abs(move) + event.length + event.travel for _, move, event in moves]
-        margin = min(max(reach + [length for _, length in added if length]), _LONGEST) + 2 * DAY
-        earliest, latest = (_NAIVE_EPOCH + minute * MINUTE for minute in (start, end))
-        for rule in self._head.excluding:
-            last = min(_LAST if rule.until is None else self._find_last(rule.until), latest + margin)
-            replaced.update(rule.expand(self._first, last, earliest - margin))
-        recurring = ((at, None) for at in self._find_starts(earliest - margin, latest + margin))
-        for at, length in chain(added, recurring):
-            if at not in replaced:
-                _, move, event = next((each for each in reversed(moves) if each[0] <= at), moves[0])
-                if not event.is_free:
-                    shown = at + move
-                    moment = shown.replace(tzinfo=self._zone) if isinstance(event.start, datetime) else shown.date()
-                    lasts = event.length if length is None else length
-                    yield to_minutes(moment, lasts, self._clocks.home, event.travel)
+        segments = [_Segment(first, self._to_local(event.start) - first, event) for first, event in segment_events]
+        rdates = [(self._to_occurrence_start(rdate), duration) for rdate, duration in self._master.rdates]
 
-    def _find_starts(self, earliest: datetime, latest: datetime) -> Iterator[datetime]:
-        """Yield the starts between two times, and the first one, which counts even if it does not match the rules."""
-        # Google lets a series end before it begins when all of it is deleted.
-        if not self._ends or max(self._ends) >= self._first:
-            yield self._first
-        for rule, last in zip(self._head.rules, self._ends, strict=True):
-            yield from rule.expand(self._first, min(last, latest), earliest)
+        # Widen the window, because an occurrence that starts outside it may still overlap it.
+        extents = [abs(shift) + event.duration + event.travel_time for _, shift, event in segments]
+        extents += [duration for _, duration in rdates if duration]
+        margin = min(max(extents), _MAX_MARGIN) + 2 * DAY
+        earliest = _NAIVE_EPOCH + start * MINUTE - margin
+        latest = _NAIVE_EPOCH + end * MINUTE + margin
 
-    def _find_last(self, until: Moment) -> datetime:
-        """Return the last time at which the series may recur. A day counts as a whole (RFC 5545, section 3.3.10)."""
-        if isinstance(self._head.start, datetime) and not isinstance(until, datetime):
+        excluded = self._exdates.union(occurrence for occurrence, _ in overridden)
+        for rule in self._master.exrules:
+            excluded.update(rule.expand(self._first_start, min(self._get_rule_end(rule), latest), earliest))
+        recurrences = ((occurrence, None) for occurrence in self._iter_starts(earliest, latest))
+        for occurrence, own_duration in chain(rdates, recurrences):
+            if occurrence in excluded:
+                continue
+            matching_segments = (segment for segment in reversed(segments) if segment.first_start <= occurrence)
+            _, shift, event = next(matching_segments, segments[0])
+            if event.is_free:
+                continue
+            local_start = occurrence + shift
+            begin = local_start.replace(tzinfo=self._tz) if isinstance(event.start, datetime) else local_start.date()
+            duration = event.duration if own_duration is None else own_duration
+            yield to_interval(begin, duration, self._resolver.user_tz, event.travel_time)
+
+    def _iter_starts(self, earliest: datetime, latest: datetime) -> Iterator[datetime]:
+        """Yield DTSTART, which counts even if it matches no rule, and the rules' occurrences between two times."""
+        # When a whole series is deleted, Google sets its UNTIL before its start.
+        if not self._rule_ends or max(self._rule_ends) >= self._first_start:
+            yield self._first_start
+        for rule, rule_end in zip(self._master.rrules, self._rule_ends, strict=True):
+            yield from rule.expand(self._first_start, min(rule_end, latest), earliest)
+
+    def _get_rule_end(self, rule: RecurrenceRule) -> datetime:
+        """Return the latest possible start under a rule. An UNTIL date is inclusive (RFC 5545, section 3.3.10)."""
+        until = rule.until
+        if until is None:
+            return _END_OF_TIME
+        if isinstance(self._master.start, datetime) and not isinstance(until, datetime):
             return datetime.combine(until, time.max)
-        last = self._align(until)
-        # When a clock change repeats this hour, starts are in its first pass, so all of them are before `until`.
-        is_again = isinstance(until, datetime) and until.astimezone(self._zone).fold
-        return last.replace(minute=59, second=59) if is_again else last
+        rule_end = self._to_occurrence_start(until)
+        # Occurrences fall in the first pass of a repeated hour, so all of them precede an UNTIL in the second pass.
+        is_second_pass = isinstance(until, datetime) and until.astimezone(self._tz).fold
+        return rule_end.replace(minute=59, second=59) if is_second_pass else rule_end
 
-    def _align(self, moment: Moment) -> datetime:
-        """Return the start of the occurrence that a time or a day means."""
-        if isinstance(self._head.start, datetime) and isinstance(moment, datetime):
-            return self._show(moment)
-        return datetime.combine(self._clocks.find_day(moment), self._first.time())
+    def _to_occurrence_start(self, value: DateOrTime) -> datetime:
+        """Return the start of the occurrence that a date or time refers to."""
+        if isinstance(self._master.start, datetime) and isinstance(value, datetime):
+            return self._to_local(value)
+        return datetime.combine(self._resolver.to_date(value), self._first_start.time())
 
-    def _show(self, moment: Moment) -> datetime:
-        """Return what the clock shows at a time, or at the beginning of a day."""
-        if isinstance(moment, datetime):
-            return moment.astimezone(self._zone).replace(tzinfo=None)
-        return datetime.combine(moment, time())
+    def _to_local(self, value: DateOrTime) -> datetime:
+        """Return the naive local time of a time, or midnight of a date."""
+        if isinstance(value, datetime):
+            return value.astimezone(self._tz).replace(tzinfo=None)
+        return datetime.combine(value, time())

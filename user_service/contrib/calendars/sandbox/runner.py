@@ -1,7 +1,7 @@
-"""Processes with limits on time and memory, in which untrusted calendars are fetched and read.
+"""Runs a task in a sandbox process with limits on time and memory.
 
-Each task gets a new process, since icalendar keeps the time zones of a calendar as long as a process lives. It is
-forked from a server that has imported the libraries, which takes 10 ms instead of a second.
+Each task gets a new process, because icalendar caches a calendar's time zones for the lifetime of the process. The
+process is forked from a server that has already imported the libraries, which takes 10 ms instead of a second.
 """
 
 import gc
@@ -19,7 +19,7 @@ import orjson
 
 from user_service.contrib.calendars.sandbox.exceptions import SyncError
 
-# Returns a JSON value, and files beside it.
+# A top-level function that returns a JSON value and any number of files.
 SandboxTask = Callable[..., tuple[Any, Sequence[bytes]]]
 
 CPU_SECONDS = 10
@@ -30,75 +30,98 @@ MAX_RESULT_BYTES = 64 << 20
 _CONTEXT = multiprocessing.get_context("forkserver")
 _CONTEXT.set_forkserver_preload(["user_service.contrib.calendars.sandbox.preload"])
 _LIMITS = {
-    resource.RLIMIT_CPU: (CPU_SECONDS, CPU_SECONDS + 1),  # SIGXCPU comes first, and names the reason
-    resource.RLIMIT_CORE: (0, 0),  # a core file would contain the calendar
+    resource.RLIMIT_CPU: (CPU_SECONDS, CPU_SECONDS + 1),  # the soft limit sends SIGXCPU, which identifies the cause
+    resource.RLIMIT_CORE: (0, 0),  # a core dump would contain the calendar
 }
-if sys.platform != "darwin":  # where a process begins with more addresses than that, and the limit is refused
+if sys.platform != "darwin":  # macOS rejects the limit, because a process starts with a larger address space
     _LIMITS[resource.RLIMIT_AS] = (MEMORY_BYTES, MEMORY_BYTES)
 
 
 def run_in_sandbox(
-    seconds: float, fault: type[SyncError], work: SandboxTask, *arguments: object
+    timeout: float, error_class: type[SyncError], task: SandboxTask, *args: object
 ) -> tuple[Any, list[bytes]]:
-    """Run a top-level function in a new process, which the kernel ends after so many seconds.
+    """Run `task(*args)` in a new process, which the kernel terminates after `timeout` seconds.
 
-    Raise the CalendarFault that the function raises, and `fault` if it exceeds a limit or fails in another way.
+    The result comes back as JSON, so tuples become lists. It is never pickled: a compromised process could use a pickle
+    to run code in its parent.
+
+    Raises:
+        SyncError: The error that the task raised, or `error_class` if it exceeded a limit or failed otherwise.
+
     """
     receiver, sender = _CONTEXT.Pipe(duplex=False)
-    process = _CONTEXT.Process(target=_work, args=(seconds, fault, sender, work, arguments), daemon=True)
-    # A calendar may have taken over the process: it could stop its own timer, and a pickle from it could run code here.
-    watch = threading.Timer(seconds + GRACE_SECONDS, process.kill)
+    process = _CONTEXT.Process(target=_run_task, args=(timeout, error_class, sender, task, args), daemon=True)
+    # A compromised process could cancel its own timer.
+    watchdog = threading.Timer(timeout + GRACE_SECONDS, process.kill)
     try:
         with receiver, sender:
             process.start()
-            watch.start()
+            watchdog.start()
             sender.close()
-            answer = receiver.recv_bytes(MAX_RESULT_BYTES)
-            left = MAX_RESULT_BYTES - len(answer)
-            raised, value, count = orjson.loads(answer)
-            files: list[bytes] = []
-            for _ in range(count):
-                files.append(receiver.recv_bytes(left))
-                left -= len(files[-1])
-            found = SyncError.unpack(*raised) if raised else None
-    except (EOFError, LookupError, OSError, TypeError, ValueError):  # the process has died, or returned too much
+            error, value, files = _receive_result(receiver)
+    except (EOFError, LookupError, OSError, TypeError, ValueError):  # it died, or its result is invalid or too large
         if process.pid:
             process.join(GRACE_SECONDS)
-        watched = 0 if watch.is_alive() else seconds
-        late = {-signal.SIGALRM: seconds, -signal.SIGKILL: watched, -signal.SIGXCPU: CPU_SECONDS}.get(
-            process.exitcode or 0
-        )
-        raise fault(f"It took longer than {late:g} s." if late else "It cannot be read.") from None
+        limit = _get_exceeded_time_limit(process.exitcode, timeout, watchdog_fired=not watchdog.is_alive())
+        raise error_class(f"It took longer than {limit:g} s." if limit else "It cannot be read.") from None
     finally:
-        watch.cancel()
+        watchdog.cancel()
         if process.pid:
             process.kill()
             process.join()
             process.close()
-    if found:
-        raise found
+    if error:
+        raise error
     return value, files
 
 
-def _work(
-    seconds: float, otherwise: type[SyncError], sender: Connection, work: SandboxTask, arguments: tuple[object, ...]
+def _receive_result(receiver: Connection) -> tuple[SyncError | None, Any, list[bytes]]:
+    """Receive a JSON header and the files that it announces, up to MAX_RESULT_BYTES in total."""
+    header = receiver.recv_bytes(MAX_RESULT_BYTES)
+    remaining_bytes = MAX_RESULT_BYTES - len(header)
+    serialized_error, value, file_count = orjson.loads(header)
+    files = []
+    for _ in range(file_count):
+        file = receiver.recv_bytes(remaining_bytes)
+        remaining_bytes -= len(file)
+        files.append(file)
+    error = SyncError.deserialize(*serialized_error) if serialized_error else None
+    return error, value, files
+
+
+def _get_exceeded_time_limit(exit_code: int | None, timeout: float, *, watchdog_fired: bool) -> float | None:
+    """Return the time limit, in seconds, that ended a process, or None if it ended for another reason."""
+    if exit_code == -signal.SIGXCPU:
+        return CPU_SECONDS
+    if exit_code == -signal.SIGALRM or (exit_code == -signal.SIGKILL and watchdog_fired):
+        return timeout
+    return None
+
+
+def _run_task(
+    timeout: float, error_class: type[SyncError], sender: Connection, task: SandboxTask, args: tuple[object, ...]
 ) -> None:
-    # A timer of the kernel also ends DNS look-ups, and processes whose parent was killed.
-    signal.setitimer(signal.ITIMER_REAL, seconds)
-    # The parent reports an interruption.
+    """The entry point of a sandbox process."""
+    # A kernel timer also interrupts DNS lookups, and still fires if the parent was killed.
+    signal.setitimer(signal.ITIMER_REAL, timeout)
+    # Exit silently on Ctrl-C: the parent reports the interruption.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     for limit, values in _LIMITS.items():
         resource.setrlimit(limit, values)
-    gc.disable()  # the process ends too soon to need it
+    gc.disable()  # the process is too short-lived to need it
     logging.disable()  # warnings of libraries may contain secret URLs
     try:
-        value, files = work(*arguments)
-        pieces = [orjson.dumps((None, value, len(files))), *files]
-    except SyncError as fault:
-        pieces = [orjson.dumps((fault.pack(), None, 0))]
-    except Exception as raised:  # noqa: BLE001  its text may contain the URL or the calendar
-        is_full = isinstance(raised, MemoryError)
-        reason = "It takes too much memory to read." if is_full else f"It cannot be read ({type(raised).__name__})."
-        pieces = [orjson.dumps((otherwise(reason).pack(), None, 0))]
-    for piece in pieces:
-        sender.send_bytes(piece)
+        value, files = task(*args)
+        messages = [orjson.dumps((None, value, len(files))), *files]
+    except SyncError as exc:
+        messages = [_encode_error(exc)]
+    except MemoryError:
+        messages = [_encode_error(error_class("It takes too much memory to read."))]
+    except Exception as exc:  # noqa: BLE001  report only the class: the message may contain the URL or the calendar
+        messages = [_encode_error(error_class(f"It cannot be read ({type(exc).__name__})."))]
+    for message in messages:
+        sender.send_bytes(message)
+
+
+def _encode_error(error: SyncError) -> bytes:
+    return orjson.dumps((error.serialize(), None, 0))

@@ -1,4 +1,4 @@
-"""Fetches calendars from addresses that users choose: only from public servers, and with limits on size."""
+"""An HTTP client for URLs that users supply. It connects only to public servers, and limits time and size."""
 
 import re
 import socket
@@ -27,7 +27,7 @@ from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5
-MAX_HEADER_CHARACTERS = 1024
+MAX_VALIDATOR_LENGTH = 1024
 FETCH_SECONDS = 10.0
 CONNECT_SECONDS = 5.0
 DEFAULT_PORTS = {"http": 80, "https": 443}
@@ -36,14 +36,14 @@ INVALID_URL = "Its address must begin with https:// and the name of a host."
 NOT_PUBLIC = "Its address leads to a network that is not public."
 NOT_ENCRYPTED = "Passwords are sent over https only."
 
-# Private until RFC 3879 deprecated it; requests-hardened takes it for public.
+# A private range until RFC 3879 deprecated it. requests-hardened treats it as public.
 _SITE_LOCAL = ip_network("fec0::/10")
-_PIECE_BYTES = 64 * 1024
-_REDIRECTS = (301, 302, 303, 307, 308)
-_HEADERS = {"User-Agent": "W2Meet", "Accept-Encoding": "gzip, deflate"}
+_CHUNK_BYTES = 64 * 1024
+_REDIRECT_STATUSES = (301, 302, 303, 307, 308)
+_DEFAULT_HEADERS = {"User-Agent": "W2Meet", "Accept-Encoding": "gzip, deflate"}
 _FEED_HEADERS = {
     "Accept": "text/calendar, */*;q=0.1",
-    # Many tenants of Microsoft 365 answer 500 to clients that name no browser (nextcloud/server#54799).
+    # Many Microsoft 365 tenants return 500 unless the user agent names a browser (nextcloud/server#54799).
     "User-Agent": "Mozilla/5.0 (Linux) Chrome/139.0.0.0 W2Meet",
 }
 
@@ -52,54 +52,77 @@ Network = IPv4Network | IPv6Network
 
 @dataclass(frozen=True, slots=True)
 class Credentials:
-    """A username and its password."""
+    """Credentials for HTTP authentication."""
 
     username: str
     password: str = field(repr=False)
 
 
-def normalize_url(text: str) -> tuple[str, Credentials | None]:
-    """Return a normalized URL without its fragment, and the credentials in it. `webcal` becomes https.
+@dataclass(frozen=True, slots=True)
+class NetworkPolicy:
+    """The operator's settings: the private networks that are allowed, and the trusted CA certificates."""
 
-    Raise Refused for anything that is no http or https URL.
+    networks: tuple[Network, ...] = ()
+    ca_bundle: str | None = None
+
+
+class HostUnreachable(RetryableSyncError):  # noqa: N818
+    """The connection or the TLS handshake failed."""
+
+
+class ConnectionDropped(HostUnreachable):
+    """The connection was refused, or closed before the response."""
+
+
+def normalize_url(url: str) -> tuple[str, Credentials | None]:
+    """Split a URL into its normal form, without a fragment, and its credentials. `webcal` becomes `https`.
+
+    Raise UserActionRequired unless it is an HTTP or HTTPS URL.
     """
     try:
-        parsed = parse_url(re.sub("^webcals?:", "https:", text.strip(), flags=re.IGNORECASE))
+        parsed = parse_url(re.sub("^webcals?:", "https:", url.strip(), flags=re.IGNORECASE))
     except LocationParseError:
         raise UserActionRequired(INVALID_URL) from None
     host = (parsed.host or "").rstrip(".")
     if parsed.scheme not in DEFAULT_PORTS or not host:
         raise UserActionRequired(INVALID_URL)
-    username, _, password = map(unquote, (parsed.auth or "").partition(":"))
-    url = Url(parsed.scheme, None, host, parsed.port, parsed.path or "/", parsed.query).url
-    return url, Credentials(username, password) if parsed.auth else None
+    normalized = Url(parsed.scheme, None, host, parsed.port, parsed.path or "/", parsed.query).url
+    if not parsed.auth:
+        return normalized, None
+    username, _, password = parsed.auth.partition(":")
+    return normalized, Credentials(unquote(username), unquote(password))
 
 
 def resolve_url(base: str, reference: str) -> str:
-    """Resolve a reference, such as a Location header (RFC 3986, section 5). Raise Refused."""
+    """Resolve a reference, such as a Location header (RFC 3986, section 5). Raise UserActionRequired."""
     try:
-        return normalize_url(urljoin(base, reference.strip()))[0]
+        url, _ = normalize_url(urljoin(base, reference.strip()))
     except ValueError:
         raise UserActionRequired(INVALID_URL) from None
+    return url
 
 
 def get_origin(url: str) -> tuple[str | None, str | None, int | None]:
-    """Return scheme, host and port of a URL (RFC 6454, section 4)."""
+    """Return the scheme, host and port of a URL (RFC 6454, section 4)."""
     parsed = parse_url(url)
     return parsed.scheme, parsed.host, parsed.port or DEFAULT_PORTS.get(parsed.scheme or "")
 
 
 def resolve_public_address(host: str, port: int, networks: tuple[Network, ...]) -> IPv4Address | IPv6Address:
-    """Look up a host and return the IP address to connect to.
+    """Resolve a host to an IP address that is public or in one of the allowed `networks`.
 
-    Raise Refused unless it is public or in one of `networks`. Connect to the returned address and not to the host:
-    a second look-up may have another result. Raise socket.gaierror if the host is unknown.
+    Connect to the returned address, not to the host: a second lookup could return another one (DNS rebinding).
+
+    Raises:
+        UserActionRequired: The address is not allowed.
+        socket.gaierror: The host is unknown.
+
     """
     try:
         address, _ = get_ip_address(host, port, allow_loopback=False)
         is_public = not address.is_reserved and address not in _SITE_LOCAL
-    except InvalidIPAddress as fault:
-        [address] = fault.args
+    except InvalidIPAddress as exc:
+        [address] = exc.args
         is_public = False
     if not is_public and not is_in_networks(address, networks):
         raise UserActionRequired(NOT_PUBLIC)
@@ -110,56 +133,38 @@ def is_in_networks(address: IPv4Address | IPv6Address, networks: tuple[Network, 
     return any(address in network for network in networks)
 
 
-@dataclass(frozen=True, slots=True)
-class NetworkPolicy:
-    """Settings of the operator: private networks that are allowed, and a file of trusted certificates."""
-
-    networks: tuple[Network, ...] = ()
-    ca_bundle: str | None = None
-
-
-class HostUnreachable(RetryableSyncError):  # noqa: N818
-    """No connection, or none over TLS."""
-
-
-class ConnectionDropped(HostUnreachable):
-    """The connection was refused, or closed before an answer."""
-
-
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class FetchResponse:
-    """The response after all redirects, from `url`. `content` is empty unless the status is a success.
-
-    `asked` is the URL before the redirects. `has_sent_password` is None if there is none.
-    """
+    """The final response after redirects from `original_url` to `url`. `content` is empty unless it is a success."""
 
     url: str
+    original_url: str
     status: int
     headers: Mapping[str, str]
     content: bytes
-    asked: str
-    has_sent_password: bool | None
+    has_credentials: bool
+    sent_credentials: bool
 
-    def check(self) -> None:
-        """Raise the fault that the status means, unless it is a success."""
+    def raise_for_status(self) -> None:
+        """Raise the SyncError for an unsuccessful status."""
         if 200 <= self.status < 300:
             return
         host = parse_url(self.url).host or ""
-        if self.status == HTTPStatus.UNAUTHORIZED and self.has_sent_password is None:
+        if self.status == HTTPStatus.UNAUTHORIZED and not self.has_credentials:
             raise RetryableSyncError(f"{host} asks for a password.")
-        if self.status == HTTPStatus.UNAUTHORIZED and not self.has_sent_password:
-            first = parse_url(self.asked).host
+        if self.status == HTTPStatus.UNAUTHORIZED and not self.sent_credentials:
+            original_host = parse_url(self.original_url).host
             raise UserActionRequired(
-                f"{first} redirects to {host}, which asks for a password. Yours is sent to {first} only: "
-                f"enter the address at {host} instead."
+                f"{original_host} redirects to {host}, which asks for a password. Yours is sent to {original_host} "
+                f"only: enter the address at {host} instead."
             )
         raise error_for_status(self.status, self.headers, host)
 
 
 class PublicAdapter(CachedTLSAdapter):
-    """Connect only to the IP address that `resolve_public_address` has looked up and checked.
+    """Connects only to an address that `resolve_public_address` has checked.
 
-    Raise Refused for other addresses, and for a password that would travel unencrypted over a public network.
+    It raises UserActionRequired for other addresses, and instead of sending a password unencrypted to a public one.
     """
 
     def __init__(self, networks: tuple[Network, ...]) -> None:
@@ -169,21 +174,22 @@ class PublicAdapter(CachedTLSAdapter):
     def build_connection_pool_key_attributes(
         self, request: requests.PreparedRequest, verify: Any, cert: Any = None
     ) -> tuple[Any, Any]:
-        """Replace the host of the connection by its IP address; requests calls this before each request."""
-        where, how = super().build_connection_pool_key_attributes(request, verify, cert)
-        host, port, is_https = where["host"], where["port"], where["scheme"] == "https"
-        address = resolve_public_address(host, port or DEFAULT_PORTS[where["scheme"]], self.networks)
-        if not is_https and "Authorization" in request.headers and not is_in_networks(address, self.networks):
+        """Replace the host of the connection with its IP address. requests calls this before each request."""
+        host_params, pool_kwargs = super().build_connection_pool_key_attributes(request, verify, cert)
+        scheme, host, port = host_params["scheme"], host_params["host"], host_params["port"]
+        address = resolve_public_address(host, port or DEFAULT_PORTS[scheme], self.networks)
+        if scheme == "https":
+            pool_kwargs.update(assert_hostname=host, server_hostname=host)
+        elif "Authorization" in request.headers and not is_in_networks(address, self.networks):
             raise UserActionRequired(NOT_ENCRYPTED)
-        name = f"[{host}]" if ":" in host else host
-        request.headers["Host"] = name if port is None else f"{name}:{port}"
-        if is_https:
-            how |= {"assert_hostname": host, "server_hostname": host}
-        return where | {"host": f"[{address}]" if address.version == 6 else str(address)}, how
+        host_header = f"[{host}]" if ":" in host else host
+        request.headers["Host"] = host_header if port is None else f"{host_header}:{port}"
+        host_params["host"] = f"[{address}]" if address.version == 6 else str(address)
+        return host_params, pool_kwargs
 
 
 class PublicSession(requests.Session):
-    """A session that uses PublicAdapter, and neither proxies nor .netrc."""
+    """A session that uses PublicAdapter, and ignores proxy settings and .netrc."""
 
     def __init__(self, networks: tuple[Network, ...]) -> None:
         super().__init__()
@@ -192,13 +198,13 @@ class PublicSession(requests.Session):
             self.mount(f"{scheme}://", PublicAdapter(networks))
 
     def get_redirect_target(self, resp: requests.Response) -> None:
-        """Leave redirects to Fetcher: requests would read their bodies, however large."""
+        """Leave redirects to Fetcher: requests would read their bodies without a size limit."""
 
 
 class PasswordAuth(HTTPDigestAuth):
-    """Basic authentication, or Digest (RFC 7616) once a server has asked for that.
+    """Basic authentication, switching to Digest (RFC 7616) once a server has requested it.
 
-    requests reads the body of that refusal. Only the limits of the process apply to it.
+    requests reads the body of the 401 challenge itself, so only the sandbox's limits apply to it.
     """
 
     def __init__(self, credentials: Credentials) -> None:
@@ -211,115 +217,131 @@ class PasswordAuth(HTTPDigestAuth):
 
 
 class Fetcher:
-    """Fetch what belongs to one calendar: at most MAX_BYTES in all, and until `end` on the monotonic clock.
+    """Sends the requests of one sync. They share a budget of MAX_BYTES and a `deadline`, by `time.monotonic()`.
 
-    `processes` stops a server that drips. Credentials are sent to the origin of `url` and to those that `trust` adds,
-    never to where a redirect leads.
+    The sandbox's timer stops a server that trickles its response. Credentials are sent only to the origin of `url` and
+    to those that `trust` adds, never to another origin after a redirect.
     """
 
-    def __init__(self, rules: NetworkPolicy, url: str, credentials: Credentials | None, end: float = inf) -> None:
-        self.bytes_left = MAX_BYTES
-        self._end = end
+    def __init__(self, policy: NetworkPolicy, url: str, credentials: Credentials | None, deadline: float = inf) -> None:
+        self.remaining_bytes = MAX_BYTES
+        self._deadline = deadline
         self._auth = PasswordAuth(credentials) if credentials else None
-        self._origins = {get_origin(url)}
-        self._session = PublicSession(rules.networks)
-        self._options: dict[str, Any] = {"stream": True, "verify": rules.ca_bundle or True}
+        self._trusted_origins = {get_origin(url)}
+        self._session = PublicSession(policy.networks)
+        self._send_options: dict[str, Any] = {"stream": True, "verify": policy.ca_bundle or True}
 
     @property
-    def is_late(self) -> bool:
-        return time.monotonic() >= self._end
+    def is_past_deadline(self) -> bool:
+        return time.monotonic() >= self._deadline
 
     def trusts(self, url: str) -> bool:
-        return get_origin(url) in self._origins
+        return get_origin(url) in self._trusted_origins
 
     def trust(self, url: str) -> None:
-        """Send the credentials to the origin of this URL as well."""
-        self._origins.add(get_origin(url))
+        """Also send the credentials to the origin of this URL."""
+        self._trusted_origins.add(get_origin(url))
 
     def fetch(self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None) -> FetchResponse:
-        """Send a request and follow redirects, which keep the method except for a 303. Raise Refused or Failing."""
-        asked = url
+        """Send a request and follow redirects. Only a 303 changes the method. Raise SyncError."""
+        original_url = url
         for _ in range(MAX_REDIRECTS + 1):
-            answer = self._fetch_once(method, url, headers, body, asked)
-            target = answer.headers.get("Location")
-            if answer.status not in _REDIRECTS or target is None:
-                return answer
-            following = resolve_url(url, target)
-            if url.startswith("https:") and following.startswith("http:"):
+            response = self._send(method, url, headers, body, original_url)
+            location = response.headers.get("Location")
+            if response.status not in _REDIRECT_STATUSES or location is None:
+                return response
+            next_url = resolve_url(url, location)
+            if url.startswith("https:") and next_url.startswith("http:"):
                 raise UserActionRequired("Its address redirects from https to http.")
-            if answer.status == HTTPStatus.SEE_OTHER:
+            if response.status == HTTPStatus.SEE_OTHER:
                 method, body = "GET", None
-            url = following
+            url = next_url
         raise RetryableSyncError(f"Its address redirects more than {MAX_REDIRECTS} times.")
 
-    def _fetch_once(
-        self, method: str, url: str, headers: Mapping[str, str], body: bytes | None, asked: str
+    def _send(
+        self, method: str, url: str, headers: Mapping[str, str], body: bytes | None, original_url: str
     ) -> FetchResponse:
         host = parse_url(url).host or ""
         auth = self._auth if self.trusts(url) else None
-        left = self._end - time.monotonic()
-        if left <= 0:
+        remaining_seconds = self._deadline - time.monotonic()
+        if remaining_seconds <= 0:
             raise RetryableSyncError(f"{host} does not answer in time.")
-        timeout = min(CONNECT_SECONDS, left), min(FETCH_SECONDS, left)
+        timeout = min(CONNECT_SECONDS, remaining_seconds), min(FETCH_SECONDS, remaining_seconds)
         try:
-            request = requests.Request(method, url, {**_HEADERS, **headers}, data=body, auth=auth).prepare()
-            with self._session.send(request, timeout=timeout, **self._options) as response:
-                content = self._read(response) if response.ok and not response.is_redirect else b""
-                has_sent_password = None if self._auth is None else auth is not None
-                return FetchResponse(url, response.status_code, response.headers, content, asked, has_sent_password)
+            request = requests.Request(method, url, {**_DEFAULT_HEADERS, **headers}, data=body, auth=auth).prepare()
+            with self._session.send(request, timeout=timeout, **self._send_options) as response:
+                return FetchResponse(
+                    url=url,
+                    original_url=original_url,
+                    status=response.status_code,
+                    headers=response.headers,
+                    content=self._read_body(response) if response.ok and not response.is_redirect else b"",
+                    has_credentials=self._auth is not None,
+                    sent_credentials=auth is not None,
+                )
         except socket.gaierror:
-            # An error about a name without a dot would reveal which hosts our own network has.
-            raise (
-                RetryableSyncError(f"{host} is not found.") if "." in host else UserActionRequired(NOT_PUBLIC)
-            ) from None
+            if "." not in host:  # "not found" would reveal which hosts exist in our own network
+                raise UserActionRequired(NOT_PUBLIC) from None
+            raise RetryableSyncError(f"{host} is not found.") from None
         except requests.exceptions.SSLError:
             raise HostUnreachable(f"{host} has no valid certificate.") from None
-        except requests.Timeout as fault:
-            kind = HostUnreachable if isinstance(fault, requests.ConnectTimeout) else RetryableSyncError
-            raise kind(f"{host} does not answer in time.") from None
+        except requests.Timeout as exc:
+            error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else RetryableSyncError
+            raise error_class(f"{host} does not answer in time.") from None
         except (requests.exceptions.InvalidURL, requests.exceptions.InvalidSchema, UnicodeError):
             raise UserActionRequired(INVALID_URL) from None
-        except (requests.RequestException, HTTPError) as fault:
-            kind = ConnectionDropped if isinstance(fault, requests.ConnectionError) else RetryableSyncError
-            raise kind(f"{host} cannot be reached, or its answer is invalid.") from None
+        except (requests.RequestException, HTTPError) as exc:
+            error_class = ConnectionDropped if isinstance(exc, requests.ConnectionError) else RetryableSyncError
+            raise error_class(f"{host} cannot be reached, or its answer is invalid.") from None
 
-    def _read(self, response: requests.Response) -> bytes:
+    def _read_body(self, response: requests.Response) -> bytes:
         content = bytearray()
-        for piece in response.iter_content(_PIECE_BYTES):
-            content += piece
-            self.bytes_left -= len(piece)
-            if self.bytes_left < 0:
+        for chunk in response.iter_content(_CHUNK_BYTES):
+            content += chunk
+            self.remaining_bytes -= len(chunk)
+            if self.remaining_bytes < 0:
                 raise RetryableSyncError(f"It is larger than {MAX_BYTES >> 20} MiB.")
-            if self.is_late:
+            if self.is_past_deadline:
                 raise requests.Timeout
         return bytes(content)
 
 
-def fetch_feed(rules: NetworkPolicy, text: str, etag: str, last_modified: str) -> tuple[list[str], list[bytes]]:
-    """Return ETag and Last-Modified of a feed, and its content unless nothing has changed (RFC 9110, section 13.1).
+def fetch_feed(policy: NetworkPolicy, url: str, etag: str, last_modified: str) -> tuple[list[str], list[bytes]]:
+    """Sandbox task: fetch a feed with a conditional request (RFC 9110, section 13.1).
 
-    `text` is its address.
+    Return its ETag and Last-Modified, and its content as the only file, or no file if it has not changed.
     """
-    known = {"If-None-Match": etag, "If-Modified-Since": last_modified}
-    headers = _FEED_HEADERS | {name: value for name, value in known.items() if value}
+    headers = dict(_FEED_HEADERS)
+    if etag:
+        headers["If-None-Match"] = etag
+    if last_modified:
+        headers["If-Modified-Since"] = last_modified
+    response = _get_with_webcal_fallback(policy, url, headers)
+    if response.status == HTTPStatus.NOT_MODIFIED and (etag or last_modified):
+        return [etag, last_modified], []
+    response.raise_for_status()
+
+    etag = response.headers.get("ETag", "")
+    last_modified = response.headers.get("Last-Modified", "")
+    # The feed could change again within the same second (RFC 9110, section 8.8.2.2).
+    if last_modified == response.headers.get("Date"):
+        last_modified = ""
+    return [value if len(value) <= MAX_VALIDATOR_LENGTH else "" for value in (etag, last_modified)], [response.content]
+
+
+def _get_with_webcal_fallback(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
+    """Send a GET. A `webcal` URL is tried over HTTPS first, and over HTTP if that cannot connect."""
     try:
-        answer = _get(rules, text, headers)
-    except HostUnreachable as fault:
-        if not text.lower().startswith("webcal:"):
+        return _get(policy, url, headers)
+    except HostUnreachable as https_error:
+        if not url.lower().startswith("webcal:"):
             raise
         try:
-            answer = _get(rules, f"http:{text.partition(':')[2]}", headers)
+            return _get(policy, f"http:{url.partition(':')[2]}", headers)
         except SyncError:
-            raise fault from None
-    if answer.status == HTTPStatus.NOT_MODIFIED and (etag or last_modified):
-        return [etag, last_modified], []
-    answer.check()
-    validators = [answer.headers.get(name, "") for name in ("ETag", "Last-Modified")]
-    if validators[1] == answer.headers.get("Date"):  # it may change again in that second (RFC 9110, section 8.8.2.2)
-        validators[1] = ""
-    return [value if len(value) <= MAX_HEADER_CHARACTERS else "" for value in validators], [answer.content]
+            raise https_error from None
 
 
-def _get(rules: NetworkPolicy, text: str, headers: Mapping[str, str]) -> FetchResponse:
-    url, credentials = normalize_url(text)
-    return Fetcher(rules, url, credentials).fetch("GET", url, headers)
+def _get(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
+    url, credentials = normalize_url(url)
+    return Fetcher(policy, url, credentials).fetch("GET", url, headers)

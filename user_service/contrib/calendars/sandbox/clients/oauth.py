@@ -1,4 +1,4 @@
-"""Asks Google and Microsoft about the calendars of an account, and when they are busy."""
+"""Clients for the Google Calendar API and Microsoft Graph: list the calendars of an account, fetch their busy times."""
 
 import re
 import time
@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from http import HTTPStatus
 from itertools import chain
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypedDict
 from urllib.parse import quote
 from zoneinfo import ZoneInfo
 
@@ -16,49 +16,59 @@ import requests
 from authlib.integrations.base_client import OAuthError
 from authlib.integrations.requests_client import OAuth2Session
 
-from common.domain.intervals import FOREVER, Intervals, clip, merge
+from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
 from common.domain.timezones import EPOCH, MINUTE, from_local
-from user_service.contrib.calendars.models import GOOGLE, MICROSOFT
-from user_service.contrib.calendars.sandbox import exceptions
+from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
 from user_service.contrib.calendars.sandbox.clients.http import get_origin
 from user_service.contrib.calendars.sandbox.exceptions import (
+    API_ERROR_CODES,
+    DEFAULT_CODE,
+    TOKEN_ERRORS,
     RetryableSyncError,
+    SerializedError,
     SyncError,
     TransientSyncError,
-    error_for_status,
+    error_for_api_response,
+    error_for_code,
     parse_retry_after,
 )
 from user_service.contrib.lib.http import limit_session
 from user_service.ical.tzid import resolve_timezone
 
-PROVIDER_NAMES = {GOOGLE: "Google Calendar", MICROSOFT: "Microsoft 365"}
-PRIMARY_CALENDAR = "primary"  # the id of the main calendar
+PROVIDER_NAMES: dict[str, str] = {CalendarKind.GOOGLE: "Google Calendar", CalendarKind.MICROSOFT: "Microsoft 365"}
+PRIMARY_CALENDAR = "primary"  # the id of an account's default calendar
 ACCOUNT_SECONDS = 25.0
 REQUEST_SECONDS = 5.0
-# The longest window of a query is not documented; beyond 90 days errors are reported.
-GOOGLE_MINUTES = 60 * 24 * 60
-PAGE_EVENTS = 1000
+# The window of one free/busy query. Google documents no maximum, but errors are reported beyond 90 days.
+GOOGLE_QUERY_MINUTES = 60 * 24 * 60
+EVENTS_PER_PAGE = 1000
 MAX_PAGES = 20
 
-_FREE = ("free", "workingElsewhere")
-_LEEWAY = 60  # seconds before its end at which an access token is replaced
-
-# The parameters with which the calendars of an account are listed.
-_LISTED_FIELDS = "items(id,summary,summaryOverride,primary)"
-_LISTED = {
-    GOOGLE: {"minAccessRole": "freeBusyReader", "maxResults": 250, "fields": _LISTED_FIELDS},
-    MICROSOFT: {"$select": "id,name,isDefaultCalendar", "$top": 250},
+# An access token is refreshed this long before it expires.
+_EXPIRY_LEEWAY_SECONDS = 60
+_MICROSOFT_FREE_STATUSES = ("free", "workingElsewhere")
+_CALENDAR_LIST_PARAMS: dict[str, dict[str, Any]] = {
+    CalendarKind.GOOGLE: {
+        "minAccessRole": "freeBusyReader",
+        "maxResults": 250,
+        "fields": "items(id,summary,summaryOverride,primary)",
+    },
+    CalendarKind.MICROSOFT: {"$select": "id,name,isDefaultCalendar", "$top": 250},
 }
-
-Known = Mapping[str, Intervals]
-Found = tuple[dict[str, tuple[Intervals, int]], dict[str, SyncError], int]
+# What JSON of an unexpected shape raises.
+_MALFORMED_JSON_ERRORS = (AttributeError, LookupError, TypeError, ValueError)
 
 
 @dataclass(frozen=True, slots=True)
 class OAuthApp:
-    """W2Meet at a provider. `scope` is what the user is asked for; without `needed_scope` nothing can be read.
+    """W2Meet's registration at a provider.
 
-    `list_url` lists the calendars of an account. Google allows that only with `list_scope`.
+    Attributes:
+        scope: The scopes that the user is asked for.
+        required_scope: The scope without which busy times cannot be fetched.
+        list_url: The endpoint that lists an account's calendars.
+        list_scope: The additional scope that Google requires for `list_url`.
+
     """
 
     kind: str
@@ -68,18 +78,49 @@ class OAuthApp:
     token_url: str
     api_url: str
     scope: str
-    needed_scope: str
+    required_scope: str
     revoke_url: str = ""
     list_url: str = ""
     list_scope: str = ""
 
 
+class SyncWindow(NamedTuple):
+    """The interval to fetch, in minutes since the epoch. Microsoft's all-day events are placed in `timezone`."""
+
+    start: int
+    end: int
+    timezone: str = "UTC"
+    tentative_is_busy: bool = True
+
+
+class AccountResult(TypedDict):
+    """The result of `fetch_account`. Calendars are keyed by id, and a partly fetched one is in both mappings."""
+
+    credentials: CalendarCredentials  # with any refreshed tokens
+    busy_times: dict[str, tuple[Intervals, int]]  # each with its number of unread events
+    errors: dict[str, SerializedError]
+    covers_until: int
+
+
+@dataclass(slots=True)
+class _Fetched:
+    """The calendars fetched so far, as in AccountResult."""
+
+    covers_until: int
+    busy_times: dict[str, tuple[Intervals, int]] = field(default_factory=dict)
+    errors: dict[str, SyncError] = field(default_factory=dict)
+
+
 class AccountAccessError(Exception):
-    """The account as a whole cannot be read. Its argument is the CalendarFault that says why."""
+    """Wraps an error that affects the whole account, so that the handlers for a single calendar do not catch it."""
+
+    def __init__(self, error: SyncError) -> None:
+        super().__init__(error)
+        self.error = error
 
 
 class OAuthClient(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
-    """An OAuth client with limits on the time and size of responses. It follows no redirects."""
+    """An OAuth client that limits the time and size of responses, and follows no redirects."""
 
     def __init__(self, app: OAuthApp, **options: Any) -> None:
         super().__init__(app.client_id, app.client_secret, token_endpoint_auth_method="client_secret_post", **options)  # noqa: S106
@@ -88,253 +129,274 @@ class OAuthClient(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
 
 
 class AccountClient(OAuthClient):
-    """A client that reads one account. Store its `secret` afterwards, even after a fault: it may have new tokens.
+    """A client for one account. Store its `credentials` afterwards, even after an error: it may have refreshed them.
 
-    `now` is in seconds since 1970. After `seconds`, no request begins.
+    `now` is in seconds since the epoch. No request starts after `timeout` seconds.
     """
 
-    def __init__(self, app: OAuthApp, secret: dict[str, Any], now: int, seconds: float) -> None:
+    def __init__(self, app: OAuthApp, credentials: CalendarCredentials, now: int, timeout: float) -> None:
         super().__init__(app)
-        self.secret = secret
+        self.credentials = credentials
+        self.provider = PROVIDER_NAMES[app.kind]
         self._now = now
-        self._end = time.monotonic() + seconds
-        self._is_new = False
-        self._wait = 0
-        self.register_compliance_hook("refresh_token_response", self._note_wait)
-        if secret.get("expires_at", 0) > now + _LEEWAY:
-            self.token = {"access_token": secret["access_token"], "token_type": "Bearer"}
+        self._deadline = time.monotonic() + timeout
+        self._has_fresh_token = False
+        self._token_retry_after = 0
+        self.register_compliance_hook("refresh_token_response", self._save_retry_after)
+        if credentials.get("expires_at", 0) > now + _EXPIRY_LEEWAY_SECONDS:
+            self.token = {"access_token": credentials["access_token"], "token_type": "Bearer"}
 
-    def ask(self, method: str, url: str, **options: Any) -> dict[str, Any]:
-        """Send a request about a calendar, and return the JSON object. Raise NoAccess, or the fault of the calendar."""
-        name = PROVIDER_NAMES[self.app.kind]
-        if time.monotonic() > self._end:
-            raise TransientSyncError(f"{name} does not answer in time.")
+    def fetch_json(self, method: str, url: str, **options: Any) -> dict[str, Any]:
+        """Send an API request, refreshing the access token if necessary, and return the JSON object.
+
+        Raises:
+            AccountAccessError: The account's tokens do not work.
+            SyncError: Any other error.
+
+        """
+        if time.monotonic() > self._deadline:
+            raise TransientSyncError(f"{self.provider} does not answer in time.")
         if not self.token:
-            self._renew()
+            self._refresh_access_token()
         response = self._send(method, url, options)
-        if response.status_code == HTTPStatus.UNAUTHORIZED and not self._is_new:
-            self._renew()
+        if response.status_code == HTTPStatus.UNAUTHORIZED and not self._has_fresh_token:
+            self._refresh_access_token()
             response = self._send(method, url, options)
+
         try:
             document = orjson.loads(response.content)
         except orjson.JSONDecodeError:
             document = None
-        error = document.get("error") if isinstance(document, dict) else None
-        if response.status_code != HTTPStatus.OK or error:
-            status, codes = response.status_code, _find_codes(error)
-            if status == HTTPStatus.OK:  # the real one is in the error, if anywhere
-                status = next((int(code) for code in codes if re.fullmatch("[45][0-9]{2}", code)), 500)
-            fault = error_for_status(status, response.headers, name, codes=codes)
-            raise AccountAccessError(fault) if status == HTTPStatus.UNAUTHORIZED else fault
+        api_error = document.get("error") if isinstance(document, dict) else None
+        if response.status_code != HTTPStatus.OK or api_error:
+            raise self._translate_api_error(response, api_error)
         if not isinstance(document, dict):
-            raise RetryableSyncError(f"{name} sent an invalid answer.")
+            raise RetryableSyncError(f"{self.provider} sent an invalid answer.")
         return document
+
+    def _translate_api_error(self, response: requests.Response, api_error: Any) -> SyncError | AccountAccessError:
+        status, codes = response.status_code, _get_error_codes(api_error)
+        if status == HTTPStatus.OK:  # the real status is in the body, if anywhere
+            status = next((int(code) for code in codes if re.fullmatch("[45][0-9]{2}", code)), 500)
+        error = error_for_api_response(status, response.headers, self.provider, codes)
+        return AccountAccessError(error) if status == HTTPStatus.UNAUTHORIZED else error
 
     def _send(self, method: str, url: str, options: dict[str, Any]) -> requests.Response:
         try:
             response: requests.Response = self.request(method, url, **options)
         except requests.RequestException:
-            raise TransientSyncError(f"{PROVIDER_NAMES[self.app.kind]} does not answer.") from None
+            raise TransientSyncError(f"{self.provider} does not answer.") from None
         return response
 
-    def _renew(self) -> None:
-        """Get a new access token. Microsoft sends a new refresh token with it."""
+    def _refresh_access_token(self) -> None:
+        """Get a new access token. Microsoft also rotates the refresh token."""
         try:
-            token = self.refresh_token(self.app.token_url, refresh_token=self.secret["refresh_token"])
-            self.secret |= {name: str(token[name]) for name in ("access_token", "refresh_token")}
-            self.secret["expires_at"] = self._now + int(token.get("expires_in", 0))
-        except (OAuthError, requests.RequestException, LookupError, TypeError, ValueError) as fault:
-            explained = translate_token_error(self.app, fault)
-            explained.retry_after = max(explained.retry_after, self._wait)
-            raise AccountAccessError(explained) from None
-        self._is_new = True
+            token = self.refresh_token(self.app.token_url, refresh_token=self.credentials["refresh_token"])
+            access_token, refresh_token = str(token["access_token"]), str(token["refresh_token"])
+            self.credentials["access_token"] = access_token
+            self.credentials["refresh_token"] = refresh_token
+            self.credentials["expires_at"] = self._now + int(token.get("expires_in", 0))
+        except (OAuthError, requests.RequestException, LookupError, TypeError, ValueError) as exc:
+            error = translate_token_error(self.app, exc)
+            error.retry_after = max(error.retry_after, self._token_retry_after)
+            raise AccountAccessError(error) from None
+        self._has_fresh_token = True
 
-    def _note_wait(self, response: requests.Response) -> requests.Response:
-        """Keep what Authlib drops: the errors that it raises have no headers."""
-        self._wait = parse_retry_after(response.headers)
+    def _save_retry_after(self, response: requests.Response) -> requests.Response:
+        """Save the Retry-After of a token response, because Authlib's exceptions carry no headers."""
+        self._token_retry_after = parse_retry_after(response.headers)
         return response
 
 
-def translate_token_error(app: OAuthApp, fault: Exception) -> SyncError:
-    """Translate an error of the token endpoint."""
-    name = PROVIDER_NAMES[app.kind]
-    if isinstance(fault, OAuthError):
-        return exceptions.error_for_code(exceptions.TOKEN, fault.error, name)
-    response = getattr(fault, "response", None)
+def translate_token_error(app: OAuthApp, exc: Exception) -> SyncError:
+    """Return the sync error for a failed request to the token endpoint."""
+    provider = PROVIDER_NAMES[app.kind]
+    if isinstance(exc, OAuthError):
+        return error_for_code(TOKEN_ERRORS, exc.error, provider)
+    response = getattr(exc, "response", None)
     retry_after = 0 if response is None else parse_retry_after(response.headers)
-    return TransientSyncError(f"{name} does not answer.", retry_after=retry_after)
+    return TransientSyncError(f"{provider} does not answer.", retry_after=retry_after)
 
 
-def _find_codes(error: Any) -> tuple[str, ...]:
-    """Return the codes in an error, from general to detailed.
+def _get_error_codes(api_error: Any) -> tuple[str, ...]:
+    """Return the codes in an API error, from general to specific.
 
-    Google has lists of reasons, in an older and a newer form. At Microsoft, errors lie within each other.
+    Google lists reasons in an older and a newer format. Microsoft nests errors.
     """
     codes: list[str] = []
-    while isinstance(error, dict):
-        codes.append(str(error.get("code")))
-        for found in (error.get("errors"), error.get("details")):
-            codes += [str(each.get("reason")) for each in found or () if isinstance(each, dict)]
-        error = error.get("innerError") or error.get("innererror")
+    while isinstance(api_error, dict):
+        codes.append(str(api_error.get("code")))
+        for details in (api_error.get("errors"), api_error.get("details")):
+            codes += [str(detail.get("reason")) for detail in details or () if isinstance(detail, dict)]
+        api_error = api_error.get("innerError") or api_error.get("innererror")
     return tuple(codes)
 
 
 def list_calendars(client: AccountClient) -> dict[str, str]:
-    """Return the names of the calendars of an account by id, the main one first. Raise what `ask` raises."""
-    found: dict[str, str] = {}
-    for each in _read_pages(client, client.app.list_url, _LISTED[client.app.kind]):
-        shown = each.get("summaryOverride") or each.get("summary") or each.get("name") or each["id"]
-        is_main = each.get("primary") or each.get("isDefaultCalendar")
-        found[PRIMARY_CALENDAR if is_main else each["id"]] = str(shown)
-    return {PRIMARY_CALENDAR: found.get(PRIMARY_CALENDAR, "Main calendar")} | found
-
-
-class SyncWindow(NamedTuple):
-    """The time to read, in minutes since 1970, and the time zone of the owner for all-day events of Microsoft."""
-
-    start: int
-    end: int
-    timezone: str = "UTC"
-    tentative_is_busy: bool = True
+    """Return the names of an account's calendars by id, the primary one first. Raise like `fetch_json`."""
+    names = {PRIMARY_CALENDAR: "Main calendar"}
+    for item in _iter_items(client, client.app.list_url, _CALENDAR_LIST_PARAMS[client.app.kind]):
+        name = item.get("summaryOverride") or item.get("summary") or item.get("name") or item["id"]
+        is_primary = item.get("primary") or item.get("isDefaultCalendar")
+        names[PRIMARY_CALENDAR if is_primary else item["id"]] = str(name)
+    return names
 
 
 def fetch_account(
-    app: OAuthApp, secret: dict[str, Any], now: int, known: Known, window: SyncWindow
-) -> tuple[dict[str, Any], list[bytes]]:
-    """Return the new `secret` with its tokens, and by id what was `read`: busy time and the number of unread events.
+    app: OAuthApp, credentials: CalendarCredentials, now: int, previous: Mapping[str, Intervals], window: SyncWindow
+) -> tuple[AccountResult, list[bytes]]:
+    """Sandbox task: fetch the busy times of an account's selected calendars.
 
-    `faults` also has the calendars that were read only in part. The busy time is complete until the minute `until`.
-    `known` has the busy time of each calendar that counts, as last read. `now` is in seconds since 1970.
+    `previous` has the last synced busy times of each selected calendar, by id. `now` is in seconds since the epoch.
+    Errors are returned, not raised, so that refreshed tokens are not lost.
     """
-    client = AccountClient(app, secret, now, ACCOUNT_SECONDS - REQUEST_SECONDS - 1)
-    read: dict[str, tuple[Intervals, int]] = {}
-    until = window.start
+    client = AccountClient(app, credentials, now, ACCOUNT_SECONDS - REQUEST_SECONDS - 1)
+    fetch_busy_times = _fetch_google if app.kind == CalendarKind.GOOGLE else _fetch_microsoft
     try:
-        read, missing, until = (_read_google if app.kind == GOOGLE else _read_microsoft)(client, known, window)
-    except (AccountAccessError, SyncError) as fault:
-        missing = dict.fromkeys(known, fault.args[0] if isinstance(fault, AccountAccessError) else fault)
-    except (AttributeError, LookupError, TypeError, ValueError):
-        missing = dict.fromkeys(known, RetryableSyncError(f"{PROVIDER_NAMES[app.kind]} sent an invalid answer."))
-    packed = {name: fault.pack() for name, fault in missing.items()}
-    return {"secret": client.secret, "read": read, "faults": packed, "until": until}, []
+        fetched = fetch_busy_times(client, previous, window)
+    except AccountAccessError as exc:
+        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, exc.error))
+    except SyncError as exc:
+        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, exc))
+    except _MALFORMED_JSON_ERRORS:
+        invalid_response = RetryableSyncError(f"{client.provider} sent an invalid answer.")
+        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, invalid_response))
+    result = AccountResult(
+        credentials=client.credentials,
+        busy_times=fetched.busy_times,
+        errors={calendar_id: error.serialize() for calendar_id, error in fetched.errors.items()},
+        covers_until=fetched.covers_until,
+    )
+    return result, []
 
 
-def _read_google(client: AccountClient, known: Known, window: SyncWindow) -> Found:
-    """Ask about all calendars at once, for some weeks at a time. Raise the fault of the first weeks.
+def _fetch_google(client: AccountClient, previous: Mapping[str, Intervals], window: SyncWindow) -> _Fetched:
+    """Query all calendars together, GOOGLE_QUERY_MINUTES at a time.
 
-    If later weeks cannot be read, the answer ends before them.
+    An error in the first query is raised. After an error in a later one, the result covers only the time before it.
     """
-    read: dict[str, tuple[Intervals, int]] = {}
-    missing: dict[str, SyncError] = {}
-    busy, until = dict(known), window.start
-    for since in range(window.start, window.end, GOOGLE_MINUTES):
-        end = min(since + GOOGLE_MINUTES, window.end)
-        query = {"timeMin": _format(since), "timeMax": _format(end), "items": [{"id": name} for name in known]}
+    fetched = _Fetched(covers_until=window.start)
+    busy_by_id = dict(previous)
+    items = [{"id": calendar_id} for calendar_id in previous]
+    for start in range(window.start, window.end, GOOGLE_QUERY_MINUTES):
+        end = min(start + GOOGLE_QUERY_MINUTES, window.end)
+        query = {"timeMin": _format_minute(start), "timeMax": _format_minute(end), "items": items}
         try:
-            answer = client.ask("POST", client.app.api_url, json=query)
+            response = client.fetch_json("POST", client.app.api_url, json=query)
         except SyncError:
-            if since == window.start:
+            if start == window.start:
                 raise
             break
-        for name, before in busy.items():
-            new, fault = _find_busy(answer, name)
-            if fault:
-                missing.setdefault(name, fault)
-            if new is None:
+        for calendar_id, old_busy in busy_by_id.items():
+            new_busy, error = _parse_google_busy_times(response, calendar_id)
+            if error:
+                fetched.errors.setdefault(calendar_id, error)
+            if new_busy is None:
                 continue
-            # A member of a group that cannot be read right now is as busy as before.
-            new += clip(before, since, end) if isinstance(fault, TransientSyncError) else []
-            busy[name] = merge([*clip(before, 0, since), *new, *clip(before, end, FOREVER)])
-            read[name] = busy[name], 0
-        until = end
-    return read, missing, until
+            if isinstance(error, TransientSyncError):  # a group member is temporarily unavailable: keep their old times
+                new_busy += clip(old_busy, start, end)
+            busy_by_id[calendar_id] = merge([*clip(old_busy, 0, start), *new_busy, *clip(old_busy, end, FOREVER)])
+            fetched.busy_times[calendar_id] = busy_by_id[calendar_id], 0
+        fetched.covers_until = end
+    return fetched
 
 
-def _find_busy(answer: dict[str, Any], name: str) -> tuple[list[tuple[int, int]] | None, SyncError | None]:
-    """Return the busy time of a calendar, or of the members of a group, and the first fault.
+def _parse_google_busy_times(
+    response: dict[str, Any], calendar_id: str
+) -> tuple[list[Interval] | None, SyncError | None]:
+    """Return the busy times of a calendar or of a group's members, or None if all failed, and the first error."""
+    group = response.get("groups", {}).get(calendar_id, {"calendars": [calendar_id]})
+    members = [response.get("calendars", {}).get(member_id, {}) for member_id in group.get("calendars", [])]
+    busy_lists = [member["busy"] for member in members if "busy" in member and not member.get("errors")]
+    codes = [error.get("reason") for entry in (group, *members) for error in entry.get("errors", [])]
 
-    The busy time is None if none of them could be read.
-    """
-    group = answer.get("groups", {}).get(name, {"calendars": [name]})
-    parts = [answer.get("calendars", {}).get(member, {}) for member in group.get("calendars", [])]
-    readable = [part["busy"] for part in parts if "busy" in part and not part.get("errors")]
-    codes = [error.get("reason") for part in (group, *parts) for error in part.get("errors", [])]
-    is_whole = readable and not codes and len(readable) == len(parts)
-    fault = (
-        None
-        if is_whole
-        else exceptions.error_for_code(exceptions.CODES, codes[0] if codes else "", PROVIDER_NAMES[GOOGLE])
-    )
-    times = ((each["start"], each["end"]) for each in chain(*readable))
-    busy = [_to_interval(*map(datetime.fromisoformat, sides)) for sides in times]
-    return busy if readable else None, fault
+    error = None
+    if codes or not busy_lists or len(busy_lists) < len(members):
+        error = error_for_code(
+            API_ERROR_CODES, codes[0] if codes else DEFAULT_CODE, PROVIDER_NAMES[CalendarKind.GOOGLE]
+        )
+    if not busy_lists:
+        return None, error
+    busy = [
+        _to_interval(datetime.fromisoformat(period["start"]), datetime.fromisoformat(period["end"]))
+        for period in chain(*busy_lists)
+    ]
+    return busy, error
 
 
-def _read_microsoft(client: AccountClient, known: Known, window: SyncWindow) -> Found:
-    """Read one calendar after the other, until Microsoft asks to wait."""
-    read: dict[str, tuple[Intervals, int]] = {}
-    missing: dict[str, SyncError] = {}
-    wait: SyncError | None = None
-    query = {
-        "startDateTime": _format(window.start),
-        "endDateTime": _format(window.end),
+def _fetch_microsoft(client: AccountClient, previous: Mapping[str, Intervals], window: SyncWindow) -> _Fetched:
+    """Fetch the events of one calendar at a time. After an error with Retry-After, the rest get the same error."""
+    fetched = _Fetched(covers_until=window.end)
+    throttled: SyncError | None = None
+    params = {
+        "startDateTime": _format_minute(window.start),
+        "endDateTime": _format_minute(window.end),
         "$select": "start,end,showAs,isAllDay,isCancelled",
-        "$top": PAGE_EVENTS,
+        "$top": EVENTS_PER_PAGE,
     }
-    for name in known:
-        path = "" if name == PRIMARY_CALENDAR else f"/calendars/{quote(name, safe='')}"
+    for calendar_id in previous:
+        if throttled:
+            fetched.errors[calendar_id] = throttled
+            continue
+        path = "" if calendar_id == PRIMARY_CALENDAR else f"/calendars/{quote(calendar_id, safe='')}"
         url = f"{client.app.api_url}{path}/calendarView"
         try:
-            if wait:
-                raise wait
-            events = list(_read_pages(client, url, query, headers={"Prefer": 'outlook.timezone="UTC"'}))
-        except SyncError as fault:
-            missing[name] = fault
-            wait = fault if fault.retry_after else None
+            events = list(_iter_items(client, url, params, headers={"Prefer": 'outlook.timezone="UTC"'}))
+        except SyncError as exc:
+            fetched.errors[calendar_id] = exc
+            throttled = exc if exc.retry_after else None
             continue
-        busy: list[tuple[int, int]] = []
-        unread = 0
+        busy = []
+        unread_events = 0
         for event in events:
             try:
-                busy += _weigh(event, window)
-            except (AttributeError, LookupError, TypeError, ValueError):
-                unread += 1
-        read[name] = merge(busy), unread
-    return read, missing, window.end
+                if _is_microsoft_event_busy(event, window):
+                    busy.append(_parse_microsoft_interval(event, window))
+            except _MALFORMED_JSON_ERRORS:
+                unread_events += 1
+        fetched.busy_times[calendar_id] = merge(busy), unread_events
+    return fetched
 
 
-def _read_pages(client: AccountClient, url: str, query: dict[str, Any] | None, **options: Any) -> Iterator[Any]:
-    """Yield what Google or Microsoft lists. A page may be shorter than the one that was asked for."""
+def _iter_items(client: AccountClient, url: str, params: dict[str, Any] | None, **options: Any) -> Iterator[Any]:
+    """Yield the items of a list, following Microsoft's next links. A page may be shorter than requested."""
     for _ in range(MAX_PAGES):
-        answer = client.ask("GET", url, params=query, **options)
-        listed = answer.get("items", []) if client.app.kind == GOOGLE else answer.get("value")
-        following = answer.get("@odata.nextLink")
-        # The access token must not be sent to another place.
-        if not isinstance(listed, list) or (following and get_origin(following) != get_origin(url)):
-            raise RetryableSyncError(f"{PROVIDER_NAMES[client.app.kind]} sent an invalid answer.")
-        yield from listed
-        if not following:
+        page = client.fetch_json("GET", url, params=params, **options)
+        items = page.get("items", []) if client.app.kind == CalendarKind.GOOGLE else page.get("value")
+        next_url = page.get("@odata.nextLink")
+        # Never send the access token to another origin.
+        if not isinstance(items, list) or (next_url and get_origin(next_url) != get_origin(url)):
+            raise RetryableSyncError(f"{client.provider} sent an invalid answer.")
+        yield from items
+        if not next_url:
             return
-        url, query = following, None
-    raise RetryableSyncError(f"{PROVIDER_NAMES[client.app.kind]} lists more than {MAX_PAGES} pages.")
+        url, params = next_url, None
+    raise RetryableSyncError(f"{client.provider} lists more than {MAX_PAGES} pages.")
 
 
-def _weigh(event: dict[str, Any], window: SyncWindow) -> list[tuple[int, int]]:
-    shown = event.get("showAs")
-    if shown in _FREE or (shown == "tentative" and not window.tentative_is_busy) or event.get("isCancelled"):
-        return []
-    first, last = (datetime.fromisoformat(event[name]["dateTime"]) for name in ("start", "end"))
+def _is_microsoft_event_busy(event: dict[str, Any], window: SyncWindow) -> bool:
+    status = event.get("showAs")
+    if status in _MICROSOFT_FREE_STATUSES or event.get("isCancelled"):
+        return False
+    return status != "tentative" or window.tentative_is_busy
+
+
+def _parse_microsoft_interval(event: dict[str, Any], window: SyncWindow) -> Interval:
+    start = datetime.fromisoformat(event["start"]["dateTime"])
+    end = datetime.fromisoformat(event["end"]["dateTime"])
     if event.get("isAllDay"):
-        zone = ZoneInfo(window.timezone)
-        return [(from_local(first, zone), from_local(last, zone))]
-    # Microsoft may answer in another zone than the one that was asked for.
-    zones = [ZoneInfo(resolve_timezone(event[name].get("timeZone") or "UTC")) for name in ("start", "end")]
-    return [_to_interval(first.replace(tzinfo=zones[0]), last.replace(tzinfo=zones[1]))]
+        user_tz = ZoneInfo(window.timezone)
+        return from_local(start, user_tz), from_local(end, user_tz)
+    # Microsoft may ignore the requested time zone.
+    start_tz = ZoneInfo(resolve_timezone(event["start"].get("timeZone") or "UTC"))
+    end_tz = ZoneInfo(resolve_timezone(event["end"].get("timeZone") or "UTC"))
+    return _to_interval(start.replace(tzinfo=start_tz), end.replace(tzinfo=end_tz))
 
 
-def _format(minute: int) -> str:
+def _format_minute(minute: int) -> str:
     return f"{EPOCH + minute * MINUTE:%Y-%m-%dT%H:%M:%SZ}"
 
 
-def _to_interval(start: datetime, end: datetime) -> tuple[int, int]:
+def _to_interval(start: datetime, end: datetime) -> Interval:
+    """Convert to minutes since the epoch, rounding the start down and the end up."""
     return (start - EPOCH) // MINUTE, -((EPOCH - end) // MINUTE)

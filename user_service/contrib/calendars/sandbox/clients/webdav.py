@@ -1,7 +1,8 @@
-"""Send WebDAV requests that change nothing, and read the responses (RFC 4918)."""
+"""Read-only WebDAV requests and their multistatus responses (RFC 4918)."""
 
 from collections.abc import Mapping
 from http import HTTPStatus
+from typing import NamedTuple
 from urllib.parse import unquote, urlsplit
 from xml.etree.ElementTree import Element, ParseError, TreeBuilder, XMLParser
 
@@ -15,65 +16,72 @@ MAX_ELEMENTS = 200_000
 DAV = "{DAV:}"
 HREF = f"{DAV}href"
 
+# The properties of a resource, by qualified tag.
 Properties = Mapping[str, Element]
 
 
-def ask(fetcher: Fetcher, method: str, url: str, depth: int, body: str) -> FetchResponse:
-    """Send a request at most twice. Raise Refused or Failing."""
-    headers = {"Content-Type": "application/xml; charset=utf-8", "Depth": str(depth)}
-    content = f'<?xml version="1.0" encoding="utf-8"?>\n{body}'.encode()
-    try:
-        return fetcher.fetch(method, url, headers, content)
-    except ConnectionDropped:  # SOGo closes some connections on which it has answered before
-        return fetcher.fetch(method, url, headers, content)
+class Resource(NamedTuple):
+    """One response in a multistatus. `status` is empty unless it applies to the whole resource."""
+
+    url: str
+    status: str
+    properties: Properties
 
 
-class StrictBuilder(TreeBuilder):
-    """Limit the number of elements, and refuse document types, which could define entities. Raise ParseError."""
+class StrictTreeBuilder(TreeBuilder):
+    """Raises ParseError for too many elements, and for a DOCTYPE, which could define entities."""
 
-    count = 0
+    element_count = 0
 
     def doctype(self, name: str, pubid: str | None, system: str | None) -> None:
-        raise ParseError("a document type")
+        raise ParseError("a document type is not allowed")
 
     def start(self, tag: str, attrs: dict[str, str], /) -> Element:
-        self.count += 1
-        if self.count > MAX_ELEMENTS:
+        self.element_count += 1
+        if self.element_count > MAX_ELEMENTS:
             raise ParseError("too many elements")
         return super().start(tag, attrs)
 
 
-def read_multistatus(answer: FetchResponse) -> list[tuple[str, str, Properties]]:
-    """Return URL, status (empty unless the whole response has one), and the properties found, for each resource.
-
-    Raise Refused or Failing.
-    """
-    answer.check()
-    host = parse_url(answer.url).host
-    parser = XMLParser(target=StrictBuilder())  # noqa: S314 - it refuses the entities that the rule is about
+def send_request(fetcher: Fetcher, method: str, url: str, depth: int, body: str) -> FetchResponse:
+    """Send a request, and retry once if the connection is dropped. Raise SyncError."""
+    headers = {"Content-Type": "application/xml; charset=utf-8", "Depth": str(depth)}
+    content = f'<?xml version="1.0" encoding="utf-8"?>\n{body}'.encode()
     try:
-        parser.feed(answer.content)
+        return fetcher.fetch(method, url, headers, content)
+    except ConnectionDropped:  # SOGo closes some keep-alive connections
+        return fetcher.fetch(method, url, headers, content)
+
+
+def parse_multistatus(response: FetchResponse) -> list[Resource]:
+    """Return the resources in a response, with the properties that the server found. Raise SyncError."""
+    response.raise_for_status()
+    not_caldav = RetryableSyncError(f"{parse_url(response.url).host} did not answer as a CalDAV server does.")
+    parser = XMLParser(target=StrictTreeBuilder())  # noqa: S314  the builder rejects entities
+    try:
+        parser.feed(response.content)
         root = parser.close()
     except (ParseError, ValueError, LookupError):  # LookupError: unknown encoding
-        raise RetryableSyncError(f"{host} did not answer as a CalDAV server does.") from None
-    if answer.status != HTTPStatus.MULTI_STATUS or root.tag != f"{DAV}multistatus":
-        raise RetryableSyncError(f"{host} did not answer as a CalDAV server does.")
-    responses: list[tuple[str, str, Properties]] = []
-    for response in root.iterfind(f"{DAV}response"):
+        raise not_caldav from None
+    if response.status != HTTPStatus.MULTI_STATUS or root.tag != f"{DAV}multistatus":
+        raise not_caldav
+
+    resources = []
+    for element in root.iterfind(f"{DAV}response"):
         properties: dict[str, Element] = {}
-        for group in response.iterfind(f"{DAV}propstat"):
-            if " 200" in group.findtext(f"{DAV}status", ""):
-                properties |= {found.tag: found for found in group.iterfind(f"{DAV}prop/*")}
-        address = resolve_url(answer.url, response.findtext(HREF, ""))
-        responses.append((address, response.findtext(f"{DAV}status", ""), properties))
-    return responses
+        for propstat in element.iterfind(f"{DAV}propstat"):
+            if " 200" in propstat.findtext(f"{DAV}status", ""):
+                properties.update((prop.tag, prop) for prop in propstat.iterfind(f"{DAV}prop/*"))
+        url = resolve_url(response.url, element.findtext(HREF, ""))
+        resources.append(Resource(url, element.findtext(f"{DAV}status", ""), properties))
+    return resources
 
 
-def contains(properties: Properties, name: str, element: str) -> bool:
-    """Return whether a property has the element, at any depth."""
-    return name in properties and properties[name].find(f".//{element}") is not None
+def has_element(properties: Properties, name: str, tag: str) -> bool:
+    """Return whether the property `name` contains an element with this tag, at any depth."""
+    return name in properties and properties[name].find(f".//{tag}") is not None
 
 
-def find_path(url: str) -> str:
-    """Return the path of a URL to compare: servers spell some characters in several ways."""
+def normalize_path(url: str) -> str:
+    """Return the path of a URL for comparison. Servers are inconsistent about percent-encoding and trailing slashes."""
     return unquote(urlsplit(url).path).rstrip("/")

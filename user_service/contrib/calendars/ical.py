@@ -1,0 +1,23 @@
+"""Busy times as iCalendar."""
+
+from icalendar import Calendar, FreeBusy, vCalAddress, vPeriod
+
+from common import ical
+from common.domain.timezones import EPOCH, MINUTE
+from user_service.contrib.calendars.services import BusyTimes
+
+
+def build_free_busy(busy_times: BusyTimes) -> Calendar:
+    """Return a calendar with one VFREEBUSY (RFC 5545, section 3.6.4)."""
+    window_start, window_end = busy_times.window
+    component = FreeBusy.new(
+        uid=ical.build_uid(busy_times.email, "busy"),
+        start=EPOCH + window_start * MINUTE,
+        end=EPOCH + window_end * MINUTE,
+        organizer=vCalAddress(ical.mailto(busy_times.email)),
+    )
+    for start, end in busy_times.busy:
+        period = vPeriod((EPOCH + start * MINUTE, EPOCH + end * MINUTE))
+        # BUSY is the default type, but Thunderbird requires it.
+        component.add("FREEBUSY", period, parameters={"FBTYPE": "BUSY"})
+    return ical.build_calendar(component)
