@@ -1,1 +1,1 @@
-"""Import and export of users in files."""
+"""Import and export users in bulk."""

@@ -1,1 +1,1 @@
-"""Logins and access tokens of an OpenID Connect provider."""
+"""Logins and access tokens from an OpenID Connect provider."""

@@ -1,4 +1,4 @@
-"""Settings of logins at an OpenID provider."""
+"""Settings for OpenID Connect."""
 
 from common import env
 
@@ -8,8 +8,5 @@ OIDC_AUDIENCE = env.string("OIDC_AUDIENCE", "")
 # The OAuth client for logins. Without a secret, it is a public client.
 OIDC_CLIENT_ID = env.string("OIDC_CLIENT_ID", "")
 OIDC_CLIENT_SECRET = env.string("OIDC_CLIENT_SECRET", "")
-# Accept emails that the provider does not call verified or unverified: only for one where users cannot choose theirs.
+# Accept emails without an `email_verified` claim. Safe only if users cannot choose their email at the provider.
 OIDC_TRUST_EMAIL = env.boolean("OIDC_TRUST_EMAIL", default=False)
-
-# How long a browser may take at a provider, to log in or to connect a calendar.
-LOGIN_SECONDS = 600

@@ -15,8 +15,9 @@ from tests.support.access import ANN, BOB, APIRequest
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import Caller
 from user_service.access.services import start_session
-from user_service.contrib.openid.backends import Claims, make_caller
-from user_service.contrib.openid.store import OtherAccount
+from user_service.contrib.openid.backends import authenticate_claims
+from user_service.contrib.openid.exceptions import AccountMismatch
+from user_service.contrib.openid.models import Claims
 from user_service.store import keys, users
 
 NEW = "new@example.org"
@@ -26,7 +27,7 @@ OTHER_A = f"aaaaaaaa-{'0' * 23}2"
 
 def log_in(account: str, email: str) -> Caller:
     """Return the caller of an account at a provider that has verified this email."""
-    return make_caller(Claims("the subject", account, email, frozenset(), "-"))
+    return authenticate_claims(Claims("the subject", account, email, frozenset(), "-"))
 
 
 def index() -> set[bytes]:
@@ -35,15 +36,15 @@ def index() -> set[bytes]:
     return {entry for key in redis.scan_iter("accounts:*") for entry in redis.zrange(key, 0, -1)}
 
 
-def test_a_second_account_with_the_same_email_is_refused(create_user: Callable[..., None]) -> None:
+def test_a_second_account_with_the_same_email_is_rejected(create_user: Callable[..., None]) -> None:
     create_user(ANN)
     assert log_in(A, ANN).email == ANN
 
-    with pytest.raises(OtherAccount) as refused:
+    with pytest.raises(AccountMismatch) as exc_info:
         log_in(OTHER_A, ANN)
 
-    assert refused.value.status_code == 403
-    assert f"allow_account {ANN} {OTHER_A}" in str(refused.value.detail)
+    assert exc_info.value.status_code == 403
+    assert f"allow_account {ANN} {OTHER_A}" in str(exc_info.value.detail)
     assert log_in(A, ANN).email == ANN
 
 
@@ -57,18 +58,18 @@ def test_an_administrator_allows_a_second_account(create_user: Callable[..., Non
 
 
 @pytest.mark.parametrize(
-    ("email", "account", "told"),
+    ("email", "account", "message"),
     [(ANN, "bob", "The login page shows it"), (BOB, A, f"There is no user with the email {BOB}")],
 )
 def test_an_unknown_account_or_user_cannot_be_allowed(
-    email: str, account: str, told: str, create_user: Callable[..., None]
+    email: str, account: str, message: str, create_user: Callable[..., None]
 ) -> None:
     create_user(ANN)
 
     code, out, err = commands.call("allow_account", email, account)
 
     assert (code, out) == (1, "")
-    assert told in err
+    assert message in err
     assert index() == set()
 
 
@@ -82,12 +83,12 @@ def test_an_account_with_a_new_email_is_the_same_person(create_user: Callable[..
     assert (caller.email, caller.user_id) == (ANN, users.get(ANN).id)
 
 
-def test_the_next_owner_of_an_email_is_refused(create_user: Callable[..., None]) -> None:
+def test_the_next_owner_of_an_email_is_rejected(create_user: Callable[..., None]) -> None:
     create_user(ANN)
     log_in(A, ANN)
     log_in(A, NEW)
 
-    with pytest.raises(OtherAccount):
+    with pytest.raises(AccountMismatch):
         log_in(OTHER_A, ANN)
 
 
@@ -104,7 +105,7 @@ def test_the_user_who_signs_up_keeps_the_account(api_request: APIRequest) -> Non
     assert api_request("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
 
     assert log_in(A, NEW).email == ANN
-    with pytest.raises(OtherAccount):
+    with pytest.raises(AccountMismatch):
         log_in(OTHER_A, ANN)
 
 
@@ -139,8 +140,8 @@ def test_a_login_changes_nothing_for_programs(
     create_user(ANN)
 
     def look() -> list[Any]:
-        answers = [api_request("GET", f"/users/{ANN}{part}", root) for part in ("", "/availability", "/sharing")]
-        return [(answer.content, answer["ETag"]) for answer in answers] + [commands.call("export_users")]
+        responses = [api_request("GET", f"/users/{ANN}{part}", root) for part in ("", "/availability", "/sharing")]
+        return [(response.content, response["ETag"]) for response in responses] + [commands.call("export_users")]
 
     before = look()
     log_in(A, ANN)
@@ -176,10 +177,10 @@ def test_a_login_does_not_write_what_is_stored(create_user: Callable[..., None])
         redis.config_set("maxmemory", "0")
 
 
-def test_the_command_of_the_refusal_can_be_pasted_into_a_shell(create_user: Callable[..., None]) -> None:
+def test_the_command_in_the_error_can_be_pasted_into_a_shell(create_user: Callable[..., None]) -> None:
     email = "`date`$x'@example.org"
     create_user(email)
     log_in(A, email)
 
-    with pytest.raises(OtherAccount, match=re.escape("allow_account '`date`$x'\"'\"'@example.org' aaaaaaaa")):
+    with pytest.raises(AccountMismatch, match=re.escape("allow_account '`date`$x'\"'\"'@example.org' aaaaaaaa")):
         log_in(OTHER_A, email)

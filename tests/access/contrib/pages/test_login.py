@@ -22,7 +22,8 @@ from tests.support.servers import HOST, Service, free_port
 from tests.support.stub_server import closed_port
 from user_service.access.services import issue_token, start_session
 from user_service.contrib.openid import services
-from user_service.contrib.openid.backends import Claims, make_caller
+from user_service.contrib.openid.backends import authenticate_claims
+from user_service.contrib.openid.models import Claims
 
 OWN = "http://testserver"
 FOREIGN = "http://testserver:8002"
@@ -339,7 +340,7 @@ def test_the_browsable_api_works_under_a_session(ann: str, browser: Browser) -> 
 
 def at_provider(email: str) -> str:
     """Log in at an OpenID provider that has verified this email, and return the session."""
-    return start_session(make_caller(Claims("anyone", "1-anyone", email, frozenset(), "-"))).secret
+    return start_session(authenticate_claims(Claims("anyone", "1-anyone", email, frozenset(), "-"))).secret
 
 
 @pytest.mark.parametrize("page", [None, "/week"])
@@ -423,7 +424,7 @@ def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, brows
         return {html.unescape(text).strip(" .…") for text in texts}
 
     stranger, known = Client(), browser(ann)
-    stranger.cookies[services.ASKS] = "1"
+    stranger.cookies[services.PROMPT_COOKIE] = "1"
     pages = [(stranger, "/login"), (stranger, "/login/provider"), (stranger, "/login/callback")]
     with closed_port() as settings.OIDC_ISSUER:
         for client, path in [*pages, (known, "/login"), (known, "/login/tokens")]:

@@ -25,8 +25,8 @@ def push(client: APIClient, name: str, *intervals: dict[str, str], **more: str) 
 
 
 def upload(client: APIClient, name: str) -> None:
-    answer = client.generic("PUT", f"/users/{ANN}/calendars/{name}", FILE, content_type="text/calendar")
-    assert answer.status_code == 202
+    response = client.generic("PUT", f"/users/{ANN}/calendars/{name}", FILE, content_type="text/calendar")
+    assert response.status_code == 202
 
 
 def load(folder: Path, *lines: Any, options: tuple[str, ...] = ()) -> Result:
@@ -38,7 +38,7 @@ def load(folder: Path, *lines: Any, options: tuple[str, ...] = ()) -> Result:
 def calendars_of(client: APIClient) -> list[tuple[Any, ...]]:
     """Name, kind, tentative and number of intervals of Ann's calendars."""
     stored = client.get(f"/users/{ANN}/calendars").json()["calendars"]
-    return [tuple(each[name] for name in ("name", "kind", "tentative", "busy_count")) for each in stored]
+    return [tuple(item[name] for name in ("name", "kind", "tentative", "busy_count")) for item in stored]
 
 
 def busy(client: APIClient) -> Any:
@@ -81,9 +81,9 @@ def test_a_line_replaces_only_the_calendars_it_names(client: APIClient, tmp_path
     push(client, "other", MEETING)
     upload(client, "file")
 
-    done = load(tmp_path, LINE | {"calendars": {"work": {"intervals": [[TEN, TEN + 5], [NINE, TEN]]}}})
+    result = load(tmp_path, LINE | {"calendars": {"work": {"intervals": [[TEN, TEN + 5], [NINE, TEN]]}}})
 
-    assert done == (0, "created 0, updated 1, unchanged 0, bad 0\n", "Changes to known users: calendars (1).\n")
+    assert result == (0, "created 0, updated 1, unchanged 0, bad 0\n", "Changes to known users: calendars (1).\n")
     assert calendars_of(client) == [
         ("file", "upload", "busy", 0), ("other", "busy", "busy", 1), ("work", "busy", "busy", 1),
     ]  # fmt: skip
@@ -124,22 +124,22 @@ def test_a_line_with_too_many_calendars_stores_nothing(
     full = {f"c{number}": WORK for number in range(20)}
     load(tmp_path, LINE | {"calendars": full})
 
-    done = load(
+    result = load(
         tmp_path,
         {"email": "bob@example.org", "name": "Bob"},
         {"email": ANN, "name": "Anna", "calendars": {"one more": WORK}},
         options=options,
     )
 
-    assert done.out.endswith("created 1, updated 0, unchanged 0, bad 1\n")
-    assert done.err == "line 2: calendars: A user has at most 20 calendars.\nCommandError: Bad lines: 1.\n"
+    assert result.out.endswith("created 1, updated 0, unchanged 0, bad 1\n")
+    assert result.err == "line 2: calendars: A user has at most 20 calendars.\nCommandError: Bad lines: 1.\n"
     assert client.get(f"/users/{ANN}").json()["name"] == "Ann"
     assert len(calendars_of(client)) == 20
     assert load(tmp_path, LINE | {"calendars": full | {"c7": {"intervals": []}}}).code == 0
 
 
 @pytest.mark.parametrize(
-    ("calendars", "fault"),
+    ("calendars", "message"),
     [
         ([], 'calendars: Expected a dictionary of items but got type "list".'),
         ({f"c{number}": WORK for number in range(21)}, "calendars: At most 20 calendars."),
@@ -158,12 +158,12 @@ def test_a_line_with_too_many_calendars_stores_nothing(
         ),
     ],
 )
-def test_invalid_calendars_are_reported_with_their_line(calendars: Any, fault: str, tmp_path: Path) -> None:
-    done = load(tmp_path, LINE | {"calendars": calendars})
+def test_invalid_calendars_are_reported_with_their_line(calendars: Any, message: str, tmp_path: Path) -> None:
+    result = load(tmp_path, LINE | {"calendars": calendars})
 
-    assert (done.code, done.out) == (1, "created 0, updated 0, unchanged 0, bad 1\n")
-    assert done.err.startswith("line 1: ")
-    assert fault in done.err
+    assert (result.code, result.out) == (1, "created 0, updated 0, unchanged 0, bad 1\n")
+    assert result.err.startswith("line 1: ")
+    assert message in result.err
 
 
 @pytest.mark.long

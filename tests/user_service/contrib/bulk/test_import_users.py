@@ -49,9 +49,9 @@ def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
     ann = BOB | {"email": " Bob@Example.org ", "timezone": "Asia/Tokyo", "availability": MORNING}
     cyd = {"email": "cyd@example.org", "name": "Cyd", "week": HEX, "created_at": "2026-01-02T03:04:05.000006Z"}
 
-    done = call("import_users", "-", stdin=text(ann, "", cyd))
+    result = call("import_users", "-", stdin=text(ann, "", cyd))
 
-    assert done == (0, "created 2, updated 0, unchanged 0, bad 0\n", "")
+    assert result == (0, "created 2, updated 0, unchanged 0, bad 0\n", "")
     assert client.get("/users/bob@example.org").json()["timezone"] == "Asia/Tokyo"
     assert intervals(client, "bob@example.org") == intervals(client, "cyd@example.org") == MORNING["intervals"]
     cyd = client.get("/users/cyd@example.org").json()
@@ -59,7 +59,7 @@ def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
 
 
 def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, client: APIClient) -> None:
-    done = import_lines(
+    result = import_lines(
         "name,email,intervals,timezone,week,shoe size",
         '"Baker, ""Bob""",bob@example.org, monday 09:00-10:00; Monday 10:00 - 12:00 ,Asia/Tokyo,,1',
         f"Cyd,cyd@example.org,,,{DIGITS}",
@@ -67,7 +67,7 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
         "Eva,eva@example.org,,,",
     )
 
-    assert done == (0, "created 4, updated 0, unchanged 0, bad 0\n", "Columns left out: shoe size.\n")
+    assert result == (0, "created 4, updated 0, unchanged 0, bad 0\n", "Columns left out: shoe size.\n")
     bob = client.get("/users/bob@example.org").json()
     assert (bob["name"], bob["timezone"]) == ('Baker, "Bob"', "Asia/Tokyo")
     for name in ("bob", "cyd", "dee"):
@@ -76,7 +76,7 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
 
 
 def test_bad_json_lines_are_reported_and_the_others_are_imported(import_lines: Import, client: APIClient) -> None:
-    done = import_lines(
+    result = import_lines(
         {"email": "nobody", "name": ""},
         '{"email": "bob',
         BOB,
@@ -88,8 +88,8 @@ def test_bad_json_lines_are_reported_and_the_others_are_imported(import_lines: I
         BOB | {"name": "B" * 2**21},
     )
 
-    assert (done.code, done.out) == (1, "created 1, updated 0, unchanged 0, bad 8\n")
-    lines = done.err.splitlines()
+    assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 8\n")
+    lines = result.err.splitlines()
     assert lines[0] == "line 1: email: Enter a valid email address.; name: This field may not be blank."
     assert lines[1].startswith("line 2: Invalid JSON: ")
     assert [line.partition(":")[0] for line in lines] == [
@@ -103,7 +103,7 @@ def test_bad_json_lines_are_reported_and_the_others_are_imported(import_lines: I
 
 
 def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Import) -> None:
-    done = import_lines(
+    result = import_lines(
         "email,name,intervals",
         "bob@example.org,Bob,monday 9:10-12",
         "bob@example.org,Bob,someday",
@@ -113,8 +113,8 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
         'bob@example.org,"Bob,',
     )
 
-    assert (done.code, done.out) == (1, "created 1, updated 0, unchanged 0, bad 5\n")
-    lines = done.err.splitlines()
+    assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 5\n")
+    lines = result.err.splitlines()
     assert lines[0].startswith("line 2: availability.intervals[0].start: Write a quarter of an hour")
     assert lines[1] == (
         "line 3: intervals: 'someday' is no day. Write times such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
@@ -127,7 +127,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
 
 def test_cells_with_line_breaks_count_as_one_record(import_lines: Import, client: APIClient) -> None:
     """A quote in the wrong place must not turn the text of a cell into a user."""
-    done = import_lines(
+    result = import_lines(
         "email,name",
         "",
         'ann@example.org,"Ann',
@@ -139,24 +139,24 @@ def test_cells_with_line_breaks_count_as_one_record(import_lines: Import, client
         '"',
     )
 
-    assert (done.code, done.out) == (1, "created 2, updated 0, unchanged 0, bad 1\n")
-    assert done.err.splitlines()[0] == "line 7: email: Enter a valid email address."
+    assert (result.code, result.out) == (1, "created 2, updated 0, unchanged 0, bad 1\n")
+    assert result.err.splitlines()[0] == "line 7: email: Enter a valid email address."
     names = {user["email"]: user["name"] for user in client.get("/users").json()["results"]}
     assert names == {"ann@example.org": "Ann mallory@example.org,Eve end", "bob@example.org": "Bob"}
 
 
 def test_line_breaks_and_tabs_within_a_name_are_blanks(import_lines: Import, client: APIClient) -> None:
-    done = import_lines('{"email": "ann@example.org", "name": "Ann\\r\\n\\tAlbers"}')
+    result = import_lines('{"email": "ann@example.org", "name": "Ann\\r\\n\\tAlbers"}')
 
-    assert (done.code, done.out) == (0, "created 1, updated 0, unchanged 0, bad 0\n")
+    assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 0, bad 0\n")
     assert client.get("/users/ann@example.org").json()["name"] == "Ann Albers"
 
 
 def test_nothing_is_imported_after_unmatched_quotes(import_lines: Import, client: APIClient) -> None:
-    done = import_lines("email,name", "bob@example.org,Bob", 'ann@example.org,"Ann" A', 'mallory@example.org,Eve"')
+    result = import_lines("email,name", "bob@example.org,Bob", 'ann@example.org,"Ann" A', 'mallory@example.org,Eve"')
 
-    assert (done.code, done.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert done.err.startswith("line 3: The quotes of this record do not match")
+    assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
+    assert result.err.startswith("line 3: The quotes of this record do not match")
     assert client.get("/users/mallory@example.org").status_code == 404
 
 
@@ -181,16 +181,16 @@ def test_a_truncated_file_in_utf_16_is_an_error(tmp_path: Path) -> None:
     file = tmp_path / "users.txt"
     file.write_bytes("email,name\nbob@example.org,Bob\n".encode("utf-16")[:-1])
 
-    done = call("import_users", str(file))
+    result = call("import_users", str(file))
 
-    assert done.code == 1
-    assert done.err == "CommandError: The file is damaged: truncated data (utf-16-le). Save it again.\n"
+    assert result.code == 1
+    assert result.err == "CommandError: The file is damaged: truncated data (utf-16-le). Save it again.\n"
 
 
 def test_json_output_has_bad_lines_and_a_summary(import_lines: Import) -> None:
-    done = import_lines("email,name,shoe size", "bob@example.org,Bob,1", "bob@example.org", options=("--json",))
+    result = import_lines("email,name,shoe size", "bob@example.org,Bob,1", "bob@example.org", options=("--json",))
 
-    bad, summary = map(json.loads, done.out.splitlines())
+    bad, summary = map(json.loads, result.out.splitlines())
     assert bad == {"line": 3, "errors": [{"field": "name", "message": "This field is required.", "code": "required"}]}
     assert summary == {
         "created": 1,
@@ -200,7 +200,7 @@ def test_json_output_has_bad_lines_and_a_summary(import_lines: Import) -> None:
         "dry_run": False,
         "left_out": ["shoe size"],
     }
-    assert done.code == 1
+    assert result.code == 1
 
 
 def test_a_second_run_changes_only_what_the_file_says(
@@ -223,10 +223,10 @@ def test_a_second_run_changes_only_what_the_file_says(
 def test_siblings_with_the_email_of_their_parents_are_an_error(import_lines: Import, client: APIClient) -> None:
     lines = ("Name,Email", "Mia Albers,eva@example.org", "Noah Albers,eva@example.org")
 
-    done = import_lines(*lines)
+    result = import_lines(*lines)
 
-    assert (done.code, done.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert done.err.startswith("line 3: line 2 has the same email")
+    assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
+    assert result.err.startswith("line 3: line 2 has the same email")
     assert client.get("/users/eva@example.org").json()["name"] == "Mia Albers"
     assert import_lines(*lines[:2], lines[1]) == (0, "created 0, updated 0, unchanged 2, bad 0\n", "")
 
@@ -235,9 +235,9 @@ def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
     card = "BEGIN:VCARD\nFN:{}\nTEL:0123\n{}END:VCARD"
     lines = [card.format("Ann", ""), card.format("Bob", "EMAIL:bob@example.org\n"), card.format("Cyd", "")]
 
-    done = import_lines(*lines)
+    result = import_lines(*lines)
 
-    assert done == (
+    assert result == (
         0,
         "created 1, updated 0, unchanged 0, bad 0\n",
         "Contacts left out because they have no email: 2.\n",
@@ -260,9 +260,9 @@ def test_changed_fields_of_known_users_are_named(
 def test_new_users_without_a_name_get_the_beginning_of_their_email(
     import_lines: Import, client: APIClient, ann: dict[str, Any]
 ) -> None:
-    done = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
+    result = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
 
-    assert done == (0, "created 1, updated 0, unchanged 1, bad 0\n", "")
+    assert result == (0, "created 1, updated 0, unchanged 1, bad 0\n", "")
     assert client.get("/users/bob.baker@example.org").json()["name"] == "bob.baker"
     assert client.get("/users/ann@example.org").json() == ann
 
@@ -284,10 +284,10 @@ def test_dry_run_prints_the_same_numbers_and_changes_nothing(
 def test_unreachable_redis_is_an_error() -> None:
     url = f"redis://{HOST}:{free_port()}/0"
 
-    done = run("user_service", "import_users", "-", stdin=text(BOB), REDIS_URL=url)
+    result = run("user_service", "import_users", "-", stdin=text(BOB), REDIS_URL=url)
 
-    assert (done.code, done.out) == (1, "created 0, updated 0, unchanged 0, bad 0\n")
-    assert done.err.startswith("CommandError: Redis cannot be reached.\n")
+    assert (result.code, result.out) == (1, "created 0, updated 0, unchanged 0, bad 0\n")
+    assert result.err.startswith("CommandError: Redis cannot be reached.\n")
 
 
 @contextmanager

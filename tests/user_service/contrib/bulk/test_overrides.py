@@ -43,7 +43,7 @@ def test_overrides_are_deleted_with_the_user_and_imported_again(client: APIClien
 def test_invalid_overrides_in_a_file_are_reported(client: APIClient, overrides: Any, field: str) -> None:
     line = json.dumps({"email": "bob@example.org", "name": "Bob", "overrides": overrides})
 
-    done = call("import_users", "--json", "-", stdin=line)
+    result = call("import_users", "--json", "-", stdin=line)
 
-    assert [error["field"] for error in json.loads(done.out.splitlines()[0])["errors"]] == [field]
+    assert [error["field"] for error in json.loads(result.out.splitlines()[0])["errors"]] == [field]
     assert client.get("/users/bob@example.org").status_code == 404

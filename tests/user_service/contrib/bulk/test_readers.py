@@ -6,7 +6,11 @@ from typing import Any
 
 import pytest
 
-from user_service.contrib.bulk.readers.files import COLUMNS, FileError, Record, decode_file, parse_row, read, read_table
+from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.models import ImportRow
+from user_service.contrib.bulk.readers.columns import COLUMN_HEADERS
+from user_service.contrib.bulk.readers.encoding import decode_file
+from user_service.contrib.bulk.readers.files import read_file
 
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}
@@ -14,16 +18,16 @@ PLAIN = "email,name\nann@example.org,Ann Albers\nbob@example.org,Bob Baker\n"
 NOT_UTF_8 = "This is not UTF-8. Save the file as CSV UTF-8, or name its encoding, such as --encoding windows-1252."
 
 
-def records(file: str | bytes, encoding: str | None = None) -> list[Record]:
+def read_rows(file: str | bytes, encoding: str | None = None) -> list[ImportRow]:
     content = file.encode() if isinstance(file, str) else file
-    return list(read(decode_file(io.BufferedReader(io.BytesIO(content)), encoding))[0])
+    return list(read_file(decode_file(io.BufferedReader(io.BytesIO(content)), encoding)).rows)
 
 
-def users(file: str | bytes, encoding: str | None = None) -> list[dict[str, Any]]:
+def read_users(file: str | bytes, encoding: str | None = None) -> list[dict[str, Any]]:
     """Return the users of a file without errors."""
-    found = records(file, encoding)
-    assert not [record for record in found if record.faults]
-    return [record.values for record in found]
+    rows = read_rows(file, encoding)
+    assert not [row for row in rows if row.errors]
+    return [row.values for row in rows]
 
 
 @pytest.mark.parametrize(
@@ -163,49 +167,50 @@ def users(file: str | bytes, encoding: str | None = None) -> list[dict[str, Any]
     ],
 )
 def test_exports_of_other_products_are_read(header: str, row: str) -> None:
-    assert users(f"{header}\r\n{row}\r\n") == [ANN]
+    assert read_users(f"{header}\r\n{row}\r\n") == [ANN]
 
 
 @pytest.mark.parametrize(
     "name", ["Europe/Berlin", "W. Europe Standard Time", "(UTC+01:00) Berlin, Bern, Rome, Stockholm, Vienna"]
 )
 def test_time_zones_may_have_the_names_of_windows(name: str) -> None:
-    assert users(f"Email;Name;Time zone\nann@example.org;Ann Albers;{name}\n") == [ANN | {"timezone": "Europe/Berlin"}]
-    assert records("Email;Name;Time zone\nann@example.org;Ann;GMT+1\n")[0].faults, "it may have a summer time"
+    assert read_users(f"Email;Name;Time zone\nann@example.org;Ann Albers;{name}\n") == [
+        ANN | {"timezone": "Europe/Berlin"}
+    ]
+    assert read_rows("Email;Name;Time zone\nann@example.org;Ann;GMT+1\n")[0].errors, "it may have a summer time"
 
 
 def test_columns_that_are_not_used_are_named() -> None:
     file = io.BufferedReader(io.BytesIO(b"E-Mail,Name,Shoe size,,Created at\nann@example.org,Ann,1,,yesterday\n"))
 
-    found, left_out = read(decode_file(file))
+    import_file = read_file(decode_file(file))
 
-    assert left_out == ["Shoe size", "Created at"]
-    assert [record.values for record in found] == [ANN | {"name": "Ann"}]
+    assert import_file.ignored_columns == ["Shoe size", "Created at"]
+    assert [row.values for row in import_file.rows] == [ANN | {"name": "Ann"}]
 
 
 def test_a_wrong_value_below_good_ones_is_an_error() -> None:
     """Otherwise a typing mistake in an export of ours would lose a week."""
     file = f"email,name,week\nann@example.org,Ann Albers,{'0' * 42}\nbob@example.org,Bob Baker,0\n"
 
-    ann, bob = records(file)
+    ann, bob = read_rows(file)
 
-    assert (ann.values["week"], [fault["field"] for fault in bob.faults]) == (0, ["week"])
+    assert (ann.values["week"], [error["field"] for error in bob.errors]) == (0, ["week"])
 
 
 def test_a_column_added_to_the_list_reaches_the_field_of_its_name(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(COLUMNS, "phone", ("phone", "telefon"))
+    monkeypatch.setitem(COLUMN_HEADERS, "phone", ["phone", "telefon"])
 
-    table = read_table(iter(["E-Mail;Name;Telefon\n", "ann@example.org;Ann Albers;0123\n"]), 1)
+    [row] = read_rows("E-Mail;Name;Telefon\nann@example.org;Ann Albers;0123\n")
 
-    assert [parse_row(table, cells or []) for _, cells in table.rows] == [ANN | {"phone": "0123"}]
-    assert table.left_out == []
+    assert [(error["field"], error["code"]) for error in row.errors] == [("phone", "unknown")]
 
 
 @pytest.mark.parametrize(
     "above", ["Members of the choir\n", "\n;;\nMembers;;\n\n", '"Notes:\nsome addresses are missing"\n\n', "sep=,\n"]
 )
 def test_a_title_above_the_header_is_skipped(above: str) -> None:
-    assert users(above + PLAIN) == [ANN, BOB]
+    assert read_users(above + PLAIN) == [ANN, BOB]
 
 
 @pytest.mark.parametrize(
@@ -225,11 +230,11 @@ def test_a_title_above_the_header_is_skipped(above: str) -> None:
         (b"\xd0\xcf\x11\xe0 an old one", "This is a workbook. Save it as CSV UTF-8."),
     ],
 )
-def test_a_file_without_records_says_what_to_change(file: str | bytes, message: str) -> None:
-    with pytest.raises(FileError) as fault:
-        records(file)
+def test_a_file_without_usable_rows_names_the_remedy(file: str | bytes, message: str) -> None:
+    with pytest.raises(FileFormatError) as exc_info:
+        read_rows(file)
 
-    assert str(fault.value).startswith(message) or message in str(fault.value)
+    assert str(exc_info.value).startswith(message) or message in str(exc_info.value)
 
 
 @pytest.mark.parametrize("codec", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be"])
@@ -238,12 +243,12 @@ def test_a_file_without_records_says_what_to_change(file: str | bytes, message: 
 def test_every_way_to_save_a_table_is_read(codec: str, separator: str, end: str) -> None:
     file = PLAIN.replace("Albers", "Älbers").replace(",", separator).replace("\n", end)
 
-    assert users(file.encode(codec)) == [ANN | {"name": "Ann Älbers"}, BOB]
+    assert read_users(file.encode(codec)) == [ANN | {"name": "Ann Älbers"}, BOB]
 
 
 @pytest.mark.parametrize("codec", ["utf-8", "utf-16", "utf-16-le"])
 def test_every_unicode_encoding_of_json_is_read(codec: str) -> None:
-    assert users(json.dumps([ANN | {"name": "Ann Älbers"}], ensure_ascii=False).encode(codec)) == [
+    assert read_users(json.dumps([ANN | {"name": "Ann Älbers"}], ensure_ascii=False).encode(codec)) == [
         ANN | {"name": "Ann Älbers"}
     ]
 
@@ -251,27 +256,27 @@ def test_every_unicode_encoding_of_json_is_read(codec: str) -> None:
 def test_a_windows_code_page_is_read_if_it_is_named() -> None:
     file = PLAIN.replace("Albers", "Älbers").encode("windows-1252")
 
-    assert users(file, "windows-1252") == [ANN | {"name": "Ann Älbers"}, BOB]
-    first, second = records(file)
-    assert (first.line, first.faults[0]["message"]) == (2, NOT_UTF_8)
+    assert read_users(file, "windows-1252") == [ANN | {"name": "Ann Älbers"}, BOB]
+    first, second = read_rows(file)
+    assert (first.line, first.errors[0]["message"]) == (2, NOT_UTF_8)
     assert second.values == BOB
 
 
 def test_an_unknown_encoding_is_an_error() -> None:
-    with pytest.raises(FileError, match="Unknown encoding: windows-1"):
-        records(PLAIN, "windows-1")
+    with pytest.raises(FileFormatError, match="Unknown encoding: windows-1"):
+        read_rows(PLAIN, "windows-1")
 
 
 def test_empty_rows_and_missing_cells_at_the_end_are_ignored() -> None:
     file = "email,name,timezone,,\n,,\n , ,\nann@example.org,Ann Albers\nbob@example.org,Bob Baker,,,,\n\n,,,,\n"
 
-    assert users(file) == [ANN, BOB]
+    assert read_users(file) == [ANN, BOB]
 
 
 def test_more_cells_than_columns_are_an_error() -> None:
-    (record,) = records("email,name\nann@example.org,Albers, Ann\n")
+    (row,) = read_rows("email,name\nann@example.org,Albers, Ann\n")
 
-    assert record.faults[0]["message"].startswith("This row has 3 cells, and the header 2. Put quotes")
+    assert row.errors[0]["message"].startswith("This row has 3 cells, and the header 2. Put quotes")
 
 
 @pytest.mark.parametrize(
@@ -287,7 +292,7 @@ def test_more_cells_than_columns_are_an_error() -> None:
     ],
 )
 def test_json_may_be_an_array_or_objects_over_several_lines(file: str) -> None:
-    assert users(file) == [ANN, BOB]
+    assert read_users(file) == [ANN, BOB]
 
 
 def test_errors_in_an_array_have_the_line_of_their_object() -> None:
@@ -295,14 +300,14 @@ def test_errors_in_an_array_have_the_line_of_their_object() -> None:
         f'[\n  {json.dumps(ANN)},\n  {{\n    "email": "x",\n    "name": "X"\n  }},\n  {{"email" 1}}, {json.dumps(BOB)}]'
     )
 
-    found = records(file)
+    rows = read_rows(file)
 
-    assert [(record.line, bool(record.faults)) for record in found] == [(2, False), (3, True), (7, True)]
-    assert found[2].faults[0]["message"] == "Invalid JSON: Expecting ':' delimiter. Nothing from here on is read."
+    assert [(row.line, bool(row.errors)) for row in rows] == [(2, False), (3, True), (7, True)]
+    assert rows[2].errors[0]["message"] == "Invalid JSON: Expecting ':' delimiter. Nothing from here on is read."
 
 
 def test_a_name_has_one_spelling() -> None:
-    assert users("email,name\nann@example.org,Ann\u00a0 A\u0308lbers\n") == [ANN | {"name": "Ann Älbers"}]
+    assert read_users("email,name\nann@example.org,Ann\u00a0 A\u0308lbers\n") == [ANN | {"name": "Ann Älbers"}]
 
 
 GROUP = (
@@ -315,9 +320,9 @@ def test_members_of_a_google_group_may_have_no_name_and_have_no_time_zone() -> N
     """The time zone there is that of the time at which they have joined."""
     joined = "member,,email,allowed,2024,1,5,9,30,0,America/Los_Angeles"
 
-    found = users(f"{GROUP}\nann@example.org,Ann Albers,{joined}\nbob@example.org,,{joined}\n")
+    rows = read_users(f"{GROUP}\nann@example.org,Ann Albers,{joined}\nbob@example.org,,{joined}\n")
 
-    assert found == [ANN, {"email": "bob@example.org"}]
+    assert rows == [ANN, {"email": "bob@example.org"}]
 
 
 def test_a_table_about_the_meeting_above_its_participants_is_skipped() -> None:
@@ -325,11 +330,13 @@ def test_a_table_about_the_meeting_above_its_participants_is_skipped() -> None:
         "Meeting ID,Topic,Start Time,End Time,User Email,Duration (Minutes),Participants\n"
         "123 456 7890,Choir,01/07/2030 09:00:00 AM,01/07/2030 10:00:00 AM,host@example.org,60,2\n\n"
     )
-    people = "Name (Original Name),User Email,Join Time,Guest\nAnn Albers,ann@example.org,01/07/2030 09:00:00 AM,No\n"
+    participants = (
+        "Name (Original Name),User Email,Join Time,Guest\nAnn Albers,ann@example.org,01/07/2030 09:00:00 AM,No\n"
+    )
 
-    assert users(above + people) == [ANN]
-    with pytest.raises(FileError, match="No column for the name was found"):
-        records(above)
+    assert read_users(above + participants) == [ANN]
+    with pytest.raises(FileFormatError, match="No column for the name was found"):
+        read_rows(above)
 
 
 CARDS = {
@@ -386,33 +393,35 @@ OTHER_CARD = "BEGIN:VCARD\nVERSION:3.0\nN:Baker;Bob;;;\nFN:Bob Baker\nEMAIL:bob@
 def test_vcards_are_read(card: str, end: str, codec: str) -> None:
     file = f"{card}\n{OTHER_CARD.format('Europe/London')}".replace("\n", end)
 
-    assert users(file.encode(codec)) == [ANN, BOB | {"timezone": "Europe/London"}]
+    assert read_users(file.encode(codec)) == [ANN, BOB | {"timezone": "Europe/London"}]
 
 
 def test_vcard_texts_are_decoded() -> None:
     lines = "BEGIN:VCARD\r\n{}\r\nEMAIL:ann@example.org\r\nEND:VCARD\r\n"
     quoted = "FN;CHARSET=ISO-8859-1;ENCODING=QUOTED-PRINTABLE:=C4lbers=2C Ann"
 
-    assert users(lines.format(quoted)) == [ANN | {"name": "Älbers, Ann"}]
-    assert users(lines.format("FN:Albers\\, Ann \\; Co")) == [ANN | {"name": "Albers, Ann ; Co"}]
-    assert users(lines.format("FN;CHARSET=windows-1252:Älbers").encode("windows-1252")) == [ANN | {"name": "Älbers"}]
-    [record] = records(lines.format("FN:Älbers").encode("windows-1252"))
-    assert record.faults[0]["message"] == NOT_UTF_8
+    assert read_users(lines.format(quoted)) == [ANN | {"name": "Älbers, Ann"}]
+    assert read_users(lines.format("FN:Albers\\, Ann \\; Co")) == [ANN | {"name": "Albers, Ann ; Co"}]
+    assert read_users(lines.format("FN;CHARSET=windows-1252:Älbers").encode("windows-1252")) == [
+        ANN | {"name": "Älbers"}
+    ]
+    [row] = read_rows(lines.format("FN:Älbers").encode("windows-1252"))
+    assert row.errors[0]["message"] == NOT_UTF_8
 
 
 def test_the_last_card_of_a_truncated_file_is_read() -> None:
-    assert users(CARDS["iphone"] + OTHER_CARD.format("").replace("TZ:\nEND:VCARD\n", "")) == [ANN, BOB]
+    assert read_users(CARDS["iphone"] + OTHER_CARD.format("").replace("TZ:\nEND:VCARD\n", "")) == [ANN, BOB]
 
 
 def test_contacts_without_an_email_are_no_errors() -> None:
     cyd = "BEGIN:VCARD\nFN:Cyd\nTEL:0123\nEND:VCARD\n"
-    cards = records(f"{OTHER_CARD.format('')}{cyd}BEGIN:VCARD\nEMAIL:ann@example.org\nEND:VCARD")
+    cards = read_rows(f"{OTHER_CARD.format('')}{cyd}BEGIN:VCARD\nEMAIL:ann@example.org\nEND:VCARD")
     google = "Name,E-mail 1 - Value,Phone 1 - Value\nBob Baker,bob@example.org,\nCyd,,0123\n"
 
-    assert cards == [Record(1, BOB, []), Record(8, {}, []), Record(12, {"email": "ann@example.org"}, [])]
-    assert records(google) == [Record(2, BOB, []), Record(3, {}, [])]
-    [missing] = records("Name,Email\nCyd,\n")
-    assert [fault["field"] for fault in missing.faults] == ["email"], "in a list of members, it is a mistake"
+    assert cards == [ImportRow(1, BOB, []), ImportRow(8, {}, []), ImportRow(12, {"email": "ann@example.org"}, [])]
+    assert read_rows(google) == [ImportRow(2, BOB, []), ImportRow(3, {}, [])]
+    [missing] = read_rows("Name,Email\nCyd,\n")
+    assert [error["field"] for error in missing.errors] == ["email"], "in a list of members, it is a mistake"
 
 
 @pytest.mark.parametrize(
@@ -423,46 +432,46 @@ def test_contacts_without_an_email_are_no_errors() -> None:
     ],
 )
 def test_another_person_with_the_same_email_is_an_error(file: str) -> None:
-    mia, noah = records(file.format("Mia Albers", "Noah Albers", "eva@example.org"))
+    mia, noah = read_rows(file.format("Mia Albers", "Noah Albers", "eva@example.org"))
 
     assert mia.values["name"] == "Mia Albers"
-    assert noah.faults[0]["message"].startswith(f"line {mia.line} has the same email, but another name.")
+    assert noah.errors[0]["message"].startswith(f"line {mia.line} has the same email, but another name.")
     for name in ("Mia Albers", "MIA  ALBERS", "Albers Mia"):
-        assert len(users(file.format("Mia Albers", name, "eva@example.org"))) == 2
+        assert len(read_users(file.format("Mia Albers", name, "eva@example.org"))) == 2
 
 
-def test_siblings_are_told_apart_below_a_line_without_a_name() -> None:
+def test_siblings_are_distinguished_below_a_line_without_a_name() -> None:
     file = "Email,Nickname\neva@example.org,\neva@example.org,Mia\nx@example.org,\nEva@example.org,Noah\n"
 
-    assert [bool(record.faults) for record in records(file)] == [False, False, False, True]
+    assert [bool(row.errors) for row in read_rows(file)] == [False, False, False, True]
 
 
 def test_the_first_email_of_a_contact_counts() -> None:
     card = "BEGIN:VCARD\nFN:Ann Albers\nEMAIL:\nEMAIL:ann@example.org\nEMAIL:a@example.org\nEND:VCARD\n"
 
-    assert users(card) == [ANN]
-    assert users(card.replace("EMAIL:a@", "EMAIL;TYPE=pref:a@")) == [ANN | {"email": "a@example.org"}]
+    assert read_users(card) == [ANN]
+    assert read_users(card.replace("EMAIL:a@", "EMAIL;TYPE=pref:a@")) == [ANN | {"email": "a@example.org"}]
     for way in (":mailto:ann@example.org", ";ENCODING=QUOTED-PRINTABLE:ann=40example.org", ":\u200eann@example.org "):
-        assert users(card.replace(":ann@example.org", way)) == [ANN]
+        assert read_users(card.replace(":ann@example.org", way)) == [ANN]
 
 
 @pytest.mark.parametrize("parameters", ["ENCODING=BASE64", "ENCODING=b", "BASE64;CHARSET=UTF-8"])
 def test_names_in_base64_are_decoded(parameters: str) -> None:
     card = f"BEGIN:VCARD\nFN;{parameters}:w4RubmUgQWxi\n ZXJz\n\nEMAIL:ann@example.org\nEND:VCARD\n"
 
-    assert users(card) == [ANN | {"name": "Änne Albers"}]
+    assert read_users(card) == [ANN | {"name": "Änne Albers"}]
 
 
 def test_blanks_at_the_end_of_lines_mean_nothing() -> None:
     file = OTHER_CARD.format("Europe/Copenhagen").replace("\n", " \n")
 
-    assert users(file) == [BOB | {"timezone": "Europe/Copenhagen"}]
+    assert read_users(file) == [BOB | {"timezone": "Europe/Copenhagen"}]
 
 
 def test_user_names_without_an_email_are_no_emails() -> None:
-    with pytest.raises(FileError, match="No column for the email was found"):
-        records("Username,First name,Last name\nannie,Ann,Albers\n")
+    with pytest.raises(FileFormatError, match="No column for the email was found"):
+        read_rows("Username,First name,Last name\nannie,Ann,Albers\n")
 
 
 def test_an_email_is_no_name() -> None:
-    assert users("Username,Department\nann@example.org,Choir\n") == [{"email": "ann@example.org"}]
+    assert read_users("Username,Department\nann@example.org,Choir\n") == [{"email": "ann@example.org"}]

@@ -36,8 +36,8 @@ def test_an_export_brings_an_abbreviated_time_zone_back_but_a_table_does_not(
 
     table = tmp_path / "users.csv"
     table.write_text("email,name,timezone\nbob@example.org,Bob,EST\n")
-    done = call("import_users", str(table))
-    assert (done.code, done.err.splitlines()[0]) == (1, f"line 2: timezone: {EST_ERROR}")
+    result = call("import_users", str(table))
+    assert (result.code, result.err.splitlines()[0]) == (1, f"line 2: timezone: {EST_ERROR}")
 
 
 def test_importing_a_user_keeps_unknown_fields(ann: dict[str, Any], tmp_path: Path) -> None:

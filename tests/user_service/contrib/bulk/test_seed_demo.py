@@ -20,7 +20,7 @@ def _noon() -> Iterator[None]:
         yield
 
 
-def test_demo_people_are_stored(client: APIClient) -> None:
+def test_demo_users_are_stored(client: APIClient) -> None:
     seeded = call("seed_demo")
 
     assert (seeded.code, seeded.err) == (0, "")
@@ -30,7 +30,7 @@ def test_demo_people_are_stored(client: APIClient) -> None:
     assert all(week["intervals"] for week in weeks)
 
 
-def test_demo_people_are_reset(client: APIClient) -> None:
+def test_demo_users_are_reset(client: APIClient) -> None:
     call("seed_demo")
     client.patch("/users/ann@example.org", {"timezone": "UTC"}, format="json")
 

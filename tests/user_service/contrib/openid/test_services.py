@@ -30,9 +30,8 @@ from tests.support.servers import TIMEOUT_SECONDS
 from tests.support.stub_server import Behavior, close_connection, respond_with, send_raw
 from tests.user_service.contrib.openid.urls import NEXT
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
-from user_service.contrib.openid import backends, services
-from user_service.contrib.openid.backends import NotSetUp
-from user_service.contrib.openid.services import LoginFailed
+from user_service.contrib.openid import clients, services
+from user_service.contrib.openid.exceptions import LoginFailed, ProviderMisconfigured
 
 pytestmark = pytest.mark.urls("tests.user_service.contrib.openid.urls")
 
@@ -45,9 +44,9 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
         settings.OIDC_AUDIENCE = AUDIENCE
         settings.OIDC_CLIENT_ID = CLIENT_ID
         # An earlier provider may have had the same port.
-        backends.provider_of.cache_clear()
-        for module, limit in ((services, "REQUEST_SECONDS"), (backends, "FETCH_SECONDS")):
-            monkeypatch.setattr(module, limit, TIMEOUT_SECONDS)
+        clients.get_provider_client.cache_clear()
+        for timeout in ("LOGIN_TIMEOUT_SECONDS", "DISCOVERY_TIMEOUT_SECONDS"):
+            monkeypatch.setattr(clients, timeout, TIMEOUT_SECONDS)
         yield started
 
 
@@ -56,36 +55,36 @@ def browser() -> Client:
     return Client()
 
 
-Asked = dict[str, str]
+AuthParams = dict[str, str]
 
 
-def ask(browser: Client) -> Asked:
+def begin_login(browser: Client) -> AuthParams:
     """Begin a login, and return the parameters with which the browser is sent to the provider."""
-    answer = browser.get("/login/provider")
-    assert answer.status_code == 302
-    return dict(parse_qsl(urlsplit(answer["Location"]).query))
+    response = browser.get("/login/provider")
+    assert response.status_code == 302
+    return dict(parse_qsl(urlsplit(response["Location"]).query))
 
 
-def grant(provider: Provider, asked: Asked, **changes: Any) -> str:
+def grant(provider: Provider, auth_params: AuthParams, **changes: Any) -> str:
     """Log in as Ann, and return the callback path. `changes` replace claims of the ID token; None removes one."""
-    claims = {"aud": CLIENT_ID, "nonce": asked["nonce"], "email": "Ann@example.org", "email_verified": True}
-    provider.grants["the-code"] = (provider.claims(**claims | changes), asked["code_challenge"])
-    return f"/login/callback?{urlencode({'code': 'the-code', 'state': asked['state']})}"
+    claims = {"aud": CLIENT_ID, "nonce": auth_params["nonce"], "email": "Ann@example.org", "email_verified": True}
+    provider.grants["the-code"] = (provider.claims(**claims | changes), auth_params["code_challenge"])
+    return f"/login/callback?{urlencode({'code': 'the-code', 'state': auth_params['state']})}"
 
 
-def problem_at(browser: Client, address: str) -> type[APIProblem]:
+def get_error_type(browser: Client, address: str) -> type[APIProblem]:
     with pytest.raises(APIProblem) as raised:
         browser.get(address)
     return type(raised.value)
 
 
 def test_browser_is_sent_to_the_provider_with_pkce(provider: Provider, browser: Client) -> None:
-    answer = browser.get("/login/provider")
+    response = browser.get("/login/provider")
 
-    assert answer["Location"].startswith(f"{provider.url}/authorize?")
-    asked = dict(parse_qsl(urlsplit(answer["Location"]).query))
-    assert asked.pop("state") != asked.pop("nonce") != asked.pop("code_challenge")
-    assert asked == {
+    assert response["Location"].startswith(f"{provider.url}/authorize?")
+    auth_params = dict(parse_qsl(urlsplit(response["Location"]).query))
+    assert auth_params.pop("state") != auth_params.pop("nonce") != auth_params.pop("code_challenge")
+    assert auth_params == {
         "response_type": "code",
         "client_id": CLIENT_ID,
         "redirect_uri": "http://testserver/login/callback",
@@ -95,7 +94,7 @@ def test_browser_is_sent_to_the_provider_with_pkce(provider: Provider, browser: 
 
 
 @pytest.mark.parametrize(
-    ("host", "public", "seen"),
+    ("host", "public", "expected"),
     [
         ("127.0.0.1:8001", "https://meet.example.org", "https://meet.example.org"),
         ("user-service:8001", "https://meet.example.org", "https://meet.example.org"),
@@ -104,23 +103,23 @@ def test_browser_is_sent_to_the_provider_with_pkce(provider: Provider, browser: 
         ("other.example.org", "https://meet.example.org", "http://other.example.org"),
     ],
 )
-def test_provider_sends_the_browser_back_to_the_address_that_people_use(
-    provider: Provider, browser: Client, settings: Any, host: str, public: str, seen: str
+def test_provider_sends_the_browser_back_to_the_address_that_users_see(
+    provider: Provider, browser: Client, settings: Any, host: str, public: str, expected: str
 ) -> None:
     settings.ALLOWED_HOSTS = ["*"]
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"user-service": public}
     browser.defaults["HTTP_HOST"] = host
 
-    asked = ask(browser)
-    assert asked["redirect_uri"] == f"{seen}/login/callback"
-    browser.get(grant(provider, asked))
-    assert dict(parse_qsl(provider.received[-1].body.decode()))["redirect_uri"] == asked["redirect_uri"]
+    auth_params = begin_login(browser)
+    assert auth_params["redirect_uri"] == f"{expected}/login/callback"
+    browser.get(grant(provider, auth_params))
+    assert dict(parse_qsl(provider.received[-1].body.decode()))["redirect_uri"] == auth_params["redirect_uri"]
 
 
 def test_login_returns_the_user_of_the_id_token(provider: Provider, browser: Client) -> None:
-    answer = browser.get(grant(provider, ask(browser)))
+    response = browser.get(grant(provider, begin_login(browser)))
 
-    assert answer.json() == {"sub": "ann", "email": "ann@example.org", "next": NEXT, "id": "the-id"}
+    assert response.json() == {"sub": "ann", "email": "ann@example.org", "next": NEXT, "id": "the-id"}
     (redeemed,) = [received for received in provider.received if received.line.startswith("POST")]
     form = dict(parse_qsl(redeemed.body.decode()))
     assert len(form.pop("code_verifier")) >= 43
@@ -135,7 +134,7 @@ def test_login_returns_the_user_of_the_id_token(provider: Provider, browser: Cli
 def test_client_secret_is_sent_in_a_header(provider: Provider, browser: Client, settings: Any) -> None:
     settings.OIDC_CLIENT_SECRET = "secret"
 
-    browser.get(grant(provider, ask(browser)))
+    browser.get(grant(provider, begin_login(browser)))
 
     assert provider.received[-1].headers["Authorization"] == "Basic dzJtZWV0OnNlY3JldA=="
     assert b"secret" not in provider.received[-1].body
@@ -155,7 +154,7 @@ def test_login_cookie_is_limited_to_the_login(provider: Provider, browser: Clien
 
 
 def test_login_state_expires_after_ten_minutes(provider: Provider, browser: Client) -> None:
-    ask(browser)
+    begin_login(browser)
 
     redis = django_redis.get_redis_connection()
     seconds = [redis.ttl(key) for key in redis.scan_iter()]
@@ -164,15 +163,15 @@ def test_login_state_expires_after_ten_minutes(provider: Provider, browser: Clie
 
 
 def test_callback_works_once(provider: Provider, browser: Client) -> None:
-    asked = ask(browser)
-    browser.get(grant(provider, asked))
+    auth_params = begin_login(browser)
+    browser.get(grant(provider, auth_params))
 
-    assert problem_at(browser, grant(provider, asked)) is LoginFailed
+    assert get_error_type(browser, grant(provider, auth_params)) is LoginFailed
     assert provider.asked.count(TOKEN) == 1
 
 
 def test_parallel_callbacks_succeed_once(provider: Provider, browser: Client) -> None:
-    callback = grant(provider, ask(browser))
+    callback = grant(provider, begin_login(browser))
     cookie = browser.cookies["w2meet_login"].value
 
     def open_callback(_: int) -> int:
@@ -187,65 +186,65 @@ def test_parallel_callbacks_succeed_once(provider: Provider, browser: Client) ->
 
 
 def test_failed_callback_cannot_be_repeated(provider: Provider, browser: Client) -> None:
-    asked = ask(browser)
+    auth_params = begin_login(browser)
     provider.path_behaviors[TOKEN] = close_connection
-    assert problem_at(browser, grant(provider, asked)) is ServiceUnavailable
+    assert get_error_type(browser, grant(provider, auth_params)) is ServiceUnavailable
     provider.path_behaviors.clear()
 
-    assert problem_at(browser, grant(provider, asked)) is LoginFailed
+    assert get_error_type(browser, grant(provider, auth_params)) is LoginFailed
 
 
 def test_callback_needs_the_browser_that_began(provider: Provider, browser: Client) -> None:
-    asked = ask(browser)
+    auth_params = begin_login(browser)
     other = Client()
-    ask(other)
+    begin_login(other)
 
-    assert problem_at(other, grant(provider, asked)) is LoginFailed
-    assert problem_at(Client(), grant(provider, asked)) is LoginFailed
-    assert browser.get(grant(provider, asked)).json()["sub"] == "ann"
+    assert get_error_type(other, grant(provider, auth_params)) is LoginFailed
+    assert get_error_type(Client(), grant(provider, auth_params)) is LoginFailed
+    assert browser.get(grant(provider, auth_params)).json()["sub"] == "ann"
 
 
 @pytest.mark.parametrize(
     "query", ["", "?", "?code=a", "?code=a&state=", "?code=a&state=made-up", "?state=%00", "?error=x"]
 )
-def test_callback_without_a_login_is_refused(provider: Provider, browser: Client, query: str) -> None:
-    ask(browser)
+def test_callback_without_a_login_is_rejected(provider: Provider, browser: Client, query: str) -> None:
+    begin_login(browser)
 
-    assert problem_at(browser, f"/login/callback{query}") is LoginFailed
+    assert get_error_type(browser, f"/login/callback{query}") is LoginFailed
     assert TOKEN not in provider.asked
 
 
 def test_browser_can_begin_two_logins(provider: Provider, browser: Client) -> None:
-    first, second = ask(browser), ask(browser)
+    first, second = begin_login(browser), begin_login(browser)
 
     assert browser.get(grant(provider, second)).json()["sub"] == "ann"
     assert browser.get(grant(provider, first)).json()["sub"] == "ann"
 
 
 def test_declined_login_fails(provider: Provider, browser: Client) -> None:
-    state = ask(browser)["state"]
+    state = begin_login(browser)["state"]
 
-    assert problem_at(browser, f"/login/callback?error=access_denied&state={state}") is LoginFailed
+    assert get_error_type(browser, f"/login/callback?error=access_denied&state={state}") is LoginFailed
 
 
-def test_callback_of_another_issuer_is_refused(provider: Provider, browser: Client) -> None:
-    callback = grant(provider, ask(browser))
+def test_callback_of_another_issuer_is_rejected(provider: Provider, browser: Client) -> None:
+    callback = grant(provider, begin_login(browser))
 
-    assert problem_at(browser, f"{callback}&iss=https://other.example.org") is LoginFailed
+    assert get_error_type(browser, f"{callback}&iss=https://other.example.org") is LoginFailed
     assert TOKEN not in provider.asked
 
 
 def test_callback_may_name_the_issuer(provider: Provider, browser: Client) -> None:
-    callback = grant(provider, ask(browser))
+    callback = grant(provider, begin_login(browser))
 
     assert browser.get(f"{callback}&iss={provider.issuer}").json()["sub"] == "ann"
 
 
-def test_code_of_another_login_is_refused(provider: Provider, browser: Client) -> None:
-    victims, attackers = ask(browser), ask(Client())
+def test_code_of_another_login_is_rejected(provider: Provider, browser: Client) -> None:
+    victims, attackers = begin_login(browser), begin_login(Client())
     grant(provider, attackers)
 
-    assert problem_at(browser, f"/login/callback?code=the-code&state={victims['state']}") is LoginFailed
+    assert get_error_type(browser, f"/login/callback?code=the-code&state={victims['state']}") is LoginFailed
 
 
 WRONG_CLAIMS: list[dict[str, Any]] = [
@@ -268,9 +267,9 @@ WRONG_CLAIMS: list[dict[str, Any]] = [
 ]
 
 
-def test_id_token_with_wrong_claims_is_refused(provider: Provider, browser: Client) -> None:
+def test_id_token_with_wrong_claims_is_rejected(provider: Provider, browser: Client) -> None:
     for changes in WRONG_CLAIMS:
-        assert problem_at(browser, grant(provider, ask(browser), **changes)) is BadGateway, changes
+        assert get_error_type(browser, grant(provider, begin_login(browser), **changes)) is BadGateway, changes
 
 
 def unsigned(content: bytes) -> bytes:
@@ -289,27 +288,27 @@ FORGED: dict[str, Callable[[Provider, dict[str, Any]], str]] = {
 
 
 @pytest.mark.parametrize("forge", FORGED.values(), ids=FORGED.keys())
-def test_forged_id_token_is_refused(
+def test_forged_id_token_is_rejected(
     provider: Provider, browser: Client, forge: Callable[[Provider, dict[str, Any]], str]
 ) -> None:
-    callback = grant(provider, ask(browser))
+    callback = grant(provider, begin_login(browser))
     claims, _ = provider.grants["the-code"]
     tokens = {"access_token": "opaque", "token_type": "Bearer", "id_token": forge(provider, claims)}
     provider.path_behaviors[TOKEN] = respond_with(tokens)
 
-    assert problem_at(browser, callback) is BadGateway
+    assert get_error_type(browser, callback) is BadGateway
 
 
 @pytest.mark.parametrize("algorithm", ["RS256", "ES256", "EdDSA"])
 def test_id_token_with_each_algorithm(provider: Provider, browser: Client, algorithm: str) -> None:
     provider.keys = [make_key(algorithm)]
 
-    assert browser.get(grant(provider, ask(browser))).json()["sub"] == "ann"
+    assert browser.get(grant(provider, begin_login(browser))).json()["sub"] == "ann"
 
 
 def test_provider_with_a_single_key_needs_no_key_ids(provider: Provider, browser: Client) -> None:
     provider.keys = [make_key("RS256")]
-    callback = grant(provider, ask(browser))
+    callback = grant(provider, begin_login(browser))
     claims, _ = provider.grants["the-code"]
     provider.path_behaviors[TOKEN] = respond_with(
         {"access_token": "opaque", "id_token": provider.sign(claims, typ="JWT", kid=None)}
@@ -321,12 +320,12 @@ def test_provider_with_a_single_key_needs_no_key_ids(provider: Provider, browser
 def test_unknown_kinds_of_keys_are_ignored(provider: Provider, browser: Client) -> None:
     provider.other_keys = UNUSABLE_KEYS
 
-    assert browser.get(grant(provider, ask(browser))).json()["sub"] == "ann"
+    assert browser.get(grant(provider, begin_login(browser))).json()["sub"] == "ann"
 
 
 @pytest.mark.parametrize("has_old_id", [False, True])
 def test_new_key_is_found(provider: Provider, browser: Client, has_old_id: bool) -> None:
-    callback = grant(provider, ask(browser))
+    callback = grant(provider, begin_login(browser))
     new = make_key("RS256", 2)
     provider.keys = [Key("RS256", new.private, provider.key.id) if has_old_id else new]
 
@@ -347,9 +346,9 @@ def test_email_may_be_in_the_user_info_only(
     provider.description["userinfo_endpoint"] = provider.url + USERINFO
     provider.userinfo = userinfo
 
-    answer = browser.get(grant(provider, ask(browser), email=None, email_verified=None))
+    response = browser.get(grant(provider, begin_login(browser), email=None, email_verified=None))
 
-    assert answer.json()["email"] == email
+    assert response.json()["email"] == email
     assert provider.received[-1].headers["Authorization"] == "Bearer opaque"
 
 
@@ -359,7 +358,7 @@ EMAIL = "ann@example.org"
 @pytest.mark.parametrize(
     ("in_token", "in_userinfo", "email"),
     [
-        # Okta's org server, Google, authentik's default, and two that split email and verification between the answers.
+        # Okta's org server, Google, authentik's default, and two that send email and verification separately.
         ({"email": EMAIL, "email_verified": None}, {"email": EMAIL, "email_verified": True}, EMAIL),
         ({"email": EMAIL, "email_verified": True}, {}, EMAIL),
         ({"email": EMAIL, "email_verified": False}, {"email": EMAIL, "email_verified": False}, None),
@@ -367,23 +366,23 @@ EMAIL = "ann@example.org"
         ({"email": "bob@example.org", "email_verified": None}, {"email_verified": True}, None),
     ],
 )
-def test_email_and_its_verification_come_from_the_same_answer(
+def test_email_and_its_verification_come_from_the_same_response(
     provider: Provider, browser: Client, in_token: dict[str, Any], in_userinfo: dict[str, Any], email: str | None
 ) -> None:
     provider.description["userinfo_endpoint"] = provider.url + USERINFO
     provider.userinfo = {"sub": "ann"} | in_userinfo
 
-    assert browser.get(grant(provider, ask(browser), **in_token)).json()["email"] == email
+    assert browser.get(grant(provider, begin_login(browser), **in_token)).json()["email"] == email
 
 
 def test_entra_id_login_has_an_email_only_with_oidc_trust_email(
     provider: Provider, browser: Client, settings: Any, caplog: pytest.LogCaptureFixture
 ) -> None:
-    assert browser.get(grant(provider, ask(browser), email_verified=None)).json()["email"] is None
-    assert "sent no verified email: no claim says that it is verified" in caplog.text
+    assert browser.get(grant(provider, begin_login(browser), email_verified=None)).json()["email"] is None
+    assert "sent no verified email: no verification claim" in caplog.text
 
     settings.OIDC_TRUST_EMAIL = True
-    assert browser.get(grant(provider, ask(browser), email_verified=None)).json()["email"] == EMAIL
+    assert browser.get(grant(provider, begin_login(browser), email_verified=None)).json()["email"] == EMAIL
 
 
 def test_apple_gets_the_secret_in_the_body_and_returns_a_form(
@@ -393,28 +392,28 @@ def test_apple_gets_the_secret_in_the_body_and_returns_a_form(
     provider.description["token_endpoint_auth_methods_supported"] = ["client_secret_post"]
     monkeypatch.setattr(services, "APPLE", provider.issuer)
 
-    asked = ask(browser)
-    answer = browser.get(grant(provider, asked, email_verified="true"))
+    auth_params = begin_login(browser)
+    response = browser.get(grant(provider, auth_params, email_verified="true"))
 
-    assert asked["response_mode"] == "form_post"
-    assert answer.json()["email"] == EMAIL
+    assert auth_params["response_mode"] == "form_post"
+    assert response.json()["email"] == EMAIL
     assert b"client_secret=secret" in provider.received[-1].body
     assert "Authorization" not in provider.received[-1].headers
 
 
 @pytest.mark.parametrize("sub", ["bob", None, ["ann"]])
-def test_user_info_of_another_user_is_refused(provider: Provider, browser: Client, sub: object) -> None:
+def test_user_info_of_another_user_is_rejected(provider: Provider, browser: Client, sub: object) -> None:
     provider.description["userinfo_endpoint"] = provider.url + USERINFO
     provider.userinfo = {"sub": sub, "email": "bob@example.org", "email_verified": True}
 
-    assert problem_at(browser, grant(provider, ask(browser), email=None)) is BadGateway
+    assert get_error_type(browser, grant(provider, begin_login(browser), email=None)) is BadGateway
 
 
 def test_login_without_an_email(provider: Provider, browser: Client) -> None:
-    assert browser.get(grant(provider, ask(browser), email=None)).json()["email"] is None
+    assert browser.get(grant(provider, begin_login(browser), email=None)).json()["email"] is None
 
 
-ANSWERS: dict[str, tuple[Behavior, type[APIProblem]]] = {
+TOKEN_RESPONSES: dict[str, tuple[Behavior, type[APIProblem]]] = {
     "closed connection": (close_connection, ServiceUnavailable),
     "server error": (respond_with({}, "500 Internal Server Error"), ServiceUnavailable),
     "unavailable": (respond_with(b"<html>", "503 Service Unavailable", "text/html"), ServiceUnavailable),
@@ -429,55 +428,55 @@ ANSWERS: dict[str, tuple[Behavior, type[APIProblem]]] = {
     "302 redirect": (respond_with({}, "302 Found", "application/json", "Location: /elsewhere"), BadGateway),
     "307 redirect": (respond_with({}, "307 Temporary", "application/json", "Location: /elsewhere"), BadGateway),
     "invalid grant": (respond_with({"error": "invalid_grant"}, "400 Bad Request"), LoginFailed),
-    "invalid client": (respond_with({"error": "invalid_client"}, "401 Unauthorized"), NotSetUp),
+    "invalid client": (respond_with({"error": "invalid_client"}, "401 Unauthorized"), ProviderMisconfigured),
 }
 
 
-@pytest.mark.parametrize(("behaviour", "problem"), ANSWERS.values(), ids=ANSWERS.keys())
+@pytest.mark.parametrize(("behaviour", "problem"), TOKEN_RESPONSES.values(), ids=TOKEN_RESPONSES.keys())
 def test_errors_of_the_token_endpoint(
     provider: Provider, browser: Client, behaviour: Behavior, problem: type[APIProblem]
 ) -> None:
-    callback = grant(provider, ask(browser))
+    callback = grant(provider, begin_login(browser))
     provider.path_behaviors[TOKEN] = behaviour
 
-    assert problem_at(browser, callback) is problem
+    assert get_error_type(browser, callback) is problem
     assert "/elsewhere" not in provider.asked
 
 
 def test_hanging_provider_is_unavailable(provider: Provider, browser: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(services, "REQUEST_SECONDS", 0.2)
-    callback = grant(provider, ask(browser))
+    monkeypatch.setattr(clients, "LOGIN_TIMEOUT_SECONDS", 0.2)
+    callback = grant(provider, begin_login(browser))
     provider.path_behaviors[TOKEN] = provider.hang
 
-    assert problem_at(browser, callback) is ServiceUnavailable
+    assert get_error_type(browser, callback) is ServiceUnavailable
 
 
 def test_login_needs_the_provider(provider: Provider, browser: Client) -> None:
     provider.path_behaviors[DISCOVERY] = close_connection
 
-    assert problem_at(browser, "/login/provider") is ServiceUnavailable
+    assert get_error_type(browser, "/login/provider") is ServiceUnavailable
 
 
 def test_login_begins_with_cached_metadata(provider: Provider, browser: Client) -> None:
-    ask(browser)
+    begin_login(browser)
     provider.path_behaviors[DISCOVERY] = provider.path_behaviors[KEYS] = close_connection
 
-    with time_machine.travel(time.time() + backends.FRESH_SECONDS + 1):
-        ask(browser)
+    with time_machine.travel(time.time() + clients.KEYS_TTL_SECONDS + 1):
+        begin_login(browser)
 
 
 @pytest.mark.parametrize("name", ["authorization_endpoint", "token_endpoint"])
 def test_provider_without_login_endpoints(provider: Provider, browser: Client, name: str) -> None:
     del provider.description[name]
 
-    assert problem_at(browser, "/login/provider") is BadGateway
+    assert get_error_type(browser, "/login/provider") is BadGateway
 
 
 def test_login_needs_redis(provider: Provider, browser: Client, settings: Any) -> None:
-    backends.provider_of(provider.issuer).describe()
+    clients.get_provider_client(provider.issuer).get_metadata()
     django_redis.get_redis_connection().config_set("maxmemory", "1")
     try:
-        assert issubclass(problem_at(browser, "/login/provider"), ServiceUnavailable)
+        assert issubclass(get_error_type(browser, "/login/provider"), ServiceUnavailable)
     finally:
         django_redis.get_redis_connection().config_set("maxmemory", "0")
 
@@ -486,9 +485,9 @@ def test_secrets_of_a_login_are_not_logged(
     provider: Provider, browser: Client, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    asked = ask(browser)
-    browser.get(grant(provider, asked))
+    auth_params = begin_login(browser)
+    browser.get(grant(provider, auth_params))
 
     verifier = dict(parse_qsl(provider.received[-1].body.decode()))["code_verifier"]
     assert "/token" in caplog.text
-    assert [secret for secret in (verifier, asked["state"], "the-code") if secret in caplog.text] == []
+    assert [secret for secret in (verifier, auth_params["state"], "the-code") if secret in caplog.text] == []

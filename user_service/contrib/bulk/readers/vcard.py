@@ -1,88 +1,106 @@
-"""Read vCards as phones and address books export them: versions 2.1, 3.0 (RFC 2426) and 4.0 (RFC 6350)."""
+"""Read users from vCards, as phones and address books export them: versions 2.1, 3.0 (RFC 2426) and 4.0 (RFC 6350)."""
 
 import base64
 import quopri
 import re
-import unicodedata
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
+from functools import partial
 from itertools import chain
+from typing import NamedTuple
 
-from common.api.emails import INVISIBLE_CHARACTERS
 from common.domain import timezones
+from user_service.contrib.bulk.models import ImportFile
+from user_service.contrib.bulk.readers.rows import reject_shared_emails, skip_rows_without_email, validate_row
+from user_service.contrib.bulk.readers.values import extract_email, normalize_name
+from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.components import unfold
 
-Card = list[tuple[str, str, str]]  # name, parameters and text of the properties that are read
-
-# Apple puts the name of a group before it: item1.EMAIL
+# Matches only the properties that are imported. Apple prefixes them with a group name: item1.EMAIL
 _PROPERTY = re.compile(
     r'^(?:[\w-]+\.)?(FN|N|EMAIL|TZ|KIND|X-ADDRESSBOOKSERVER-KIND)((?:;(?:"[^"\n]*"|[^":\n])*)?):(.*)$',
     re.IGNORECASE | re.MULTILINE,
 )
 _CHARSET = re.compile(r"CHARSET=([\w-]+)", re.IGNORECASE)
 _BASE64 = re.compile(r"[;=]B(?:ASE64)?(?:;|$)", re.IGNORECASE)
-_PREFERRED = re.compile(r"PREF(?:=(\d+))?", re.IGNORECASE)
-_BETWEEN_EMAILS = re.compile("[;,]|:::")
-_ADDRESS = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # Ann Albers <ann@example.org>
-_GUEST = re.compile(r"(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # in Entra: ann_example.org#EXT#@contoso.onmicrosoft.com
+_PREFERENCE = re.compile(r"PREF(?:=(\d+))?", re.IGNORECASE)
+_NO_PREFERENCE = 101  # PREF ranges from 1, the most preferred, to 100
 
 
-def read_cards(lines: Iterator[str], number: int) -> Iterator[tuple[int, Card]]:
-    """Yield the cards of people, each with the number of its first line."""
-    start, parts = number, list[str]()
-    for line, text in enumerate(chain(lines, ["\nEND:VCARD"]), number):  # the file may be cut off
-        start = start if parts else line
-        if text.strip():
-            parts.append(text)
-        if text.strip().upper() == "END:VCARD" and len(parts) > 1:
-            content = unfold("".join(parts).encode(errors="surrogateescape")).decode(errors="surrogateescape")
-            card = _PROPERTY.findall(content)
-            if not any(name.upper().endswith("KIND") and text.lower() == "group" for name, _, text in card):
-                yield start, card
-            parts = []
+class Property(NamedTuple):
+    """A content line of a vCard. `name` is in upper case."""
+
+    name: str
+    parameters: str
+    raw_value: str
+
+    @property
+    def value(self) -> str:
+        """The decoded value. Version 2.1 names an encoding for each property. Invalid bytes become lone surrogates."""
+        content = self.raw_value.encode(errors="surrogateescape")
+        charset = _CHARSET.search(self.parameters)
+        try:
+            if _BASE64.search(self.parameters):
+                content = base64.b64decode(content)
+            elif "QUOTED-PRINTABLE" in self.parameters.upper():
+                content = quopri.decodestring(content)
+            return content.decode(charset[1] if charset else "utf-8", "surrogateescape")
+        except (LookupError, ValueError):
+            return self.raw_value
+
+    @property
+    def preference(self) -> int:
+        match = _PREFERENCE.search(self.parameters)
+        return int(match[1] or 1) if match else _NO_PREFERENCE
 
 
-def parse_card(card: Card) -> dict[str, str]:
-    """Return the email that is preferred, or else the first, the name and the time zone. Raise UnicodeEncodeError."""
-
-    def rank(parameters: str) -> int:
-        preferred = _PREFERRED.search(parameters)
-        return int(preferred[1] or 1) if preferred else 101
-
-    emails = sorted((each for each in card if each[0].upper() == "EMAIL"), key=lambda each: rank(each[1]))
-    texts = {name.upper(): _decode(parameters, text) for name, parameters, text in reversed(card)}
-    name = texts.get("FN") or " ".join(reversed(re.split(r"(?<!\\);", texts.get("N", ""))[:2]))
-    email = find_email(_decode(parameters, text) for _, parameters, text in emails)
-    found = {"name": tidy(re.sub(r"\\(.)", r"\1", name)), "email": email}
-    if (zone := texts.get("TZ", "").strip()) in timezones.get_timezone_names():  # many are offsets
-        found["timezone"] = zone
-    return {field: value for field, value in found.items() if value}
+def read_vcards(lines: Iterator[str], first_line_number: int) -> ImportFile:
+    rows = (
+        validate_row(line_number, OptionalNameImportSerializer, partial(_parse_card, properties))
+        for line_number, properties in _iter_cards(lines, first_line_number)
+    )
+    return ImportFile(reject_shared_emails(skip_rows_without_email(rows)))
 
 
-def find_email(texts: Iterable[str]) -> str:
-    """Return the first email in some texts or, if there is none, the first text."""
-    parts = [
-        part.strip()
-        for text in texts
-        for part in _BETWEEN_EMAILS.split(INVISIBLE_CHARACTERS.sub("", text))
-        if part.strip()
-    ]
-    address = _ADDRESS.fullmatch(next((part for part in parts if "@" in part), next(iter(parts), "")))
-    return _GUEST.sub(r"\1@\2", address[1].strip()) if address else ""
+def _iter_cards(lines: Iterator[str], first_line_number: int) -> Iterator[tuple[int, list[Property]]]:
+    """Yield the first line number and the properties of each card, except for cards that describe a group."""
+    card_start = first_line_number
+    card_lines: list[str] = []
+    # The extra line completes the last card of a truncated file.
+    for line_number, line in enumerate(chain(lines, ["\nEND:VCARD"]), first_line_number):
+        if not card_lines:
+            card_start = line_number
+        if line.strip():
+            card_lines.append(line)
+        if line.strip().upper() == "END:VCARD" and len(card_lines) > 1:
+            properties = _parse_properties("".join(card_lines))
+            if not any(prop.name.endswith("KIND") and prop.raw_value.lower() == "group" for prop in properties):
+                yield card_start, properties
+            card_lines = []
 
 
-def tidy(name: str) -> str:
-    """Return a name with single blanks and composed accents, which macOS separates. Raise UnicodeEncodeError."""
-    return unicodedata.normalize("NFC", " ".join(name.split())).encode().decode()
+def _parse_properties(card: str) -> list[Property]:
+    unfolded = unfold(card.encode(errors="surrogateescape")).decode(errors="surrogateescape")
+    return [Property(name.upper(), parameters, value) for name, parameters, value in _PROPERTY.findall(unfolded)]
 
 
-def _decode(parameters: str, text: str) -> str:
-    """Decode a text of version 2.1, which names its encoding. Other bytes become lone surrogates."""
-    content, charset = text.encode(errors="surrogateescape"), _CHARSET.search(parameters)
-    try:
-        if _BASE64.search(parameters):
-            content = base64.b64decode(content)
-        elif "QUOTED-PRINTABLE" in parameters.upper():
-            content = quopri.decodestring(content)
-        return content.decode(charset[1] if charset else "utf-8", "surrogateescape")
-    except (LookupError, ValueError):
-        return text
+def _parse_card(properties: list[Property]) -> dict[str, str]:
+    """Return the card's name, time zone and preferred (or else first) email as serializer data."""
+    first_values = {prop.name: prop.value for prop in reversed(properties)}
+    emails = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.preference)
+    timezone = first_values.get("TZ", "").strip()
+    data = {
+        "name": _parse_name(first_values),
+        "email": extract_email(prop.value for prop in emails),
+        "timezone": timezone
+        if timezone in timezones.get_timezone_names()
+        else "",  # many cards have a UTC offset instead
+    }
+    return {field: value for field, value in data.items() if value}
+
+
+def _parse_name(values: dict[str, str]) -> str:
+    name = values.get("FN")
+    if not name:
+        family_and_given_name = re.split(r"(?<!\\);", values.get("N", ""))[:2]
+        name = " ".join(reversed(family_and_given_name))
+    return normalize_name(re.sub(r"\\(.)", r"\1", name))

@@ -25,7 +25,7 @@ from user_service.access.permissions import get_caller
 from user_service.access.serializers import DEFAULT_TOKEN_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, TokenCreateSerializer
 from user_service.access.services import SCOPE_DESCRIPTIONS, require_any_scope, validate_grant
 from user_service.contrib.openid import services
-from user_service.contrib.openid.backends import make_caller
+from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.pages.cookies import forget_events
 from user_service.store import tokens
 
@@ -80,13 +80,13 @@ class LoginView(PageView):
 def show_login(request: HttpRequest, form: TokenForm, *, fault: str = "", status: int = HTTPStatus.OK) -> HttpResponse:
     """Return the login page, with an error of the form or of the provider."""
     caller = authentication.get_optional_caller(request)
-    has_left = services.ASKS in request.COOKIES and not (caller or fault or form.is_bound)
+    has_left = services.PROMPT_COOKIE in request.COOKIES and not (caller or fault or form.is_bound)
     context = {
         "form": form,
         "fault": fault,
         "caller": caller,
         "has_left": has_left,
-        "provider_logout": services.find_logout() if has_left else "",
+        "provider_logout": services.get_logout_url() if has_left else "",
         "wanted": get_next_url(request),
         "is_open": settings.IS_OPEN,
         "provider": settings.OIDC_CLIENT_ID and urlsplit(settings.OIDC_ISSUER).netloc,
@@ -99,7 +99,7 @@ def show_login(request: HttpRequest, form: TokenForm, *, fault: str = "", status
 def show_fault(request: HttpRequest, fault: APIException) -> HttpResponse:
     response = show_login(request, TokenForm(), fault=format_exception(fault), status=fault.status_code)
     if fault.status_code == HTTPStatus.FORBIDDEN:
-        services.ask_next_time(request, response)
+        services.prompt_at_next_login(request, response)
     return response
 
 
@@ -111,7 +111,7 @@ class ProviderLoginView(PageView):
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         try:
-            return services.begin(request, get_next_url(request) or START_PATH)
+            return services.start_login(request, get_next_url(request) or START_PATH)
         except APIException as fault:
             return show_fault(request, fault)
 
@@ -125,15 +125,15 @@ class CallbackView(PageView):
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         try:
-            claims, wanted = services.complete(request)
+            claims, wanted = services.complete_login(request)
             if claims.email is None:
                 raise PermissionDenied(UNVERIFIED)
-            session = access_services.start_session(make_caller(claims))
+            session = access_services.start_session(authenticate_claims(claims))
         except APIException as fault:
             return show_fault(request, fault)
         response = HttpResponseRedirect(wanted)
         authentication.set_session_cookie(request, response, session)
-        response.delete_cookie(services.ASKS, path=LOGIN_PATH)
+        response.delete_cookie(services.PROMPT_COOKIE, path=LOGIN_PATH)
         return response
 
     def post(self, request: HttpRequest) -> HttpResponse:
@@ -154,7 +154,7 @@ class LogoutView(PageView):
         if caller is not None:
             authentication.end_session(caller, response)
             if caller.is_provider_verified:
-                services.ask_next_time(request, response)
+                services.prompt_at_next_login(request, response)
         if "forget" in request.POST:
             forget_events(request, response)
         return response

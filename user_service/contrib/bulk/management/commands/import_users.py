@@ -11,133 +11,140 @@ from io import BufferedReader, TextIOWrapper
 from pathlib import Path
 from typing import Any, cast
 
-from django.core.management.base import CommandError
+from django.core.management.base import CommandError, CommandParser
 from django.utils import timezone
 from rest_framework.exceptions import APIException
 
 from common.api.exceptions import format_error
 from common.management.base import ServiceCommand
-from user_service.contrib.bulk.readers import files
-from user_service.contrib.bulk.readers.files import INTERVALS_EXAMPLE, FileError, Record
-from user_service.contrib.bulk.services import Line, Preview, edit, upsert_lines
+from user_service.contrib.bulk import services
+from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.models import DryRunState, ImportRow
+from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
+from user_service.contrib.bulk.readers.encoding import decode_file
+from user_service.contrib.bulk.readers.files import read_file
+from user_service.contrib.calendars.exceptions import TooManyCalendars
 
-BATCH = 1000  # users, stored in one round trip
-INTERVALS = 100  # of a calendar: storing them takes as long as a user
 STDIN = "-"
 OUTCOMES = ("created", "updated", "unchanged", "bad")
 HELP = f"""\
 Import the users in FILE (- is standard input): CSV, vCard or JSON, in UTF-8 or UTF-16.
 
-CSV needs a header with a column for the email and one for the name. `timezone` and `intervals`, such as
-"{INTERVALS_EXAMPLE}", are optional. Other columns are left out, and named in a warning.
-Exports of Google, Microsoft 365, Slack, Zoom, Moodle and phones work as they are.
+A CSV file needs a header with an email column and a name column. `timezone` and `intervals`, such as
+"{INTERVALS_EXAMPLE}", are optional. Other columns are ignored and listed in a warning.
+Exports from Google, Microsoft 365, Slack, Zoom, Moodle and phones work unchanged.
 
-JSON has one object for each user, as POST /users accepts it, or as export_users writes it.
+JSON has one object per user, as POST /users accepts it or as export_users writes it.
 
-You can import a file again: users with the same values are unchanged, and values that the file does not have are kept.
-Errors are reported with their line, and do not affect the other users. The exit code is 1 if there are any.
+Importing a file again is safe: only values that differ are changed, and values that the file omits are kept.
+An invalid row is reported with its line number and does not affect other rows. The exit code is then 1.
 """
 
 
 class Command(ServiceCommand):
-    """Read what `export_users` prints, and what people have."""
+    """Create or update users from a CSV, vCard or JSON file."""
 
     help = HELP
-    arguments = {
-        "file": {"metavar": "FILE"},
-        "--dry-run": {"action": "store_true", "help": "Change nothing, but print what would be done."},
-        "--encoding": {"metavar": "NAME", "help": "Of the file, such as windows-1252. Default: Unicode."},
-    }
 
-    def work(self, options: dict[str, Any]) -> None:
-        """Import the file. Print the numbers even if it cannot be finished."""
-        self.options = options
-        self.tally: Counter[str] = Counter(dict.fromkeys(OUTCOMES, 0))
-        self.left_out: list[str] = []
-        self.without_email = 0
-        self.changes: Counter[str] = Counter()
+    def add_arguments(self, parser: CommandParser) -> None:
+        super().add_arguments(parser)
+        parser.add_argument("file", metavar="FILE")
+        parser.add_argument("--dry-run", action="store_true", help="Print what would be done, without changing data.")
+        parser.add_argument(
+            "--encoding", metavar="NAME", help="The file's encoding, such as windows-1252. Default: UTF-8 or UTF-16."
+        )
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        self.as_json: bool = options["json"]
+        self.dry_run: bool = options["dry_run"]
+        self.counts: Counter[str] = Counter(dict.fromkeys(OUTCOMES, 0))
+        self.changed_fields: Counter[str] = Counter()
+        self.ignored_columns: list[str] = []
+        self.skipped_contacts = 0
         try:
-            with _open(options["file"]) as file, files.decode_file(file, options["encoding"]) as text:
-                self._import(text)
-        except FileError as error:
-            raise CommandError(str(error)) from None
-        except UnicodeDecodeError as error:
-            self._write_tally()
-            raise CommandError(f"The file is damaged: {error.reason} ({error.encoding}). Save it again.") from None
+            with _open(options["file"]) as file, decode_file(file, options["encoding"]) as text_file:
+                self._import_file(text_file)
+        except FileFormatError as exc:
+            raise CommandError(str(exc)) from None
+        except UnicodeDecodeError as exc:
+            self._print_summary()
+            raise CommandError(f"The file is damaged: {exc.reason} ({exc.encoding}). Save it again.") from None
         except (APIException, KeyboardInterrupt):
-            self._write_tally()
+            self._print_summary()  # of the rows that were imported until then
             raise
-        self._write_tally()
-        if self.tally["bad"]:
-            raise CommandError(f"Bad lines: {self.tally['bad']}.")
-        if not self.tally.total():
+        self._print_summary()
+        if self.counts["bad"]:
+            raise CommandError(f"Bad lines: {self.counts['bad']}.")
+        if not self.counts.total():
             self.warn("The file has no users.")
 
-    def _import(self, file: TextIOWrapper) -> None:
-        preview = Preview() if self.options["dry_run"] else None
-        records, self.left_out = files.read(file)
-        if self.left_out and not self.options["json"]:
-            self.warn(f"Columns left out: {', '.join(self.left_out)}.")
-        status = os.fstat(file.fileno())
-        size = status.st_size if stat.S_ISREG(status.st_mode) else None  # a pipe has none
+    def _import_file(self, file: TextIOWrapper) -> None:
+        import_file = read_file(file)
+        self.ignored_columns = import_file.ignored_columns
+        if self.ignored_columns and not self.as_json:
+            self.warn(f"Columns left out: {', '.join(self.ignored_columns)}.")
+
+        now = timezone.now()
+        dry_run_state = DryRunState() if self.dry_run else None
+        file_status = os.fstat(file.fileno())
+        file_size = file_status.st_size if stat.S_ISREG(file_status.st_mode) else None  # unknown for a pipe
         with self.progress() as progress:
-            task = progress.add_task("Users", total=size)
-            for batch in self._batches(records):
+            task = progress.add_task("Users", total=file_size)
+            for batch in services.iter_batches(self._filter_valid_rows(import_file.rows)):
                 with _defer_interrupts():
-                    outcomes, faults, changes = upsert_lines(batch, preview)
-                    self.tally.update(outcomes.values())
-                    self.changes.update(name for names in changes.values() for name in names)
-                for email, fault in faults.items():
-                    error = {"field": "calendars", "message": str(fault.detail), "code": fault.default_code}
-                    self._report(Record(batch[email].number, {}, [error]))
-                if size is not None:
+                    result = services.import_batch(batch, now=now, dry_run_state=dry_run_state)
+                    self.counts.update(result.outcomes.values())
+                    self.changed_fields.update(result.changed_fields)
+                for row in result.too_many_calendars:
+                    exc = TooManyCalendars()
+                    error = {"field": "calendars", "message": str(exc.detail), "code": exc.default_code}
+                    self._report_errors(row.line, [error])
+                if file_size is not None:
                     progress.update(task, completed=os.lseek(file.fileno(), 0, os.SEEK_CUR))
 
-    def _batches(self, records: Iterator[Record]) -> Iterator[dict[str, Line]]:
-        """Yield what to store in each round trip, by email. No email is twice in one batch. Report errors."""
-        now = timezone.now()
-        batch: dict[str, Line] = {}
-        size = 0
-        for record in records:
-            number, values, faults = record
-            if faults:
-                self._report(record)
-            elif not values:
-                self.without_email += 1
+    def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
+        """Yield the rows to import. Report or count the others."""
+        for row in rows:
+            if row.errors:
+                self._report_errors(row.line, row.errors)
+            elif row.values:
+                yield row
             else:
-                if values["email"] in batch or size >= BATCH:
-                    yield batch
-                    batch, size = {}, 0
-                calendars = values.get("calendars", {})
-                batch[values["email"]] = Line(number, edit(values, now), calendars)
-                size += 1 + sum(1 + len(calendar.busy) // INTERVALS for calendar in calendars.values())
-        yield batch
+                self.skipped_contacts += 1
 
-    def _report(self, record: Record) -> None:
-        self.tally["bad"] += 1
-        if self.options["json"]:
-            self.write_json({"line": record.line, "errors": record.faults})
+    def _report_errors(self, line: int, errors: list[dict[str, str]]) -> None:
+        self.counts["bad"] += 1
+        if self.as_json:
+            self.write_json({"line": line, "errors": errors})
         else:
-            self.warn(f"line {record.line}: {'; '.join(map(format_error, record.faults))}")
+            self.warn(f"line {line}: {'; '.join(map(format_error, errors))}")
 
-    def _write_tally(self) -> None:
-        if self.options["json"]:
-            more = {"left_out": self.left_out, "without_email": self.without_email, "changes": self.changes}
-            summary = {**self.tally, "dry_run": self.options["dry_run"]}
-            self.write_json(summary | {name: value for name, value in more.items() if value})
-        else:
-            would = "Would be " if self.options["dry_run"] else ""
-            if self.without_email:
-                self.warn(f"Contacts left out because they have no email: {self.without_email}.")
-            self.write(f"{would}{', '.join(f'{outcome} {self.tally[outcome]}' for outcome in OUTCOMES)}")
-            if self.changes:
-                listed = ", ".join(f"{name} ({count})" for name, count in sorted(self.changes.items()))
-                self.warn(f"Changes to known users: {listed}.")
+    def _print_summary(self) -> None:
+        if self.as_json:
+            self.write_json(self._build_json_summary())
+            return
+        if self.skipped_contacts:
+            self.warn(f"Contacts left out because they have no email: {self.skipped_contacts}.")
+        counts = ", ".join(f"{outcome} {self.counts[outcome]}" for outcome in OUTCOMES)
+        self.write(f"Would be {counts}" if self.dry_run else counts)
+        if self.changed_fields:
+            changes = ", ".join(f"{name} ({count})" for name, count in sorted(self.changed_fields.items()))
+            self.warn(f"Changes to known users: {changes}.")
+
+    def _build_json_summary(self) -> dict[str, Any]:
+        summary: dict[str, Any] = {**self.counts, "dry_run": self.dry_run}
+        if self.ignored_columns:
+            summary["left_out"] = self.ignored_columns
+        if self.skipped_contacts:
+            summary["without_email"] = self.skipped_contacts
+        if self.changed_fields:
+            summary["changes"] = self.changed_fields
+        return summary
 
 
 @contextmanager
 def _defer_interrupts() -> Iterator[None]:
-    """Delay Ctrl-C until a batch is stored, so that the numbers are right."""
+    """Delay Ctrl-C until a batch is stored, so that the summary is correct."""
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
     try:
         yield
@@ -150,5 +157,5 @@ def _open(name: str) -> BufferedReader:
         return cast("BufferedReader", sys.stdin.buffer)
     try:
         return Path(name).open("rb")
-    except OSError as error:
-        raise CommandError(f"Cannot read {name}: {error.strerror}.") from None
+    except OSError as exc:
+        raise CommandError(f"Cannot read {name}: {exc.strerror}.") from None

@@ -1,76 +1,76 @@
-"""Store a few people to try the services with."""
+"""Create demo users."""
 
 from datetime import UTC, date, datetime, time
 from typing import Any
 
 from django.utils import timezone
 
-from common.api.serializers import validate
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.week import day_to_hex
 from common.management.base import ServiceCommand
-from user_service.contrib.bulk.services import Line, LineSerializer, edit, upsert_lines
+from user_service.contrib.bulk import services
+from user_service.contrib.bulk.models import ImportRow
+from user_service.contrib.bulk.serializers import UserImportSerializer
+from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.models import decode_user
 from user_service.store import users
 from user_service.timeparse import parse_ranges
 
 BUSY_DAYS = 21
-_AWAY = day_to_hex(0)
-_OPENS, _CLOSES = time(6, tzinfo=UTC), time(20, tzinfo=UTC)
+CONFERENCE_HOURS = (time(6, tzinfo=UTC), time(20, tzinfo=UTC))
 
 
-def _person(name: str, timezone: str, free: str) -> dict[str, Any]:
+def _build_user(name: str, timezone: str, hours: str) -> dict[str, Any]:
     email = f"{name.split(maxsplit=1)[0].lower()}@example.org"
-    return {"email": email, "name": name, "timezone": timezone, "availability": {"intervals": parse_ranges(free)}}
+    return {"email": email, "name": name, "timezone": timezone, "availability": {"intervals": parse_ranges(hours)}}
 
 
-# Five can meet on some days. Three never can, each for another reason: Fay because of her week, Gil because of
-# overrides, Hana because of a calendar.
-PEOPLE = (
-    _person("Ann Albers", "Europe/Berlin", "Mon-Fri 9:00-12:00, 14:00-17:00"),
-    _person("Bob Baker", "Europe/London", "Mon-Thu 9:00-11:00, 13:00-17:00"),
-    _person("Cyd Cole", "America/New_York", "Tue-Thu 8:00-12:00; Mon, Fri 13:00-17:00"),
-    _person("Dee Das", "Asia/Kolkata", "Mon-Fri 18:00-21:00; Sat 10:00-12:00"),
-    _person("Eva Esteves", "America/Sao_Paulo", "Tue, Thu, Fri 9:00-12:00; Mon, Wed 14:00-18:00"),
-    _person("Fay Fujii", "Asia/Tokyo", "Sat-Sun 10:00-20:00"),
+# Five users have common time. Three never do, each for a different reason: Fay because of her weekly availability, Gil
+# because of overrides, and Hana because of a calendar.
+USERS = (
+    _build_user("Ann Albers", "Europe/Berlin", "Mon-Fri 9:00-12:00, 14:00-17:00"),
+    _build_user("Bob Baker", "Europe/London", "Mon-Thu 9:00-11:00, 13:00-17:00"),
+    _build_user("Cyd Cole", "America/New_York", "Tue-Thu 8:00-12:00; Mon, Fri 13:00-17:00"),
+    _build_user("Dee Das", "Asia/Kolkata", "Mon-Fri 18:00-21:00; Sat 10:00-12:00"),
+    _build_user("Eva Esteves", "America/Sao_Paulo", "Tue, Thu, Fri 9:00-12:00; Mon, Wed 14:00-18:00"),
+    _build_user("Fay Fujii", "Asia/Tokyo", "Sat-Sun 10:00-20:00"),
 )
-GIL = _person("Gil Gomez", "Europe/Madrid", "Mon-Fri 9:00-17:00")
-HANA = _person("Hana Haddad", "Africa/Cairo", "Sun-Thu 9:00-18:00")
+GIL = _build_user("Gil Gomez", "Europe/Madrid", "Mon-Fri 9:00-17:00")
+HANA = _build_user("Hana Haddad", "Africa/Cairo", "Sun-Thu 9:00-18:00")
 
 
-def list_people(today: date) -> list[dict[str, Any]]:
-    """Return the people as data for LineSerializer. Gil is away and Hana is busy from yesterday, for three weeks."""
-    dates = [today + number * DAY for number in range(-1, BUSY_DAYS)]
-    away = {"overrides": {day.isoformat(): _AWAY for day in dates}}
-    conference = [[(datetime.combine(day, side) - EPOCH) // MINUTE for side in (_OPENS, _CLOSES)] for day in dates]
-    busy = {"calendars": {"conference": {"intervals": conference}}}
-    return [*PEOPLE, GIL | away, HANA | busy]
+def build_demo_users(today: date) -> list[dict[str, Any]]:
+    """Return data for UserImportSerializer. Gil is away and Hana is busy for three weeks, starting yesterday."""
+    dates = [today + offset * DAY for offset in range(-1, BUSY_DAYS)]
+    overrides = {day.isoformat(): day_to_hex(0) for day in dates}
+    conference = [[(datetime.combine(day, hour) - EPOCH) // MINUTE for hour in CONFERENCE_HOURS] for day in dates]
+    return [*USERS, GIL | {"overrides": overrides}, HANA | {"calendars": {"conference": {"intervals": conference}}}]
 
 
 class Command(ServiceCommand):
-    """Import the people above."""
+    """Create or reset the demo users."""
 
     help = (
-        "Store eight people of example.org to try the services with.\n\n"
-        "Running it again resets them. A user with one of these emails, but another name, is yours, and is kept."
+        "Create eight demo users at example.org.\n\n"
+        "Running it again resets them. A user with one of these emails but a different name is left unchanged."
     )
 
-    def answer(self, values: dict[str, Any]) -> dict[str, Any]:
-        """Return the outcome for each email: created, updated, unchanged or kept."""
+    def handle(self, *args: Any, **options: Any) -> None:
         now = timezone.now()
-        people = [validate(LineSerializer, person) for person in list_people(now.date())]
-        outcomes: dict[str, str] = {person["email"]: "kept" for person in people}
-        records = zip(outcomes, users.get_records(list(outcomes)), strict=True)
-        names = {email: decode_user(email, record).name for email, record in records if record}
-        lines = {
-            person["email"]: Line(number, edit(person, now), person.get("calendars", {}))
-            for number, person in enumerate(people, 1)
-            if names.get(person["email"], person["name"]) == person["name"]
-        }
-        done, faults, _ = upsert_lines(lines)
-        for fault in faults.values():
-            raise fault
-        return {"outcomes": outcomes | done}
-
-    def show(self, answer: dict[str, Any]) -> None:
-        self.write_table(("email", "outcome"), list(answer["outcomes"].items()))
+        serializer = UserImportSerializer(data=build_demo_users(now.date()), many=True)
+        serializer.is_valid(raise_exception=True)
+        rows = [ImportRow(line, values) for line, values in enumerate(serializer.validated_data, 1)]
+        emails = [row.email for row in rows]
+        demo_rows = [
+            row
+            for row, record in zip(rows, users.get_records(emails), strict=True)
+            if record is None or decode_user(row.email, record).name == row.values["name"]
+        ]
+        result = services.import_batch(demo_rows, now=now)
+        if result.too_many_calendars:
+            raise TooManyCalendars
+        outcomes = {email: result.outcomes.get(email, "kept") for email in emails}
+        if options["json"]:
+            self.write_json({"outcomes": outcomes})
+        else:
+            self.write_table(("email", "outcome"), list(outcomes.items()))

@@ -1,25 +1,33 @@
-"""Let a second account at the login provider log in as a user."""
+"""Link an additional OpenID account to a user."""
 
 from typing import Any
 
-from django.core.management.base import CommandError
+from django.core.management.base import CommandError, CommandParser
 
-from common.management.base import ServiceCommand
-from user_service.contrib.openid import store as accounts
+from common.management.base import ServiceCommand, add_email_argument
+from user_service.contrib.openid import store
+from user_service.contrib.openid.models import ACCOUNT_ID_PATTERN
 
 
 class Command(ServiceCommand):
-    """Do what a first login does, for a user who has logged in with another account."""
+    """Link an account to a user, as a first login would."""
 
     help = (
-        "Let another account at the login provider log in as a user. The page that refuses it shows its id.\n\n"
-        "First ask the user if the account is theirs: it can do everything that they can."
+        "Allow another account at the OpenID provider to log in as a user. The login error page shows its id.\n\n"
+        "Confirm with the user that the account is theirs: it gets all of their permissions."
     )
-    takes_email = True
-    arguments = {"account": {"metavar": "ACCOUNT", "help": "The id of the account."}}
 
-    def answer(self, values: dict[str, Any]) -> dict[str, Any]:
-        if not accounts.ID.fullmatch(values["account"]):
+    def add_arguments(self, parser: CommandParser) -> None:
+        super().add_arguments(parser)
+        add_email_argument(parser)
+        parser.add_argument("account", metavar="ACCOUNT", help="The id of the account.")
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        account = options["account"]
+        if not ACCOUNT_ID_PATTERN.fullmatch(account):
             raise CommandError("ACCOUNT is 8 and 24 characters with a hyphen between them. The login page shows it.")
-        accounts.add(values["account"], values["email"], is_allowed=True)
-        return {"allowed": values["account"]}
+        store.link_account(account, options["email"], allow_multiple=True)
+        if options["json"]:
+            self.write_json({"allowed": account})
+        else:
+            self.write_summary({"allowed": account})

@@ -31,9 +31,9 @@ from tests.support.provider import (
 from tests.support.servers import ROOT, TIMEOUT_SECONDS
 from tests.support.stub_server import Behavior, close_connection, closed_port, respond_with, send_raw
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
-from user_service.contrib.openid import backends
-from user_service.contrib.openid.apps import check_settings
-from user_service.contrib.openid.backends import verify
+from user_service.contrib.openid import clients, tokens
+from user_service.contrib.openid.checks import check_settings
+from user_service.contrib.openid.tokens import verify_access_token
 
 DAY = 24 * 60 * 60
 
@@ -44,14 +44,14 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
         settings.OIDC_ISSUER = started.issuer
         settings.OIDC_AUDIENCE = AUDIENCE
         # An earlier provider may have had the same port.
-        backends.provider_of.cache_clear()
-        monkeypatch.setattr(backends, "FETCH_SECONDS", TIMEOUT_SECONDS)
+        clients.get_provider_client.cache_clear()
+        monkeypatch.setattr(clients, "DISCOVERY_TIMEOUT_SECONDS", TIMEOUT_SECONDS)
         yield started
 
 
-def assert_refused(token: str) -> None:
+def assert_rejected(token: str) -> None:
     with pytest.raises(AuthenticationFailed) as raised:
-        verify(token)
+        verify_access_token(token)
     assert str(raised.value.detail) == "This token is not valid."
 
 
@@ -59,25 +59,28 @@ def assert_refused(token: str) -> None:
 def test_token_with_each_algorithm(provider: Provider, algorithm: str) -> None:
     token = provider.sign(provider.claims(), make_key(algorithm))
 
-    claims = verify(token)
+    claims = verify_access_token(token)
     assert (claims.subject, claims.email, claims.scopes, claims.token_id) == ("ann", None, frozenset(), "the-id")
 
 
 @pytest.mark.parametrize("typ", ["at+jwt", "AT+JWT", "application/at+jwt", "JWT", None])
 def test_token_types_of_common_providers_are_accepted(provider: Provider, typ: str | None) -> None:
-    assert verify(provider.sign(provider.claims(), typ=typ)).subject == "ann"
+    assert verify_access_token(provider.sign(provider.claims(), typ=typ)).subject == "ann"
 
 
 @pytest.mark.parametrize("aud", [[AUDIENCE], ["https://other.example.org", AUDIENCE]])
 def test_token_may_have_several_audiences(provider: Provider, aud: list[str]) -> None:
-    assert verify(provider.token(aud=aud)).subject == "ann"
+    assert verify_access_token(provider.token(aud=aud)).subject == "ann"
 
 
 @pytest.mark.parametrize("change", [{"nbf": 20}, {"iat": 20, "exp": 600}, {"iat": -600, "exp": -20}])
-def test_clocks_may_differ_by_some_seconds(provider: Provider, change: dict[str, int]) -> None:
+def test_clock_skew_of_some_seconds_is_tolerated(provider: Provider, change: dict[str, int]) -> None:
     now = int(time.time())
 
-    assert verify(provider.token(**{name: now + seconds for name, seconds in change.items()})).subject == "ann"
+    assert (
+        verify_access_token(provider.token(**{name: now + seconds for name, seconds in change.items()})).subject
+        == "ann"
+    )
 
 
 @pytest.mark.parametrize(
@@ -99,7 +102,7 @@ def test_clocks_may_differ_by_some_seconds(provider: Provider, change: dict[str,
     ],
 )
 def test_only_verified_emails_count(provider: Provider, claims: dict[str, Any], email: str | None) -> None:
-    assert verify(provider.token(**claims)).email == email
+    assert verify_access_token(provider.token(**claims)).email == email
 
 
 @pytest.mark.parametrize(
@@ -112,22 +115,22 @@ def test_only_verified_emails_count(provider: Provider, claims: dict[str, Any], 
     ],
 )
 def test_scopes_may_be_text_or_a_list_in_either_claim(provider: Provider, scope: object, scopes: set[str]) -> None:
-    assert verify(provider.token(scope=scope)).scopes == scopes
-    assert verify(provider.token(scp=scope)).scopes == scopes
+    assert verify_access_token(provider.token(scope=scope)).scopes == scopes
+    assert verify_access_token(provider.token(scp=scope)).scopes == scopes
 
 
 def test_oidc_trust_email_accepts_emails_unless_they_are_unverified(provider: Provider, settings: Any) -> None:
     settings.OIDC_TRUST_EMAIL = True
 
-    assert verify(provider.token(email="Ann@example.org")).email == "ann@example.org"
-    assert verify(provider.token(email="ann@example.org", email_verified=False)).email is None
+    assert verify_access_token(provider.token(email="Ann@example.org")).email == "ann@example.org"
+    assert verify_access_token(provider.token(email="ann@example.org", email_verified=False)).email is None
 
 
 @pytest.mark.parametrize(("xms_edov", "email"), [(True, "ann@example.org"), ("1", "ann@example.org"), (False, None)])
 def test_entra_id_verifies_the_domains_of_emails(settings: Any, xms_edov: object, email: str | None) -> None:
     settings.OIDC_ISSUER = "https://login.microsoftonline.com/7bd5/v2.0"
 
-    assert backends.find_verified_email({"email": "ann@example.org", "xms_edov": xms_edov}) == email
+    assert tokens.get_verified_email({"email": "ann@example.org", "xms_edov": xms_edov}) == email
 
 
 @pytest.mark.parametrize("jti", [None, "", "two\nlines", "x" * 65])
@@ -135,8 +138,12 @@ def test_token_without_a_usable_id_gets_one(provider: Provider, jti: str | None)
     claims = provider.claims(jti=jti)
     first, second = provider.sign(claims), provider.sign(claims | {"sub": "bob"})
 
-    assert verify(first).token_id == verify(first).token_id != verify(second).token_id
-    assert len(verify(first).token_id) == 16
+    assert (
+        verify_access_token(first).token_id
+        == verify_access_token(first).token_id
+        != verify_access_token(second).token_id
+    )
+    assert len(verify_access_token(first).token_id) == 16
 
 
 def attackers_key(**changes: str) -> Key:
@@ -268,48 +275,48 @@ FORGED: dict[str, Callable[[Provider], str]] = {
 }
 
 
-def test_forged_tokens_are_refused(provider: Provider) -> None:
-    assert verify(provider.token()).subject == "ann"
+def test_forged_tokens_are_rejected(provider: Provider) -> None:
+    assert verify_access_token(provider.token()).subject == "ann"
 
-    accepted = [name for name, forge in FORGED.items() if not is_refused(forge(provider))]
+    accepted = [name for name, forge in FORGED.items() if not is_rejected(forge(provider))]
 
     assert accepted == []
     assert set(provider.asked) == {DISCOVERY, KEYS}
 
 
-def is_refused(token: str) -> bool:
+def is_rejected(token: str) -> bool:
     try:
-        verify(token)
+        verify_access_token(token)
     except AuthenticationFailed:
         return True
     return False
 
 
-def test_short_key_is_refused(provider: Provider) -> None:
+def test_short_key_is_rejected(provider: Provider) -> None:
     weak = Key("RS256", rsa.generate_private_key(public_exponent=65537, key_size=1024))
     provider.keys.append(weak)
 
-    assert_refused(provider.sign(provider.claims(), weak))
+    assert_rejected(provider.sign(provider.claims(), weak))
 
 
-def test_token_of_200_kb_is_refused_at_once(provider: Provider) -> None:
-    assert_refused(provider.token(more="x" * 150_000))
+def test_token_of_200_kb_is_rejected_at_once(provider: Provider) -> None:
+    assert_rejected(provider.token(more="x" * 150_000))
 
     assert provider.asked == []
 
 
 def test_invalid_token_causes_no_request_to_the_provider(provider: Provider) -> None:
-    assert_refused(spelled_none("none")(provider))
-    assert_refused(provider.sign(provider.claims(nonce="1"), typ="JWT"))
+    assert_rejected(spelled_none("none")(provider))
+    assert_rejected(provider.sign(provider.claims(nonce="1"), typ="JWT"))
 
     assert provider.asked == []
 
 
 @pytest.mark.parametrize("setting", ["OIDC_ISSUER", "OIDC_AUDIENCE"])
-def test_token_without_a_provider_or_an_audience_is_refused(provider: Provider, settings: Any, setting: str) -> None:
+def test_token_without_a_provider_or_an_audience_is_rejected(provider: Provider, settings: Any, setting: str) -> None:
     setattr(settings, setting, "")
 
-    assert_refused(provider.token())
+    assert_rejected(provider.token())
 
 
 @pytest.mark.parametrize("ending", ["/", "/realm", "/realm/"])
@@ -317,20 +324,20 @@ def test_issuer_may_have_a_path(provider: Provider, settings: Any, ending: str) 
     provider.issuer = settings.OIDC_ISSUER = provider.description["issuer"] = provider.url + ending
     provider.path_behaviors[f"{ending.rstrip('/')}{DISCOVERY}"] = respond_with(provider.description)
 
-    assert verify(provider.token()).subject == "ann"
+    assert verify_access_token(provider.token()).subject == "ann"
 
 
 def test_unknown_kinds_of_keys_are_ignored(provider: Provider) -> None:
     provider.other_keys = UNUSABLE_KEYS
 
-    assert verify(provider.token()).subject == "ann"
+    assert verify_access_token(provider.token()).subject == "ann"
 
 
 def test_parallel_requests_fetch_the_keys_once(provider: Provider) -> None:
     token = provider.token()
 
     with ThreadPoolExecutor(16) as pool:
-        assert {claims.subject for claims in pool.map(verify, [token] * 100)} == {"ann"}
+        assert {claims.subject for claims in pool.map(verify_access_token, [token] * 100)} == {"ann"}
 
     assert provider.asked == [DISCOVERY, KEYS]
 
@@ -338,33 +345,33 @@ def test_parallel_requests_fetch_the_keys_once(provider: Provider) -> None:
 @pytest.mark.parametrize("has_old_id", [False, True])
 @pytest.mark.parametrize("algorithm", ["RS256", "ES256"])
 def test_new_key_is_found(provider: Provider, algorithm: str, has_old_id: bool) -> None:
-    verify(provider.token())
+    verify_access_token(provider.token())
     new = make_key(algorithm, 2)
     provider.keys = [Key(algorithm, new.private, provider.key.id) if has_old_id else new]
 
-    with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
-        assert verify(provider.token()).subject == "ann"
+    with time_machine.travel(time.time() + clients.MIN_FETCH_INTERVAL_SECONDS + 1):
+        assert verify_access_token(provider.token()).subject == "ann"
 
 
-def test_withdrawn_key_is_refused_after_five_minutes(provider: Provider) -> None:
+def test_withdrawn_key_is_rejected_after_five_minutes(provider: Provider) -> None:
     withdrawn = provider.key
-    verify(provider.token())
+    verify_access_token(provider.token())
     provider.keys = [make_key("RS256", 2)]
 
-    with time_machine.travel(time.time() + backends.FRESH_SECONDS + 1):
-        assert_refused(provider.sign(provider.claims(), withdrawn))
+    with time_machine.travel(time.time() + clients.KEYS_TTL_SECONDS + 1):
+        assert_rejected(provider.sign(provider.claims(), withdrawn))
 
 
 def test_200_unknown_key_ids_cause_one_fetch(provider: Provider) -> None:
-    verify(provider.token())
+    verify_access_token(provider.token())
     provider.received.clear()
 
     with (
-        time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1, tick=False),
+        time_machine.travel(time.time() + clients.MIN_FETCH_INTERVAL_SECONDS + 1, tick=False),
         ThreadPoolExecutor(16) as pool,
     ):
         tokens = [provider.sign(provider.claims(), kid=f"made up {number}") for number in range(200)]
-        list(pool.map(assert_refused, tokens))
+        list(pool.map(assert_rejected, tokens))
 
     assert provider.asked == [DISCOVERY, KEYS]
 
@@ -396,31 +403,31 @@ OUTAGES: dict[str, Behavior] = {
 @pytest.mark.parametrize(("path", "outage"), [(DISCOVERY, "closed connection"), (KEYS, "HTML"), (KEYS, "no keys")])
 def test_keys_are_cached_for_a_day_during_an_outage(provider: Provider, outage: str, path: str) -> None:
     now = time.time()
-    verify(provider.token())
+    verify_access_token(provider.token())
     provider.path_behaviors[path] = OUTAGES[outage]
 
     with time_machine.travel(now + DAY - 60):
-        assert verify(provider.token()).subject == "ann"
+        assert verify_access_token(provider.token()).subject == "ann"
     with time_machine.travel(now + DAY + 60), pytest.raises(ServiceUnavailable):
-        verify(provider.token())
+        verify_access_token(provider.token())
     provider.path_behaviors.clear()
-    with time_machine.travel(now + DAY + 60 + 2 * backends.PAUSE_SECONDS):
-        assert verify(provider.token()).subject == "ann"
+    with time_machine.travel(now + DAY + 60 + 2 * clients.MIN_FETCH_INTERVAL_SECONDS):
+        assert verify_access_token(provider.token()).subject == "ann"
 
 
 @pytest.mark.parametrize("path", [DISCOVERY, KEYS])
 def test_missing_keys_mean_that_the_provider_is_unavailable(provider: Provider, path: str) -> None:
     token = provider.token()
     for outage in OUTAGES.values():
-        backends.provider_of.cache_clear()
+        clients.get_provider_client.cache_clear()
         provider.path_behaviors[path] = outage
 
         with pytest.raises(ServiceUnavailable, match=r"Your login provider does not answer|to check OIDC_ISSUER"):
-            verify(token)
+            verify_access_token(token)
 
     provider.path_behaviors.clear()
-    with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
-        assert verify(token).subject == "ann"
+    with time_machine.travel(time.time() + clients.MIN_FETCH_INTERVAL_SECONDS + 1):
+        assert verify_access_token(token).subject == "ann"
 
 
 def test_unreachable_provider_is_unavailable(provider: Provider, settings: Any) -> None:
@@ -428,28 +435,28 @@ def test_unreachable_provider_is_unavailable(provider: Provider, settings: Any) 
         settings.OIDC_ISSUER = url
 
         with pytest.raises(ServiceUnavailable):
-            verify(provider.token())
+            verify_access_token(provider.token())
 
 
 def test_parallel_requests_share_one_wait_for_a_hanging_provider(
     provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(backends, "FETCH_SECONDS", 0.2)
+    monkeypatch.setattr(clients, "DISCOVERY_TIMEOUT_SECONDS", 0.2)
     provider.path_behaviors[DISCOVERY] = provider.hang
     token = provider.token()
 
-    def ask(_: int) -> None:
+    def verify_token(_: int) -> None:
         with pytest.raises(ServiceUnavailable):
-            verify(token)
+            verify_access_token(token)
 
     with ThreadPoolExecutor(20) as pool:
-        list(pool.map(ask, range(100)))
+        list(pool.map(verify_token, range(100)))
     assert provider.asked == [DISCOVERY]
 
 
 def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provider) -> None:
     now = time.time()
-    verify(provider.token())
+    verify_access_token(provider.token())
     asked, over = threading.Event(), threading.Event()
 
     def hang(connection: Any) -> None:
@@ -458,32 +465,32 @@ def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provide
         close_connection(connection)
 
     provider.path_behaviors[DISCOVERY] = hang
-    with time_machine.travel(now + backends.PAUSE_SECONDS + 1), ThreadPoolExecutor(1) as pool:
-        waiting = pool.submit(assert_refused, provider.sign(provider.claims(), kid="made up"))
+    with time_machine.travel(now + clients.MIN_FETCH_INTERVAL_SECONDS + 1), ThreadPoolExecutor(1) as pool:
+        waiting = pool.submit(assert_rejected, provider.sign(provider.claims(), kid="made up"))
         assert asked.wait(TIMEOUT_SECONDS)
 
-        assert verify(provider.token()).subject == "ann"
+        assert verify_access_token(provider.token()).subject == "ann"
         assert not waiting.done()
         over.set()
 
 
 @pytest.mark.parametrize("path", [DISCOVERY, KEYS])
-def test_endless_answer_is_cut_off(provider: Provider, path: str) -> None:
+def test_endless_response_is_cut_off(provider: Provider, path: str) -> None:
     provider.path_behaviors[path] = provider.flood
 
     with pytest.raises(ServiceUnavailable):
-        verify(provider.token())
+        verify_access_token(provider.token())
 
 
 # With gevent, as in gunicorn's workers.
-ASK = """
+FETCH_SCRIPT = """
 from gevent import monkey
 monkey.patch_all()
 import sys
 import requests
-from user_service.contrib.outbound import fetch_object
+from user_service.contrib.lib.http import fetch_json_object
 try:
-    fetch_object(sys.argv[1], 0.3)
+    fetch_json_object(sys.argv[1], 0.3)
 except requests.Timeout:
     print("too late")
 """
@@ -497,32 +504,32 @@ except requests.Timeout:
         b"HTTP/1.1 200 OK\r\n\r\n",
     ],
 )
-def test_dripping_answer_ends_in_time(provider: Provider, before: bytes) -> None:
+def test_dripping_response_ends_in_time(provider: Provider, before: bytes) -> None:
     provider.behave = provider.drip(before)
 
-    asking = [sys.executable, "-c", ASK, provider.url]
-    printed = subprocess.run(asking, cwd=ROOT, capture_output=True, text=True, timeout=60, check=True).stdout
+    command = [sys.executable, "-c", FETCH_SCRIPT, provider.url]
+    printed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=60, check=True).stdout
 
     assert printed == "too late\n"
 
 
-def test_answer_has_a_size_limit(provider: Provider) -> None:
+def test_response_has_a_size_limit(provider: Provider) -> None:
     body = json.dumps(provider.description).encode()
     provider.path_behaviors[DISCOVERY] = respond_with(body.ljust(MAX_RESPONSE_BYTES + 1))
     with pytest.raises(ServiceUnavailable):
-        verify(provider.token())
+        verify_access_token(provider.token())
 
     provider.path_behaviors[DISCOVERY] = respond_with(body.ljust(MAX_RESPONSE_BYTES))
-    with time_machine.travel(time.time() + backends.PAUSE_SECONDS + 1):
-        assert verify(provider.token()).subject == "ann"
+    with time_machine.travel(time.time() + clients.MIN_FETCH_INTERVAL_SECONDS + 1):
+        assert verify_access_token(provider.token()).subject == "ann"
 
 
 @pytest.mark.parametrize("issuer", ["https://other.example.org", "/", None, 1])
-def test_metadata_of_another_issuer_is_refused(provider: Provider, issuer: object) -> None:
+def test_metadata_of_another_issuer_is_rejected(provider: Provider, issuer: object) -> None:
     provider.description["issuer"] = provider.issuer + "/" if issuer == "/" else issuer
 
     with pytest.raises(ServiceUnavailable):
-        verify(provider.token())
+        verify_access_token(provider.token())
     assert provider.asked == [DISCOVERY]
 
 
@@ -531,7 +538,7 @@ def test_keys_of_an_https_issuer_need_https(address: object) -> None:
     issuer = "https://login.example.org"
 
     with pytest.raises(ValueError, match="jwks_uri"):
-        backends.check_description({"issuer": issuer, "jwks_uri": address}, issuer)
+        clients.validate_metadata({"issuer": issuer, "jwks_uri": address}, issuer)
 
 
 def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:
@@ -540,7 +547,7 @@ def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:
     )
 
     with pytest.raises(ServiceUnavailable):
-        verify(provider.token())
+        verify_access_token(provider.token())
     assert provider.asked == [DISCOVERY, KEYS]
 
 
@@ -554,7 +561,7 @@ def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:
         ("https://login.example.org/common", False),
     ],
 )
-def test_trust_in_emails_is_refused_for_public_providers(settings: Any, issuer: str, is_open: bool) -> None:
+def test_trust_in_emails_is_rejected_for_public_providers(settings: Any, issuer: str, is_open: bool) -> None:
     settings.OIDC_ISSUER, settings.OIDC_AUDIENCE, settings.OIDC_TRUST_EMAIL = issuer, AUDIENCE, True
 
-    assert [fault.id for fault in check_settings()] == ["user_service.E006"] * is_open
+    assert [exc_info.id for exc_info in check_settings()] == ["user_service.E006"] * is_open

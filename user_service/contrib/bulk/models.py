@@ -1,0 +1,71 @@
+"""The rows of import and export files, and the results of an import."""
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Any
+
+from user_service.contrib.calendars.models import PushedCalendar
+from user_service.models import User
+
+# A user's calendars by name. None stands for a synced or uploaded calendar, whose content an import cannot compare.
+CalendarsByName = dict[str, PushedCalendar | None]
+
+
+@dataclass(frozen=True, slots=True)
+class ImportRow:
+    """One user in a file: either the validated `values` or the validation `errors`.
+
+    A contact without an email has neither, and is skipped. `line` is the number of the row's first line.
+    """
+
+    line: int
+    values: dict[str, Any] = field(default_factory=dict)
+    errors: list[dict[str, str]] = field(default_factory=list)
+
+    @property
+    def email(self) -> str:
+        return str(self.values["email"])
+
+    @property
+    def calendars(self) -> dict[str, PushedCalendar]:
+        return dict(self.values.get("calendars", {}))
+
+
+@dataclass(frozen=True, slots=True)
+class ImportFile:
+    """A file that is being imported. `rows` reads it lazily. Only CSV files have `ignored_columns`."""
+
+    rows: Iterator[ImportRow]
+    ignored_columns: list[str] = field(default_factory=list)
+
+
+@dataclass(slots=True)
+class ImportResult:
+    """The result of importing a batch of rows.
+
+    Attributes:
+        outcomes: "created", "updated" or "unchanged", by email.
+        too_many_calendars: The rows that were not imported because they exceed a user's limit of calendars.
+        changed_fields: For each field, the number of existing users in which it changed.
+    """
+
+    outcomes: dict[str, str] = field(default_factory=dict)
+    too_many_calendars: list[ImportRow] = field(default_factory=list)
+    changed_fields: Counter[str] = field(default_factory=Counter)
+
+
+@dataclass(slots=True)
+class DryRunState:
+    """What the earlier batches of a dry run would have stored, by email."""
+
+    users: dict[str, User] = field(default_factory=dict)
+    calendars: dict[str, CalendarsByName] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class UserExport:
+    """A user and their pushed calendars. Other calendars are not exported, because they contain credentials."""
+
+    user: User
+    calendars: dict[str, PushedCalendar]

@@ -1,0 +1,68 @@
+"""Read users from JSON: one object per line, an array, or objects that span several lines."""
+
+import io
+import json
+import re
+from collections.abc import Iterable, Iterator
+from functools import partial
+from typing import Any
+
+from rest_framework.exceptions import ParseError
+
+from common.api.parsers import JSONParser
+from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.models import ImportFile, ImportRow
+from user_service.contrib.bulk.readers.encoding import iter_lines
+from user_service.contrib.bulk.readers.rows import build_error_row, validate_row
+from user_service.contrib.bulk.serializers import UserImportSerializer
+
+# JSON Lines is streamed and has no limit. Other JSON is read into memory.
+MAX_DOCUMENT_LENGTH = 32 * 1024 * 1024
+_VALUE_START = re.compile(r"[^\s,\[\]]")
+
+
+def read_json(file: io.TextIOWrapper, first_line: str, first_line_number: int) -> ImportFile:
+    """Read a JSON file whose first line has already been consumed.
+
+    Raises:
+        FileFormatError: The file is not JSON Lines and exceeds MAX_DOCUMENT_LENGTH.
+    """
+    is_json_lines = first_line.lstrip().startswith("{") and not first_line.rstrip().endswith(("{", "[", ","))
+    if is_json_lines:
+        return ImportFile(_read_json_lines(iter_lines(file, first_line), first_line_number))
+    document = first_line + file.read(MAX_DOCUMENT_LENGTH)
+    if len(document) > MAX_DOCUMENT_LENGTH:
+        raise FileFormatError(
+            f"A JSON array may have at most {MAX_DOCUMENT_LENGTH} characters. Write one object on each line instead."
+        )
+    return ImportFile(_read_document(document, first_line_number))
+
+
+def _read_json_lines(lines: Iterable[str], first_line_number: int) -> Iterator[ImportRow]:
+    for line_number, line in enumerate(lines, first_line_number):
+        if line.strip():
+            yield _validate_object(line_number, line)
+
+
+def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]:
+    position, line_number = 0, first_line_number
+    while match := _VALUE_START.search(document, position):
+        start = match.start()
+        line_number += document.count("\n", position, start)
+        try:
+            _, position = json.JSONDecoder().raw_decode(document, start)
+        except json.JSONDecodeError as exc:
+            message = f"Invalid JSON: {exc.msg}. Nothing from here on is read."
+            yield build_error_row(first_line_number + exc.lineno - 1, ParseError(message))
+            return
+        yield _validate_object(line_number, document[start:position])
+        line_number += document.count("\n", start, position)
+
+
+def _validate_object(line_number: int, text: str) -> ImportRow:
+    return validate_row(line_number, UserImportSerializer, partial(_parse_object, text))
+
+
+def _parse_object(text: str) -> Any:
+    """Parse with the API's parser, so that a file has the same limits as a request body."""
+    return JSONParser().parse(io.BytesIO(text.strip().encode()))

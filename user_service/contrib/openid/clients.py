@@ -1,0 +1,134 @@
+"""HTTP clients for the OpenID provider: discovery, signing keys and the token endpoint."""
+
+import functools
+import logging
+import threading
+import time
+from collections.abc import Mapping
+from typing import Any
+from urllib.parse import urlsplit
+
+import jwt
+import requests
+from authlib.integrations.requests_client import OAuth2Session
+from django.conf import settings
+from jwt import PyJWKSet
+
+from common import downstream
+from common.api.exceptions import ServiceUnavailable
+from user_service.contrib.lib.http import fetch_json_object, is_outage, limit_session
+from user_service.contrib.openid.exceptions import PROVIDER_DOWN_MESSAGE, ProviderMisconfigured
+
+DOWNSTREAM_NAME = "openid-provider"  # the label in metrics
+DISCOVERY_PATH = "/.well-known/openid-configuration"  # OpenID Connect Discovery, section 4.1
+DISCOVERY_TIMEOUT_SECONDS = 1.0
+LOGIN_TIMEOUT_SECONDS = 2.0
+KEYS_TTL_SECONDS = 5 * 60
+STALE_KEYS_TTL_SECONDS = 24 * 60 * 60
+# Forged tokens can name any key id, and must not cause a request each.
+MIN_FETCH_INTERVAL_SECONDS = 10
+
+_ENDPOINTS = ("jwks_uri", "authorization_endpoint", "token_endpoint", "userinfo_endpoint")
+
+logger = logging.getLogger(__name__)
+
+
+class ProviderClient:
+    """Fetches and caches the metadata and signing keys of an OpenID provider.
+
+    The cache expires after KEYS_TTL_SECONDS, or STALE_KEYS_TTL_SECONDS while the provider is down. If it is empty and
+    cannot be filled, all methods raise ServiceUnavailable.
+    """
+
+    def __init__(self, issuer: str) -> None:
+        self.issuer = issuer
+        self._metadata: dict[str, Any] = {}
+        self._keys: PyJWKSet | None = None
+        self._last_success = self._last_attempt = float("-inf")
+        self._is_down = True
+        self._lock = threading.Lock()
+
+    def get_metadata(self) -> dict[str, Any]:
+        """Return the provider metadata (OpenID Connect Discovery, section 3)."""
+        self.get_keys()
+        return self._metadata
+
+    def get_keys(self, *, refresh: bool = False) -> PyJWKSet:
+        """Return the signing keys. `refresh` bypasses the cache, at most once in MIN_FETCH_INTERVAL_SECONDS."""
+        is_due = refresh or not _is_recent(self._last_success, KEYS_TTL_SECONDS)
+        # One thread fetches new keys while the others continue with the cached ones.
+        if is_due and self._lock.acquire(blocking=refresh or self._keys is None):
+            try:
+                if not _is_recent(self._last_attempt, MIN_FETCH_INTERVAL_SECONDS):
+                    self._last_attempt = time.time()
+                    self.fetch_keys()
+            except ServiceUnavailable as exc:
+                logger.warning("%s", exc.detail)
+            finally:
+                self._lock.release()
+        if self._keys is None or not _is_recent(self._last_success, STALE_KEYS_TTL_SECONDS):
+            if self._is_down:
+                raise ServiceUnavailable(str(PROVIDER_DOWN_MESSAGE))
+            raise ProviderMisconfigured("OIDC_ISSUER")
+        return self._keys
+
+    def fetch_keys(self) -> None:
+        """Fetch the metadata and the signing keys into the cache, without a rate limit."""
+        with downstream.measure_downstream(DOWNSTREAM_NAME):
+            try:
+                metadata = fetch_json_object(f"{self.issuer.rstrip('/')}{DISCOVERY_PATH}", DISCOVERY_TIMEOUT_SECONDS)
+                validate_metadata(metadata, self.issuer)
+                keys = PyJWKSet.from_dict(fetch_json_object(metadata["jwks_uri"], DISCOVERY_TIMEOUT_SECONDS))
+            # PyJWT raises the built-in ones for key members of the wrong type, and for the algorithm "none".
+            except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError, NotImplementedError) as exc:
+                self._is_down = is_outage(exc)
+                raise ServiceUnavailable(f"Cannot fetch the keys of the OpenID provider: {exc}") from None
+        self._metadata, self._keys, self._last_success = metadata, keys, time.time()
+
+
+@functools.cache
+def get_provider_client(issuer: str) -> ProviderClient:
+    """Return this process's client for an issuer."""
+    return ProviderClient(issuer)
+
+
+def validate_metadata(metadata: Mapping[str, Any], issuer: str) -> None:
+    """Raise ValueError if the provider metadata is invalid (OpenID Connect Discovery, section 4.3)."""
+    if metadata.get("issuer") != issuer:
+        raise ValueError(f"it names another issuer: {metadata.get('issuer')!r:.200}.")
+    allowed_schemes = {"https", urlsplit(issuer).scheme}
+    for name in _ENDPOINTS:
+        if name not in metadata and name != "jwks_uri":
+            continue
+        url = metadata.get(name)
+        if not isinstance(url, str) or urlsplit(url).scheme not in allowed_schemes:
+            raise ValueError(f"its {name} must be a URL as secure as the issuer.")
+
+
+def _is_recent(timestamp: float, max_age_seconds: float) -> bool:
+    """A timestamp in the future, as after the system time was set back, does not count as recent."""
+    return 0 <= time.time() - timestamp < max_age_seconds
+
+
+def build_oauth_session(metadata: Mapping[str, Any]) -> OAuth2Session:
+    """Return the OAuth client for a login."""
+    session = OAuth2Session(
+        settings.OIDC_CLIENT_ID,
+        settings.OIDC_CLIENT_SECRET or None,
+        _get_client_auth_method(metadata),
+        scope="openid email",
+        code_challenge_method="S256",
+        leeway=0,  # the access token is used immediately or not at all, so it may be about to expire
+    )
+    limit_session(session, LOGIN_TIMEOUT_SECONDS)
+    return session
+
+
+def _get_client_auth_method(metadata: Mapping[str, Any]) -> str:
+    """The client secret is sent in a header, unless the provider only accepts it in the body, as Apple does."""
+    if not settings.OIDC_CLIENT_SECRET:
+        return "none"
+    supported = metadata.get("token_endpoint_auth_methods_supported")
+    if isinstance(supported, list) and "client_secret_basic" not in supported:
+        return "client_secret_post"
+    return "client_secret_basic"

@@ -1,0 +1,16 @@
+"""Signal receivers that keep account links in step with users."""
+
+from typing import Any
+
+from user_service.access.models import Caller
+from user_service.contrib.openid import store
+from user_service.models import User
+
+
+def link_account_on_sign_up(*, caller: Caller, user: User, **kwargs: Any) -> None:
+    if caller.account:  # sessions that were created by early releases have no account
+        store.link_account(caller.account, user.email)
+
+
+def unlink_accounts_on_delete(*, user: User, **kwargs: Any) -> None:
+    store.unlink_accounts(user)
