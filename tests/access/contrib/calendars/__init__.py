@@ -1,1 +1,1 @@
-"""Access to calendars."""
+"""Access control for calendars."""

@@ -43,7 +43,7 @@ def test_consent_belongs_to_the_owner_of_the_calendar(api_request: APIRequest, a
     assert Client().get(connect)["Location"].startswith("/login?")
     assert bobs.get(connect).status_code == 403
 
-    # Ann begins, and tricks Bob into opening the callback. His browser even has her cookie.
+    # Ann starts the flow and tricks Bob into opening the callback. His browser even has her cookie.
     consent = anns.get(connect)["Location"]
     back = (
         requests.get(consent, allow_redirects=False, timeout=30).headers["Location"].removeprefix("http://testserver")
@@ -54,10 +54,10 @@ def test_consent_belongs_to_the_owner_of_the_calendar(api_request: APIRequest, a
 
 
 @pytest.mark.usefixtures("_google")
-def test_only_the_owner_of_an_account_chooses_its_calendars(
+def test_only_the_owner_of_an_account_selects_its_calendars(
     api_request: APIRequest, ann: str, bob: str, create_token: CreateToken
 ) -> None:
-    """An administrator may change all else on the page."""
+    """An administrator may change everything else on the page."""
     api_request("PUT", CALENDAR, ann, {"kind": "google"})
     page = f"/week/{ANN}/calendars"
     administrator = browser_of(create_token(BOB, "users:write"))
@@ -69,7 +69,9 @@ def test_only_the_owner_of_an_account_chooses_its_calendars(
 
 
 @pytest.mark.usefixtures("_google")
-def test_administrators_connect_no_account_to_a_record_of_others(api_request: APIRequest, ann: str, root: str) -> None:
+def test_administrators_cannot_connect_an_account_for_another_user(
+    api_request: APIRequest, ann: str, root: str
+) -> None:
     """They would share their own calendars with that user."""
     connect = (
         api_request("PUT", CALENDAR, ann, {"kind": "google"}).json()["connect_url"].removeprefix("http://testserver")
@@ -88,7 +90,7 @@ def test_administrators_connect_no_account_to_a_record_of_others(api_request: AP
 
 
 @pytest.mark.usefixtures("_google")
-def test_programs_choose_no_calendars_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
+def test_api_clients_cannot_select_calendars_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
     chosen = {"kind": "google", "calendars": ["primary", "team@example.org"]}
     assert api_request("PUT", CALENDAR, ann, chosen).status_code == 202
 
@@ -96,7 +98,7 @@ def test_programs_choose_no_calendars_of_an_account(api_request: APIRequest, ann
     assert api_request("PUT", CALENDAR, root, chosen).status_code == 202
     assert api_request("GET", f"/week/{ANN}/calendars?choose=google", root).status_code == 403
 
-    # Nor do they bring back one that the owner has left out.
+    # Nor can they restore a calendar that the owner has deselected.
     assert api_request("PUT", CALENDAR, ann, chosen | {"calendars": ["team@example.org"]}).status_code == 202
     assert api_request("PUT", CALENDAR, root, {"kind": "google"}).status_code == 202
     form = {"add": "google", "name": "google", "may_replace": "on"}
@@ -104,7 +106,7 @@ def test_programs_choose_no_calendars_of_an_account(api_request: APIRequest, ann
     assert api_request("PUT", CALENDAR, root, chosen | {"calendars": ["primary"]}).status_code == 403
 
 
-def test_names_of_calendars_in_an_account_are_for_its_owner(api_request: APIRequest, ann: str, root: str) -> None:
+def test_only_the_owner_sees_the_calendar_names_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
     private = Calendar(name="home", kind=FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
     calendars.change_calendar(ANN, "home", lambda *_: private)
 

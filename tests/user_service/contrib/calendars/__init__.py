@@ -1,1 +1,1 @@
-"""Tests of calendars: how they are connected, fetched and read."""
+"""Tests of the calendars app."""

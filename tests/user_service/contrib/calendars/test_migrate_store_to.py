@@ -1,4 +1,4 @@
-"""Moving large calendars to another Redis."""
+"""Migrating large calendars to another Redis."""
 
 import os
 import re
@@ -21,11 +21,11 @@ def test_large_calendars_take_little_memory(tmp_path: Path, client: APIClient) -
     store = django_redis.get_redis_connection()
     emails = [f"user{number}@example.org" for number in range(3000)]
     tag = keys.bucket_tag(emails[0])
-    neighbours = [email for email in emails if keys.bucket_tag(email) == tag]
+    same_bucket = [email for email in emails if keys.bucket_tag(email) == tag]
     file = b"\r\n".join(
         [b"BEGIN:VCALENDAR", *(os.urandom(1 << 10).hex().encode() for _ in range(900)), b"END:VCALENDAR"]
     )
-    for email in neighbours:
+    for email in same_bucket:
         client.post("/users", {"email": email, "name": "Ann"}, format="json")
         for name in ("home", "work"):
             client.put(f"{user_path(email)}/calendars/{name}", file, content_type="text/calendar")

@@ -1,4 +1,4 @@
-"""Busy time in the answer about many users: its limits, and its turns."""
+"""Busy times in batch availability queries: limits and concurrency permits."""
 
 import json
 import tracemalloc
@@ -16,39 +16,39 @@ from tests.support.problems import assert_problem
 from tests.support.user_requests import CreateUser, query_availability
 from user_service.store import availability, keys
 
-MONDAY = 31_566_240  # 7 January 2030, in minutes since 1970
+MONDAY = 31_566_240  # 7 January 2030, in minutes since the epoch
 
 
 @pytest.mark.long
 def test_memory_is_bounded_by_the_window(client: APIClient, tmp_path: Path) -> None:
     days = {(date(2027, 1, 1) + timedelta(number)).isoformat(): "0" * 24 for number in range(1000)}
     busy = [[minute, minute + 5] for minute in range(30_000_000, 30_050_000, 10)]
-    people = [f"{number}@example.org" for number in range(20)]
+    emails = [f"{number}@example.org" for number in range(20)]
     much: dict[str, Any] = {"overrides": days, "calendars": {"work": {"intervals": busy}}}
-    lines = [json.dumps({"email": email, "name": "Busy", **much}) for email in people]
+    lines = [json.dumps({"email": email, "name": "Busy", **much}) for email in emails]
     file = tmp_path / "people.jsonl"
     file.write_text("\n".join(lines))
     assert call("import_users", str(file)).code == 0
-    stored = sum(map(len, django_redis.get_redis_connection().mget(map(keys.user, people))))
+    stored = sum(map(len, django_redis.get_redis_connection().mget(map(keys.user, emails))))
 
-    query_availability(client, people[0])  # loads the code
+    query_availability(client, emails[0])  # loads the code
     tracemalloc.start()
     try:
-        answer = query_availability(client, *people, start=30_000_000, end=30_000_060)
+        response = query_availability(client, *emails, start=30_000_000, end=30_000_060)
         _, peak = tracemalloc.get_traced_memory()
         tracemalloc.reset_peak()
-        found, _ = availability.get_availabilities(people, 30_000_000, 30_050_000)
+        result, _ = availability.get_availabilities(emails, 30_000_000, 30_050_000)
         _, peak_of_all = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()
 
-    assert answer.json()["busy"][people[-1]] == busy[:6]
-    assert peak < 3 * stored  # reading the response of Redis takes two of these three
-    assert list(map(list, found[-1].busy)) == busy
+    assert response.json()["busy"][emails[-1]] == busy[:6]
+    assert peak < 3 * stored  # reading the Redis reply accounts for two of these three
+    assert list(map(list, result[-1].busy)) == busy
     assert peak_of_all < 3 * stored  # a tuple for each interval would take eight
 
 
-def test_busy_time_is_read_in_parts_and_refused_above_the_limit(
+def test_busy_times_are_loaded_in_batches_and_rejected_above_the_limit(
     client: APIClient, create_user: CreateUser, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     emails = [f"{number}@example.org" for number in range(8)]
@@ -64,12 +64,12 @@ def test_busy_time_is_read_in_parts_and_refused_above_the_limit(
     assert list(query_availability(client, *emails, **window).json()["busy"]) == emails
 
     monkeypatch.setattr(availability, "MAX_BUSY_INTERVALS", 12 * len(emails) - 1)
-    refused = query_availability(client, *emails, **window)
-    assert_problem(refused, 413, "Return whether the rule could have more than", code="too-much-busy-time")
+    rejected = query_availability(client, *emails, **window)
+    assert_problem(rejected, 413, "These attendees have more than", code="too-much-busy-time")
     assert query_availability(client, *emails, **window | {"end": MONDAY + 12 * 60}).status_code == 200
 
 
-def test_questions_with_much_busy_time_take_turns(
+def test_queries_with_many_busy_times_need_a_permit(
     client: APIClient, create_user: CreateUser, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     email = "ann@example.org"

@@ -33,7 +33,7 @@ def test_the_next_two_weeks_are_drawn_by_date() -> None:
 
     assert lines[:5] == [
         HOUR_HEADINGS,
-        # The clock skips the hour at two.
+        # DST skips the hour from two to three.
         "Sun 31 Mar" + " ." + "##" + "  " + " ." * 21 + " override",
         "Mon  1 Apr" + " ." * 9 + " x" + "##" + " +" + " ." * 12,
         "Tue  2 Apr" + " ." * 24 + " away",

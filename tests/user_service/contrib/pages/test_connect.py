@@ -9,10 +9,9 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
+from tests.support.calendar_api import HOUR, NINE, busy, interval, sync_due
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft
 from tests.support.stub_server import respond_with
-from tests.user_service.contrib.calendars.test_calendars import NINE, busy, interval, read_due
-from tests.user_service.contrib.calendars.test_connect import HOUR
 
 PAGE = "/week/ann@example.org/calendars"
 
@@ -52,7 +51,7 @@ def test_button_leads_to_the_provider_and_back(google: Google) -> None:
     consent = browser.get(sent["Location"])["Location"]
     back = requests.get(consent, allow_redirects=False, timeout=30).headers["Location"]
     assert browser.get(back.removeprefix("http://testserver"))["Location"] == f"{PAGE}#saved"
-    read_due()
+    sync_due()
     page = browser.get(PAGE).content.decode()
     assert f"Google Calendar {ACCOUNT}" in page
     assert "Up to date" in page
@@ -72,7 +71,7 @@ def test_people_choose_which_of_their_google_calendars_count(google: Google, cli
     google.busy = {"primary": [(NINE, NINE + HOUR)], "choir@group.example": [(NINE + 2 * HOUR, NINE + 3 * HOUR)]}
     browser = Client()
     follow(browser, browser.post(PAGE, {"add": "google", "name": "Mine"}))
-    read_due()
+    sync_due()
     assert 'href="?choose=Mine"' in browser.get(PAGE).content.decode()
 
     # Only now, Google has to show their list.
@@ -86,11 +85,11 @@ def test_people_choose_which_of_their_google_calendars_count(google: Google, cli
     chosen = browser.post(PAGE, {"choose": "Mine", "counts": ["primary", "choir@group.example", "of another person"]})
 
     assert chosen["Location"] == f"{PAGE}#saved"
-    read_due()
+    sync_due()
     assert busy(client) == [interval(0, 1), interval(2, 3)]
     google.errors["choir@group.example"] = "notFound"
     browser.post(PAGE, {"read": "Mine"})
-    read_due()
+    sync_due()
     assert "Choir is missing. Google Calendar does not find this calendar" in browser.get(PAGE).content.decode()
 
 
@@ -105,7 +104,7 @@ def test_people_choose_which_of_their_microsoft_calendars_count(
         microsoft.add(NINE, NINE + HOUR)
         microsoft.add(NINE + 2 * HOUR, NINE + 3 * HOUR, calendar="choir")
         follow(browser, browser.post(PAGE, {"add": "microsoft", "name": "Mine"}))
-        read_due()
+        sync_due()
         form = browser.get(f"{PAGE}?choose=Mine").content.decode()
         assert 'value="primary" checked> Calendar' in form
         assert 'value="choir"> Choir' in form
@@ -113,11 +112,11 @@ def test_people_choose_which_of_their_microsoft_calendars_count(
         # What was known stays, even if the next read fails.
         browser.post(PAGE, {"choose": "Mine", "counts": ["primary", "choir"]})
         microsoft.next[microsoft.api_path] = [respond_with({}, "403 Forbidden")]
-        read_due()
+        sync_due()
         assert busy(client) == [interval(0, 1), interval(2, 3)]
 
         browser.post(PAGE, {"choose": "Mine", "counts": "choir"})
-        read_due()
+        sync_due()
         assert busy(client) == [interval(2, 3)]
 
         microsoft.next[microsoft.list_path] = [respond_with({}, "503 Service Unavailable")]

@@ -1,4 +1,4 @@
-"""What the reader repairs after an earlier release."""
+"""The worker's repair of data from earlier releases."""
 
 import os
 import signal
@@ -15,7 +15,7 @@ from user_service.models import User
 
 @pytest.fixture
 def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list[str]]:
-    """Note what the reader lets others do, and end it after three chores that follow the last repair."""
+    """Record the worker's signals, and stop it three periodic runs after the last repair."""
     seen: list[str] = []
     monkeypatch.setattr(worker, "PERIODIC_SECONDS", 0.01)
     monkeypatch.setattr(worker, "REPAIR_SECONDS", 0.5)
@@ -28,21 +28,21 @@ def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list
         if len(seen) == 1:
             raise ServiceUnavailable
 
-    def chore(**_: Any) -> None:
-        seen.append("chore")
-        if (seen.count("repair") == 3 and seen[-3:] == ["chore"] * 3) or len(seen) == 1000:
+    def on_periodic_tasks(**_: Any) -> None:
+        seen.append("periodic")
+        if (seen.count("repair") == 3 and seen[-3:] == ["periodic"] * 3) or len(seen) == 1000:
             os.kill(os.getpid(), signal.SIGTERM)
 
     worker.repair_due.connect(repair, weak=False)
-    worker.periodic_tasks_due.connect(chore, weak=False)
+    worker.periodic_tasks_due.connect(on_periodic_tasks, weak=False)
     yield seen
     worker.repair_due.disconnect(repair)
-    worker.periodic_tasks_due.disconnect(chore)
+    worker.periodic_tasks_due.disconnect(on_periodic_tasks)
 
 
-def test_all_users_are_read_at_the_start_and_once_more(steps: list[str]) -> None:
-    """Redis fails the first time, which does not count. Old containers may write until the second."""
+def test_all_users_are_repaired_at_startup_and_once_more(steps: list[str]) -> None:
+    """The first repair hits a Redis outage and is retried. Old containers may write until the second."""
     assert call("read_calendars").code == 0
 
     assert steps.count("repair") == 3
-    assert steps[-3:] == ["chore"] * 3
+    assert steps[-3:] == ["periodic"] * 3

@@ -1,4 +1,4 @@
-"""Which minutes a calendar makes busy."""
+"""The busy times that result from a calendar file."""
 
 import zlib
 from datetime import timedelta
@@ -29,7 +29,7 @@ def freebusy(*lines: str) -> bytes:
 
 
 def changed(*lines: str, master: str = DAILY) -> bytes:
-    """Return three mornings, of which the second is changed."""
+    """Return three mornings, of which the second is overridden."""
     return calendar(event(master), event("RECURRENCE-ID;TZID=Europe/Berlin:20261124T090000", *lines))
 
 
@@ -61,7 +61,7 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         0,
     ),
     "a duration": (calendar(event("DTSTART:20261123T080000Z", "DURATION:PT1H")), [NINE_IS_BUSY], 0),
-    "a duration of a day with a clock change": (
+    "a duration of a day with a DST transition": (
         calendar(event("DTSTART;TZID=Europe/Berlin:20270327T120000", "DURATION:P1D")),
         ["2027-03-27 11:00/2027-03-28 10:00"],
         0,
@@ -283,7 +283,7 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         [ALL_THREE[0], "2026-11-24 10:00/12:00", "2026-11-25 10:00/12:00"],
         0,
     ),
-    "weekly over a clock change": (
+    "weekly over a DST transition": (
         calendar(
             event(
                 "DTSTART;TZID=Europe/Berlin:20270322T090000",
@@ -294,7 +294,7 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         ["2027-03-22 08:00/09:00", "2027-03-29 07:00/08:00"],
         0,
     ),
-    "nightly over a clock change (RFC 5545, section 3.8.5.3)": (
+    "nightly over a DST transition (RFC 5545, section 3.8.5.3)": (
         calendar(
             event(
                 "DTSTART;TZID=Europe/Berlin:20270326T220000",
@@ -305,12 +305,12 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         ["2027-03-26 21:00/2027-03-27 05:00", "2027-03-27 21:00/2027-03-28 05:00"],
         0,
     ),
-    "a start that a clock change skips": (
+    "a start that a DST transition skips": (
         calendar(event("DTSTART;TZID=Europe/Berlin:20270328T023000", "DTEND;TZID=Europe/Berlin:20270328T033000")),
         ["2027-03-28 01:30/02:30"],
         0,
     ),
-    "a start that a clock change skips in a series": (
+    "a start that a DST transition skips in a series": (
         calendar(
             event(
                 "DTSTART;TZID=Europe/Berlin:20270327T023000",
@@ -321,7 +321,7 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         ["2027-03-27 01:30/02:30", "2027-03-28 01:30/02:30", "2027-03-29 00:30/01:30"],
         0,
     ),
-    "an hour that a clock change repeats": (
+    "an hour that a DST transition repeats": (
         calendar(event("DTSTART;TZID=Europe/Berlin:20271031T023000", "DTEND;TZID=Europe/Berlin:20271031T031500")),
         ["2027-10-31 00:30/02:15"],
         0,
@@ -350,7 +350,7 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         [NINE_IS_BUSY],
         0,
     ),
-    "a zone defined in the calendar, over its clock change": (
+    "a zone defined in the calendar, over its DST transition": (
         calendar(
             event(
                 "DTSTART;TZID=Customized Time Zone:20270327T023000",
@@ -474,7 +474,7 @@ def test_invitation_that_the_owner_has_accepted_is_not_tentative():
         freebusy("FREEBUSY;FBTYPE=BUSY-TENTATIVE:20261123T080000Z/PT1H"),
     ],
 )
-def test_tentative_event_is_busy_unless_the_calendar_says_free(content):
+def test_tentative_event_is_busy_unless_the_policy_is_free(content):
     assert read_busy(content) == ([NINE_IS_BUSY], 0)
     assert read_busy(content, tentative_is_busy=False) == ([], 0)
 
@@ -487,7 +487,7 @@ def test_days_and_floating_times_are_in_the_time_zone_of_the_owner():
     assert read_busy(content, home="Asia/Kathmandu") == (in_nepal, 0)
 
 
-def test_kept_part_has_no_titles_places_or_people():
+def test_reduced_file_has_no_titles_locations_or_attendees():
     content = calendar(
         "X-WR-CALNAME:Secret plans\n",
         event(
@@ -503,14 +503,14 @@ def test_kept_part_has_no_titles_places_or_people():
         ),
     )
 
-    kept = zlib.decompress(read_file(content).cached_content)
+    cached = zlib.decompress(read_file(content).cached_content)
 
-    assert b"RRULE:FREQ=DAILY;COUNT=3" in kept
-    assert b"secret" not in kept.lower()
-    assert b"example" not in kept
+    assert b"RRULE:FREQ=DAILY;COUNT=3" in cached
+    assert b"secret" not in cached.lower()
+    assert b"example" not in cached
 
 
-def test_kept_part_is_expanded_again_as_time_goes_on():
+def test_reduced_file_is_expanded_again_when_the_window_moves():
     content = calendar(event(f"{NINE}RRULE:FREQ=YEARLY"), event(NINE, uid="2"))
     reading = read_file(content, start="2026-11-01 00:00", end="2026-12-01 00:00")
 
@@ -532,17 +532,17 @@ def test_kept_part_is_expanded_again_as_time_goes_on():
         (b" " * (MAX_BYTES + 1), "larger than 10 MiB"),
     ],
 )
-def test_file_that_is_not_a_calendar_is_refused(content, reason):
+def test_file_that_is_not_a_calendar_is_rejected(content, reason):
     with pytest.raises(CalendarParseError, match=reason):
         read_file(content)
 
 
-def test_two_people_may_define_different_zones_with_the_same_name():
+def test_two_files_may_define_different_zones_with_the_same_name():
     at_noon = event("DTSTART;TZID=Customized Time Zone:20261123T120000", "DURATION:PT1H")
     first = calendar(CUSTOM_ZONE, at_noon)
     second = calendar(CUSTOM_ZONE.replace("+0400", "+0900").replace("+0500", "+1000"), at_noon)
 
-    found = [read_file(content).busy for content in (first, second, first)]
+    result = [read_file(content).busy for content in (first, second, first)]
 
     earlier = minute("2026-11-23 08:00") - timedelta(hours=5) // MINUTE
-    assert [busy[0][0] for busy in found] == [minute("2026-11-23 08:00"), earlier, minute("2026-11-23 08:00")]
+    assert [busy[0][0] for busy in result] == [minute("2026-11-23 08:00"), earlier, minute("2026-11-23 08:00")]

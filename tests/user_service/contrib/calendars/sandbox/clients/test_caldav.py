@@ -1,4 +1,4 @@
-"""CalDAV accounts on real servers, and on a fake one that a test controls."""
+"""CalDAV accounts on real servers, and on a scripted one."""
 
 import time
 from collections.abc import Iterator
@@ -19,14 +19,22 @@ from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
 
 pytestmark = pytest.mark.long
 
-# Only a server that knows its rule finds it in 2027.
+# Only a server that expands the rule matches this event in 2027.
 SERIES = "BEGIN:VEVENT\nDTSTART:20200101T090000Z\nDTEND:20200101T100000Z\nRRULE:FREQ=DAILY\nEND:VEVENT"
 START, END = (int(datetime(2027, month, 1, tzinfo=UTC).timestamp()) // 60 for month in (3, 5))
 MORNING = ("DTSTART:20270302T090000Z", "DTEND:20270302T100000Z")
 EVENING = ("DTSTART:20270302T180000Z", "DTEND:20270302T190000Z")
 
 
-@pytest.fixture(scope="module", params=[Radicale, Xandikos, Cyrus, SabreDAV])
+@pytest.fixture(
+    scope="module",
+    params=[
+        Radicale,
+        Xandikos,
+        pytest.param(Cyrus, marks=pytest.mark.extended),
+        pytest.param(SabreDAV, marks=pytest.mark.extended),
+    ],
+)
 def running(request: pytest.FixtureRequest) -> Iterator[CalDAVServer]:
     with request.param() as started:
         yield started
@@ -51,9 +59,9 @@ def fetch(
     password: str = PASSWORD,
     start: int = START,
     end: int = END,
-    **more: Any,
+    **extra: Any,
 ) -> Account:
-    return fetch_caldav(url, USERNAME, password, state=state, start=start, end=end, **more)
+    return fetch_caldav(url, USERNAME, password, state=state, start=start, end=end, **extra)
 
 
 def texts(account: Account) -> list[bytes]:
@@ -70,7 +78,7 @@ def is_same(account: Account) -> bool:
     return not account.texts and not account.faults
 
 
-def test_only_changes_are_read_again(server: CalDAVServer) -> None:
+def test_only_changes_are_synced_again(server: CalDAVServer) -> None:
     server.put("work", "1", *MORNING)
     first = fetch(server.url)
     same = fetch(server.url, first.state)
@@ -94,7 +102,7 @@ def test_only_changes_are_read_again(server: CalDAVServer) -> None:
     assert is_same(fetch(server.url, last.state))
 
 
-def test_new_window_is_read_again(server: CalDAVServer) -> None:
+def test_new_window_is_synced_again(server: CalDAVServer) -> None:
     server.put("work", "1", *MORNING)
     state = fetch(server.url).state
 
@@ -145,13 +153,13 @@ def test_moved_calendars_are_found_again(server: CalDAVServer, moved: dict[str, 
     assert fetch(server.url, known | old).state == known
 
 
-def test_wrong_password_is_refused() -> None:
+def test_wrong_password_is_rejected() -> None:
     with Radicale() as radicale:
         radicale.add_calendar("work")
         for known in (fetch(radicale.url).state, {}):
-            with pytest.raises(UserActionRequired) as fault:
+            with pytest.raises(UserActionRequired) as exc_info:
                 fetch(radicale.url, known, "wrong")
-            assert str(fault.value) == "127.0.0.1 does not accept this username and password."
+            assert str(exc_info.value) == "127.0.0.1 does not accept this username and password."
 
 
 def principal(href: str = "/ann/") -> Behavior:
@@ -162,17 +170,17 @@ def home(href: str = "/dav/") -> Behavior:
     return multistatus(response("/ann/", f"<C:calendar-home-set><href>{href}</href></C:calendar-home-set>"))
 
 
-def collection(href: str, more: str = "", **options: str) -> str:
-    return response(href, calendar(more, **options))
+def collection(href: str, extra: str = "", **options: str) -> str:
+    return response(href, calendar(extra, **options))
 
 
 def stored(*events: str) -> Behavior:
     data = [f"<C:calendar-data>{event}</C:calendar-data>" for event in events]
-    return multistatus(*(response(f"/dav/{number}.ics", each) for number, each in enumerate(data)))
+    return multistatus(*(response(f"/dav/{number}.ics", item) for number, item in enumerate(data)))
 
 
 class Hostile(StubServer):
-    """Answers by method and path as in `says`, and all else with 404. At first it has one calendar."""
+    """Responds by method and path according to `routes`, and otherwise with 404. It starts with one calendar."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -224,14 +232,14 @@ def test_state_of_another_account_is_ignored(hostile: Hostile, other: Hostile) -
     assert not hostile.received
 
 
-def test_calendar_without_a_version_is_always_read(hostile: Hostile) -> None:
+def test_calendar_without_a_version_is_always_synced(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", version=""))
 
     assert texts(fetch(hostile.url, fetch(hostile.url).state))
 
 
 @pytest.mark.parametrize("version", ["{}", "EGw-{}-wGE"])
-def test_second_change_within_a_second_is_read(hostile: Hostile, version: str) -> None:
+def test_second_change_within_a_second_is_synced(hostile: Hostile, version: str) -> None:
     """SOGo and EGroupware use the second of the last change as the version."""
 
     def change(seconds_ago: int) -> None:
@@ -249,7 +257,7 @@ def test_second_change_within_a_second_is_read(hostile: Hostile, version: str) -
     assert is_same(fetch(hostile.url, third.state))
 
 
-def test_tasks_contacts_and_transparent_calendars_are_not_read(hostile: Hostile, other: Hostile) -> None:
+def test_tasks_contacts_and_transparent_calendars_are_not_synced(hostile: Hostile, other: Hostile) -> None:
     only = "<C:supported-calendar-component-set>{}</C:supported-calendar-component-set>"
     tasks, both = (
         only.format("".join(f'<C:comp name="{name}"/>' for name in names))
@@ -284,16 +292,14 @@ def test_server_without_caldav_fails(hostile: Hostile) -> None:
     assert hostile.asked == ["PROPFIND /calendars", "PROPFIND /.well-known/caldav", "PROPFIND /"]
 
 
-def test_account_with_too_many_calendars_is_refused(hostile: Hostile) -> None:
+def test_account_with_too_many_calendars_is_rejected(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(51)))
 
     with pytest.raises(UserActionRequired, match="It has more than 50 calendars"):
         fetch(hostile.url)
 
 
-def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
-    hostile: Hostile, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(caldav, "REQUEST_SECONDS", 2)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
     hostile.routes |= {
@@ -304,9 +310,9 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
 
     def read(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
         credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
-        found, _ = caldav.fetch_account(sync.get_network_policy(), hostile.url, credentials, state, days)
-        assert {reason for _, reason, _ in found["errors"].values()} <= {"127.0.0.1 does not answer in time."}
-        return found["state"], [url[-2] for url in found["errors"]]
+        result, _ = caldav.fetch_account(sync.get_network_policy(), hostile.url, credentials, state, days)
+        assert {reason for _, reason, _ in result["errors"].values()} <= {"127.0.0.1 does not answer in time."}
+        return result["state"], [url[-2] for url in result["errors"]]
 
     first, missing = read({})
     assert missing == ["b", "c"]
@@ -318,12 +324,12 @@ def test_first_calendar_of_the_next_read_is_the_one_for_which_there_was_no_time(
     assert third["seen"].keys() == {f"{hostile.url}/dav/{name}/" for name in "ac"}
 
 
-def says_by_body(hostile: Hostile, **answers_to: Behavior) -> Behavior:
-    """Answer with the first behaviour whose name is in the request, with dashes."""
+def respond_by_body(hostile: Hostile, **behaviors: Behavior) -> Behavior:
+    """Respond with the first behavior whose name, with dashes, occurs in the request."""
 
     def behave(connection: Any) -> None:
         body = hostile.received[-1].body.decode()
-        next((each for name, each in answers_to.items() if name.replace("_", "-") in body), multistatus())(connection)
+        next((item for name, item in behaviors.items() if name.replace("_", "-") in body), multistatus())(connection)
 
     return behave
 
@@ -334,14 +340,14 @@ ETAG = response("/dav/team/0.ics", "<getetag>1</getetag>")
 def test_events_are_listed_if_queries_find_nothing(hostile: Hostile) -> None:
     """As some releases of Stalwart do."""
     hostile.routes["PROPFIND /dav/team/"] = multistatus(response("/dav/team/", "<getetag>1</getetag>"), ETAG)
-    hostile.routes["REPORT /dav/team/"] = says_by_body(hostile, calendar_multiget=stored(SERIES))
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(hostile, calendar_multiget=stored(SERIES))
 
     assert texts(fetch(hostile.url)) == [SERIES.encode()]
 
 
 def test_events_are_fetched_if_queries_find_addresses(hostile: Hostile) -> None:
     answer = multistatus(response("/dav/team/0.ics", f"<C:calendar-data>{SERIES}</C:calendar-data>"))
-    hostile.routes["REPORT /dav/team/"] = says_by_body(
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile, calendar_multiget=answer, calendar_query=multistatus(ETAG)
     )
 
@@ -350,7 +356,7 @@ def test_events_are_fetched_if_queries_find_addresses(hostile: Hostile) -> None:
 
 def test_archive_is_not_fetched(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/team/"] = multistatus(ETAG)
-    hostile.routes["REPORT /dav/team/"] = says_by_body(
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile, time_range=multistatus(), prop_filter=multistatus(), calendar_query=multistatus(ETAG)
     )
 
@@ -358,20 +364,20 @@ def test_archive_is_not_fetched(hostile: Hostile) -> None:
     assert b"multiget" not in b"".join(received.body for received in hostile.received)
 
 
-def test_failing_search_for_hidden_events_changes_nothing_but_the_doubt(hostile: Hostile) -> None:
+def test_failed_query_for_missed_series_only_counts_an_unread_event(hostile: Hostile) -> None:
     for event, unread in (("BEGIN:VCALENDAR", 1), (SERIES, 0)):
-        for refusal, doubts in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
-            hostile.routes["REPORT /dav/team/"] = says_by_body(
+        for refusal, warnings in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
+            hostile.routes["REPORT /dav/team/"] = respond_by_body(
                 hostile, prop_filter=respond_with(b"", refusal), calendar_query=stored(event)
             )
 
-            assert len(texts(fetch(hostile.url))) == 1 + doubts
+            assert len(texts(fetch(hostile.url))) == 1 + warnings
 
 
 def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
-    """SOGo drops some. A failed search for hidden events would leave a doubt until the calendar changes."""
+    """SOGo drops connections. A failed query for missed series would leave an unread event until the next change."""
     hostile.routes["PROPFIND /dav/"] = in_sequence(close_connection, hostile.routes["PROPFIND /dav/"])
-    hostile.routes["REPORT /dav/team/"] = says_by_body(
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile,
         prop_filter=in_sequence(close_connection, multistatus(), close_connection, multistatus()),
         calendar_query=in_sequence(close_connection, stored("BEGIN:VCALENDAR")),
@@ -390,8 +396,8 @@ def owned(home: str, owner: str) -> Behavior:
     return multistatus(listed, collection(f"{home}work/"))
 
 
-def test_calendars_of_colleagues_count_on_request(hostile: Hostile) -> None:
-    """Stalwart and RustiCal name the collections of others, too, and perhaps first."""
+def test_shared_calendars_are_synced_only_if_selected(hostile: Hostile) -> None:
+    """Stalwart and RustiCal also list other users' calendar homes, possibly first."""
     homes = "".join(f"<href>/dav/{name}/</href>" for name in ("bob", "ann", "more"))
     hostile.routes["PROPFIND /ann/"] = multistatus(
         response("/ann/", f"<C:calendar-home-set>{homes}</C:calendar-home-set>")
@@ -411,7 +417,7 @@ def test_calendars_of_colleagues_count_on_request(hostile: Hostile) -> None:
 
 
 def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> None:
-    """GMX and Kerio name no user."""
+    """GMX and Kerio report no principal."""
     hostile.routes = {"PROPFIND /dav/": hostile.routes["PROPFIND /dav/"], "REPORT /dav/team/": stored(SERIES)}
 
     first = fetch(f"{hostile.url}/dav/")
@@ -424,7 +430,7 @@ def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> 
 FREE_BUSY = b"BEGIN:VCALENDAR\r\nBEGIN:VFREEBUSY\r\nEND:VFREEBUSY\r\nEND:VCALENDAR\r\n"
 
 
-def test_busy_time_is_read_if_events_are_hidden(hostile: Hostile) -> None:
+def test_free_busy_is_fetched_if_events_are_not_shared(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", reports="<C:free-busy-query/>"))
     hostile.routes["REPORT /dav/team/"] = respond_with(FREE_BUSY, "200 OK", "text/calendar")
 
@@ -440,7 +446,7 @@ def test_busy_time_is_read_if_events_are_hidden(hostile: Hostile) -> None:
     ],
     ids=["no data", "empty", "too many"],
 )
-def test_incomplete_answer_fails(hostile: Hostile, part: Behavior) -> None:
+def test_incomplete_response_fails(hostile: Hostile, part: Behavior) -> None:
     hostile.routes["REPORT /dav/team/"] = part
 
     with pytest.raises(RetryableSyncError, match="returned only a part of a calendar"):
@@ -482,30 +488,30 @@ FILE = "<!DOCTYPE a [<!ENTITY f SYSTEM 'file:///etc/hostname'>]>"
         "binary",
     ],
 )
-def test_invalid_answer_fails(hostile: Hostile, content: bytes) -> None:
+def test_invalid_response_fails(hostile: Hostile, content: bytes) -> None:
     hostile.routes["PROPFIND /dav/"] = respond_with(content, "207 Multi-Status", "application/xml")
 
-    with pytest.raises(RetryableSyncError) as fault:
+    with pytest.raises(RetryableSyncError) as exc_info:
         fetch(hostile.url)
-    assert str(fault.value) == "127.0.0.1 did not answer as a CalDAV server does."
+    assert str(exc_info.value) == "127.0.0.1 did not answer as a CalDAV server does."
 
 
 @pytest.mark.parametrize("href", ["file:///etc/passwd", "http://[::1/", "gopher://calendar.example.org/"])
-def test_invalid_reference_is_refused(hostile: Hostile, href: str) -> None:
+def test_invalid_reference_is_rejected(hostile: Hostile, href: str) -> None:
     hostile.routes["PROPFIND /ann/"] = home(href)
 
-    with pytest.raises(UserActionRequired) as fault:
+    with pytest.raises(UserActionRequired) as exc_info:
         fetch(hostile.url)
-    assert str(fault.value) == INVALID_URL
+    assert str(exc_info.value) == INVALID_URL
 
 
 def test_private_address_in_a_response_gets_no_request(hostile: Hostile) -> None:
     with StubServer("127.0.0.2") as private:
         hostile.routes["PROPFIND /ann/"] = home(private.url)
 
-        with pytest.raises(UserActionRequired) as fault:
+        with pytest.raises(UserActionRequired) as exc_info:
             fetch(hostile.url)
-        assert str(fault.value) == NOT_PUBLIC
+        assert str(exc_info.value) == NOT_PUBLIC
         assert not private.received
 
 
@@ -516,7 +522,7 @@ def test_server_error_fails(hostile: Hostile) -> None:
             fetch(hostile.url)
 
 
-def test_size_limit_covers_all_answers(hostile: Hostile) -> None:
+def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(3)))
     for number in range(3):
         hostile.routes[f"REPORT /dav/{number}/"] = stored("x" * (4 << 20))
@@ -526,7 +532,7 @@ def test_size_limit_covers_all_answers(hostile: Hostile) -> None:
     assert [reason for _, reason, _ in account.faults.values()] == ["It is larger than 10 MiB."]
 
 
-def test_dripping_server_ends_in_time(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_trickling_server_times_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(caldav, "CALDAV_SECONDS", 0.5)
     hostile.routes["PROPFIND /dav/"] = hostile.drip(b"HTTP/1.1 207 Multi-Status\r\nX: ")
 
@@ -572,12 +578,12 @@ def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, 
         assert not any(passwords(third))
 
 
-def test_private_address_is_refused_without_a_request(hostile: Hostile, settings: Any) -> None:
+def test_private_address_is_rejected_without_a_request(hostile: Hostile, settings: Any) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = []
 
-    with pytest.raises(UserActionRequired) as fault:
+    with pytest.raises(UserActionRequired) as exc_info:
         fetch(hostile.url)
-    assert str(fault.value) == NOT_PUBLIC
+    assert str(exc_info.value) == NOT_PUBLIC
     assert not hostile.received
 
 

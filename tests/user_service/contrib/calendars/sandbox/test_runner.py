@@ -1,4 +1,4 @@
-"""Limits of the processes that handle untrusted input."""
+"""Limits and isolation of sandbox processes, and the shutdown of the worker."""
 
 import os
 import signal
@@ -13,12 +13,11 @@ from cryptography.fernet import Fernet
 from rest_framework.test import APIClient
 
 from tests.support import commands
+from tests.support.calendar_api import CALENDARS, give_consent, put
 from tests.support.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud
 from tests.support.oauth_calendars import CLIENT, Google
 from tests.support.servers import ROOT, eventually
 from tests.support.stub_server import StubServer, respond_with
-from tests.user_service.contrib.calendars.test_calendars import CALENDARS, put
-from tests.user_service.contrib.calendars.test_connect import give_consent
 from user_service.contrib.calendars.sandbox import runner
 from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
 
@@ -32,7 +31,7 @@ def fail() -> None:
 
 
 @pytest.mark.long
-def test_hanging_work_is_ended() -> None:
+def test_hanging_task_is_terminated() -> None:
     with pytest.raises(RetryableSyncError, match=r"^It took longer than 0\.2 s\.$"):
         runner.run_in_sandbox(0.2, RetryableSyncError, hang)
 
@@ -43,8 +42,8 @@ def test_unexpected_error_is_reported_without_its_text() -> None:
 
 
 @pytest.mark.long
-def test_reader_ends_whenever_a_signal_comes(tmp_path: Path) -> None:
-    """Also in the microseconds in which its main thread has the lock that others need to end it."""
+def test_worker_exits_whenever_a_signal_arrives(tmp_path: Path) -> None:
+    """Even while its main thread holds the lock of the stop event."""
     program = tmp_path / "signals.py"
     program.write_text(
         "import os, signal, threading, time\nimport django\ndjango.setup()\n"
@@ -64,7 +63,7 @@ def test_reader_ends_whenever_a_signal_comes(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_work_ends_in_time_even_if_its_parent_was_killed() -> None:
+def test_task_times_out_even_if_its_parent_was_killed() -> None:
     """Otherwise a slow server could keep the process alive forever."""
     program = (
         "import time\nfrom user_service.contrib.calendars.sandbox import exceptions, runner\n"
@@ -86,27 +85,27 @@ def test_work_ends_in_time_even_if_its_parent_was_killed() -> None:
             except OSError:
                 return False
 
-        # The program, Python's resource tracker, the fork server, and the work.
+        # The program, Python's resource tracker, the fork server, and the sandbox process.
         eventually(lambda: len(marked()) == 4, "the work")
         waiting.send_signal(signal.SIGKILL)
         eventually(lambda: not marked(), "the end of the work")
 
 
-# Python runs this first. It notes what the server loads from which the processes are forked, and what they load.
+# A sitecustomize module that logs the imports of the fork server and of the processes forked from it.
 WATCHER = """
 import os, sys
 if any("multiprocessing.forkserver" in part for part in sys.orig_argv):
     log = open(os.environ["MODULES"], "a", buffering=1)
     sys.addaudithook(lambda event, found: event == "import" and log.write(found[0] + "\\n"))
 """
-OURS_ALONE = ("user_service.settings", "user_service.store", "common.settings", "redis", "django_redis")
+FORBIDDEN_MODULES = ("user_service.settings", "user_service.store", "common.settings", "redis", "django_redis")
 
 
 @pytest.mark.long
 def test_processes_load_neither_settings_nor_store(
     client: APIClient, ann: dict[str, Any], settings: Any, tmp_path: Path
 ) -> None:
-    """A bad file may take them over, so they must not know the keys of calendars and the way to Redis."""
+    """A malicious file could take them over, so they must know neither the encryption keys nor the Redis URL."""
     settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
     settings.GOOGLE_CLIENT_ID, settings.GOOGLE_CLIENT_SECRET = CLIENT["client_id"], CLIENT["client_secret"]
     log = tmp_path / "modules"
@@ -130,7 +129,7 @@ def test_processes_load_neither_settings_nor_store(
         )
 
     assert read.code == 0, read.err
-    assert {each["state"] for each in client.get(CALENDARS).json()["calendars"]} == {"ok"}
+    assert {item["state"] for item in client.get(CALENDARS).json()["calendars"]} == {"ok"}
     loaded = set(log.read_text().split())
     assert "user_service.contrib.calendars.sandbox.runner" in loaded
-    assert [name for name in loaded if name.startswith(OURS_ALONE)] == []
+    assert [name for name in loaded if name.startswith(FORBIDDEN_MODULES)] == []

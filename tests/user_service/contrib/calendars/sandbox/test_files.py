@@ -55,7 +55,7 @@ def test_other_files_do_not_look_like_calendars(content):
     assert not looks_like_calendar(content)
 
 
-def test_all_calendars_of_a_zip_file_are_read():
+def test_all_calendars_of_a_zip_file_are_parsed():
     file = BytesIO(archive("ann@example.org.ics"))
     with zipfile.ZipFile(file, "a") as opened:
         opened.writestr("Takeout/Calendar/Work.ICS", b"\xff\xfe" + calendar(AFTERNOON).decode().encode("utf-16-le"))
@@ -80,7 +80,7 @@ def test_all_calendars_of_a_zip_file_are_read():
         (archive("work.ics").replace(b"PK\1\2\x14\x03\x14\0\0", b"PK\1\2\x14\x03\x14\0\1"), "password"),
     ],
 )
-def test_zip_file_that_cannot_be_read_says_why(content, reason):
+def test_invalid_zip_file_reports_the_reason(content, reason):
     with pytest.raises(CalendarParseError, match=reason):
         read_file(content)
 
@@ -91,9 +91,9 @@ def test_broken_file_of_a_zip_file_hides_no_other():
     with zipfile.ZipFile(file, "a") as opened:
         opened.writestr("broken.ics", "BEGIN:VCALENDAR\r\nEND:VEVENT\r\n")
 
-    found = read_file(file.getvalue())
+    result = read_file(file.getvalue())
 
-    assert (found.busy, found.unread_events) == (reading.busy, 1)
+    assert (result.busy, result.unread_events) == (reading.busy, 1)
 
 
 def test_calendar_published_by_exchange_covers_90_days():

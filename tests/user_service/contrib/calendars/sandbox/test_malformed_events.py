@@ -1,4 +1,4 @@
-"""Malformed events: the readable parts still make their owner busy."""
+"""Malformed events: the valid parts still count as busy."""
 
 import pytest
 
@@ -70,11 +70,11 @@ def test_exceptions_of_an_all_day_series_may_be_local_midnights_in_utc():
     assert read_busy(content) == ([*days(5, 5), *days(8, 8), *days(12, 12)], 0)
 
 
-@pytest.mark.parametrize("more", ["", "SEQUENCE:3", "DTSTAMP:20261201T000000Z"])
-def test_events_that_share_a_uid_are_all_busy(more):
+@pytest.mark.parametrize("extra", ["", "SEQUENCE:3", "DTSTAMP:20261201T000000Z"])
+def test_events_that_share_a_uid_are_all_busy(extra):
     content = calendar(
         event("DTSTART:20270105T190000Z", "DURATION:PT1H", uid="189"),
-        event("DTSTART:20270106T190000Z", "DURATION:PT1H", more, uid="189"),
+        event("DTSTART:20270106T190000Z", "DURATION:PT1H", extra, uid="189"),
         event("DTSTART:20270107T190000Z", "DURATION:PT1H", "RRULE:FREQ=WEEKLY;COUNT=2", uid="189"),
     )
 
@@ -105,7 +105,7 @@ def test_later_revision_replaces_an_event_that_has_moved():
 
 
 def test_abbreviation_means_the_zone_that_the_file_defines():
-    """python-vobject names the zone of London GMT."""
+    """python-vobject calls London's time zone GMT."""
     zone = CUSTOM_ZONE.replace("Customized Time Zone", "{}").replace("+0500", "+0100").replace("+0400", "+0000")
     for name in ("GMT", ""):
         starts = f"DTSTART;TZID={name}:20270705T100000"
@@ -122,8 +122,8 @@ def test_abbreviation_means_the_zone_that_the_file_defines():
         ("PT1W", ["27 08:00/2027-04-03 07:00", "28 07:00/2027-04-04 07:00"]),
     ],
 )
-def test_day_of_a_duration_is_one_of_the_calendar_each_time(length, ends):
-    """The clocks change on 28 March. Each series has the other occurrence excluded, so that they do not overlap."""
+def test_day_in_a_duration_is_nominal_for_each_occurrence(length, ends):
+    """DST starts on 28 March. Each series excludes the other's occurrence, so that they do not overlap."""
     series = ("DTSTART;TZID=Europe/Berlin:20270327T090000", f"DURATION:{length}", "RRULE:FREQ=DAILY;COUNT=2")
     for day, interval in zip(("28", "27"), ends, strict=True):
         content = calendar(event(*series, f"EXDATE;TZID=Europe/Berlin:202703{day}T090000"))
@@ -131,7 +131,7 @@ def test_day_of_a_duration_is_one_of_the_calendar_each_time(length, ends):
         assert read_busy(content) == ([f"2027-03-{interval}"], 0)
 
 
-def test_rule_of_exceptions_is_followed():
+def test_exrule_is_applied():
     weekdays = event(
         "DTSTART:20270104T090000Z", "DURATION:PT1H", "RRULE:FREQ=DAILY;COUNT=9", "EXRULE:FREQ=WEEKLY;BYDAY=SA,SU"
     )
@@ -145,7 +145,7 @@ def test_rule_of_exceptions_is_followed():
 
 
 def test_series_that_ends_in_a_repeated_hour_has_its_last_occurrence():
-    """On 31 October, 2:30 comes at 0:30 and at 1:30 UTC. It means the first."""
+    """On 31 October, 2:30 occurs at 0:30 and at 1:30 UTC. The first is meant."""
     series = ("DTSTART;TZID=Europe/Berlin:20271030T023000", "DURATION:PT1H")
     content = calendar(event(*series, "RRULE:FREQ=DAILY;UNTIL=20271031T011500Z"))
 
@@ -178,7 +178,7 @@ def test_change_applies_to_one_of_several_series_with_the_same_uid():
         ("(UTC+01:00) Amsterdam, Berlin, Bern, Rom, Stockholm, Wien", "09:00/10:00"),
     ],
 )
-def test_time_zone_is_read_in_every_common_form(tzid, start):
+def test_time_zone_is_parsed_in_every_common_form(tzid, start):
     content = calendar(event(f"DTSTART;TZID={tzid}:20270105T100000", "DURATION:PT1H"))
 
     assert read_busy(content) == ([f"2027-01-05 {start}"], 0)
@@ -204,7 +204,7 @@ def test_offset_may_lack_its_first_zero(offset):
     assert read_busy(content) == (["2027-01-05 17:00/18:00"], 0)
 
 
-def test_name_of_an_unreadable_definition_still_says_something():
+def test_invalid_vtimezone_falls_back_to_its_name():
     zone = "BEGIN:VTIMEZONE\nTZID:Pacific\nBEGIN:STANDARD\nTZOFFSETTO:west\nEND:STANDARD\nEND:VTIMEZONE\n"
     content = calendar(zone, event("DTSTART;TZID=Pacific:20270705T100000", "DURATION:PT1H"))
 
@@ -225,7 +225,7 @@ def test_unknown_time_zone_with_an_offset_uses_the_offset():
         "BEGIN:VTIMEZONE\nTZID:Customized Time Zone\nEND:VTIMEZONE\n",
     ],
 )
-def test_unreadable_time_zone_of_a_calendar_defaults_to_that_of_the_owner(lines):
+def test_invalid_time_zone_of_a_calendar_defaults_to_that_of_the_owner(lines):
     tzid = "" if "X-WR" in lines else ";TZID=Customized Time Zone"
     content = calendar(lines, event(f"DTSTART{tzid}:20270105T100000", "DURATION:PT1H"))
 
@@ -246,7 +246,7 @@ def test_unreadable_time_zone_of_a_calendar_defaults_to_that_of_the_owner(lines)
         "RSCALE=GREGORIAN;FREQ=DAILY;SKIP=OMIT;COUNT=3",
     ],
 )
-def test_rule_is_read_in_every_common_form(rule):
+def test_rule_is_parsed_in_every_common_form(rule):
     assert read_busy(calendar(event(FIVE, "DURATION:PT1H", f"RRULE:{rule}"))) == (THREE_DAYS, 0)
 
 
@@ -265,7 +265,7 @@ def test_rule_is_read_in_every_common_form(rule):
         ("W1 TU #0", [5, 12, 19, 26]),
     ],
 )
-def test_rule_of_a_phone_is_read(rule, found):
+def test_vcalendar_rule_is_parsed(rule, found):
     busy, unread = read_busy(calendar(event(FIVE, "DURATION:PT1H", f"RRULE:{rule}")))
 
     assert [interval for interval in busy if interval.startswith("2027-01")] == [
@@ -285,7 +285,7 @@ def test_rule_of_a_phone_is_read(rule, found):
         "FREQ=DAILY;COUNT=3;INTERVAL=one",
     ],
 )
-def test_rule_with_an_unreadable_part_is_followed_and_reported(rule):
+def test_rule_with_an_invalid_part_is_followed_and_reported(rule):
     assert read_busy(calendar(event(FIVE, "DURATION:PT1H", f"RRULE:{rule}"))) == (THREE_DAYS, 1)
 
 
@@ -306,7 +306,7 @@ def test_rule_with_an_unreadable_part_is_followed_and_reported(rule):
         "FREQ=DAILY;BYHOUR=1,2,3;BYMINUTE=0,5,10,15,20,25,30,35,40,45;BYSECOND=0,10,20",
     ],
 )
-def test_event_with_an_unreadable_rule_is_busy_once(rule):
+def test_event_with_an_invalid_rule_is_busy_once(rule):
     assert read_busy(calendar(event(FIVE, "DURATION:PT1H", f"RRULE:{rule}"))) == ([FIVE_IS_BUSY], 1)
 
 
@@ -331,7 +331,7 @@ def test_rule_that_never_recurs_does_not_delay_other_events(rule):
         ([ALL_DAY, "DTEND:soon"], days(5, 5)[0]),
     ],
 )
-def test_event_without_a_readable_end_is_busy_for_an_hour_or_a_day(lines, interval):
+def test_event_without_a_valid_end_is_busy_for_an_hour_or_a_day(lines, interval):
     assert read_busy(calendar(event(*lines))) == ([interval], 1)
 
 
@@ -348,7 +348,7 @@ def test_event_without_a_readable_end_is_busy_for_an_hour_or_a_day(lines, interv
         ["DTSTART: 20270105t090000z ", "dtend:20270105T100000 Z"],
     ],
 )
-def test_times_are_read_in_every_common_form(lines):
+def test_times_are_parsed_in_every_common_form(lines):
     assert read_busy(calendar(event(*lines))) == ([FIVE_IS_BUSY], 0)
 
 
@@ -397,7 +397,7 @@ def test_event_after_the_end_of_the_calendar_is_busy():
 
 
 @pytest.mark.parametrize("line", ["EXDATE:soon", "RDATE:soon", "SEQUENCE:first", "X-APPLE-TRAVEL-DURATION:long"])
-def test_unreadable_exception_is_ignored_and_reported(line):
+def test_invalid_exception_is_ignored_and_reported(line):
     assert read_busy(calendar(event(DAILY, line))) == (THREE_DAYS, 1)
 
 
@@ -411,7 +411,7 @@ def test_moved_occurrence_is_busy_although_its_old_time_is_excluded():
 
 
 @pytest.mark.parametrize(("later", "last"), [("COUNT=3\nEXDATE:20270106T090000Z", 2), ("UNTIL=20270105T230000Z", 1)])
-def test_changed_occurrence_is_free_if_a_later_version_removes_it(later, last):
+def test_overridden_occurrence_is_free_if_a_later_version_removes_it(later, last):
     content = calendar(
         event(FIVE, "DURATION:PT1H", f"RRULE:FREQ=DAILY;{later}", "SEQUENCE:2"),
         event("RECURRENCE-ID:20270106T090000Z", "DTSTART:20270106T140000Z", "DURATION:PT1H", "SEQUENCE:1"),
@@ -460,7 +460,7 @@ def test_hours_in_the_rule_of_an_all_day_series_are_ignored():
         ("FREQ=HOURLY;BYMINUTE=0,30;COUNT=3", ["09:00/09:05", "09:30/09:35", "10:00/10:05"]),
     ],
 )
-def test_rule_that_recurs_within_an_hour_is_read(rule, starts):
+def test_rule_that_recurs_within_an_hour_is_parsed(rule, starts):
     content = calendar(event(FIVE, "DURATION:PT5M", f"RRULE:{rule}"))
 
     assert read_busy(content) == ([f"2027-01-05 {start}" for start in starts], 0)
@@ -475,7 +475,7 @@ def test_travel_time_comes_before_the_event():
 
 
 @pytest.mark.parametrize("start", ["20270105T090000Z", "20270105T090030Z"])
-def test_event_without_length_takes_no_time(start):
+def test_event_without_duration_takes_no_time(start):
     assert read_busy(calendar(event(f"DTSTART:{start}"))) == ([], 0)
     assert read_busy(calendar(event(f"DTSTART:{start}", f"DTEND:{start}"))) == ([], 0)
 
@@ -488,7 +488,7 @@ def test_series_that_ended_before_it_began_takes_no_time():
     "value",
     ["20270105T090000Z/PT1H,soon", "20270105T090000Z/soon", "20270105T090000Z", "20270105T100000Z/20270105T090000Z"],
 )
-def test_free_busy_with_an_unreadable_period_is_still_busy(value):
+def test_free_busy_with_an_invalid_period_is_still_busy(value):
     content = calendar(f"BEGIN:VFREEBUSY\nFREEBUSY:{value}\nEND:VFREEBUSY\n")
 
     assert read_busy(content) == ([FIVE_IS_BUSY], 1)
@@ -553,7 +553,7 @@ def test_travel_before_an_event_whose_times_are_swapped():
     assert read_busy(calendar(odd)) == (["2027-01-05 22:20/22:45"], 1)
 
 
-def test_backslashes_in_times_and_rules_mean_nothing():
+def test_backslashes_in_times_and_rules_are_ignored():
     left_out = r"EXDATE;TZID=Europe/Berlin:20270106T100000\,20270107T100000"
     rule = event(FIVE, "DURATION:PT1H", r"RRULE:FREQ=DAILY\;COUNT=4", left_out)
 
@@ -561,7 +561,7 @@ def test_backslashes_in_times_and_rules_mean_nothing():
 
 
 @pytest.mark.parametrize("name", [" 1", '" 1"', "1"])
-def test_blanks_before_the_name_of_a_time_zone_mean_nothing(name):
+def test_spaces_before_a_tzid_are_ignored(name):
     zone = CUSTOM_ZONE.replace("TZID:Customized Time Zone", "TZID: 1")
     odd = event(f"DTSTART;TZID={name}:20270105T100000", "DURATION:PT1H")
 

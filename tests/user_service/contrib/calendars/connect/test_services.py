@@ -1,4 +1,4 @@
-"""Google Calendar and Microsoft 365: consent, reading, and errors of each."""
+"""Google Calendar and Microsoft 365: consent, sync and errors."""
 
 import re
 from collections.abc import Iterator
@@ -8,21 +8,33 @@ from typing import Any
 
 import django_redis
 import pytest
-import requests
 from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
+from tests.support.calendar_api import (
+    BUSY,
+    CALENDARS,
+    HOUR,
+    NINE,
+    WORK,
+    authorize,
+    busy,
+    connect,
+    get_work_calendar,
+    give_consent,
+    interval,
+    kind,
+    sync_again,
+    sync_due,
+)
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OAuthCalendars, respond_with_error
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.stub_server import close_connection, respond_with
-from tests.user_service.contrib.calendars.test_calendars import BUSY, CALENDARS, NINE, WORK, busy, interval, read_due
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.services import list_choices
-
-HOUR = timedelta(hours=1)
 
 
 @pytest.fixture(autouse=True)
@@ -51,49 +63,11 @@ def microsoft(settings: Any) -> Iterator[Microsoft]:
 
 @pytest.fixture(params=["google", "microsoft"])
 def provider(request: pytest.FixtureRequest) -> OAuthCalendars:
-    found: OAuthCalendars = request.getfixturevalue(request.param)
-    return found
+    result: OAuthCalendars = request.getfixturevalue(request.param)
+    return result
 
 
-def kind(provider: OAuthCalendars) -> str:
-    return type(provider).__name__.lower()
-
-
-def decide(calendar: dict[str, Any], browser: Client) -> str:
-    """Open `connect_url` and decide at the provider. Return the path to which the browser is sent back."""
-    sent = browser.get(calendar["connect_url"].removeprefix("http://testserver"))
-    assert sent.status_code == 302, sent.content
-    back = requests.get(sent["Location"], allow_redirects=False, timeout=30)
-    return back.headers["Location"].removeprefix("http://testserver")
-
-
-def give_consent(calendar: dict[str, Any]) -> Any:
-    """Do the user's part of connecting a calendar."""
-    browser = Client()
-    return browser.get(decide(calendar, browser))
-
-
-def connect(client: APIClient, provider: OAuthCalendars, **more: Any) -> dict[str, Any]:
-    """Connect a calendar, read it, and return it."""
-    created = client.put(WORK, {"kind": kind(provider)} | more, format="json")
-    assert created.status_code == 202, created.content
-    assert give_consent(created.json())["Location"] == "/week/ann@example.org/calendars#saved"
-    read_due()
-    return state(client)
-
-
-def state(client: APIClient) -> dict[str, Any]:
-    found: dict[str, Any] = client.get(WORK).json()
-    return found
-
-
-def read_again(client: APIClient) -> dict[str, Any]:
-    client.post(f"{WORK}/refresh")
-    read_due()
-    return state(client)
-
-
-def test_calendar_waits_for_consent_and_is_read(client: APIClient, provider: OAuthCalendars) -> None:
+def test_calendar_waits_for_consent_and_is_synced(client: APIClient, provider: OAuthCalendars) -> None:
     work = client.put(WORK, {"kind": kind(provider)}, format="json").json()
     assert (work["state"], work["account"], work["next_read"]) == ("waiting", "", None)
 
@@ -102,7 +76,7 @@ def test_calendar_waits_for_consent_and_is_read(client: APIClient, provider: OAu
     assert (work["state"], work["account"], work["busy_count"]) == ("ok", ACCOUNT, 1)
     assert busy(client) == [interval(0, 1)]
     assert work["next_read"] > work["as_of"]
-    assert read_again(client)["state"] == "ok"
+    assert sync_again(client)["state"] == "ok"
 
 
 def test_tokens_are_stored_encrypted(client: APIClient, provider: OAuthCalendars) -> None:
@@ -121,12 +95,12 @@ def test_declined_consent_can_be_given_later(client: APIClient, provider: OAuthC
 
     provider.refusal = ""
     give_consent(work)
-    read_due()
-    assert state(client)["state"] == "ok"
+    sync_due()
+    assert get_work_calendar(client)["state"] == "ok"
 
 
 # RFC 6749, section 4.1.2.1, and the Microsoft identity platform
-REFUSALS = {
+CONSENT_ERRORS = {
     "access_denied": "You did not allow",
     "server_error": "has a problem at the moment",
     "temporarily_unavailable": "has a problem at the moment",
@@ -136,25 +110,27 @@ REFUSALS = {
 }
 
 
-def test_failed_consent_says_why_and_keeps_the_one_before(client: APIClient, provider: OAuthCalendars) -> None:
+def test_failed_consent_reports_the_error_and_keeps_the_previous_token(
+    client: APIClient, provider: OAuthCalendars
+) -> None:
     work = client.put(WORK, {"kind": kind(provider)}, format="json").json()
-    for provider.refusal, reason in REFUSALS.items():
+    for provider.refusal, reason in CONSENT_ERRORS.items():
         give_consent(work)
-        assert state(client)["state"] == "refused"
-        assert reason in state(client)["reason"]
+        assert get_work_calendar(client)["state"] == "refused"
+        assert reason in get_work_calendar(client)["reason"]
     provider.refusal = ""
     give_consent(work)
-    read_due()
-    connected = state(client)
+    sync_due()
+    connected = get_work_calendar(client)
     assert connected["state"] == "ok"
 
-    for provider.refusal, reason in REFUSALS.items():
+    for provider.refusal, reason in CONSENT_ERRORS.items():
         page = give_consent(connected)
         assert (page.status_code, reason in page.content.decode()) == (409, True)
         assert "work stays as it was." in page.content.decode()
 
-    assert state(client) == connected
-    assert read_again(client)["state"] == "ok"
+    assert get_work_calendar(client) == connected
+    assert sync_again(client)["state"] == "ok"
 
 
 def test_account_without_an_email_shows_its_user_name(client: APIClient, provider: OAuthCalendars) -> None:
@@ -163,8 +139,8 @@ def test_account_without_an_email_shows_its_user_name(client: APIClient, provide
     assert connect(client, provider)["account"] == "ann@contoso.example"
 
 
-def test_other_calendars_can_be_chosen_without_a_new_consent(client: APIClient, provider: Any) -> None:
-    """Also with the API, by sending the ids."""
+def test_other_calendars_can_be_selected_without_a_new_consent(client: APIClient, provider: Any) -> None:
+    """The API also allows this, by sending the ids."""
     if isinstance(provider, Google):
         provider.busy["team"] = [(NINE + 2 * HOUR, NINE + 3 * HOUR)]
     else:
@@ -174,7 +150,7 @@ def test_other_calendars_can_be_chosen_without_a_new_consent(client: APIClient, 
     changed = client.put(WORK, {"kind": kind(provider), "calendars": ["team"]}, format="json").json()
 
     assert (changed["state"], changed["account"], changed["reason"]) == ("waiting", ACCOUNT, "")
-    read_due()
+    sync_due()
     assert busy(client) == [interval(2, 3)]
 
 
@@ -194,7 +170,7 @@ def test_clouds_of_microsoft_have_their_own_hosts(client: APIClient, settings: A
         assert f"{graph}Calendars.ReadBasic" in app.scope.split()
 
 
-def test_deselected_scope_is_refused(client: APIClient, google: Google) -> None:
+def test_deselected_scope_is_rejected(client: APIClient, google: Google) -> None:
     google.deselected = "https://www.googleapis.com/auth/calendar.freebusy"
 
     work = connect(client, google)
@@ -205,39 +181,39 @@ def test_deselected_scope_is_refused(client: APIClient, google: Google) -> None:
     )
 
 
-def test_revoked_access_is_refused_and_keeps_the_busy_time(client: APIClient, provider: OAuthCalendars) -> None:
+def test_revoked_access_is_rejected_and_keeps_the_busy_time(client: APIClient, provider: OAuthCalendars) -> None:
     connect(client, provider)
     provider.revoke_all_grants()
 
-    work = read_again(client)
+    work = sync_again(client)
 
     assert work["state"] == "refused"
     assert "it has been revoked or has expired. Connect it again." in work["reason"]
     assert busy(client) == [interval(0, 1)]
 
 
-def test_connection_that_an_earlier_release_has_given_up_is_read_again(
+def test_connection_that_an_earlier_release_has_given_up_is_synced_again(
     client: APIClient, provider: OAuthCalendars
 ) -> None:
     connect(client, provider)
     store.change_calendar(
         "ann@example.org", "work", lambda _, work: work and replace(work, state="refused", next_sync=None)
     )
-    assert state(client)["next_read"] is None
+    assert get_work_calendar(client)["next_read"] is None
 
-    read_due()
+    sync_due()
 
-    assert state(client)["state"] == "ok"
+    assert get_work_calendar(client)["state"] == "ok"
 
 
 @pytest.mark.long
-def test_lost_key_is_refused_and_a_new_consent_needs_a_new_calendar(
+def test_lost_key_needs_a_new_calendar_before_a_new_consent(
     client: APIClient, provider: OAuthCalendars, settings: Any
 ) -> None:
     connect(client, provider)
     settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
 
-    work = read_again(client)
+    work = sync_again(client)
 
     assert (work["state"], "can no longer be decrypted" in work["reason"]) == ("refused", True)
     assert connect(client, provider)["state"] == "ok"
@@ -249,7 +225,7 @@ def test_new_refresh_token_of_microsoft_is_stored_with_the_busy_time(client: API
     for _ in range(2):
         newest = list(microsoft.grants)[-1]
         microsoft.grants = {newest: microsoft.grants[newest]}
-        assert read_again(client)["state"] == "ok"
+        assert sync_again(client)["state"] == "ok"
 
 
 @pytest.mark.parametrize(
@@ -288,11 +264,11 @@ def test_errors_of_the_api(client: APIClient, provider: Any, status: str, code: 
 
 
 @pytest.mark.parametrize(
-    "behaviour",
+    "behavior",
     [close_connection, respond_with(b"<html>", "200 OK", "text/html"), respond_with([]), respond_with({"value": 1})],
 )
-def test_invalid_responses_are_retried(client: APIClient, provider: OAuthCalendars, behaviour: Any) -> None:
-    provider.api_behavior = behaviour
+def test_invalid_responses_are_retried(client: APIClient, provider: OAuthCalendars, behavior: Any) -> None:
+    provider.api_behavior = behavior
 
     assert connect(client, provider)["state"] == "failing"
 
@@ -304,10 +280,10 @@ def test_group_at_google_is_as_busy_as_its_members(client: APIClient, google: Go
     work = connect(client, google, calendars=["primary", "crew@group.example"])
 
     assert busy(client) == [interval(0, 1), interval(3, 4)]
-    [missing] = work["missing"]  # Google does not show the calendar of Cyd
+    [missing] = work["missing"]  # Google does not share Cyd's calendar
     assert missing["name"] == "crew@group.example"
     google.busy["cyd@group.example"] = [(NINE + 5 * HOUR, NINE + 6 * HOUR)]
-    assert read_again(client)["missing"] == []
+    assert sync_again(client)["missing"] == []
     assert busy(client) == [interval(0, 1), interval(3, 4), interval(5, 6)]
 
 
@@ -344,7 +320,7 @@ def test_all_day_events_of_microsoft_use_the_time_zone_of_the_user(client: APICl
     assert busy(client) == [{"start": f"{year}-01-06T23:00:00Z", "end": f"{year}-01-07T23:00:00Z"}]
 
 
-def test_two_thousand_events_of_400_days_are_read_in_pages(client: APIClient, microsoft: Microsoft) -> None:
+def test_two_thousand_events_of_400_days_are_synced_in_pages(client: APIClient, microsoft: Microsoft) -> None:
     microsoft.events.clear()
     for number in range(2000):
         start = NINE + number * timedelta(hours=4.7)
@@ -354,7 +330,7 @@ def test_two_thousand_events_of_400_days_are_read_in_pages(client: APIClient, mi
     assert len([path for path in microsoft.paths if path.lower() == microsoft.api_path.lower()]) == 2
 
 
-def test_times_of_microsoft_are_in_the_zone_beside_them(client: APIClient, microsoft: Microsoft) -> None:
+def test_microsoft_times_use_their_own_time_zone(client: APIClient, microsoft: Microsoft) -> None:
     connect(client, microsoft)
     expected = busy(client)
     for event in microsoft.events:
@@ -362,7 +338,7 @@ def test_times_of_microsoft_are_in_the_zone_beside_them(client: APIClient, micro
             at = datetime.fromisoformat(event[name]["dateTime"]) + timedelta(hours=9)
             event[name] = {"dateTime": f"{at:%Y-%m-%dT%H:%M:%S}.0000000", "timeZone": "Tokyo Standard Time"}
 
-    read_again(client)
+    sync_again(client)
 
     assert busy(client) == expected
 
@@ -372,17 +348,17 @@ def test_calendars_of_microsoft_are_listed_in_pages(client: APIClient, microsoft
     microsoft.others = {name: [] for name in ("choir", "football", "school")}
     connect(client, microsoft)
 
-    listed = [each.name for each in list_choices("ann@example.org", "work")]
+    listed = [item.name for item in list_choices("ann@example.org", "work")]
 
     assert listed == ["Calendar", "Choir", "Football", "School"]
 
 
-def test_token_endpoint_may_say_how_long_to_wait(client: APIClient, provider: Any) -> None:
+def test_retry_after_of_the_token_endpoint_is_respected(client: APIClient, provider: Any) -> None:
     connect(client, provider)
     provider.expire_access_tokens()
     provider.token_behavior = respond_with_error("400 Bad Request", "temporarily_unavailable", "Retry-After: 7200")
 
-    work = read_again(client)
+    work = sync_again(client)
 
     assert datetime.fromisoformat(work["next_read"]) > datetime.now(UTC) + timedelta(minutes=118)
 
@@ -409,10 +385,10 @@ def test_google_account_of_two_calendars_stays_connected_until_both_are_deleted(
     connect(client, google)
     other = client.put(f"{CALENDARS}/other", {"kind": "google"}, format="json").json()
     give_consent(other)
-    read_due()
+    sync_due()
 
     client.delete(f"{CALENDARS}/other")
-    assert read_again(client)["state"] == "ok"
+    assert sync_again(client)["state"] == "ok"
     client.delete(WORK)
     assert "/revoke" in google.paths
 
@@ -438,19 +414,19 @@ def test_calendar_can_be_deleted_while_google_is_down(client: APIClient, google:
     assert client.delete(WORK).status_code == 204
 
 
-def test_consent_of_another_browser_is_refused(client: APIClient, provider: OAuthCalendars) -> None:
-    callback = decide(client.put(WORK, {"kind": kind(provider)}, format="json").json(), Client())
+def test_consent_of_another_browser_is_rejected(client: APIClient, provider: OAuthCalendars) -> None:
+    callback = authorize(client.put(WORK, {"kind": kind(provider)}, format="json").json(), Client())
 
-    refused = Client().get(callback)
+    rejected = Client().get(callback)
 
-    assert refused.status_code == 400
-    assert "began in another browser" in refused.content.decode()
+    assert rejected.status_code == 400
+    assert "began in another browser" in rejected.content.decode()
     assert provider.token_path not in provider.paths
 
 
 def test_consent_is_used_once(client: APIClient, provider: OAuthCalendars) -> None:
     browser = Client()
-    callback = decide(client.put(WORK, {"kind": kind(provider)}, format="json").json(), browser)
+    callback = authorize(client.put(WORK, {"kind": kind(provider)}, format="json").json(), browser)
     cookie = browser.cookies["w2meet_login"].value
 
     assert browser.get(callback).status_code == 302
@@ -460,12 +436,12 @@ def test_consent_is_used_once(client: APIClient, provider: OAuthCalendars) -> No
 
 def test_consent_for_a_replaced_calendar_changes_nothing(client: APIClient, provider: OAuthCalendars) -> None:
     browser = Client()
-    callback = decide(client.put(WORK, {"kind": kind(provider)}, format="json").json(), browser)
+    callback = authorize(client.put(WORK, {"kind": kind(provider)}, format="json").json(), browser)
     client.put(WORK, {"kind": "busy", "intervals": [interval(5, 6)]}, format="json")
 
     browser.get(callback)
 
-    assert state(client)["kind"] == "busy"
+    assert get_work_calendar(client)["kind"] == "busy"
     assert busy(client) == [interval(5, 6)]
 
 
@@ -473,9 +449,9 @@ def test_missing_settings_of_a_provider_are_named(client: APIClient, settings: A
     settings.GOOGLE_CLIENT_SECRET = settings.MICROSOFT_CLIENT_ID = ""
 
     for name in ("GOOGLE", "MICROSOFT"):
-        refused = client.put(WORK, {"kind": name.lower()}, format="json")
-        assert_problem(refused, 503, code="not-configured")
-        assert f"{name}_CLIENT_ID and {name}_CLIENT_SECRET" in refused.json()["detail"]
+        rejected = client.put(WORK, {"kind": name.lower()}, format="json")
+        assert_problem(rejected, 503, code="not-configured")
+        assert f"{name}_CLIENT_ID and {name}_CLIENT_SECRET" in rejected.json()["detail"]
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
@@ -494,9 +470,9 @@ def test_invalid_input_creates_no_calendar(client: APIClient, body: dict[str, An
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
-def test_production_refuses_urls_for_tests(settings: Any) -> None:
+def test_production_rejects_test_only_urls(settings: Any) -> None:
     settings.GOOGLE_URL = "http://127.0.0.1:1"
     assert check_settings() == []
 
     settings.PRODUCTION = True
-    assert [fault.msg for fault in check_settings()] == ["GOOGLE_URL is for tests only."]
+    assert [exc_info.msg for exc_info in check_settings()] == ["GOOGLE_URL is for tests only."]

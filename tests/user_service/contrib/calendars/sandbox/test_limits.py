@@ -1,4 +1,4 @@
-"""Limits of time and memory for reading calendar files."""
+"""Time and memory limits for parsing calendar files."""
 
 import inspect
 import os
@@ -31,7 +31,7 @@ from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_EVENTS, PARSE_SECONDS
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.extended]
 
 START_OF_ONE = "DTSTART:20200101T080000Z"
 TOO_SLOW, TOO_LARGE, UNREAD = "took longer than", "too much memory", "cannot be read"
@@ -42,7 +42,7 @@ def many(*lines: str, count: int) -> list[str]:
 
 
 def fill(piece: bytes) -> bytes:
-    """Return the largest calendar that may be read."""
+    """Return the largest calendar that is accepted."""
     return (b"BEGIN:VCALENDAR\r\n" + piece * (MAX_BYTES // len(piece)))[:MAX_BYTES]
 
 
@@ -70,13 +70,13 @@ REFUSED: dict[str, tuple[bytes, str]] = {
 
 
 @pytest.fixture(autouse=True)
-def _patience(monkeypatch):
-    """Let a busy machine take longer. The limit of CPU time stays."""
+def _longer_timeout(monkeypatch):
+    """Allow a loaded machine more wall-clock time. The CPU limit is unchanged."""
     monkeypatch.setattr(files, "PARSE_SECONDS", 10 * PARSE_SECONDS)
 
 
 @pytest.mark.parametrize("name", REFUSED)
-def test_file_beyond_the_limits_is_refused_and_the_next_one_read(name):
+def test_file_beyond_the_limits_is_rejected_and_the_next_one_parsed(name):
     content, reason = REFUSED[name]
 
     with pytest.raises(CalendarParseError, match=reason):
@@ -85,11 +85,11 @@ def test_file_beyond_the_limits_is_refused_and_the_next_one_read(name):
     assert read_file(calendar(event(NINE))).busy == (minutes(NINE_IS_BUSY),)
 
 
-def test_fifty_thousand_events_are_read():
+def test_fifty_thousand_events_are_parsed():
     assert read_file(calendar(*many(NINE, count=50_000))).busy == (minutes(NINE_IS_BUSY),)
 
 
-def test_hundreds_of_daily_series_are_read():
+def test_hundreds_of_daily_series_are_parsed():
     reading = read_file(calendar(*many(START_OF_ONE, "DURATION:PT1H", "RRULE:FREQ=DAILY", count=300)))
 
     assert len(reading.busy) == (minute(END) - minute(START)) // (24 * 60)
@@ -116,7 +116,7 @@ PARTLY_READABLE: dict[str, tuple[bytes, int]] = {
 
 
 @pytest.mark.parametrize("name", PARTLY_READABLE)
-def test_unreadable_events_do_not_affect_the_others(name):
+def test_invalid_events_do_not_affect_the_others(name):
     content, unread = PARTLY_READABLE[name]
 
     reading = read_file(content)
@@ -124,7 +124,7 @@ def test_unreadable_events_do_not_affect_the_others(name):
     assert (reading.busy, reading.unread_events) == ((minutes(NINE_IS_BUSY),), unread)
 
 
-def test_kept_part_may_not_expand_beyond_the_largest_file():
+def test_stored_file_may_not_decompress_beyond_the_size_limit():
     bomb = zlib.compress(b"\n" * (1 << 26))
 
     with pytest.raises(CalendarParseError, match="larger than 10 MiB"):
@@ -177,8 +177,8 @@ def return_no_json() -> tuple[object, list[bytes]]:
         (return_no_json, UNREAD),
     ],
 )
-def test_failed_process_makes_the_calendar_unreadable(work, reason, capfd, monkeypatch):
-    monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a busy machine starts processes late
+def test_failed_process_makes_the_calendar_invalid(work, reason, capfd, monkeypatch):
+    monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a loaded machine starts processes late
 
     with pytest.raises(CalendarParseError, match=reason):
         run(work, seconds=1 if work is sleep else PARSE_SECONDS)
@@ -187,10 +187,10 @@ def test_failed_process_makes_the_calendar_unreadable(work, reason, capfd, monke
 
 
 def take_over(*pieces: bytes) -> None:
-    """Do what a file could that has taken the process over: answer anything, and never end."""
+    """Act like a compromised process: send an arbitrary result, and never exit."""
     signal.setitimer(signal.ITIMER_REAL, 0)
-    for piece in pieces:
-        inspect.currentframe().f_back.f_locals["sender"].send_bytes(piece)
+    for chunk in pieces:
+        inspect.currentframe().f_back.f_locals["sender"].send_bytes(chunk)
     time.sleep(600)
 
 
@@ -209,7 +209,7 @@ def take_over(*pieces: bytes) -> None:
         [b'[["Unknown", "", 0], null, 0]'],
     ],
 )
-def test_process_that_was_taken_over_keeps_nobody_waiting(pieces, monkeypatch):
+def test_compromised_process_does_not_block_the_worker(pieces, monkeypatch):
     monkeypatch.setattr(runner, "GRACE_SECONDS", 0.5)
 
     with pytest.raises(CalendarParseError, match=f"{UNREAD}|{TOO_SLOW}"):
@@ -220,7 +220,7 @@ def process_and_parent() -> tuple[list[int], list[bytes]]:
     return [os.getpid(), os.getppid()], []
 
 
-def test_each_file_is_read_in_a_new_process():
+def test_each_file_is_parsed_in_a_new_process():
     ((first, server), _), ((second, same), _) = run(process_and_parent), run(process_and_parent)
 
     assert first != second
@@ -230,15 +230,15 @@ def test_each_file_is_read_in_a_new_process():
 
 def find_in_memory(pattern: bytes, *_: bytes) -> tuple[None, list[bytes]]:
     """Return what matches in the memory of this process. A pattern with a character class does not match itself."""
-    found = []
+    result = []
     with Path("/proc/self/mem").open("rb", buffering=0) as memory:
         for line in Path("/proc/self/maps").read_text().splitlines():
             places, rights = line.split()[:2]
             first, last = (int(place, 16) for place in places.split("-"))
             if rights.startswith("rw"):
                 memory.seek(first)
-                found += re.findall(pattern, memory.read(last - first))
-    return None, found
+                result += re.findall(pattern, memory.read(last - first))
+    return None, result
 
 
 def test_processes_do_not_inherit_text_of_earlier_calendars():

@@ -13,18 +13,8 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
+from tests.support.calendar_api import NINE, WORK, busy, calendar, event, interval, put, sync_due
 from tests.support.stub_server import StubServer, respond_with
-from tests.user_service.contrib.calendars.test_calendars import (  # noqa: F401  fixtures
-    NINE,
-    WORK,
-    busy,
-    calendar,
-    calendar_keys,
-    event,
-    interval,
-    put,
-    read_due,
-)
 from user_service.contrib.calendars import sync
 from user_service.store import keys
 
@@ -34,7 +24,7 @@ TENTATIVE = "STATUS:TENTATIVE"
 
 
 class Feed(StubServer):
-    """A calendar file of Ann. `etag` is its version, if the server has any."""
+    """Ann's calendar feed. If `etag` is set, the server supports conditional requests."""
 
     def __init__(self, client: APIClient) -> None:
         super().__init__()
@@ -50,15 +40,15 @@ class Feed(StubServer):
             headers = [f"ETag: {self.etag}"] if self.etag else []
             respond_with(calendar(*self.events), "200 OK", "text/calendar", *headers)(connection)
 
-    def add(self, **more: str) -> list[dict[str, str]]:
-        """Add it to Ann's calendars, or replace it there, and read it."""
-        assert put(self._client, WORK, {"kind": "feed", "url": self.url, **more}).status_code == 202
+    def add(self, **extra: str) -> list[dict[str, str]]:
+        """Add or replace it among Ann's calendars, and sync it."""
+        assert put(self._client, WORK, {"kind": "feed", "url": self.url, **extra}).status_code == 202
         return self.read()
 
     def read(self) -> list[dict[str, str]]:
-        """Read it now. Return when Ann is busy."""
+        """Sync it now. Return Ann's busy times."""
         assert self._client.post(f"{WORK}/refresh").status_code == 202
-        read_due()
+        sync_due()
         assert self._client.get(WORK).json()["state"] == "ok"
         return busy(self._client)
 
@@ -77,7 +67,7 @@ def versioned(request: pytest.FixtureRequest, feed: Feed) -> Feed:
 
 @pytest.fixture
 def parsed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """Return a list that gets the name of each calendar that is parsed."""
+    """Return a list that collects the name of each calendar that is parsed."""
     names: list[str] = []
     read_file = sync.sync_file
 
@@ -91,7 +81,7 @@ def parsed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 @pytest.fixture(autouse=True)
 def clock() -> Iterator[Any]:
-    """Stop the clock at noon, since all feeds are parsed again after midnight."""
+    """Freeze time at noon, because all feeds are parsed again after midnight."""
     with time_machine.travel(datetime.now(UTC).replace(hour=12), tick=False) as stopped:
         yield stopped
 
@@ -161,28 +151,28 @@ def test_window_moves_each_day(client: APIClient, versioned: Feed, parsed: list[
 
 
 def test_better_parser_reaches_an_unchanged_feed_within_a_day(versioned: Feed, clock: Any) -> None:
-    """A release that does not know how to read an event keeps nothing that a later one would need."""
+    """A release that cannot parse an event does not store what a later release would need."""
     readable = versioned.events
     versioned.events = [event(2, 3)]
     versioned.add()
-    versioned.events = readable  # what the later release reads in the same file
+    versioned.events = readable  # what the later release parses from the same file
 
     clock.shift(timedelta(days=1))
 
     assert versioned.read()[0] == interval(0, 1)
 
 
-def test_feed_that_an_earlier_release_has_read_is_read_as_a_whole(feed: Feed, parsed: list[str]) -> None:
-    """It keeps the events beside the calendar, and stores fields that it does not know as they were."""
+def test_feed_synced_by_an_earlier_release_is_parsed_again(feed: Feed, parsed: list[str]) -> None:
+    """That release caches the events, and stores unknown fields unchanged."""
     redis, ann = django_redis.get_redis_connection(), "ann@example.org"
     feed.etag = '"1"'
     feed.add()
     stored = json.loads(redis.hget(keys.calendars(ann), "work")) | {"busy": ""}
-    kept = b64encode(zlib.compress(calendar(event(2, 3)))).decode()
+    cached = b64encode(zlib.compress(calendar(event(2, 3)))).decode()
 
     for before in (stored, {name: value for name, value in stored.items() if name != "digest"}):
         redis.hset(keys.calendars(ann), "work", json.dumps(before))
-        redis.hset(keys.sync_cache(ann), "work", json.dumps({"kept": kept, "progress": ""}))
+        redis.hset(keys.sync_cache(ann), "work", json.dumps({"kept": cached, "progress": ""}))
         count = len(parsed)
         assert feed.read()[0] == feed.read()[0] == interval(0, 1)
         assert len(parsed) == count + 1

@@ -85,22 +85,22 @@ def port(stub_server: StubServer) -> int:
     return int(stub_server.url.rpartition(":")[2])
 
 
-def fault(url: str) -> SyncError:
+def fetch_error(url: str) -> SyncError:
     with pytest.raises(SyncError) as raised:
         fetch_feed(url)
     return raised.value
 
 
-def refusal(url: str) -> str:
-    found = fault(url)
-    assert isinstance(found, UserActionRequired), found
-    return found.reason
+def rejection_reason(url: str) -> str:
+    result = fetch_error(url)
+    assert isinstance(result, UserActionRequired), result
+    return result.reason
 
 
 def failure(url: str) -> str:
-    found = fault(url)
-    assert isinstance(found, RetryableSyncError), found
-    return found.reason
+    result = fetch_error(url)
+    assert isinstance(result, RetryableSyncError), result
+    return result.reason
 
 
 def test_feed_is_fetched_with_its_validators(stub_server: StubServer) -> None:
@@ -137,16 +137,16 @@ def test_feed_that_may_change_again_in_the_same_second_is_fetched_again(stub_ser
 
 
 @pytest.mark.parametrize(("encoding", "compress"), [("gzip", gzip.compress), ("deflate", zlib.compress)])
-def test_compressed_feed_is_read(stub_server: StubServer, encoding: str, compress: Callable[[bytes], bytes]) -> None:
+def test_compressed_feed_is_synced(stub_server: StubServer, encoding: str, compress: Callable[[bytes], bytes]) -> None:
     stub_server.behave = calendar(f"Content-Encoding: {encoding}", content=compress(CALENDAR))
 
     assert fetch_feed(stub_server.url).content == CALENDAR
 
 
-def test_private_address_is_refused_without_a_request(stub_server: StubServer, settings: Any) -> None:
+def test_private_address_is_rejected_without_a_request(stub_server: StubServer, settings: Any) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = []
 
-    assert refusal(stub_server.url) == NOT_PUBLIC
+    assert rejection_reason(stub_server.url) == NOT_PUBLIC
     assert not stub_server.received
 
 
@@ -154,7 +154,7 @@ def test_redirect_to_a_private_address_is_not_followed(stub_server: StubServer) 
     with StubServer("127.0.0.2") as private:
         stub_server.behave = redirect(private.url)
 
-        assert refusal(stub_server.url) == NOT_PUBLIC
+        assert rejection_reason(stub_server.url) == NOT_PUBLIC
         assert not private.received
 
 
@@ -193,7 +193,7 @@ def test_redirects_are_followed(stub_server: StubServer, other: StubServer) -> N
     assert other.received[0].line == "GET /e HTTP/1.1"
 
 
-def test_body_of_a_redirect_is_not_read(stub_server: StubServer, other: StubServer) -> None:
+def test_body_of_a_redirect_is_not_downloaded(stub_server: StubServer, other: StubServer) -> None:
     def behave(connection: socket.socket) -> None:
         connection.sendall(f"HTTP/1.1 302 Found\r\nLocation: {other.url}\r\nX: ".encode())
         stub_server.flood(connection)
@@ -222,18 +222,18 @@ def test_password_in_an_address_is_sent_to_its_origin_only(stub_server: StubServ
 
 
 class Resolver:
-    """Resolves one name to each of `answers` in turn, and no other name. Sends no DNS queries."""
+    """Resolves one name to each of `addresses` in turn, and no other name. Sends no DNS queries."""
 
     name = "calendar.example.org"
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
-        self.answers: list[str] = []
+        self.addresses: list[str] = []
         self._look_up = socket.getaddrinfo
         monkeypatch.setattr(socket, "getaddrinfo", self)
 
     def __call__(self, host: str, *arguments: Any, **options: Any) -> Any:
         options["flags"] = socket.AI_NUMERICHOST
-        return self._look_up(self.answers.pop(0) if host == self.name else host, *arguments, **options)
+        return self._look_up(self.addresses.pop(0) if host == self.name else host, *arguments, **options)
 
 
 @pytest.fixture
@@ -242,17 +242,17 @@ def resolver(monkeypatch: pytest.MonkeyPatch) -> Resolver:
 
 
 def test_connection_uses_the_address_that_was_checked(stub_server: StubServer, resolver: Resolver) -> None:
-    resolver.answers = ["127.0.0.1", "127.0.0.2"]
+    resolver.addresses = ["127.0.0.1", "127.0.0.2"]
 
     with StubServer("127.0.0.2", port(stub_server)) as private:
         assert http.fetch_feed(OPEN, f"http://{resolver.name}:{port(stub_server)}/", "", "")[1] == [CALENDAR]
         assert not private.received
-    assert resolver.answers == ["127.0.0.2"]
+    assert resolver.addresses == ["127.0.0.2"]
     assert stub_server.received[0].headers["Host"] == f"{resolver.name}:{port(stub_server)}"
 
 
 def test_address_is_checked_again_after_a_redirect(stub_server: StubServer, resolver: Resolver) -> None:
-    resolver.answers = ["127.0.0.1", "127.0.0.2"]
+    resolver.addresses = ["127.0.0.1", "127.0.0.2"]
     stub_server.behave = redirect("/again")
 
     with StubServer("127.0.0.2", port(stub_server)) as private, pytest.raises(UserActionRequired, match=NOT_PUBLIC):
@@ -294,9 +294,9 @@ def test_status_decides_whether_to_retry(
 ) -> None:
     stub_server.behave = respond_with(SECRET.encode() * 10, status)
 
-    found = fault(f"{stub_server.url}/{SECRET}")
+    result = fetch_error(f"{stub_server.url}/{SECRET}")
 
-    assert (type(found), found.reason) == (kind, reason)
+    assert (type(result), result.reason) == (kind, reason)
 
 
 @pytest.mark.parametrize(
@@ -320,10 +320,10 @@ def with_password(url: str) -> str:
     return url.replace("//", "//ann:s%C3%A9cret@")
 
 
-def test_wrong_password_is_refused(stub_server: StubServer) -> None:
+def test_wrong_password_is_rejected(stub_server: StubServer) -> None:
     stub_server.behave = respond_with(b"", "401 Unauthorized", "text/plain", 'WWW-Authenticate: Basic realm="x"')
 
-    assert refusal(with_password(stub_server.url)) == "127.0.0.1 does not accept this username and password."
+    assert rejection_reason(with_password(stub_server.url)) == "127.0.0.1 does not accept this username and password."
 
 
 def test_redirect_to_a_host_that_wants_the_password_names_that_host(stub_server: StubServer, settings: Any) -> None:
@@ -332,7 +332,7 @@ def test_redirect_to_a_host_that_wants_the_password_names_that_host(stub_server:
         stub_server.behave = redirect(other.url)
         other.behave = respond_with(b"", "401 Unauthorized")
 
-        assert refusal(with_password(stub_server.url)) == (
+        assert rejection_reason(with_password(stub_server.url)) == (
             "127.0.0.1 redirects to 127.0.0.2, which asks for a password. Yours is sent to 127.0.0.1 only: "
             "enter the address at 127.0.0.2 instead."
         )
@@ -340,7 +340,7 @@ def test_redirect_to_a_host_that_wants_the_password_names_that_host(stub_server:
 
 
 class DigestServer(StubServer):
-    """Asks for Digest authentication (RFC 7616) as sabre/dav does, and checks the response."""
+    """Requires Digest authentication (RFC 7616) as sabre/dav does, and verifies the response."""
 
     def __init__(self, password: str) -> None:
         super().__init__()
@@ -370,7 +370,7 @@ def test_digest_authentication() -> None:
         assert len(server.received) == 2
 
         server.password = "changed"
-        assert refusal(with_password(server.url)) == "127.0.0.1 does not accept this username and password."
+        assert rejection_reason(with_password(server.url)) == "127.0.0.1 does not accept this username and password."
 
 
 @pytest.mark.long
@@ -387,14 +387,14 @@ def test_digest_authentication() -> None:
     ],
     ids=["status line", "reason", "header", "body", "body with a length", "chunk"],
 )
-def test_dripping_response_ends_in_time(stub_server: StubServer, before: bytes) -> None:
+def test_trickling_response_times_out(stub_server: StubServer, before: bytes) -> None:
     stub_server.behave = stub_server.drip(before)
 
     assert failure(stub_server.url) == "It took longer than 0.5 s."
 
 
 @pytest.mark.usefixtures("short_timeout")
-def test_hanging_server_ends_in_time(stub_server: StubServer) -> None:
+def test_hanging_server_times_out(stub_server: StubServer) -> None:
     stub_server.behave = stub_server.hang
 
     assert "0.5 s" in failure(stub_server.url)
@@ -492,7 +492,7 @@ def certificate(tmp_path_factory: pytest.TempPathFactory) -> Path:
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "tests")])
     now = dt.datetime.now(dt.UTC)
-    made = (
+    created = (
         x509.CertificateBuilder(name, name, key.public_key(), x509.random_serial_number())
         .not_valid_before(now - dt.timedelta(days=1))
         .not_valid_after(now + dt.timedelta(days=1))
@@ -505,13 +505,13 @@ def certificate(tmp_path_factory: pytest.TempPathFactory) -> Path:
     file = tmp_path_factory.mktemp("tls") / "certificate.pem"
     pem = serialization.Encoding.PEM
     plain = serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
-    file.write_bytes(made.public_bytes(pem) + key.private_bytes(pem, *plain))
+    file.write_bytes(created.public_bytes(pem) + key.private_bytes(pem, *plain))
     return file
 
 
 @pytest.fixture
 def secure(certificate: Path) -> Iterator[StubServer]:
-    """A neighbour that speaks TLS."""
+    """A stub server with TLS."""
     with StubServer() as started:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate)
@@ -534,7 +534,7 @@ def test_webcal_falls_back_to_http_where_there_is_no_tls(stub_server: StubServer
 
 
 def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, resolver: Resolver) -> None:
-    resolver.answers = ["127.0.0.1"]
+    resolver.addresses = ["127.0.0.1"]
     rules = NetworkPolicy((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
 
     assert http.fetch_feed(rules, f"https://{resolver.name}:{port(secure)}/", "", "")[1] == [CALENDAR]
@@ -553,5 +553,5 @@ def test_redirect_from_https_to_http_is_not_followed(
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(certificate))
     secure.behave = redirect(stub_server.url)
 
-    assert refusal(f"https://127.0.0.1:{port(secure)}/") == "Its address redirects from https to http."
+    assert rejection_reason(f"https://127.0.0.1:{port(secure)}/") == "Its address redirects from https to http."
     assert not stub_server.received

@@ -1,4 +1,4 @@
-"""Calendars of large providers, on fakes of their servers."""
+"""Calendars of large providers, on fake servers."""
 
 from ipaddress import ip_network
 from typing import Any
@@ -31,7 +31,7 @@ def as_stored(event: str) -> list[bytes]:
     return [event.replace("\r\n", "\n").encode()]
 
 
-def test_icloud_calendars_are_read_from_their_own_host() -> None:
+def test_icloud_calendars_are_synced_from_their_own_host() -> None:
     with CalDAVProvider() as calendars, ICloud(calendars) as icloud:
         first = fetch_caldav(icloud.url, USERNAME, PASSWORD, **DAYS)
         second = fetch_caldav(icloud.url, USERNAME, PASSWORD, state=first.state, **DAYS)
@@ -54,19 +54,19 @@ def test_nextcloud_calendars_are_found(path: str) -> None:
             fetch_caldav(nextcloud.url + path, USERNAME, PASSWORD, state=first.state, **DAYS)
 
 
-def test_published_calendar_of_microsoft_365_is_read() -> None:
+def test_published_calendar_of_microsoft_365_is_synced() -> None:
     with Outlook() as outlook:
         assert fetch_feed(outlook.calendar).content == EVENT.encode()
         with pytest.raises(RetryableSyncError, match="has nothing at this address"):
             fetch_feed(f"{outlook.url}/owa/calendar/gone/calendar.ics")
 
 
-def test_secret_address_of_a_google_calendar_is_read() -> None:
+def test_secret_address_of_a_google_calendar_is_synced() -> None:
     with Google() as google:
         assert fetch_feed(google.url + google.path).content == EVENT.encode()
         with pytest.raises(RetryableSyncError, match="has nothing at this address"):
             fetch_feed(google.url + google.path.replace("7c1d", "reset"))
         google.is_busy = True
-        with pytest.raises(RetryableSyncError, match="answered with status 429") as fault:
+        with pytest.raises(RetryableSyncError, match="answered with status 429") as exc_info:
             fetch_feed(google.url + google.path)
-        assert fault.value.retry_after == 3600
+        assert exc_info.value.retry_after == 3600

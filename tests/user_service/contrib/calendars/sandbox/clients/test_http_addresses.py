@@ -35,11 +35,11 @@ def resolver(monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     names: dict[str, str] = {}
     look_up = socket.getaddrinfo
 
-    def answer(host: str, *arguments: Any, **options: Any) -> Any:
+    def getaddrinfo(host: str, *arguments: Any, **options: Any) -> Any:
         options["flags"] = socket.AI_NUMERICHOST
         return look_up(names.get(host, host), *arguments, **options)
 
-    monkeypatch.setattr(socket, "getaddrinfo", answer)
+    monkeypatch.setattr(socket, "getaddrinfo", getaddrinfo)
     return names
 
 
@@ -98,15 +98,15 @@ PRIVATE = [
 
 
 @pytest.mark.parametrize("host", PRIVATE)
-def test_private_addresses_are_refused_in_every_spelling(resolver: dict[str, str], host: str) -> None:
+def test_private_addresses_are_rejected_in_every_spelling(resolver: dict[str, str], host: str) -> None:
     for url in (f"http://{host}/", f"https://{host}:8443/"):
-        with pytest.raises(UserActionRequired) as fault:
+        with pytest.raises(UserActionRequired) as exc_info:
             find_destination(url)
-        assert fault.value.reason == NOT_PUBLIC
+        assert exc_info.value.reason == NOT_PUBLIC
 
 
 @pytest.mark.parametrize("url", ["http://localhost/", "https://LOCALHOST./", "http://localhost:80\\@example.org/"])
-def test_localhost_is_refused(resolver: dict[str, str], url: str) -> None:
+def test_localhost_is_rejected(resolver: dict[str, str], url: str) -> None:
     resolver["localhost"] = "127.0.0.1"
 
     with pytest.raises(UserActionRequired, match=NOT_PUBLIC):
@@ -139,15 +139,15 @@ def test_unknown_host_has_no_address(resolver: dict[str, str]) -> None:
 
 
 def test_password_needs_https_on_a_public_network(resolver: dict[str, str]) -> None:
-    with pytest.raises(UserActionRequired) as fault:
+    with pytest.raises(UserActionRequired) as exc_info:
         find_destination("http://1.1.1.1/", Authorization="Basic YTpi")
-    assert fault.value.reason == NOT_ENCRYPTED
+    assert exc_info.value.reason == NOT_ENCRYPTED
 
     assert find_destination("https://1.1.1.1/", Authorization="Basic YTpi")[0] == "1.1.1.1"
     assert find_destination("http://10.0.0.1/", "10.0.0.0/8", Authorization="Basic YTpi")[0] == "10.0.0.1"
 
 
-NOT_WEB = [
+NON_HTTP_URLS = [
     "",
     "calendar.ics",
     "//example.org/",
@@ -170,11 +170,11 @@ NOT_WEB = [
 ]
 
 
-@pytest.mark.parametrize("url", NOT_WEB)
+@pytest.mark.parametrize("url", NON_HTTP_URLS)
 def test_only_web_addresses_are_accepted(url: str) -> None:
-    with pytest.raises(UserActionRequired) as fault:
+    with pytest.raises(UserActionRequired) as exc_info:
         normalize_url(url)
-    assert fault.value.reason == INVALID_URL
+    assert exc_info.value.reason == INVALID_URL
 
 
 @pytest.mark.parametrize(
@@ -186,7 +186,7 @@ def test_only_web_addresses_are_accepted(url: str) -> None:
         f"https://{'a' * 64}.example.org/",
     ],
 )
-def test_invalid_host_names_are_refused(resolver: dict[str, str], url: str) -> None:
+def test_invalid_host_names_are_rejected(resolver: dict[str, str], url: str) -> None:
     with pytest.raises((UserActionRequired, requests.exceptions.InvalidURL, UnicodeError, socket.gaierror)):
         find_destination(url)
 
@@ -194,7 +194,7 @@ def test_invalid_host_names_are_refused(resolver: dict[str, str], url: str) -> N
 @pytest.mark.parametrize(
     "target", ["file:///etc/passwd", "gopher://127.0.0.1:6379/_FLUSHALL", "http://a b/", "http://[::1/"]
 )
-def test_invalid_references_are_refused(target: str) -> None:
-    with pytest.raises(UserActionRequired) as fault:
+def test_invalid_references_are_rejected(target: str) -> None:
+    with pytest.raises(UserActionRequired) as exc_info:
         resolve_url("https://calendar.example.org/a.ics", target)
-    assert fault.value.reason == INVALID_URL
+    assert exc_info.value.reason == INVALID_URL

@@ -1,4 +1,4 @@
-"""The busy time of an unchanged feed reaches 400 days ahead on every day."""
+"""The sync window of an unchanged feed always reaches 400 days ahead."""
 
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.long
 
 DAYS = 40
 BACK, AHEAD = timedelta(days=1), timedelta(days=400)
-# A Monday. The clocks change three times in the 400 days that follow.
+# A Monday. There are three DST transitions in the following 400 days.
 FIRST = datetime(2026, 9, 7, 12, 30, tzinfo=UTC)
 WORK = "/users/ann@example.org/calendars/work"
 EVENTS = """BEGIN:VCALENDAR
@@ -51,7 +51,7 @@ def _settings() -> Iterator[None]:
 
 
 def expected(start: datetime, end: datetime) -> list[str]:
-    """Return when the events between two midnights begin. Berlin is two hours ahead of UTC in summer, else one."""
+    """Return the starts of the events between two midnights. Berlin is UTC+2 in summer, otherwise UTC+1."""
     days = [start + timedelta(ahead) for ahead in range((end - start).days)]
     summers = [("2026-09-01", "2026-10-25"), ("2027-03-28", "2027-10-31")]
     begins = []
@@ -67,9 +67,9 @@ def expected(start: datetime, end: datetime) -> list[str]:
 
 @pytest.mark.usefixtures("_settings", "ann")
 def test_window_advances_on_forty_days_without_a_change(client: APIClient) -> None:
-    with StubServer() as neighbour, time_machine.travel(FIRST, tick=False) as clock:
-        neighbour.behave = respond_with(EVENTS.replace("\n", "\r\n").encode(), "200 OK", "text/calendar", 'ETag: "1"')
-        body = {"kind": "feed", "url": neighbour.url}
+    with StubServer() as server, time_machine.travel(FIRST, tick=False) as clock:
+        server.behave = respond_with(EVENTS.replace("\n", "\r\n").encode(), "200 OK", "text/calendar", 'ETag: "1"')
+        body = {"kind": "feed", "url": server.url}
         assert client.put(WORK, body, format="json").status_code == 202
         known = []
         for day in range(DAYS + 1):

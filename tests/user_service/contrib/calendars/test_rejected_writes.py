@@ -1,6 +1,6 @@
-"""A Redis that refuses writes, because it is full or lacks replicas, can still be read. A full one can be emptied.
+"""A Redis that rejects writes, because it is full or lacks replicas, can still be read. A full one can be emptied.
 
-With ACCESS=token every request is counted in Redis, which is a write too.
+With ACCESS=token, every request is counted in Redis, which is also a write.
 """
 
 from collections.abc import Iterator
@@ -28,9 +28,9 @@ def redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
 
 @pytest.fixture(scope="module")
 def caller(redis: Redis) -> Iterator[tuple[str, requests.Session]]:
-    """The address of a user-service with ACCESS=token, and a session that sends a token."""
-    people = '{"email": "ann@example.org", "name": "Ann"}\n{"email": "bob@example.org", "name": "Bob"}\n'
-    assert run("user_service", "import_users", "-", stdin=people, REDIS_URL=redis.url).code == 0
+    """The URL of a user-service with ACCESS=token, and a session that sends a token."""
+    emails = '{"email": "ann@example.org", "name": "Ann"}\n{"email": "bob@example.org", "name": "Bob"}\n'
+    assert run("user_service", "import_users", "-", stdin=emails, REDIS_URL=redis.url).code == 0
     token = run("user_service", "create_token", "ann@example.org", *SCOPES, REDIS_URL=redis.url).out.strip()
     with Service("user-service", REDIS_URL=redis.url, ACCESS="token") as service, requests.Session() as session:
         session.headers["Authorization"] = f"Bearer {token}"
@@ -45,19 +45,19 @@ def caller(redis: Redis) -> Iterator[tuple[str, requests.Session]]:
     ("setting", "value", "detail"),
     [("min-replicas-to-write", 1, "Too few replicas of Redis"), ("maxmemory", 1, "Redis is full")],
 )
-def test_reading_goes_on_while_redis_refuses_writes(
+def test_reads_work_while_redis_rejects_writes(
     redis: Redis, caller: tuple[str, requests.Session], setting: str, value: int, detail: str
 ) -> None:
     url, session = caller
     with redis.client() as client:
         client.config_set(setting, value)
         try:
-            answers = [session.get(url + path, timeout=30).status_code for path in READS * 3]
+            responses = [session.get(url + path, timeout=30).status_code for path in READS * 3]
             created = session.post(f"{url}/users", json={"email": "cyd@example.org", "name": "Cyd"}, timeout=30)
         finally:
             client.config_set(setting, 0)
 
-    assert set(answers) == {200}
+    assert set(responses) == {200}
     assert_problem(created, 503, detail)
     assert created.headers["Retry-After"]
 

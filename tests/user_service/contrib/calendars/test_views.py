@@ -1,4 +1,4 @@
-"""Calendars of a user over HTTP, and the reader process."""
+"""The calendars API, and the worker that syncs calendars."""
 
 import base64
 import json
@@ -6,19 +6,30 @@ import socket
 import threading
 import time
 import zlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from ipaddress import ip_network
 from pathlib import Path
 from typing import Any
 
 import django_redis
 import pytest
-from cryptography.fernet import Fernet
 from django.test import override_settings
 from rest_framework.test import APIClient
 
+from tests.support.calendar_api import (
+    BUSY,
+    CALENDARS,
+    NINE,
+    WORK,
+    busy,
+    calendar,
+    event,
+    format_time,
+    interval,
+    put,
+    sync_due,
+)
 from tests.support.commands import call
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.redis_data import unwritable
@@ -27,68 +38,6 @@ from user_service.contrib.calendars import store
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED
 from user_service.store import keys
 
-CALENDARS = "/users/ann@example.org/calendars"
-WORK = f"{CALENDARS}/work"
-BUSY = "/users/ann@example.org/busy"
-NINE = datetime.now(UTC).replace(hour=9, minute=0, second=0, microsecond=0) + timedelta(days=2)
-
-
-def moment(hours: float) -> str:
-    """Return a time so many hours after 9:00 on the day after tomorrow."""
-    return (NINE + timedelta(hours=hours)).isoformat().replace("+00:00", "Z")
-
-
-def interval(start: float, end: float) -> dict[str, str]:
-    return {"start": moment(start), "end": moment(end)}
-
-
-def event(start: float, end: float, *more: str) -> list[str]:
-    """Return an event as lines of a calendar file."""
-    times = (f"{(NINE + timedelta(hours=hours)):%Y%m%dT%H%M%SZ}" for hours in (start, end))
-    begin, until = times
-    return [
-        "BEGIN:VEVENT",
-        f"UID:{begin}",
-        "SUMMARY:Secret plans",
-        f"DTSTART:{begin}",
-        f"DTEND:{until}",
-        *more,
-        "END:VEVENT",
-    ]
-
-
-def calendar(*events: list[str]) -> bytes:
-    lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//test//EN", *(line for each in events for line in each)]
-    return "\r\n".join([*lines, "END:VCALENDAR", ""]).encode()
-
-
-def put(client: APIClient, path: str, body: Any) -> Any:
-    if isinstance(body, bytes):
-        return client.generic("PUT", path, body.decode(), "text/calendar")
-    return client.put(path, body, format="json")
-
-
-def busy(client: APIClient) -> list[dict[str, str]]:
-    """Return when Ann is busy."""
-    answer = client.get(BUSY)
-    assert answer.status_code == 200, answer.content
-    found: list[dict[str, str]] = answer.json()["busy"]
-    return found
-
-
-def read_due() -> None:
-    """Read all calendars that are due."""
-    assert call("read_calendars", "--once").code == 0
-
-
-@pytest.fixture
-def calendar_keys() -> Iterator[None]:
-    """Set an encryption key, and allow feeds on this machine."""
-    with override_settings(
-        CALENDAR_KEYS=[Fernet.generate_key().decode()], CALENDAR_PRIVATE_NETWORKS=[ip_network("127.0.0.0/8")]
-    ):
-        yield
-
 
 def test_new_user_has_no_calendars(client: APIClient, ann: dict[str, Any]) -> None:
     assert client.get(CALENDARS).json() == {"calendars": []}
@@ -96,10 +45,10 @@ def test_new_user_has_no_calendars(client: APIClient, ann: dict[str, Any]) -> No
 
 
 def test_pushed_busy_time_applies_at_once_and_replaces_the_old(client: APIClient, ann: dict[str, Any]) -> None:
-    made = put(client, WORK, {"kind": "busy", "intervals": [interval(2, 3), interval(0, 1), interval(1, 1.5)]})
+    created = put(client, WORK, {"kind": "busy", "intervals": [interval(2, 3), interval(0, 1), interval(1, 1.5)]})
 
-    assert made.status_code == 201, made.content
-    work = made.json()
+    assert created.status_code == 201, created.content
+    work = created.json()
     assert (work["name"], work["kind"], work["state"], work["busy_count"]) == ("work", "busy", "ok", 2)
     assert work["next_read"] is work["covers"] is None
     assert busy(client) == [interval(0, 1.5), interval(2, 3)]
@@ -119,14 +68,14 @@ def test_busy_time_of_all_calendars_is_merged(client: APIClient, ann: dict[str, 
     assert_problem(client.get(WORK), 404, code="unknown-calendar")
 
 
-def test_old_busy_time_stays_until_its_replacement_is_read(client: APIClient, ann: dict[str, Any]) -> None:
+def test_old_busy_time_stays_until_its_replacement_is_synced(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, calendar(event(0, 1)))
-    read_due()
+    sync_due()
     known = client.get(WORK).json()
 
     put(client, WORK, calendar(event(0, 1))[:-20])
     assert busy(client) == [interval(0, 1)]
-    read_due()
+    sync_due()
     assert busy(client) == [interval(0, 1)]
     work = client.get(WORK).json()
     assert work["state"] == "refused"
@@ -134,7 +83,7 @@ def test_old_busy_time_stays_until_its_replacement_is_read(client: APIClient, an
 
     put(client, WORK, calendar(event(2, 3)))
     assert busy(client) == [interval(0, 1)]
-    read_due()
+    sync_due()
     assert busy(client) == [interval(2, 3)]
     put(client, WORK, {"kind": "busy", "intervals": []})
     assert busy(client) == []
@@ -150,9 +99,9 @@ def test_busy_time_is_rounded_to_whole_minutes(client: APIClient, ann: dict[str,
 def test_busy_time_is_limited_to_the_requested_window(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, {"kind": "busy", "intervals": [interval(0, 3), interval(5, 6)]})
 
-    answer = client.get(BUSY, {"start": moment(1), "end": moment(2)})
-    assert answer.json()["busy"] == [interval(1, 2)]
-    ics = client.get(BUSY, {"start": moment(0), "end": moment(4), "format": "ics"})
+    response = client.get(BUSY, {"start": format_time(1), "end": format_time(2)})
+    assert response.json()["busy"] == [interval(1, 2)]
+    ics = client.get(BUSY, {"start": format_time(0), "end": format_time(4), "format": "ics"})
     assert ics["Content-Type"].startswith("text/calendar")
     start, end = (f"{NINE + timedelta(hours=hours):%Y%m%dT%H%M%SZ}" for hours in (0, 3))
     assert f"FREEBUSY;FBTYPE=BUSY;VALUE=PERIOD:{start}/{end}\r\n" in ics.content.decode()
@@ -161,11 +110,11 @@ def test_busy_time_is_limited_to_the_requested_window(client: APIClient, ann: di
 def test_pushed_days_begin_at_midnight_of_the_user(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, {"kind": "busy", "intervals": [{"start": "2026-12-01", "end": "2026-12-03"}]})
 
-    answer = client.get(BUSY, {"start": "2026-11-30", "end": "2026-12-05"})
-    assert answer.json()["busy"] == [{"start": "2026-11-30T23:00:00Z", "end": "2026-12-02T23:00:00Z"}]
+    response = client.get(BUSY, {"start": "2026-11-30", "end": "2026-12-05"})
+    assert response.json()["busy"] == [{"start": "2026-11-30T23:00:00Z", "end": "2026-12-02T23:00:00Z"}]
 
 
-END = {"end": moment(1)}
+END = {"end": format_time(1)}
 BAD: list[tuple[dict[str, Any], tuple[str, str]]] = [
     ({}, ("kind", "required")),
     ({"kind": "exchange"}, ("kind", "invalid_choice")),
@@ -199,10 +148,10 @@ def test_invalid_input_creates_no_calendar(
 
 
 @pytest.mark.parametrize("name", ["_work", " work", "a%0Ab", "x" * 65, "%2e%2e", "a;b"])
-def test_invalid_name_is_refused(client: APIClient, ann: dict[str, Any], name: str) -> None:
-    refused = put(client, f"{CALENDARS}/{name}", {"kind": "busy", "intervals": []})
+def test_invalid_name_is_rejected(client: APIClient, ann: dict[str, Any], name: str) -> None:
+    rejected = put(client, f"{CALENDARS}/{name}", {"kind": "busy", "intervals": []})
 
-    assert refused.status_code in (400, 404), refused.content
+    assert rejected.status_code in (400, 404), rejected.content
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
@@ -239,37 +188,37 @@ def test_busy_time_does_not_change_the_etag_of_a_user(client: APIClient, ann: di
 def test_deleting_a_user_deletes_their_calendars(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, calendar(event(0, 1)))
     client.delete("/users/ann@example.org")
-    read_due()
+    sync_due()
 
     assert not [key for key in django_redis.get_redis_connection().scan_iter() if b"calendar" in key]
 
 
-def test_uploaded_calendar_is_read_and_no_title_is_kept(client: APIClient, ann: dict[str, Any]) -> None:
+def test_uploaded_calendar_is_synced_and_no_title_is_kept(client: APIClient, ann: dict[str, Any]) -> None:
     waiting = put(client, WORK, calendar(event(0, 1), event(2, 3, "TRANSP:TRANSPARENT"), event(4, 5)))
     assert (waiting.status_code, waiting.json()["state"]) == (202, "waiting")
     assert busy(client) == []
 
-    read_due()
+    sync_due()
 
     work = client.get(WORK).json()
     assert (work["state"], work["kind"], work["busy_count"], work["unread_events"]) == ("ok", "upload", 2, 0)
     assert work["as_of"] is not None
-    assert work["covers"]["start"] < moment(0) < work["covers"]["end"]
+    assert work["covers"]["start"] < format_time(0) < work["covers"]["end"]
     assert busy(client) == [interval(0, 1), interval(4, 5)]
     redis = django_redis.get_redis_connection()
-    for_reading = json.loads(redis.hget(keys.sync_cache("ann@example.org"), "work"))
-    assert b"Secret" not in zlib.decompress(base64.b64decode(for_reading["kept"]))
+    sync_cache = json.loads(redis.hget(keys.sync_cache("ann@example.org"), "work"))
+    assert b"Secret" not in zlib.decompress(base64.b64decode(sync_cache["kept"]))
     assert b"kept" not in redis.hget(keys.calendars("ann@example.org"), "work")
 
 
-def test_upload_of_another_file_is_refused_at_once(client: APIClient, ann: dict[str, Any]) -> None:
+def test_upload_of_another_file_is_rejected_at_once(client: APIClient, ann: dict[str, Any]) -> None:
     assert_problem(put(client, WORK, b"This is no calendar."), 400, "This is not a calendar")
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
-def test_broken_calendar_file_is_refused_with_a_reason(client: APIClient, ann: dict[str, Any]) -> None:
+def test_broken_calendar_file_is_rejected_with_a_reason(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, b"\xef\xbb\xbfbegin:vcalendar\r\nEND:VEVENT\r\n")
-    read_due()
+    sync_due()
 
     work = client.get(WORK).json()
     assert (work["state"], work["next_read"]) == ("refused", None)
@@ -277,42 +226,42 @@ def test_broken_calendar_file_is_refused_with_a_reason(client: APIClient, ann: d
 
 
 @pytest.mark.usefixtures("calendar_keys")
-def test_feed_is_read_and_keeps_its_busy_time_while_it_fails(client: APIClient, ann: dict[str, Any]) -> None:
-    with StubServer() as neighbour:
-        neighbour.behave = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar", 'ETag: "1"')
-        made = put(client, WORK, {"kind": "feed", "url": f"{neighbour.url}/secret/ann.ics"})
-        assert made.status_code == 202, made.content
-        assert made.json()["host"] == "127.0.0.1"
-        read_due()
+def test_feed_is_synced_and_keeps_its_busy_time_while_it_fails(client: APIClient, ann: dict[str, Any]) -> None:
+    with StubServer() as server:
+        server.behave = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar", 'ETag: "1"')
+        created = put(client, WORK, {"kind": "feed", "url": f"{server.url}/secret/ann.ics"})
+        assert created.status_code == 202, created.content
+        assert created.json()["host"] == "127.0.0.1"
+        sync_due()
         assert busy(client) == [interval(0, 1)]
         work = client.get(WORK).json()
         assert work["state"] == "ok"
         assert work["next_read"] > work["as_of"]
 
-        neighbour.behave = respond_with(b"", "304 Not Modified")
+        server.behave = respond_with(b"", "304 Not Modified")
         client.post(f"{WORK}/refresh")
-        read_due()
-        assert neighbour.received[-1].headers["If-None-Match"] == '"1"'
+        sync_due()
+        assert server.received[-1].headers["If-None-Match"] == '"1"'
         assert busy(client) == [interval(0, 1)]
 
-        neighbour.behave = close_connection
+        server.behave = close_connection
         assert client.post(f"{WORK}/refresh").status_code == 202
-        read_due()
+        sync_due()
         work = client.get(WORK).json()
         assert (work["state"], bool(work["reason"]), work["busy_count"]) == ("failing", True, 1)
         assert busy(client) == [interval(0, 1)]
 
-        neighbour.behave = respond_with(b"", "410 Gone")
+        server.behave = respond_with(b"", "410 Gone")
         client.post(f"{WORK}/refresh")
-        read_due()
+        sync_due()
         assert client.get(WORK).json()["state"] == "refused"
     assert "secret" not in client.get(CALENDARS).content.decode()
 
 
 @pytest.mark.usefixtures("calendar_keys")
 def test_secret_is_encrypted_and_bound_to_its_user(client: APIClient, ann: dict[str, Any]) -> None:
-    with StubServer() as neighbour:
-        put(client, WORK, {"kind": "feed", "url": f"{neighbour.url}/private-token"})
+    with StubServer() as server:
+        put(client, WORK, {"kind": "feed", "url": f"{server.url}/private-token"})
         redis = django_redis.get_redis_connection()
         stored = redis.hget(keys.calendars("ann@example.org"), "work")
         assert b"private-token" not in stored
@@ -321,62 +270,62 @@ def test_secret_is_encrypted_and_bound_to_its_user(client: APIClient, ann: dict[
         client.post("/users", {"email": "ann@example.org", "name": "Another"}, format="json")
         redis.hset(keys.calendars("ann@example.org"), "work", stored)  # as if restored from a backup
         client.post(f"{WORK}/refresh")
-        read_due()
+        sync_due()
 
         assert client.get(WORK).json()["reason"] == DECRYPTION_FAILED
-        assert not neighbour.received
+        assert not server.received
 
 
 def test_feed_needs_a_key(client: APIClient, ann: dict[str, Any]) -> None:
-    refused = put(client, WORK, {"kind": "feed", "url": "https://calendar.example.org/a.ics"})
+    rejected = put(client, WORK, {"kind": "feed", "url": "https://calendar.example.org/a.ics"})
 
-    assert_problem(refused, 503, code="no-calendar-keys")
+    assert_problem(rejected, 503, code="no-calendar-keys")
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
 @pytest.mark.usefixtures("calendar_keys", "ann")
 def test_many_calendars_of_one_user_do_not_delay_those_of_others(client: APIClient) -> None:
     others = ["bob@example.org", "cyd@example.org"]
-    with StubServer() as neighbour, override_settings(CALENDAR_READERS=1):
-        neighbour.behave = close_connection
+    with StubServer() as server, override_settings(CALENDAR_READERS=1):
+        server.behave = close_connection
         for number in range(5):
-            put(client, f"{CALENDARS}/{number}", {"kind": "feed", "url": f"{neighbour.url}/ann"})
+            put(client, f"{CALENDARS}/{number}", {"kind": "feed", "url": f"{server.url}/ann"})
         for email in others:
             client.post("/users", {"email": email, "name": email}, format="json")
-            put(client, f"/users/{email}/calendars/work", {"kind": "feed", "url": f"{neighbour.url}/{email}"})
+            put(client, f"/users/{email}/calendars/work", {"kind": "feed", "url": f"{server.url}/{email}"})
 
-        read_due()
+        sync_due()
 
-        asked = [received.line.split()[1] for received in neighbour.received]
+        asked = [received.line.split()[1] for received in server.received]
     assert asked.count("/ann") == 5
     assert all(asked.index(f"/{email}") <= len(others) for email in others), asked
 
 
 @pytest.mark.usefixtures("calendar_keys", "ann")
-def test_calendars_are_read_in_parallel(client: APIClient) -> None:
+def test_calendars_are_synced_in_parallel(client: APIClient) -> None:
     all_requests = threading.Barrier(4)
-    answer = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
+    response = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
 
-    def answer_all_at_once(connection: socket.socket) -> None:
+    def respond_concurrently(connection: socket.socket) -> None:
         all_requests.wait(30)
-        answer(connection)
+        response(connection)
 
-    with StubServer() as neighbour:
-        neighbour.behave = answer_all_at_once
+    with StubServer() as server:
+        server.behave = respond_concurrently
         for number in range(4):
-            put(client, f"{CALENDARS}/{number}", {"kind": "feed", "url": neighbour.url})
+            put(client, f"{CALENDARS}/{number}", {"kind": "feed", "url": server.url})
 
-        read_due()
+        sync_due()
 
-    assert {each["state"] for each in client.get(CALENDARS).json()["calendars"]} == {"ok"}
+    assert {item["state"] for item in client.get(CALENDARS).json()["calendars"]} == {"ok"}
 
 
 @pytest.mark.usefixtures("calendar_keys")
 def test_failing_feed_is_not_fetched_before_its_retry_after(client: APIClient, ann: dict[str, Any]) -> None:
-    with StubServer() as neighbour:
-        neighbour.behave = respond_with(b"", "503 Service Unavailable", "text/plain", "Retry-After: 7200")
-        put(client, WORK, {"kind": "feed", "url": neighbour.url})
-        read_due()
+    with StubServer() as server:
+        server.behave = respond_with(b"", "503 Service Unavailable", "text/plain", "Retry-After: 7200")
+        put(client, WORK, {"kind": "feed", "url": server.url})
+        sync_due()
 
     work = client.get(WORK).json()
     assert work["state"] == "failing"
@@ -386,21 +335,21 @@ def test_failing_feed_is_not_fetched_before_its_retry_after(client: APIClient, a
 @pytest.mark.usefixtures("calendar_keys")
 def test_invitation_declined_under_another_address_is_free(client: APIClient, ann: dict[str, Any]) -> None:
     invitation = event(0, 1, "ORGANIZER:mailto:bob@example.org", "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@icloud.example")
-    with StubServer() as neighbour:
-        neighbour.behave = respond_with(calendar(invitation), "200 OK", "text/calendar")
-        put(client, WORK, {"kind": "feed", "url": neighbour.url})
-        read_due()
+    with StubServer() as server:
+        server.behave = respond_with(calendar(invitation), "200 OK", "text/calendar")
+        put(client, WORK, {"kind": "feed", "url": server.url})
+        sync_due()
         assert busy(client) == [interval(0, 1)]
 
-        work = put(client, WORK, {"kind": "feed", "url": neighbour.url, "owner": "Ann@icloud.example"}).json()
-        read_due()
+        work = put(client, WORK, {"kind": "feed", "url": server.url, "owner": "Ann@icloud.example"}).json()
+        sync_due()
 
         assert work["owner"] == "ann@icloud.example"
         assert busy(client) == []
 
-        several = {"kind": "feed", "url": neighbour.url, "owner": "ann@old.example, Ann@icloud.example"}
+        several = {"kind": "feed", "url": server.url, "owner": "ann@old.example, Ann@icloud.example"}
         assert put(client, WORK, several).json()["owner"] == "ann@old.example,ann@icloud.example"
-        read_due()
+        sync_due()
         assert busy(client) == []
 
 
@@ -415,17 +364,17 @@ def test_dates_begin_at_midnight_in_the_time_zone_of_the_user(client: APIClient,
 
 
 @pytest.mark.usefixtures("calendar_keys")
-def test_private_address_is_refused(client: APIClient, ann: dict[str, Any]) -> None:
-    with override_settings(CALENDAR_PRIVATE_NETWORKS=[]), StubServer() as neighbour:
-        put(client, WORK, {"kind": "feed", "url": neighbour.url})
-        read_due()
+def test_private_address_is_rejected(client: APIClient, ann: dict[str, Any]) -> None:
+    with override_settings(CALENDAR_PRIVATE_NETWORKS=[]), StubServer() as server:
+        put(client, WORK, {"kind": "feed", "url": server.url})
+        sync_due()
 
         work = client.get(WORK).json()
         assert (work["state"], work["reason"]) == ("refused", "Its address leads to a network that is not public.")
-        assert neighbour.received == []
+        assert server.received == []
 
 
-def test_expired_claim_of_a_reader_passes_to_another(client: APIClient, ann: dict[str, Any]) -> None:
+def test_expired_claim_passes_to_another_worker(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, calendar(event(0, 1)))
     now = int(time.time()) + 60
     first = store.claim_due(now, 60, "a reader that dies")
@@ -444,11 +393,11 @@ def test_expired_claim_of_a_reader_passes_to_another(client: APIClient, ann: dic
     assert [read(first), read(second)] == ["", "another"]  # the first claim has expired
 
 
-def test_calendar_of_a_later_version_is_not_read(client: APIClient, ann: dict[str, Any]) -> None:
+def test_calendar_of_a_later_version_is_not_synced(client: APIClient, ann: dict[str, Any]) -> None:
     put(client, WORK, calendar(event(0, 1)))
     store.change_calendar("ann@example.org", "work", lambda user, before: replace(before, kind="from the future"))
 
-    read_due()
+    sync_due()
 
     later = store.claim_due(int(time.time()) + 3600, 60, "a later version")
     assert later is not None
@@ -481,11 +430,11 @@ def test_new_time_zone_moves_all_day_events(
     day = NINE.date()
     whole_day = ["BEGIN:VEVENT", "UID:1", f"DTSTART;VALUE=DATE:{day:%Y%m%d}", "END:VEVENT"]
     put(client, WORK, calendar(whole_day))
-    read_due()
+    sync_due()
     (in_berlin,) = busy(client)
 
     move("Europe/London", tmp_path / "users")  # an hour behind Berlin in any season
-    read_due()
+    sync_due()
 
     (in_london,) = busy(client)
     moved = datetime.fromisoformat(in_london["start"]) - datetime.fromisoformat(in_berlin["start"])
@@ -497,32 +446,32 @@ def test_new_time_zone_is_applied_when_a_failed_change_is_retried(
 ) -> None:
     whole_day = ["BEGIN:VEVENT", "UID:1", f"DTSTART;VALUE=DATE:{NINE.date():%Y%m%d}", "END:VEVENT"]
     put(client, WORK, calendar(whole_day))
-    read_due()
+    sync_due()
     in_berlin = busy(client)
     with unwritable(django_redis.get_redis_connection(), "due"):
         assert client.patch("/users/ann@example.org", {"timezone": "Asia/Tokyo"}, format="json").status_code == 503
 
     patch_zone("Asia/Tokyo", tmp_path)
-    read_due()
+    sync_due()
 
     assert busy(client) != in_berlin
 
 
 @pytest.mark.usefixtures("calendar_keys", "ann")
-def test_reader_survives_the_deletion_of_a_user(client: APIClient) -> None:
-    answer = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
+def test_worker_survives_the_deletion_of_a_user(client: APIClient) -> None:
+    response = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
 
-    def delete_and_answer(connection: socket.socket) -> None:
+    def delete_and_respond(connection: socket.socket) -> None:
         assert APIClient().delete("/users/ann@example.org").status_code == 204
-        answer(connection)
+        response(connection)
 
-    with StubServer() as neighbour:
-        neighbour.behave = delete_and_answer
-        put(client, WORK, {"kind": "feed", "url": neighbour.url})
+    with StubServer() as server:
+        server.behave = delete_and_respond
+        put(client, WORK, {"kind": "feed", "url": server.url})
 
-        read_due()
+        sync_due()
 
-        assert len(neighbour.received) == 1
+        assert len(server.received) == 1
     assert not django_redis.get_redis_connection().exists(keys.calendars("ann@example.org"))
 
 
@@ -555,7 +504,7 @@ def test_preconditions_with_a_star(client: APIClient, body: dict[str, Any] | byt
 
 @pytest.mark.parametrize("path", [WORK, "/users/ann@example.org/availability"])
 @pytest.mark.parametrize("media_type", ["text/calendar", "Text/Calendar; charset=utf-8"])
-def test_empty_file_is_refused(client: APIClient, ann: dict[str, Any], path: str, media_type: str) -> None:
+def test_empty_file_is_rejected(client: APIClient, ann: dict[str, Any], path: str, media_type: str) -> None:
     sent = client.generic("PUT", path, "", media_type)
 
     assert_problem(sent, 400, "This is not a calendar: it is empty.", code="parse-error")

@@ -1,4 +1,4 @@
-"""Names of time zones in the calendars of other programs."""
+"""Time zone names in the calendars of other programs."""
 
 import pytest
 from icalendar.timezone.windows_to_olson import WINDOWS_TO_OLSON
@@ -75,7 +75,7 @@ def test_every_windows_name_gives_an_iana_zone():
 
 
 def zones(*lines: str) -> Component:
-    """Return a calendar with these lines, after its zones got their IANA names."""
+    """Return a calendar with these lines, after its time zones were given IANA names."""
     [calendar] = parse("\n".join(["BEGIN:VCALENDAR", *lines, "END:VCALENDAR"]).encode()).components
     normalize_timezones(calendar)
     return calendar
@@ -131,7 +131,7 @@ def test_definition_stays_if_the_name_alone_is_ambiguous(lines, zone, is_defined
 
     *definitions, read = calendar.components
     assert read.properties["DTSTART"][0].params == {"TZID": zone}
-    assert [found.properties["TZID"][0].value for found in definitions] == [zone] * is_defined
+    assert [result.properties["TZID"][0].value for result in definitions] == [zone] * is_defined
 
 
 def test_zones_are_renamed_in_the_calendar_and_in_its_components():

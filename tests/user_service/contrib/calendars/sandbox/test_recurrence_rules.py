@@ -1,4 +1,4 @@
-"""Compares rules of many parts with a slow day-by-day search that only needs zoneinfo."""
+"""Compares complex recurrence rules with a slow day-by-day reference implementation."""
 
 import calendar as months
 from collections.abc import Iterator
@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from common.domain import timezones
 from tests.support.calendar_files import calendar, event
+from tests.support.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
 from tests.support.reference_model import ZONES, local_time, offset_transitions
-from tests.user_service.contrib.calendars.test_recurrence import DAYS, UTC_ZONE, assert_busy, stamp, touched
 
 pytestmark = pytest.mark.long
 
@@ -71,7 +71,7 @@ class Rule:
             return True
         of_year = (date(day.year, 1, 1) + timedelta(ahead) for ahead in range(365 + months.isleap(day.year)))
         matching = [
-            each for each in of_year if self._matches(each) and (self.frequency == "YEARLY" or each.month == day.month)
+            item for item in of_year if self._matches(item) and (self.frequency == "YEARLY" or item.month == day.month)
         ]
         index = self.position - 1 if self.position > 0 else self.position
         return -len(matching) <= index < len(matching) and matching[index] == day
@@ -96,7 +96,7 @@ RULES = st.builds(
 
 @st.composite
 def series(draw: st.DrawFn, zone: str) -> tuple[Rule, datetime]:
-    """Draw a rule and its first occurrence, near a clock change if the zone has any."""
+    """Draw a rule and its first occurrence, near a DST transition if the time zone has any."""
     rule = draw(RULES)
     around = local_time(
         draw(st.sampled_from(offset_transitions(zone) or (29_900_000,))), timezones.get_timezone(zone)
@@ -109,7 +109,7 @@ def series(draw: st.DrawFn, zone: str) -> tuple[Rule, datetime]:
 
 
 @given(st.data(), st.sampled_from(ZONES), st.integers(1, 900), st.booleans())
-def test_series_with_added_and_changed_dates_match_the_search(
+def test_series_with_added_and_changed_dates_match_the_reference(
     data: st.DataObject, zone: str, length: int, has_change: bool
 ) -> None:
     rule, start = data.draw(series(zone))
@@ -120,8 +120,8 @@ def test_series_with_added_and_changed_dates_match_the_search(
         st.sets(st.integers(1, 400).map(lambda ahead: start + timedelta(ahead, minutes=17)), max_size=3), "added"
     )
     added -= {datetime.combine(day, start.time()) for day in days}
-    lines = [f"RDATE;{named}{stamp(moment)}" for moment in added]
-    parts = [event(f"DTSTART;{named}{stamp(start)}", f"DURATION:PT{length}M", rule.write(), *lines)]
+    lines = [f"RDATE;{named}{format_value(moment)}" for moment in added]
+    parts = [event(f"DTSTART;{named}{format_value(start)}", f"DURATION:PT{length}M", rule.write(), *lines)]
     begins = sorted({*(datetime.combine(day, start.time()) for day in days), *added})
     changed, later = set(), timedelta()
     if has_change and len(days) > 1:
@@ -129,16 +129,16 @@ def test_series_with_added_and_changed_dates_match_the_search(
         later = timedelta(minutes=data.draw(st.integers(-600, 600), "later"))
         parts.append(
             event(
-                f"RECURRENCE-ID;RANGE=THISANDFUTURE;{named}{stamp(since)}",
-                f"DTSTART;{named}{stamp(since + later)}",
+                f"RECURRENCE-ID;RANGE=THISANDFUTURE;{named}{format_value(since)}",
+                f"DTSTART;{named}{format_value(since + later)}",
                 "DURATION:PT7M",
             )
         )
         changed = {begin for begin in begins if begin >= since}
 
-    first = min(touched(start, where, length)) - 2 * 24 * 60
+    first = min(covered_minutes(start, where, length)) - 2 * 24 * 60
     last = first + (WALKED_DAYS - 60) * 24 * 60
-    expected = {minute for begin in begins if begin not in changed for minute in touched(begin, where, length)}
-    expected |= {minute for begin in changed for minute in touched(begin + later, where, 7)}
+    expected = {minute for begin in begins if begin not in changed for minute in covered_minutes(begin, where, length)}
+    expected |= {minute for begin in changed for minute in covered_minutes(begin + later, where, 7)}
 
     assert_busy(calendar(*parts), UTC_ZONE, (first, last), expected)

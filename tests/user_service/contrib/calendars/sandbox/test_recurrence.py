@@ -1,9 +1,8 @@
-"""Compares recurring events with a slow day-by-day search that only needs zoneinfo."""
+"""Compares recurring events with a slow day-by-day reference implementation."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta
-from zoneinfo import ZoneInfo
 
 import pytest
 from hypothesis import given
@@ -12,16 +11,15 @@ from hypothesis import strategies as st
 from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE
 from tests.support.calendar_files import ANN, calendar, event
+from tests.support.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
 from tests.support.reference_model import ZONES, local_time, offset_transitions
 from user_service.contrib.calendars.sandbox.files import extract_calendars
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
 
 pytestmark = pytest.mark.long
 
-DAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 WALKED_DAYS = 120
-UTC_ZONE = timezones.get_timezone(timezones.DEFAULT_TIMEZONE)
-# A clock change skips a day here, or the first hour of one. All offsets are whole hours.
+# In these time zones, a transition skips a day or the first hour of one. All offsets are whole hours.
 HOMES = ("Africa/Cairo", "America/Havana", "America/New_York", "Europe/Berlin", "Pacific/Apia")
 
 
@@ -54,13 +52,13 @@ class Rule:
 
     def walk(self) -> Iterator[date]:
         """Yield the days of all occurrences, excluded and moved ones included."""
-        found = 0
+        result = 0
         for ahead in range(WALKED_DAYS):
             day = self.start.date() + timedelta(ahead)
-            if (self.until and day > self.until) or (self.count and found == self.count):
+            if (self.until and day > self.until) or (self.count and result == self.count):
                 return
             if self._is_in(day):
-                found += 1
+                result += 1
                 yield day
 
     def _is_in(self, day: date) -> bool:
@@ -84,7 +82,7 @@ class Rule:
 
 @st.composite
 def rules(draw: st.DrawFn, zone: str) -> Rule:
-    """Draw rules with occurrences around a clock change, if the zone has any."""
+    """Draw rules with occurrences around a DST transition, if the time zone has any."""
     around = local_time(draw(st.sampled_from(offset_transitions(zone) or (29_900_000,))), timezones.get_timezone(zone))
     start = around + timedelta(draw(st.integers(-80, 3)), minutes=draw(st.integers(-180, 180)))
     rule = Rule(start.replace(second=0), draw(st.sampled_from(["DAILY", "WEEKLY", "MONTHLY", "YEARLY"])))
@@ -93,9 +91,9 @@ def rules(draw: st.DrawFn, zone: str) -> Rule:
         rule.days = draw(st.sets(st.integers(0, 6)).map(lambda days: frozenset(days and {*days, start.weekday()})))
         rule.first_day = draw(st.sampled_from([0, 6])) if rule.frequency == "WEEKLY" else 0
     elif rule.frequency == "MONTHLY":
-        from_the_front = (start.day - 1) // 7 + 1
+        from_start = (start.day - 1) // 7 + 1
         is_last = (start + timedelta(7)).month != start.month
-        rule.nth = draw(st.sampled_from([0, from_the_front, *([-1] if is_last else [])]))
+        rule.nth = draw(st.sampled_from([0, from_start, *([-1] if is_last else [])]))
     ends = draw(st.sampled_from(["never", "count", "until"]))
     rule.count = draw(st.integers(1, 40)) if ends == "count" else 0
     rule.until = start.date() + timedelta(draw(st.integers(0, 90))) if ends == "until" else None
@@ -107,50 +105,30 @@ def rules(draw: st.DrawFn, zone: str) -> Rule:
     return rule
 
 
-def stamp(moment: date) -> str:
-    return moment.strftime("%Y%m%dT%H%M%S" if isinstance(moment, datetime) else "%Y%m%d")
-
-
-def assert_busy(content: bytes, home: ZoneInfo, window: tuple[int, int], expected: set[int]) -> None:
-    """Check that exactly the expected minutes of the window are busy. Show the first differences only."""
-    intervals, unread = compute_busy_times(
-        extract_calendars(content, [ANN], window[0]), home, *window, tentative_is_busy=True
-    )
-    found = {at for first, last in intervals for at in range(first, last)}
-    assert not unread
-    assert sorted(found ^ (expected & {*range(*window)}))[:9] == []
-
-
 def window(rule: Rule) -> tuple[int, int]:
     """Return the minutes to compare, without the outer days: occurrences may have moved beyond them."""
     first = (rule.start.replace(tzinfo=UTC) - EPOCH) // MINUTE
     return first + 10 * 24 * 60, first + (WALKED_DAYS - 10) * 24 * 60
 
 
-def touched(shown_there: datetime, zone: ZoneInfo, length: int) -> range:
-    """Return the minutes that an event of this length touches: one more if the UTC offset has seconds."""
-    seconds = int((shown_there.replace(tzinfo=zone) - EPOCH).total_seconds())
-    return range(seconds // 60, -(-(seconds + length * 60) // 60))
-
-
 @given(st.data(), st.sampled_from(ZONES), st.integers(1, 4000), st.booleans())
-def test_timed_series_match_the_search(data: st.DataObject, zone: str, length: int, has_end: bool) -> None:
+def test_timed_series_match_the_reference(data: st.DataObject, zone: str, length: int, has_end: bool) -> None:
     rule = data.draw(rules(zone))
     where, at = timezones.get_timezone(zone), rule.start.time()
-    # In UTC, as local times are ambiguous when the clocks go back.
+    # In UTC, because local times are ambiguous when DST ends.
     finish = (rule.start.replace(tzinfo=where).astimezone(UTC) + length * MINUTE).strftime("%Y%m%dT%H%M%SZ")
     size = f"DTEND:{finish}" if has_end else f"DURATION:PT{length}M"
     content = calendar(
         event(
-            f"DTSTART;TZID={zone}:{stamp(rule.start)}",
+            f"DTSTART;TZID={zone}:{format_value(rule.start)}",
             size,
             rule.write(),
-            *(f"EXDATE;TZID={zone}:{stamp(datetime.combine(day, at))}" for day in rule.left_out),
+            *(f"EXDATE;TZID={zone}:{format_value(datetime.combine(day, at))}" for day in rule.left_out),
         ),
         *(
             event(
-                f"RECURRENCE-ID;TZID={zone}:{stamp(datetime.combine(day, at))}",
-                f"DTSTART;TZID={zone}:{stamp(moved)}",
+                f"RECURRENCE-ID;TZID={zone}:{format_value(datetime.combine(day, at))}",
+                f"DTSTART;TZID={zone}:{format_value(moved)}",
                 "DURATION:PT7M",
             )
             for day, moved in rule.moved.items()
@@ -159,24 +137,24 @@ def test_timed_series_match_the_search(data: st.DataObject, zone: str, length: i
     start, end = window(rule)
 
     stay = [datetime.combine(day, at) for day in rule.walk() if day not in {*rule.left_out, *rule.moved}]
-    expected = {minute for begin in stay for minute in touched(begin, where, length)}
-    expected |= {minute for moved in rule.moved.values() for minute in touched(moved, where, 7)}
+    expected = {minute for begin in stay for minute in covered_minutes(begin, where, length)}
+    expected |= {minute for moved in rule.moved.values() for minute in covered_minutes(moved, where, 7)}
 
     assert_busy(content, UTC_ZONE, (start, end), expected)
 
 
 @given(st.data(), st.sampled_from(HOMES), st.integers(1, 9))
-def test_all_day_series_match_the_search(data: st.DataObject, home: str, length: int) -> None:
+def test_all_day_series_match_the_reference(data: st.DataObject, home: str, length: int) -> None:
     rule = data.draw(rules(home))
     content = calendar(
         event(
-            f"DTSTART;VALUE=DATE:{stamp(rule.start.date())}",
-            f"DTEND;VALUE=DATE:{stamp(rule.start.date() + timedelta(length))}",
+            f"DTSTART;VALUE=DATE:{format_value(rule.start.date())}",
+            f"DTEND;VALUE=DATE:{format_value(rule.start.date() + timedelta(length))}",
             rule.write(),
-            *(f"EXDATE;VALUE=DATE:{stamp(day)}" for day in rule.left_out),
+            *(f"EXDATE;VALUE=DATE:{format_value(day)}" for day in rule.left_out),
         ),
         *(
-            event(f"RECURRENCE-ID;VALUE=DATE:{stamp(day)}", f"DTSTART;VALUE=DATE:{stamp(moved.date())}")
+            event(f"RECURRENCE-ID;VALUE=DATE:{format_value(day)}", f"DTSTART;VALUE=DATE:{format_value(moved.date())}")
             for day, moved in rule.moved.items()
         ),
     )
@@ -239,9 +217,9 @@ ODD_LINES = st.builds(
 
 
 @given(st.lists(st.lists(ODD_LINES, max_size=5), max_size=3))
-def test_event_with_a_readable_start_is_always_busy(odd):
+def test_event_with_a_valid_start_is_always_busy(odd):
     starts = [datetime(2026, 11, 23, 8 + 2 * number, 5, tzinfo=UTC) for number in range(len(odd) + 1)]
-    # These may rightly exclude or replace the first occurrence, or leave no time.
+    # These may legitimately exclude or override the first occurrence, or leave it without a duration.
     others = ("EXDATE", "DTSTART", "RECURRENCE-ID", "UID")
     harmless = [[line for line in lines if not line.startswith(others) and "PT0S" not in line] for lines in odd]
     content = calendar(

@@ -1,7 +1,7 @@
-"""A bad day of each provider: every documented error once, in the middle of a read.
+"""Provider errors: each documented error occurs once, in the middle of a sync.
 
-Meanwhile, a question about the group says what is missing. Afterwards, all busy time is there again, and nobody had to
-connect anything.
+During the error, an availability query reports the incomplete calendar. Afterwards, all busy times are restored without
+reconnecting.
 """
 
 import socket
@@ -17,21 +17,24 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider, link, multistatus, response
-from tests.support.calendar_providers import calendar as properties
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft, respond_with_error
-from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
-from tests.user_service.contrib.calendars.test_calendars import (
+from tests.support.calendar_api import (
+    HOUR,
     NINE,
     WORK,
     busy,
     calendar,
+    connect,
     event,
+    get_work_calendar,
     interval,
     put,
-    read_due,
+    sync_again,
+    sync_due,
 )
-from tests.user_service.contrib.calendars.test_connect import HOUR, connect, read_again, state
+from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider, link, multistatus, response
+from tests.support.calendar_providers import calendar as properties
+from tests.support.oauth_calendars import CLIENT, Google, Microsoft, respond_with_error
+from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
 
 TEAM = "team@group.example"
 RETRY = "Retry-After: 2.128"
@@ -63,28 +66,33 @@ def microsoft(settings: Any) -> Iterator[Microsoft]:
         yield started
 
 
-def find_doubts(client: APIClient) -> set[str]:
-    """Return what a question about a group says of Ann's calendars."""
+def get_warnings(client: APIClient) -> set[str]:
+    """Return the sync warnings that an availability query reports for Ann."""
     start = int(NINE.timestamp()) // 60
     window = {"emails": ["ann@example.org"], "start": start, "end": start + 1440}
-    answer = client.post("/users/availability/query", window, format="json").json()
-    _, is_stale, is_unread, until = answer["calendars"]["ann@example.org"]
-    doubts = {"stale": is_stale, "unread": is_unread, "beyond": until < start, "partial": bool(answer.get("partial"))}
-    return {name for name, is_so in doubts.items() if is_so}
+    response = client.post("/users/availability/query", window, format="json").json()
+    _, is_stale, is_unread, until = response["calendars"]["ann@example.org"]
+    warnings = {
+        "stale": is_stale,
+        "unread": is_unread,
+        "beyond": until < start,
+        "partial": bool(response.get("partial")),
+    }
+    return {name for name, is_set in warnings.items() if is_set}
 
 
-def live_through(client: APIClient, doubts: set[str]) -> dict[str, Any]:
-    """Read Ann's calendar with the error that a test has caused, and once more. Return it as it was in between."""
+def fail_and_recover(client: APIClient, warnings: set[str]) -> dict[str, Any]:
+    """Sync Ann's calendar with the error that the test has injected, then again. Return it as it was in between."""
     before = busy(client)
-    during = read_again(client)
-    assert find_doubts(client) == doubts, during
+    during = sync_again(client)
+    assert get_warnings(client) == warnings, during
     assert busy(client) == before
     assert during["next_read"], during
 
-    after = read_again(client)
+    after = sync_again(client)
 
     assert (after["state"], after["reason"], after["missing"], busy(client)) == ("ok", "", [], before), during
-    assert find_doubts(client) == set()
+    assert get_warnings(client) == set()
     return during
 
 
@@ -146,7 +154,7 @@ TOKEN_ERRORS = [
 
 
 @pytest.mark.long
-def test_bad_day_of_google(client: APIClient, google: Google) -> None:
+def test_google_error_is_reported_and_recovers(client: APIClient, google: Google) -> None:
     connect(client, google)
     for status, reasons in GOOGLE_ERRORS.items():
         for reason in reasons:
@@ -154,7 +162,7 @@ def test_bad_day_of_google(client: APIClient, google: Google) -> None:
             google.next[google.api_path] = [respond_with_error(status, error, RETRY)]
 
             # A new access token is enough after a 401.
-            during = live_through(client, {"stale"} if status[:3] != "401" else set())
+            during = fail_and_recover(client, {"stale"} if status[:3] != "401" else set())
 
             assert ("operator" in during["reason"]) == (reason in ("timeRangeEmpty", "accessNotConfigured"))
             assert (during["state"] == "refused") == (reason == "insufficientPermissions")
@@ -162,19 +170,19 @@ def test_bad_day_of_google(client: APIClient, google: Google) -> None:
 
 @pytest.mark.long
 def test_error_of_one_of_several_google_calendars(client: APIClient, google: Google) -> None:
-    """It comes with a status of 200."""
+    """The error comes with the status 200."""
     connect(client, google, calendars=["primary", TEAM])
     hours = [{"start": f"{NINE:%Y-%m-%dT%H:%M:%SZ}", "end": f"{NINE + HOUR:%Y-%m-%dT%H:%M:%SZ}"}]
     for reason in ("notFound", "internalError", "groupTooBig", "tooManyCalendarsRequested", "new"):
-        fault = {"errors": [{"domain": "global", "reason": reason}], "busy": []}
-        google.next[google.api_path] = [respond_with({"calendars": {"primary": {"busy": hours}, TEAM: fault}})]
+        exc_info = {"errors": [{"domain": "global", "reason": reason}], "busy": []}
+        google.next[google.api_path] = [respond_with({"calendars": {"primary": {"busy": hours}, TEAM: exc_info}})]
 
-        during = live_through(client, {"partial"})
+        during = fail_and_recover(client, {"partial"})
 
-        assert (during["state"], [each["name"] for each in during["missing"]]) == ("ok", [TEAM])
+        assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", [TEAM])
 
 
-def test_error_in_the_far_time_of_google_leaves_the_next_weeks(client: APIClient, google: Google) -> None:
+def test_error_in_a_later_google_query_keeps_the_next_weeks(client: APIClient, google: Google) -> None:
     google.next[google.api_path] = [None, respond_with_error("503 Service Unavailable", {"code": 503})]
     far = NINE + timedelta(days=100)
     google.busy["primary"].append((far, far + HOUR))
@@ -183,81 +191,85 @@ def test_error_in_the_far_time_of_google_leaves_the_next_weeks(client: APIClient
 
     assert (work["state"], busy(client)) == ("ok", [interval(0, 1)])
     assert work["covers"]["end"] < f"{far:%Y-%m-%d}"
-    assert read_again(client)["covers"]["end"] > f"{far:%Y-%m-%d}"
+    assert sync_again(client)["covers"]["end"] > f"{far:%Y-%m-%d}"
     assert busy(client) == [interval(0, 1), interval(2400, 2401)]
 
 
 @pytest.mark.long
-def test_bad_day_of_microsoft(client: APIClient, microsoft: Microsoft) -> None:
+def test_microsoft_error_is_reported_and_recovers(client: APIClient, microsoft: Microsoft) -> None:
     connect(client, microsoft, calendars=["primary", "team"])
     for status, code in MICROSOFT_ERRORS.items():
         microsoft.next[microsoft.calendar_view_path("team")] = [
             respond_with_error(status, {"code": code, "message": "So it is."}, RETRY)
         ]
 
-        during = live_through(client, {"partial"} if status[:3] != "401" else set())
+        during = fail_and_recover(client, {"partial"} if status[:3] != "401" else set())
 
         assert during["state"] == "ok"
-        assert [each["name"] for each in during["missing"]] == (["team"] if status[:3] != "401" else [])
+        assert [item["name"] for item in during["missing"]] == (["team"] if status[:3] != "401" else [])
 
 
 def test_error_in_the_middle_of_a_microsoft_calendar(client: APIClient, microsoft: Microsoft) -> None:
-    """The first page alone would show too little."""
+    """The first page alone would show too few busy times."""
     for number in range(1200):
         microsoft.add(NINE + (10 + number) * HOUR, NINE + (10.5 + number) * HOUR)
     connect(client, microsoft)
     assert len(busy(client)) == 1201
     microsoft.next[microsoft.api_path.replace("View", "view")] = [close_connection]
 
-    live_through(client, {"stale"})
+    fail_and_recover(client, {"stale"})
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("kind", ["google", "microsoft"])
-def test_bad_day_of_the_token_endpoint(client: APIClient, request: pytest.FixtureRequest, kind: str) -> None:
+def test_token_endpoint_error_is_reported_and_recovers(
+    client: APIClient, request: pytest.FixtureRequest, kind: str
+) -> None:
     provider = request.getfixturevalue(kind)
     connect(client, provider)
-    asks_the_user = ("invalid_grant", "interaction_required", "consent_required")
+    requires_user_action = ("invalid_grant", "interaction_required", "consent_required")
     for status, errors in {"400 Bad Request": TOKEN_ERRORS, "503 Service Unavailable": ["server_error"]}.items():
         for error in errors:
             provider.expire_access_tokens()
             provider.next[provider.token_path] = [respond_with_error(status, error, RETRY)]
 
-            during = live_through(client, {"stale"})
+            during = fail_and_recover(client, {"stale"})
 
-            assert during["state"] == ("refused" if error in asks_the_user else "failing")
+            assert during["state"] == ("refused" if error in requires_user_action else "failing")
 
 
 @pytest.mark.parametrize("kind", ["google", "microsoft"])
-def test_401_with_a_new_token_asks_the_user(client: APIClient, request: pytest.FixtureRequest, kind: str) -> None:
+def test_401_with_a_new_token_requires_user_action(
+    client: APIClient, request: pytest.FixtureRequest, kind: str
+) -> None:
     provider = request.getfixturevalue(kind)
     connect(client, provider)
     provider.next[provider.api_path] = 2 * [
         respond_with_error("401 Unauthorized", {"code": "InvalidAuthenticationToken"})
     ]
 
-    during = live_through(client, {"stale"})
+    during = fail_and_recover(client, {"stale"})
 
     assert (during["state"], "Connect it again." in during["reason"]) == ("refused", True)
 
 
-def test_new_refresh_token_survives_a_failed_read(client: APIClient, microsoft: Microsoft) -> None:
-    """The old one may be revoked by then (RFC 6749, section 6)."""
+def test_new_refresh_token_survives_a_failed_sync(client: APIClient, microsoft: Microsoft) -> None:
+    """The old token may be revoked by then (RFC 6749, section 6)."""
     connect(client, microsoft)
     microsoft.expire_access_tokens()
     microsoft.next[microsoft.api_path] = [None, close_connection]
-    read_again(client)
+    sync_again(client)
     newest = list(microsoft.grants)[-1]
     microsoft.grants = {newest: microsoft.grants[newest]}
     microsoft.expire_access_tokens()
 
-    assert read_again(client)["state"] == "ok"
+    assert sync_again(client)["state"] == "ok"
 
 
 def test_past_busy_time_of_an_account_is_dropped(client: APIClient, google: Google) -> None:
     connect(client, google)
     with time_machine.travel(NINE + timedelta(days=3), tick=False):
-        assert read_again(client)["busy_count"] == 0
+        assert sync_again(client)["busy_count"] == 0
 
 
 @pytest.mark.long
@@ -267,16 +279,16 @@ def test_google_calendar_costs_under_150_requests_a_day(client: APIClient, googl
     with time_machine.travel(midnight, tick=False) as clock:
         client.post(f"{WORK}/refresh")
         google.received.clear()
-        while (due := datetime.fromisoformat(state(client)["next_read"])) < midnight + timedelta(days=1):
+        while (due := datetime.fromisoformat(get_work_calendar(client)["next_read"])) < midnight + timedelta(days=1):
             clock.move_to(due)
-            read_due()
+            sync_due()
 
-    assert google.paths.count(google.api_path) > 85  # the next weeks are read every 15 minutes
+    assert google.paths.count(google.api_path) > 85  # the next weeks are synced every 15 minutes
     assert len(google.received) < 150
 
 
 class DAV(CalDAVProvider):
-    """A CalDAV account with the calendars `work` and `team`. A test changes the answers in `says`."""
+    """A CalDAV account with the calendars `work` and `team`. Tests change its responses in `routes`."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -297,8 +309,8 @@ def displayname(name: str) -> str:
 
 
 def events(*stored: list[str], broken: str = "") -> Behavior:
-    """Return events in a resource each, and another one with this status."""
-    texts = [calendar(each).decode() for each in stored]
+    """Return one resource for each event, and one more with this status."""
+    texts = [calendar(item).decode() for item in stored]
     data = [response(f"/ann/{n}.ics", f"<C:calendar-data>{text}</C:calendar-data>") for n, text in enumerate(texts)]
     return multistatus(
         *data, *([f"<response><href>/ann/x.ics</href><status>{broken}</status></response>"] if broken else [])
@@ -310,7 +322,7 @@ def dav(client: APIClient) -> Iterator[DAV]:
     """A CalDAV account that Ann has added."""
     with DAV() as started:
         put(client, WORK, {"kind": "caldav", "url": started.url, "username": USERNAME, "password": PASSWORD})
-        read_due()
+        sync_due()
         assert busy(client) == [interval(0, 1), interval(2, 3), interval(4, 5)]
         yield started
 
@@ -320,65 +332,65 @@ DAV_ERRORS = [400, 401, 403, 404, 405, 406, 409, 410, 412, 415, 423, 424, 429, 5
 
 
 @contextmanager
-def says(dav: DAV, asked: str, behaviour: Behavior) -> Iterator[None]:
-    """Give another answer to a request for some time."""
+def says(dav: DAV, asked: str, behavior: Behavior) -> Iterator[None]:
+    """Temporarily replace the response to a request."""
     usual = dav.routes[asked]
-    dav.routes[asked] = behaviour
+    dav.routes[asked] = behavior
     yield
     dav.routes[asked] = usual
 
 
 @pytest.mark.long
-def test_bad_day_of_a_caldav_server(client: APIClient, dav: DAV) -> None:
-    """Each error for one of two calendars, which have changed, and for the whole account."""
+def test_caldav_error_is_reported_and_recovers(client: APIClient, dav: DAV) -> None:
+    """Inject each error for one of two changed calendars, and for the whole account."""
     for number, status in enumerate(DAV_ERRORS):
         for name in ("work", "team"):
             dav.listed[name] = response(f"/ann/{name}/", properties(displayname(name), version=f"v{number}"))
         with says(dav, "REPORT /ann/team/", respond_with(b"", f"{status} Oops")):
-            during = read_again(client)
-            assert (during["state"], [each["name"] for each in during["missing"]]) == ("ok", ["Team"])
-            assert find_doubts(client) == {"partial"}
+            during = sync_again(client)
+            assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", ["Team"])
+            assert get_warnings(client) == {"partial"}
             assert len(busy(client)) == 3
         with says(dav, "PROPFIND /ann/", respond_with(b"", f"{status} Oops")):
-            during = read_again(client)
+            during = sync_again(client)
             assert during["state"] == ("refused" if status == 401 else "failing"), during
-            assert find_doubts(client) >= {"stale"}
+            assert get_warnings(client) >= {"stale"}
             assert (len(busy(client)), bool(during["next_read"])) == (3, True)
 
-        after = read_again(client)
+        after = sync_again(client)
 
-        assert (after["state"], after["missing"], len(busy(client)), find_doubts(client)) == ("ok", [], 3, set())
+        assert (after["state"], after["missing"], len(busy(client)), get_warnings(client)) == ("ok", [], 3, set())
 
 
 def test_calendar_that_a_caldav_server_cannot_describe_is_not_gone(client: APIClient, dav: DAV) -> None:
     usual = dav.listed["team"]
     dav.listed["team"] = "<response><href>/ann/team/</href><status>HTTP/1.1 500 Oops</status></response>"
     with says(dav, "REPORT /ann/team/", respond_with(b"", "500 Oops")):
-        assert [each["name"] for each in read_again(client)["missing"]] == ["team"]
+        assert [item["name"] for item in sync_again(client)["missing"]] == ["team"]
         assert len(busy(client)) == 3
 
     del dav.listed["team"]
-    assert read_again(client)["missing"] == []
+    assert sync_again(client)["missing"] == []
     assert busy(client) == [interval(0, 1)]
     dav.listed["team"] = usual
-    read_again(client)
+    sync_again(client)
     assert len(busy(client)) == 3
 
 
-def test_people_choose_which_of_their_caldav_calendars_count(client: APIClient, dav: DAV) -> None:
+def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: DAV) -> None:
     page, browser = "/week/ann@example.org/calendars", Client()
     free = "<C:schedule-calendar-transp><C:transparent/></C:schedule-calendar-transp>"
     dav.listed["choir"] = response("/ann/choir/", properties(displayname("choir") + free))
     dav.routes["REPORT /ann/choir/"] = events(event(6, 7))
-    assert len(read_again(client)["missing"] + busy(client)) == 3
+    assert len(sync_again(client)["missing"] + busy(client)) == 3
     assert 'href="?choose=work"' in browser.get(page).content.decode()
     form = browser.get(f"{page}?choose=work").content.decode()
-    assert [f'value="{dav.url}/ann/{each}' in form for each in ('work/" checked> Work', 'choir/"> Choir')] == [True] * 2
+    assert [f'value="{dav.url}/ann/{item}' in form for item in ('work/" checked> Work', 'choir/"> Choir')] == [True] * 2
 
     assert browser.post(page, {"choose": "work"}).status_code == 400
     chosen = [f"{dav.url}/ann/{name}/" for name in ("choir", "work")]
     assert browser.post(page, {"choose": "work", "counts": chosen}).status_code == 302
-    read_due()
+    sync_due()
     assert busy(client) == [interval(0, 1), interval(6, 7)]
     form = browser.get(f"{page}?choose=work").content.decode()
     assert [f'{name}/" checked' in form for name in ("choir", "work", "team")] == [True, True, False]
@@ -387,64 +399,64 @@ def test_people_choose_which_of_their_caldav_calendars_count(client: APIClient, 
     put(client, WORK, body | {"calendars": [f"{dav.url}/ann/team"]})
     early = browser.get(f"{page}?choose=work")
     assert (early.status_code, "has not been read yet" in early.content.decode()) == (502, True)
-    read_due()
+    sync_due()
     assert busy(client) == [interval(2, 3), interval(4, 5)]
     put(client, WORK, body | {"calendars": [f"{dav.url}/ann/gone/"]})
-    read_due()
-    assert state(client)["reason"] == "127.0.0.1 shows none of the chosen calendars."
+    sync_due()
+    assert get_work_calendar(client)["reason"] == "127.0.0.1 shows none of the chosen calendars."
     assert busy(client) == [interval(2, 3), interval(4, 5)]
 
 
-def test_event_that_a_caldav_server_cannot_read_hides_no_other(client: APIClient, dav: DAV) -> None:
+def test_event_that_a_caldav_server_cannot_send_hides_no_other(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with says(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):
-        during = read_again(client)
+        during = sync_again(client)
 
     assert (during["state"], during["unread_events"], during["missing"]) == ("ok", 1, [])
     assert busy(client) == [interval(0, 1), interval(2, 3), interval(6, 7)]
-    assert find_doubts(client) == {"partial"}
+    assert get_warnings(client) == {"partial"}
 
 
 def test_broken_calendar_of_an_account_hides_no_other(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with says(dav, "REPORT /ann/team/", events(["BEGIN:VEVENT"])):
-        assert [each["name"] for each in read_again(client)["missing"]] == ["Team"]
+        assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
         assert len(busy(client)) == 3
-    assert read_again(client)["missing"] == []
+    assert sync_again(client)["missing"] == []
 
 
 @pytest.mark.long
-def test_calendar_that_does_not_answer_hides_no_other(client: APIClient, dav: DAV) -> None:
+def test_calendar_that_times_out_hides_no_other(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with says(dav, "REPORT /ann/team/", dav.hang):
-        during = read_again(client)
+        during = sync_again(client)
 
-    assert (during["state"], [each["name"] for each in during["missing"]]) == ("ok", ["Team"])
+    assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", ["Team"])
     assert len(busy(client)) == 3
 
 
 @pytest.mark.long
-def test_calendars_that_never_answer_do_not_keep_others_from_being_read(client: APIClient) -> None:
+def test_calendars_that_always_time_out_do_not_starve_others(client: APIClient) -> None:
     with DAV() as dav:
         dav.listed = {name: response(f"/ann/{name}/", properties(displayname(name))) for name in "abc"}
         dav.routes |= {"REPORT /ann/a/": dav.hang, "REPORT /ann/b/": dav.hang, "REPORT /ann/c/": events(event(0, 1))}
         put(client, WORK, {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD})
-        read_due()
-        assert (state(client)["state"], busy(client)) == ("failing", [])
-        during = read_again(client)
+        sync_due()
+        assert (get_work_calendar(client)["state"], busy(client)) == ("failing", [])
+        during = sync_again(client)
 
-    assert (during["state"], {each["name"] for each in during["missing"]}) == ("ok", {"A", "B"})
+    assert (during["state"], {item["name"] for item in during["missing"]}) == ("ok", {"A", "B"})
     read, due = (datetime.fromisoformat(during[name]) for name in ("as_of", "next_read"))
     assert due - read < timedelta(minutes=5), "the rest comes soon"
     assert busy(client) == [interval(0, 1)]
 
 
 @pytest.mark.long
-def test_bad_day_of_a_feed(client: APIClient) -> None:
+def test_feed_error_is_reported_and_recovers(client: APIClient) -> None:
     whole = calendar(event(0, 1), event(2, 3))
     usual = respond_with(whole, "200 OK", "text/calendar")
-    faults = [respond_with(b"", f"{status} Oops") for status in DAV_ERRORS]
-    faults += [
+    errors = [respond_with(b"", f"{status} Oops") for status in DAV_ERRORS]
+    errors += [
         close_connection,
         respond_with(b"<html>Log in", "200 OK", "text/html"),
         respond_with(whole[:-30], "200 OK"),
@@ -452,8 +464,8 @@ def test_bad_day_of_a_feed(client: APIClient) -> None:
     with StubServer() as feed:
         feed.behave = usual
         put(client, WORK, {"kind": "feed", "url": feed.url})
-        read_due()
-        for fault in faults:
-            feed.behave = in_sequence(fault, usual)
+        sync_due()
+        for exc_info in errors:
+            feed.behave = in_sequence(exc_info, usual)
 
-            live_through(client, {"stale"})
+            fail_and_recover(client, {"stale"})

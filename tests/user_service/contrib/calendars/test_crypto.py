@@ -1,4 +1,4 @@
-"""Encryption of addresses, passwords and tokens."""
+"""Encryption of calendar URLs, passwords and tokens."""
 
 import base64
 import os
@@ -36,8 +36,8 @@ def make_key() -> str:
 @pytest.fixture(autouse=True)
 def key(settings: Any) -> str:
     settings.CALENDAR_KEYS = [make_key()]
-    found: str = settings.CALENDAR_KEYS[0]
-    return found
+    result: str = settings.CALENDAR_KEYS[0]
+    return result
 
 
 def test_secret_can_be_decrypted() -> None:
@@ -80,12 +80,12 @@ def test_first_key_encrypts_and_all_decrypt(settings: Any, key: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "nonsense", "gAAAAA==", "é"])
-def test_other_text_is_refused(text: str) -> None:
+def test_other_text_is_rejected(text: str) -> None:
     with pytest.raises(UserActionRequired, match=DECRYPTION_FAILED):
         decrypt(text)
 
 
-def test_changed_secret_is_refused() -> None:
+def test_changed_secret_is_rejected() -> None:
     text = encrypt(SECRET)
     changed = text[:40] + ("A" if text[40] != "A" else "B") + text[41:]
 
@@ -106,7 +106,7 @@ def test_missing_key_names_the_setting_and_how_to_make_one(settings: Any) -> Non
 
 
 def test_documented_command_makes_a_key(settings: Any) -> None:
-    made = subprocess.run(["sh", "-c", KEYGEN_COMMAND], capture_output=True, text=True, check=True, env=os.environ)
-    settings.CALENDAR_KEYS = [made.stdout.strip()]
+    created = subprocess.run(["sh", "-c", KEYGEN_COMMAND], capture_output=True, text=True, check=True, env=os.environ)
+    settings.CALENDAR_KEYS = [created.stdout.strip()]
 
     assert decrypt(encrypt(SECRET)) == SECRET

@@ -13,14 +13,14 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
+from tests.support.calendar_api import WORK, sync_due
 from tests.support.emulators import Emulate, MyWorld, Relay, install, pip_install
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
-from tests.user_service.contrib.calendars.test_calendars import WORK, read_due
 from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp, SyncWindow, fetch_account
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.extended]
 
-# Paths of Google and Microsoft, and those that emulate has instead.
+# Paths of Google and Microsoft, and their equivalents in emulate.
 PATHS = {
     "google": {"/token": "/oauth2/token", "/revoke": "/oauth2/revoke"},
     "microsoft": {"/common/": "/"},
@@ -52,10 +52,10 @@ def test_consent_and_refresh_at_emulate(
 
         callback = relay.choose_account(consent)
         assert browser.get(callback.removeprefix("http://testserver")).status_code == 302
-        read_due()
+        sync_due()
 
-        found = client.get(WORK).json()
-        assert {name: found[name] for name in (*state, "account")} == state | {"account": ACCOUNT}
+        result = client.get(WORK).json()
+        assert {name: result[name] for name in (*state, "account")} == state | {"account": ACCOUNT}
         assert client.delete(WORK).status_code == 204
 
 
@@ -72,10 +72,12 @@ def test_our_fake_of_google_follows_the_published_schema() -> None:
         items = [{"id": "primary"}, {"id": "gone"}]
         headers = {"Authorization": "Bearer access"}
 
-        answer = requests.post(google.url + google.api_path, json=query | {"items": items}, headers=headers, timeout=30)
+        response = requests.post(
+            google.url + google.api_path, json=query | {"items": items}, headers=headers, timeout=30
+        )
 
-    assert set(answer.json()["calendars"]) == {"primary", "gone"}
-    for name, value in (("FreeBusyRequest", query | {"items": items}), ("FreeBusyResponse", answer.json())):
+    assert set(response.json()["calendars"]) == {"primary", "gone"}
+    for name, value in (("FreeBusyRequest", query | {"items": items}), ("FreeBusyResponse", response.json())):
         validator = jsonschema_rs.validator_for(
             schemas[name] | {"$defs": schemas, "additionalProperties": False}, validate_formats=True
         )
@@ -100,14 +102,14 @@ def test_busy_times_and_errors_of_myworld() -> None:
         assert read(app, secret) == ({}, {"primary": "Google Calendar gets too many requests from W2Meet."})
         world.fail("unavailable")
         assert read(app, secret) == ({}, {"primary": "Google Calendar answered with status 503."})
-        _, faults = read(app, secret | {"calendars": ["gone@acme.com"]})
-        assert "does not find this calendar" in faults["gone@acme.com"]
-        _, faults = read(app, secret | {"refresh_token": "other"})
-        assert "revoked or has expired" in faults["primary"]
+        _, errors = read(app, secret | {"calendars": ["gone@acme.com"]})
+        assert "does not find this calendar" in errors["gone@acme.com"]
+        _, errors = read(app, secret | {"refresh_token": "other"})
+        assert "revoked or has expired" in errors["primary"]
 
 
 def read(app: OAuthApp, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
-    """Return the busy time of the calendars in a secret, and the reasons of those that cannot be read."""
+    """Return the busy times of the selected calendars, and the error messages of those that failed."""
     known = dict.fromkeys(secret["calendars"], ())
-    found, _ = fetch_account(app, dict(secret), 0, known, SyncWindow(START, END))
-    return found["busy_times"], {name: reason for name, (_, reason, _) in found["errors"].items()}
+    result, _ = fetch_account(app, dict(secret), 0, known, SyncWindow(START, END))
+    return result["busy_times"], {name: reason for name, (_, reason, _) in result["errors"].items()}

@@ -1,4 +1,4 @@
-"""Records of calendars that a later release has stored keep the fields that this one does not know."""
+"""Calendar records of a later release keep their unknown fields."""
 
 import json
 from typing import Any

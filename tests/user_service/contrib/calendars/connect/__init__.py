@@ -1,0 +1,1 @@
+"""Tests of connecting Google and Microsoft accounts."""

@@ -1,0 +1,1 @@
+"""Tests of fetching and parsing calendars in the sandbox."""

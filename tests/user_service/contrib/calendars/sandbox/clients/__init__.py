@@ -1,0 +1,1 @@
+"""Tests of the clients for feeds and CalDAV servers."""
