@@ -1,7 +1,7 @@
-"""Settings of mail about events and bookings."""
+"""Settings for outgoing email."""
 
 from common import env
 
-# The mail server that sends invitations, and their sender. Without one, W2Meet sends no mail.
+# The SMTP server and the sender address. Without MAIL_URL, W2Meet sends no email.
 MAIL_URL = env.mail_server("MAIL_URL")
 MAIL_FROM = env.string("MAIL_FROM", "")

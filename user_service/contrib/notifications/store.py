@@ -1,26 +1,31 @@
-"""Mail to send: the events and bookings that people may have to hear of, and what each person was last told.
+"""The outbox in Redis: a queue of events with due notifications, and a delivery log for each event.
 
-Each change of an event makes its mail due (`events/store.py`). One process at a time has the lease to send it, and
-moves the due time to the end of the lease. If it finds another due time later, the event has changed meanwhile.
+The event store queues an event in the same script that changes it. One process at a time holds the lease to send its
+notifications, and moves its due time to the end of the lease. If the process later reads a different due time, the
+event has changed in the meantime.
 """
 
 import hashlib
 import secrets
 import time
 
-import orjson
-
 from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import RETENTION
-from user_service.contrib.events.notice import Notice
+from user_service.contrib.notifications.models import Lease, Notification, NotificationKey, NotificationKind, Outbox
 from user_service.store import connection, keys
-from user_service.store.connection import run, run_all, write
 
-LEASE_SECONDS = 100  # the sender extends it while a slow server takes a mail
-_OTHERS = ("lease", "until")  # fields beside the notices
-_KEPT_SECONDS = int(RETENTION.total_seconds())
+LEASE_SECONDS = 100  # extended while a slow server accepts a message
+MAX_OPT_INS_PER_DAY = 5  # to one address, across all events
 
-_CLAIM = """
+_RETENTION_SECONDS = int(RETENTION.total_seconds())
+# Fields of the delivery log that are not notifications.
+_LEASE_FIELDS = ("lease", "until")
+_DEBOUNCE_FIELD = "@"
+
+# In all scripts but _COUNT_OPT_IN, KEYS are the delivery log and the queue, and ARGV[1] is the event id.
+
+# ARGV: event id, token, now, end of the lease, TTL.
+_ACQUIRE = """
 local due, now = redis.call('ZSCORE', KEYS[2], ARGV[1]), tonumber(ARGV[3])
 if not due or tonumber(due) > now or tonumber(redis.call('HGET', KEYS[1], 'until') or 0) > now then return 0 end
 redis.call('ZADD', KEYS[2], ARGV[4], ARGV[1])
@@ -28,38 +33,41 @@ redis.call('HSET', KEYS[1], 'lease', ARGV[2], 'until', ARGV[4])
 if redis.call('TTL', KEYS[1]) < 0 then redis.call('EXPIRE', KEYS[1], ARGV[5]) end
 return 1
 """
-# 0 means that the event has changed, and -1 that another process has the lease.
-_IF_LEASED = """
+# The scripts that include this return -1 if another process holds the lease, and 0 if the event has changed.
+_REQUIRE_LEASE = """
 if redis.call('HGET', KEYS[1], 'lease') ~= ARGV[2] then return -1 end
-local until_then = tonumber(redis.call('HGET', KEYS[1], 'until'))
-local is_changed = tonumber(redis.call('ZSCORE', KEYS[2], ARGV[1]) or 0) ~= until_then
+local lease_end = tonumber(redis.call('HGET', KEYS[1], 'until'))
+local is_changed = tonumber(redis.call('ZSCORE', KEYS[2], ARGV[1]) or 0) ~= lease_end
 """
-_NOTE = f"""
-{_IF_LEASED}
+# ARGV: event id, token, end of the lease, field, value ('' deletes it), TTL, '1' for a new attempt.
+_SAVE = f"""
+{_REQUIRE_LEASE}
 if is_changed and ARGV[7] == '1' then return 0 end
 if not is_changed then redis.call('ZADD', KEYS[2], ARGV[3], ARGV[1]) end
 redis.call('HSET', KEYS[1], 'until', ARGV[3])
 if ARGV[5] == '' then
     redis.call('HDEL', KEYS[1], ARGV[4])
-elseif ARGV[7] == '1' or redis.call('HEXISTS', KEYS[1], ARGV[4]) == 1 then  -- the person may want no more mail
+elseif ARGV[7] == '1' or redis.call('HEXISTS', KEYS[1], ARGV[4]) == 1 then  -- unsubscribing deletes the field
     redis.call('HSET', KEYS[1], ARGV[4], ARGV[5])
 end
 if redis.call('TTL', KEYS[1]) < tonumber(ARGV[6]) then redis.call('EXPIRE', KEYS[1], ARGV[6]) end
 return 1
 """
+# ARGV: event id, token, next due time ('' dequeues the event).
 _RELEASE = f"""
-{_IF_LEASED}
+{_REQUIRE_LEASE}
 redis.call('HDEL', KEYS[1], 'lease', 'until')
 if is_changed then return 0 end
 if ARGV[3] == '' then redis.call('ZREM', KEYS[2], ARGV[1]) else redis.call('ZADD', KEYS[2], ARGV[3], ARGV[1]) end
 return 1
 """
-
-_ASK = """
-if redis.call('SCARD', KEYS[1]) >= 5 or redis.call('SADD', KEYS[1], ARGV[1]) == 0 then return 0 end
+# KEYS: the set of recent requests for one address. ARGV: this request.
+_COUNT_OPT_IN = f"""
+if redis.call('SCARD', KEYS[1]) >= {MAX_OPT_INS_PER_DAY} or redis.call('SADD', KEYS[1], ARGV[1]) == 0 then return 0 end
 return redis.call('EXPIRE', KEYS[1], 86400)
 """
-_QUEUE = """
+# ARGV: event id, field, value, TTL, now.
+_ENQUEUE = """
 redis.call('HSET', KEYS[1], ARGV[2], ARGV[3])
 if redis.call('TTL', KEYS[1]) < 0 then redis.call('EXPIRE', KEYS[1], ARGV[4]) end
 redis.call('ZADD', KEYS[2], ARGV[5], ARGV[1])
@@ -67,54 +75,97 @@ redis.call('ZADD', KEYS[2], ARGV[5], ARGV[1])
 
 
 def get_due_event_ids() -> list[str]:
-    """Return events that people may have to hear of, at most one of each bucket. The first has waited longest."""
+    """Return events that may have due notifications, at most one per bucket, the longest waiting first."""
     return [event_id for _, event_id, _ in sorted(connection.get_due_entries(keys.outbox, time.time()))]
 
 
-def claim(event_id: str) -> str | None:
-    """Return the token of a lease, unless another process has one or the event is not due any more."""
-    token, now = secrets.token_hex(8), time.time()
-    values = (event_id, token, now, now + LEASE_SECONDS, _KEPT_SECONDS)
-    return token if write(connection.bucket_script(_CLAIM, _list_keys(event_id), *values)) else None
-
-
-def fetch_told(event_id: str) -> dict[str, Notice]:
-    """Return what each person was last told, and the questions to send, by the name that `note` stored them under."""
-    stored = run(connection.command("HGETALL", keys.delivery_log(event_id)))
-    return {name.decode(): Notice.decode(text) for name, text in stored.items() if name.decode() not in _OTHERS}
-
-
-def note(event_id: str, token: str, name: str, notice: Notice, *, is_next: bool = False) -> None:
-    """Store what a person is told, and extend the lease. Forget a cancellation that is sent.
-
-    Raise LeaseLost if another process has the lease or, before the next mail, if the event has changed.
-    """
-    now, text = time.time(), b"" if notice.is_canceled and notice.is_sent else orjson.dumps(notice._asdict())
-    kept = notice.until * 60 - int(now) + _KEPT_SECONDS
-    values = (event_id, token, now + LEASE_SECONDS, name, text, kept, int(is_next))
-    if write(connection.bucket_script(_NOTE, _list_keys(event_id), *values)) < 1:
-        raise LeaseLost
-
-
-def release(event_id: str, token: str, due: float | None = None) -> None:
-    """End a lease. With `due`, the event is due again then; at once if it has changed meanwhile."""
-    write(connection.bucket_script(_RELEASE, _list_keys(event_id), event_id, token, "" if due is None else due))
-
-
-def ask(event_id: str, email: str, name: str, question: Notice, wish: str = "") -> None:
-    """Queue a question to a mailbox, unless this `wish` was sent today, or five others about any events."""
-    if write(
-        connection.script(_ASK, [keys.opt_in_requests(hashlib.sha256(email.encode()).hexdigest())], f"{event_id}{wish}")
-    ):
-        values = (event_id, name, orjson.dumps(question._asdict()), _KEPT_SECONDS, time.time())
-        write(connection.bucket_script(_QUEUE, _list_keys(event_id), *values))
-
-
 def count_queued_events() -> int:
-    """Return how many events people still have to hear of."""
-    counts: list[int] = run_all([connection.command("ZCARD", keys.outbox(tag)) for tag in keys.TAGS])
+    counts: list[int] = connection.run_all([connection.command("ZCARD", keys.outbox(tag)) for tag in keys.TAGS])
     return sum(counts)
 
 
-def _list_keys(event_id: str) -> list[str]:
-    return [keys.delivery_log(event_id), keys.outbox(keys.bucket_tag(event_id))]
+def get_outbox(event_id: str) -> Outbox:
+    stored = connection.run(connection.command("HGETALL", keys.delivery_log(event_id)))
+    notifications = {}
+    debounce_since = None
+    for name, value in stored.items():
+        field = name.decode()
+        if field == _DEBOUNCE_FIELD:
+            debounce_since = Notification.decode(value).changed_at
+        elif field not in _LEASE_FIELDS:
+            notifications[NotificationKey.decode(field)] = Notification.decode(value)
+    return Outbox(notifications, debounce_since)
+
+
+def acquire_lease(event_id: str) -> Lease | None:
+    """Return a lease, or None if another process holds one or the event is no longer due."""
+    lease = Lease(event_id, secrets.token_hex(8))
+    now = time.time()
+    is_acquired = _run_script(_ACQUIRE, event_id, lease.token, now, now + LEASE_SECONDS, _RETENTION_SECONDS)
+    return lease if is_acquired else None
+
+
+def release_lease(lease: Lease, next_due: float | None) -> None:
+    """End the lease, and dequeue the event unless it has a `next_due` time. A changed event stays due immediately."""
+    _run_script(_RELEASE, lease.event_id, lease.token, "" if next_due is None else next_due)
+
+
+def save_attempt(lease: Lease, key: NotificationKey, notification: Notification) -> None:
+    """Store a notification that is about to be sent, and extend the lease.
+
+    Raises:
+        LeaseLost: Another process holds the lease, or the event has changed so that the notification may be outdated.
+
+    """
+    _save(lease, key.encode(), notification, is_new=True)
+
+
+def save_delivery_state(lease: Lease, key: NotificationKey, notification: Notification) -> None:
+    """Update a stored notification, and extend the lease. A cancellation is deleted once it is sent.
+
+    Raises:
+        LeaseLost: Another process holds the lease.
+
+    """
+    is_finished = notification.is_canceled and notification.is_sent
+    _save(lease, key.encode(), notification, delete=is_finished)
+
+
+def start_debounce(lease: Lease, since: int) -> None:
+    """Set `Outbox.debounce_since`. Raises LeaseLost like `save_attempt`."""
+    _save(lease, _DEBOUNCE_FIELD, _debounce_marker(since), is_new=True)
+
+
+def end_debounce(lease: Lease) -> None:
+    """Clear `Outbox.debounce_since`. Raises LeaseLost like `save_delivery_state`."""
+    _save(lease, _DEBOUNCE_FIELD, _debounce_marker(0), delete=True)
+
+
+def enqueue_opt_in(event_id: str, email: str, token: str, notification: Notification, request_id: str = "") -> None:
+    """Queue an opt-in email under its `token`.
+
+    Does nothing if the address has had an email for this event and `request_id` within a day, or MAX_OPT_INS_PER_DAY.
+    """
+    counter_key = keys.opt_in_requests(hashlib.sha256(email.encode()).hexdigest())
+    if connection.write(connection.script(_COUNT_OPT_IN, [counter_key], f"{event_id}{request_id}")):
+        field = NotificationKey(NotificationKind.OPT_IN, token).encode()
+        _run_script(_ENQUEUE, event_id, field, notification.encode(), _RETENTION_SECONDS, time.time())
+
+
+def _debounce_marker(since: int) -> Notification:
+    """Return the stored form of the debounce time: other releases decode every field as a notification."""
+    return Notification(uid="", end=0, title="", changed_at=since)
+
+
+def _save(lease: Lease, field: str, notification: Notification, *, is_new: bool = False, delete: bool = False) -> None:
+    now = time.time()
+    value = b"" if delete else notification.encode()
+    ttl = notification.expires_at - int(now) + _RETENTION_SECONDS
+    if _run_script(_SAVE, lease.event_id, lease.token, now + LEASE_SECONDS, field, value, ttl, int(is_new)) < 1:
+        raise LeaseLost
+
+
+def _run_script(script: str, event_id: str, *args: str | bytes | float) -> int:
+    script_keys = [keys.delivery_log(event_id), keys.outbox(keys.bucket_tag(event_id))]
+    reply: int = connection.write(connection.bucket_script(script, script_keys, event_id, *args))
+    return reply

@@ -1,1 +1,1 @@
-"""The pages for people: events, My week, calendars, and logins."""
+"""HTML pages for events, weekly availability, calendars and login."""

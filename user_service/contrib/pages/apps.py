@@ -1,10 +1,10 @@
-"""The Django application of the pages for people."""
+"""App configuration."""
 
 from django.apps import AppConfig
 
 
 class PagesConfig(AppConfig):
-    """Shows what the other additions do."""
+    """The browser interface to the other optional apps."""
 
     name = "user_service.contrib.pages"
-    label = "user_pages"  # `common.web` has the label `pages`
+    label = "user_pages"

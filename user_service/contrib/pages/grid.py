@@ -1,12 +1,15 @@
-"""The grid of an event page: the dates and hours of the event, by the clock of any time zone.
+"""The availability grid of an event page: the event's dates and hours in any time zone.
 
-Its cells have names such as `2030-01-08.09` and `monday.09`, and values as `read_cell` describes them. An evening
-that goes on after midnight is one column, and its hours are in order: 22:00, 23:00, 00:00. An event about whole days
-has one row, with cells such as `2030-01-08.24`. Show it by the clock of the event: a date is the same everywhere.
+A cell is one hour, with a name such as `2030-01-08.09` or `monday.09`. An evening that continues past midnight stays in
+one column, so the rows can be 22:00, 23:00, 00:00. An all-day event has a single row, with cells such as
+`2030-01-08.24`, and must be shown in the event's time zone.
+
+A day is an ISO date or the name of a weekday. A span is a start and an end, in minutes since the Unix epoch.
 """
 
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, field
 from datetime import date, datetime, time
 from functools import lru_cache
 from itertools import islice
@@ -21,284 +24,376 @@ from common.domain.intervals import Intervals, get_utc_offsets, iter_whole_days,
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local, next_full_hour, to_local
 from common.domain.yielding import YieldingList, yield_often
 from common.web.formatting import format_date, format_hour, format_weekday
-from common.web.i18n import BRITISH
 from user_service.contrib.events.models import Event, EventAggregate, Hours, Participant, hours_to_intervals
 from user_service.contrib.events.serializers.events import MAX_DATES
-from user_service.contrib.events.services.availability import compute_earliest_start, get_unavailable_intervals
+from user_service.contrib.events.services.availability import (
+    compute_earliest_start,
+    get_unavailable_intervals,
+    get_user_availability,
+)
 
-_WHOLE_DAY = week.HOURS_PER_DAY  # in place of an hour
-_WEEK, _WEEKS = 7 * DAY, 52
+Span = tuple[int, int]
+
+_ALL_DAY_ROW = week.HOURS_PER_DAY  # the "hour" of the only row of an all-day event
+_QUARTERS_PER_HOUR = 4
+_WEEK = 7 * DAY
+_MAX_WEEKS_AHEAD = 52
 
 
 class Cell(NamedTuple):
-    """An hour that can be marked. `quarters` are those that belong to the event."""
+    """A checkbox for one hour. `quarters` is the bitmask of its quarters that belong to the event."""
 
     value: str
     label: str
     quarters: int
-    is_marked: bool
+    is_selected: bool
+
+
+class Row(NamedTuple):
+    """One hour, with a cell for each column, or None where the event does not include that hour."""
+
+    label: str
+    cells: list[Cell | None]
 
 
 class Column(NamedTuple):
-    """A date, or a day of the week. `key` is its ISO format or name.
+    """One day.
 
-    `asked` has the hours of the event that begin in it. The form sends them for each column that was in sight.
+    `shown_hours` are the encoded hours of the event that begin in this column. The form submits them for each column
+    that the visitor has scrolled into view.
     """
 
-    key: str
     day: str
-    date: str
-    asked: Sequence[str] = ()
+    weekday_label: str
+    date_label: str
+    shown_hours: Sequence[str] = ()
 
 
-class Grid(NamedTuple):
-    """The hours of an event, each with a cell for each column, or None where the event has none.
+@dataclass(frozen=True, slots=True)
+class Grid:
+    """The table of checkboxes.
 
-    Hours before `first_hour` belong to the column of the day before. `kept` has the values of marks without a cell,
-    such as those of hours that are over: the form sends them along, so that saving again does not drop them.
+    Attributes:
+        first_hour: The hour of the first row. Earlier hours belong to the column of the previous day.
+        hidden_values: Selected hours that have no cell, such as past ones. The form submits them too, so that saving
+            again does not drop them.
+
     """
 
     columns: list[Column]
-    rows: list[tuple[str, list[Cell | None]]]
+    rows: list[Row]
     first_hour: int
-    kept: list[str]
+    hidden_values: list[str]
+
+    @property
+    def has_selected_cells(self) -> bool:
+        return any(cell and cell.is_selected for row in self.rows for cell in row.cells)
 
 
-class Marks(NamedTuple):
-    """Available hours in the visitor's time zone. Times that suit only if needed are in both."""
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The selected quarters of each day, in the grid's time zone. `if_needed` is a subset of `hours`."""
 
-    hours: Hours
-    if_needed: Hours
+    hours: Hours = field(default_factory=dict)
+    if_needed: Hours = field(default_factory=dict)
 
-    def merge(self, shown: "Marks", stored: "Marks") -> "Marks":
-        """Return the stored marks with what differs here from those that a form showed."""
-        merged: list[dict[str, int]] = [{}, {}]
-        for day in {day for marks in (self, shown, stored) for day in marks.hours}:
-            here, before, now = ([hours.get(day, 0) for hours in marks] for marks in (self, shown, stored))
-            changed = here[0] ^ before[0] | here[1] ^ before[1]
-            for hours, mine, other in zip(merged, here, now, strict=True):
-                if bits := mine & changed | other & ~changed:
-                    hours[day] = bits
-        return Marks(*merged)
-
-
-NO_MARKS = Marks({}, {})
+    def rebase(self, initial: "Selection", stored: "Selection") -> "Selection":
+        """Return `stored` with the changes that lead from `initial` to this selection: a three-way merge."""
+        hours, if_needed = {}, {}
+        for day in {*self.hours, *initial.hours, *stored.hours}:
+            changed = self.hours.get(day, 0) ^ initial.hours.get(day, 0)
+            changed |= self.if_needed.get(day, 0) ^ initial.if_needed.get(day, 0)
+            hours[day] = (self.hours.get(day, 0) & changed) | (stored.hours.get(day, 0) & ~changed)
+            if_needed[day] = (self.if_needed.get(day, 0) & changed) | (stored.if_needed.get(day, 0) & ~changed)
+        return Selection(_without_empty_days(hours), _without_empty_days(if_needed))
 
 
-def build_grid(
-    event: Event, span: tuple[int, int], zone: ZoneInfo, marks: Marks, now: datetime, language: str = BRITISH
-) -> Grid:
-    """Lay out the remaining hours of an event in local time of `zone`, with these marks. `span` is from `find_span`."""
-    start, end = span
-    first = start
+@dataclass(frozen=True, slots=True)
+class UserFreeTime:
+    """When a user is free during the hours of an event."""
+
+    email: str
+    name: str
+    free: Intervals
+
+
+def compute_span(aggregate: EventAggregate, visitor_tz: ZoneInfo, now: datetime) -> Span:
+    """Return the span of the grid: the event's dates or, for an event on weekdays, a typical week."""
+    event = aggregate.event
     if event.dates:
-        first = compute_earliest_start(event, zone, now)
-        start = max(start, first if event.is_about_days else next_full_hour(now, zone) - 60)
-    minutes = hours_to_intervals(event.hours, event.timezone, start, end) if start < end else ()
-    # What is left of hours that have begun may be too short for the meeting.
-    minutes = tuple(each for each in minutes if each[0] >= first or each[1] - first >= event.duration)
-    offered = _draw(event, minutes, zone)
-    first_hour = _find_first_hour(offered)
+        return event.span()
+    event_tz = timezones.get_timezone(event.timezone)
+    participant_tzs = {timezones.get_timezone(participant.timezone) for participant in aggregate.participants.values()}
+    monday = find_typical_week({event_tz, visitor_tz, *participant_tzs}, now.astimezone(event_tz).date())
+    start = datetime.combine(monday, time())
+    return from_local(start, event_tz), from_local(start + _WEEK, event_tz)
+
+
+def find_typical_week(tzs: Collection[ZoneInfo], today: date) -> date:
+    """Return the next Monday of a week without a DST change, in which the offsets differ as they do four weeks later.
+
+    New York changes to DST two weeks before Berlin. Hours that are selected in between would be wrong in other weeks.
+    """
+    next_monday = datetime.combine(today + (len(week.DAYS) - today.weekday()) * DAY, time())
+
+    def elapsed_minutes(start: datetime, weeks: int) -> set[int]:
+        return {from_local(start + weeks * _WEEK, tz) - from_local(start, tz) for tz in tzs}
+
+    for weeks_ahead in range(_MAX_WEEKS_AHEAD):
+        monday = next_monday + weeks_ahead * _WEEK
+        if elapsed_minutes(monday, 1) == {_WEEK // MINUTE} and len(elapsed_minutes(monday, 4)) == 1:
+            return monday.date()
+    return next_monday.date()
+
+
+def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now: datetime, language: str) -> Grid:
+    """Lay out the hours of the event that have not passed yet."""
+    offered = _to_local_hours(event, _get_remaining_intervals(event, span, tz, now), tz)
+    first_hour = _compute_first_hour(offered)
+
     cells: dict[tuple[int, str], Cell] = {}
-    for day, bits in yield_often(offered.items()):
-        for hour in _list_hours(event):
-            if quarters := _quarters(bits, hour):
-                column = day if hour >= first_hour else _day_before(day)
-                cells[hour, column] = _make_cell(day, hour, quarters, marks, language)
-    columns = sorted({column for _, column in cells}, key=week.DAYS.index if event.weekdays else None)
-    hours = sorted({hour for hour, _ in cells}, key=lambda hour: (hour - first_hour) % week.HOURS_PER_DAY)
-    lines = {hour: [cells.get((hour, column)) for column in columns] for hour in hours}
-    return Grid(
-        columns=[
-            _make_column(day, language)._replace(asked=values)
-            for day, values in _place_asked(event, zone, columns, first_hour).items()
-        ],
-        rows=YieldingList(
-            (_write_start(hour, max(cell.quarters for cell in line if cell), language), line)
-            for hour, line in lines.items()
-        ),
-        first_hour=first_hour,
-        kept=write_cells(event, marks, offered),
-    )
+    row_hours = _get_row_hours(event)
+    for day, day_quarters in yield_often(offered.items()):
+        for hour in row_hours:
+            if quarters := _get_hour_quarters(day_quarters, hour):
+                column_day = day if hour >= first_hour else _previous_day(day)
+                cells[hour, column_day] = _build_cell(day, hour, quarters, selection, language)
+
+    days = sorted({day for _, day in cells}, key=week.DAYS.index if event.weekdays else None)
+    shown_hours = _encode_shown_hours(event, tz, days, first_hour)
+    columns = [_build_column(day, language)._replace(shown_hours=shown_hours[day]) for day in days]
+
+    rows: list[Row] = YieldingList()
+    for hour in sorted({hour for hour, _ in cells}, key=lambda hour: (hour - first_hour) % week.HOURS_PER_DAY):
+        row_cells = [cells.get((hour, day)) for day in days]
+        earliest_quarters = max(cell.quarters for cell in row_cells if cell)
+        rows.append(Row(_format_start(hour, earliest_quarters, language), row_cells))
+
+    return Grid(columns, rows, first_hour, hidden_values=encode_selection(event, selection, exclude=offered))
 
 
-def _list_hours(event: Event) -> Sequence[int]:
-    return (_WHOLE_DAY,) if event.is_about_days else range(week.HOURS_PER_DAY)
-
-
-def _place_asked(event: Event, zone: ZoneInfo, columns: Sequence[str], first_hour: int) -> dict[str, list[str]]:
-    """Return the hours of each day of the event, in the column in which they begin. Past days are in the first."""
-    placed: dict[str, list[str]] = {column: [] for column in columns}
-    for day, bits in event.hours.items() if placed else ():
-        column = columns[0]
-        if event.dates:
-            begin = datetime.fromisoformat(day) + week.to_runs(bits)[0][0] * week.QUARTER_MINUTES * MINUTE
-            moment = to_local(from_local(begin, timezones.get_timezone(event.timezone)), zone)
-            column = (moment - (moment.hour < first_hour) * DAY).date().isoformat()
-        placed.get(column, placed[columns[0]]).append(f"{day}.{week.day_to_hex(bits)}")
-    return placed
-
-
-def read_asked(values: Iterable[str]) -> Hours:
-    """Return the hours of the event that the columns in sight have sent. Ignore values that no grid has."""
+def parse_shown_hours(values: Iterable[str]) -> Hours:
+    """Parse the submitted `Column.shown_hours`. Invalid values are ignored."""
     hours = {}
-    for value in islice(values, 2 * MAX_DATES):  # a night belongs to two days
-        day, _, bits = value.partition(".")
+    for value in islice(values, 2 * MAX_DATES):  # overnight hours belong to two days
+        day, _, digits = value.partition(".")
         with suppress(ValueError):
-            hours[day if day in week.DAYS else date.fromisoformat(day).isoformat()] = week.day_from_hex(bits)
+            hours[_parse_day(day)] = week.day_from_hex(digits)
     return hours
 
 
-def read_cells(values: Iterable[str]) -> Marks:
-    """Parse the values of marked cells. Ignore values that no grid has."""
+def parse_selection(values: Iterable[str]) -> Selection:
+    """Parse the values of the selected cells. Invalid values are ignored."""
     hours: dict[str, int] = {}
     if_needed: dict[str, int] = {}
     for value in values:
         try:
-            name, free, maybe = parse_cell(value)
+            name, free_quarters, if_needed_quarters = parse_cell(value)
             day, _, hour = name.partition(".")
-            free, maybe = (_fill(int(hour), bits) for bits in (free, maybe))
-            known = day if day in week.DAYS else date.fromisoformat(day).isoformat()
+            day = _parse_day(day)
+            free_mask = _to_day_quarters(int(hour), free_quarters)
+            if_needed_mask = _to_day_quarters(int(hour), if_needed_quarters)
         except ValueError:
             continue
-        hours[known] = hours.get(known, 0) | free | maybe
-        if_needed[known] = if_needed.get(known, 0) | maybe
-    return Marks(*({day: bits for day, bits in marks.items() if bits} for marks in (hours, if_needed)))
+        hours[day] = hours.get(day, 0) | free_mask | if_needed_mask
+        if_needed[day] = if_needed.get(day, 0) | if_needed_mask
+    return Selection(_without_empty_days(hours), _without_empty_days(if_needed))
 
 
-def write_cells(event: Event, marks: Marks, offered: Hours = NO_MARKS.hours) -> list[str]:
-    """Return the values of marked cells, without those of the hours that are offered."""
+def encode_selection(event: Event, selection: Selection, exclude: Hours | None = None) -> list[str]:
+    """Return the values of the selected cells, except for the cells that overlap `exclude`."""
+    exclude = exclude or {}
+    row_hours = _get_row_hours(event)
     return [
-        _write_marks(day, hour, ALL_QUARTERS, marks)
-        for day, bits in yield_often(marks.hours.items())
-        for hour in _list_hours(event)
-        if _quarters(bits, hour) and not _quarters(offered.get(day, 0), hour)
+        _encode_cell(day, hour, ALL_QUARTERS, selection)
+        for day, day_quarters in yield_often(selection.hours.items())
+        for hour in row_hours
+        if _get_hour_quarters(day_quarters, hour) and not _get_hour_quarters(exclude.get(day, 0), hour)
     ]
 
 
-def read_answer(
-    event: Event, answer: Participant, span: tuple[int, int], zone: ZoneInfo, now: datetime, week_free: Intervals = ()
-) -> Marks:
-    """Return a stored answer in local time of `zone`. A repeated hour is free if both passes are.
+def get_stored_selection(aggregate: EventAggregate, participant: Participant, tz: ZoneInfo, now: datetime) -> Selection:
+    """Return a participant's response in `tz`. For a user, this is when they are free."""
+    event = aggregate.event
+    span = compute_span(aggregate, tz, now)
+    event_intervals = hours_to_intervals(event.hours, event.timezone, *span)
 
-    `week_free` is the free time of a user whose stored week answers.
-    """
-    if event.is_about_days:
-        asked = hours_to_intervals(event.hours, event.timezone, *span)
-        free = (
-            week_free if answer.email else subtract(asked, get_unavailable_intervals(event, answer, None, asked, now))
-        )
-        own = {day: bits for day, bits in answer.hours.items() if bits == week.ALL_DAY and not answer.email}
-        days = own | _draw(event, free, zone)
-        return Marks(days, {day: week.ALL_DAY for day in days if answer.if_needed.get(day)})
-    free, maybe = (hours_to_intervals(hours, answer.timezone, *span) for hours in (answer.hours, answer.if_needed))
-    free = week_free if answer.email else free
-    missing = _draw(event, subtract(hours_to_intervals(event.hours, event.timezone, *span), free), zone)
-    hours = {day: bits & ~missing.get(day, 0) for day, bits in _draw(event, free, zone).items()}
-    if_needed = {day: bits & hours.get(day, 0) for day, bits in _draw(event, maybe, zone).items()}
-    return Marks(hours, if_needed)
+    free: Intervals
+    if participant.is_user:
+        availability = get_free_time(event, participant, span, now)
+        free = availability.free if availability else ()
+    elif event.is_all_day:
+        free = subtract(event_intervals, get_unavailable_intervals(event, participant, None, event_intervals, now))
+    else:
+        free = hours_to_intervals(participant.hours, participant.timezone, *span)
+    free_hours = _to_local_hours(event, free, tz)
 
+    if event.is_all_day:
+        # A guest keeps the days that the event no longer has.
+        stored_days = {} if participant.is_user else participant.hours
+        days = {day: quarters for day, quarters in stored_days.items() if quarters == week.ALL_DAY}
+        days.update(free_hours)
+        return Selection(days, {day: week.ALL_DAY for day in days if participant.if_needed.get(day)})
 
-def _draw(event: Event, minutes: Iterable[tuple[int, int]], zone: ZoneInfo) -> dict[str, int]:
-    """Return these minutes as quarters of each day in local time of `zone`."""
-    shown: dict[str, int] = {}
-    if event.is_about_days:
-        free = tuple(minutes) or ((0, 0),)
-        days = [day for day, span in iter_whole_days(zone, free[0][0], free[-1][1]) if not subtract([span], free)]
-        return {str(day) if event.dates else week.DAYS[day.weekday()]: week.ALL_DAY for day in days}
-    for since, until, seconds in (clock for stretch in minutes for clock in get_utc_offsets(zone, *stretch)):
-        start, end = ((minute + seconds // 60) // week.QUARTER_MINUTES for minute in (since, until - 1))
-        for number in range(start // week.QUARTERS_PER_DAY, end // week.QUARTERS_PER_DAY + 1):  # days since 1970
-            date = EPOCH + number * DAY
-            day = date.date().isoformat() if event.dates else week.DAYS[date.weekday()]
-            first = number * week.QUARTERS_PER_DAY
-            bits = week.from_run(max(start - first, 0), min(end + 1 - first, week.QUARTERS_PER_DAY))
-            shown[day] = shown.get(day, 0) | bits
-    return shown
+    # An hour that a DST change repeats is only free if it is free both times.
+    busy_hours = _to_local_hours(event, subtract(event_intervals, free), tz)
+    hours = {day: quarters & ~busy_hours.get(day, 0) for day, quarters in free_hours.items()}
+    if_needed = _to_local_hours(event, hours_to_intervals(participant.if_needed, participant.timezone, *span), tz)
+    return Selection(hours, {day: quarters & hours.get(day, 0) for day, quarters in if_needed.items()})
 
 
-def find_span(record: EventAggregate, own: ZoneInfo, now: datetime) -> tuple[int, int]:
-    """Return the minutes that the grid shows: those of the event. For one on weekdays, these are a usual week's.
-
-    It is usual by the clocks of the event, of the visitor, and of all who have answered.
-    """
-    if record.event.dates:
-        return record.event.span()
-    zone = timezones.get_timezone(record.event.timezone)
-    others = {timezones.get_timezone(answer.timezone) for answer in record.answers.values()}
-    monday = datetime.combine(find_usual_week({zone, own, *others}, now.astimezone(zone).date()), time())
-    return from_local(monday, zone), from_local(monday + _WEEK, zone)
+def get_free_time(event: Event, participant: Participant, span: Span, now: datetime) -> UserFreeTime | None:
+    """Return when the participant's user is free in the grid, or None if there is no such user."""
+    users = get_user_availability(event, [participant.email], *span)
+    if not users:
+        return None
+    [user] = users
+    event_intervals = hours_to_intervals(event.hours, event.timezone, *span)
+    unavailable = get_unavailable_intervals(event, participant, user, event_intervals, now)
+    return UserFreeTime(participant.email, user.name, subtract(event_intervals, unavailable))
 
 
-def find_usual_week(zones: Collection[ZoneInfo], today: date) -> date:
-    """Return the next Monday of a week in which no clock changes, and all differ by as much as four weeks later.
-
-    New York changes its clocks two weeks before Berlin: what people mark then must be right in all other weeks.
-    """
-    monday = datetime.combine(today + (len(week.DAYS) - today.weekday()) * DAY, time())
-    for first in (monday + number * _WEEK for number in range(_WEEKS)):
-        start, end, later = ([from_local(first + weeks * _WEEK, zone) for zone in zones] for weeks in (0, 1, 4))
-        lengths, months = ({after - before for before, after in zip(start, each, strict=True)} for each in (end, later))
-        if lengths == {_WEEK // MINUTE} and len(months) == 1:
-            return first.date()
-    return monday.date()
-
-
-def _find_first_hour(offered: Hours) -> int:
-    """Return 0; if an evening goes on after midnight, the first hour in which none does."""
-    used = {hour for bits in offered.values() for hour in range(week.HOURS_PER_DAY) if _quarters(bits, hour)}
-    goes_on = any(
-        _quarters(bits, 0) and _quarters(offered.get(_day_before(day), 0), week.HOURS_PER_DAY - 1)
-        for day, bits in offered.items()
+def _get_remaining_intervals(event: Event, span: Span, tz: ZoneInfo, now: datetime) -> Intervals:
+    """Return the hours of the event in which a meeting is still possible."""
+    span_start, span_end = span
+    earliest_start = span_start
+    if event.dates:
+        earliest_start = compute_earliest_start(event, tz, now)
+        current_row_start = earliest_start if event.is_all_day else next_full_hour(now, tz) - 60
+        span_start = max(span_start, current_row_start)
+    if span_start >= span_end:
+        return ()
+    # The rest of an interval that has already begun may be too short for the meeting.
+    return tuple(
+        (start, end)
+        for start, end in hours_to_intervals(event.hours, event.timezone, span_start, span_end)
+        if start >= earliest_start or end - earliest_start >= event.duration
     )
-    return min(set(range(week.HOURS_PER_DAY)) - used, default=0) if goes_on else 0
 
 
-def _day_before(day: str) -> str:
+def _to_local_hours(event: Event, intervals: Intervals, tz: ZoneInfo) -> dict[str, int]:
+    """Convert UTC intervals to the quarters of each day in `tz`. For an all-day event, only complete days count."""
+    hours: dict[str, int] = {}
+    if not intervals:
+        return hours
+    if event.is_all_day:
+        (first_start, _), (_, last_end) = intervals[0], intervals[-1]
+        for day, day_span in iter_whole_days(tz, first_start, last_end):
+            if not subtract([day_span], intervals):
+                hours[_format_day(event, day)] = week.ALL_DAY
+        return hours
+    for interval in intervals:
+        for start, end, offset_seconds in get_utc_offsets(tz, *interval):
+            # Quarters and days are counted from the epoch, in local time.
+            first_quarter = (start + offset_seconds // 60) // week.QUARTER_MINUTES
+            last_quarter = (end - 1 + offset_seconds // 60) // week.QUARTER_MINUTES
+            for day_number in range(first_quarter // week.QUARTERS_PER_DAY, last_quarter // week.QUARTERS_PER_DAY + 1):
+                midnight = day_number * week.QUARTERS_PER_DAY
+                run = week.from_run(
+                    max(first_quarter - midnight, 0), min(last_quarter + 1 - midnight, week.QUARTERS_PER_DAY)
+                )
+                key = _format_day(event, (EPOCH + day_number * DAY).date())
+                hours[key] = hours.get(key, 0) | run
+    return hours
+
+
+def _encode_shown_hours(event: Event, tz: ZoneInfo, days: Sequence[str], first_hour: int) -> dict[str, list[str]]:
+    """Return `Column.shown_hours` for each of these days. Weekdays and past dates belong to the first column."""
+    if not days:
+        return {}
+    event_tz = timezones.get_timezone(event.timezone)
+    values: dict[str, list[str]] = {day: [] for day in days}
+    for event_day, quarters in event.hours.items():
+        column_day = days[0]
+        if event.dates:
+            first_quarter, _ = week.to_runs(quarters)[0]
+            event_start = datetime.fromisoformat(event_day) + first_quarter * week.QUARTER_MINUTES * MINUTE
+            local_start = to_local(from_local(event_start, event_tz), tz)
+            local_date = local_start.date() - DAY if local_start.hour < first_hour else local_start.date()
+            if local_date.isoformat() in values:
+                column_day = local_date.isoformat()
+        values[column_day].append(f"{event_day}.{week.day_to_hex(quarters)}")
+    return values
+
+
+def _compute_first_hour(offered: Hours) -> int:
+    """Return 0 or, if an evening continues past midnight, the first hour that is unused on all days."""
+    is_overnight = any(
+        _get_hour_quarters(quarters, 0)
+        and _get_hour_quarters(offered.get(_previous_day(day), 0), week.HOURS_PER_DAY - 1)
+        for day, quarters in offered.items()
+    )
+    if is_overnight:
+        for hour in range(week.HOURS_PER_DAY):
+            if not any(_get_hour_quarters(quarters, hour) for quarters in offered.values()):
+                return hour
+    return 0
+
+
+def _get_row_hours(event: Event) -> Sequence[int]:
+    return (_ALL_DAY_ROW,) if event.is_all_day else range(week.HOURS_PER_DAY)
+
+
+@lru_cache(maxsize=4096)
+def _build_column(day: str, language: str) -> Column:
+    if day in week.DAYS:
+        return Column(day, format_weekday(day), "")
+    parsed = date.fromisoformat(day)
+    return Column(day, format_weekday(week.DAYS[parsed.weekday()]), format_date(parsed, language))
+
+
+def _build_cell(day: str, hour: int, quarters: int, selection: Selection, language: str) -> Cell:
+    column = _build_column(day, language)
+    time_label = "" if hour == _ALL_DAY_ROW else _format_start(hour, quarters, language)
+    label = " ".join(filter(None, [column.weekday_label, column.date_label, time_label]))
+    is_selected = bool(_get_hour_quarters(selection.hours.get(day, 0), hour) & quarters)
+    return Cell(_encode_cell(day, hour, quarters, selection), label, quarters, is_selected)
+
+
+def _encode_cell(day: str, hour: int, quarters: int, selection: Selection) -> str:
+    if_needed = _get_hour_quarters(selection.if_needed.get(day, 0), hour) & quarters
+    free = _get_hour_quarters(selection.hours.get(day, 0), hour) & quarters & ~if_needed
+    return format_cell(f"{day}.{hour:02}", free, if_needed)
+
+
+def _format_start(hour: int, quarters: int, language: str) -> str:
+    """Return when the first of these quarters begins, such as `18:30`."""
+    if hour == _ALL_DAY_ROW:
+        return gettext("All day")
+    skipped_quarters = _QUARTERS_PER_HOUR - quarters.bit_length()
+    return format_hour(hour, language, skipped_quarters * week.QUARTER_MINUTES)
+
+
+def _get_hour_quarters(day_quarters: int, hour: int) -> int:
+    """Extract the four bits of one hour from the bitmask of a day."""
+    if hour == _ALL_DAY_ROW:
+        return ALL_QUARTERS if day_quarters == week.ALL_DAY else 0
+    return (day_quarters >> _QUARTERS_PER_HOUR * (week.HOURS_PER_DAY - 1 - hour)) & ALL_QUARTERS
+
+
+def _to_day_quarters(hour: int, quarters: int) -> int:
+    """The inverse of `_get_hour_quarters`. Raises ValueError for an invalid hour."""
+    if hour == _ALL_DAY_ROW:
+        return week.ALL_DAY if quarters else 0
+    if not 0 <= hour < week.HOURS_PER_DAY:
+        raise ValueError(hour)
+    return quarters << _QUARTERS_PER_HOUR * (week.HOURS_PER_DAY - 1 - hour)
+
+
+def _parse_day(text: str) -> str:
+    """Return the normalized day. Raises ValueError."""
+    return text if text in week.DAYS else date.fromisoformat(text).isoformat()
+
+
+def _format_day(event: Event, day: date) -> str:
+    return day.isoformat() if event.dates else week.DAYS[day.weekday()]
+
+
+def _previous_day(day: str) -> str:
     if day in week.DAYS:
         return week.DAYS[week.DAYS.index(day) - 1]
     return (date.fromisoformat(day) - DAY).isoformat()
 
 
-@lru_cache(maxsize=1 << 12)
-def _make_column(day: str, language: str) -> Column:
-    if day in week.DAYS:
-        return Column(day, format_weekday(day), "")
-    shown = date.fromisoformat(day)
-    return Column(day, format_weekday(week.DAYS[shown.weekday()]), format_date(shown, language))
-
-
-def _make_cell(day: str, hour: int, quarters: int, marks: Marks, language: str) -> Cell:
-    column = _make_column(day, language)
-    clock = "" if hour == _WHOLE_DAY else _write_start(hour, quarters, language)
-    label = " ".join(filter(None, [column.day, column.date, clock]))
-    is_marked = bool(_quarters(marks.hours.get(day, 0), hour) & quarters)
-    return Cell(_write_marks(day, hour, quarters, marks), label, quarters, is_marked)
-
-
-def _write_marks(day: str, hour: int, quarters: int, marks: Marks) -> str:
-    maybe = _quarters(marks.if_needed.get(day, 0), hour) & quarters
-    free = _quarters(marks.hours.get(day, 0), hour) & quarters & ~maybe
-    return format_cell(f"{day}.{hour:02}", free, maybe)
-
-
-def _write_start(hour: int, quarters: int, language: str) -> str:
-    """Return when these quarters of an hour begin, such as `18:30`."""
-    if hour == _WHOLE_DAY:
-        return gettext("All day")
-    return format_hour(hour, language, (ALL_QUARTERS.bit_length() - quarters.bit_length()) * week.QUARTER_MINUTES)
-
-
-def _quarters(bits: int, hour: int) -> int:
-    if hour == _WHOLE_DAY:
-        return ALL_QUARTERS if bits == week.ALL_DAY else 0
-    return bits >> 4 * (week.HOURS_PER_DAY - 1 - hour) & ALL_QUARTERS
-
-
-def _fill(hour: int, quarters: int) -> int:
-    """Return the quarters of an hour as those of its day. Raise ValueError if there is no such hour."""
-    if hour == _WHOLE_DAY:
-        return week.ALL_DAY * bool(quarters)
-    if not 0 <= hour < week.HOURS_PER_DAY:
-        raise ValueError
-    return quarters << 4 * (week.HOURS_PER_DAY - 1 - hour)
+def _without_empty_days(hours: Hours) -> Hours:
+    return {day: quarters for day, quarters in hours.items() if quarters}

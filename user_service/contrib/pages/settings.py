@@ -1,4 +1,4 @@
-"""Settings of the pages for people."""
+"""Settings for the pages."""
 
-# The form of an answer has a field for each available hour, on up to 92 days. Django's default is 1000.
+# The response form has one field for each available hour, on up to 92 days. Django's default is 1000.
 DATA_UPLOAD_MAX_NUMBER_FIELDS = 3000

@@ -16,6 +16,7 @@ from django.test import Client, RequestFactory
 from common.api import authentication
 from common.views import LoginRedirectView
 from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
+from tests.support.login import OTHER_ORIGIN, SAME_ORIGIN, submit_form
 from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
 from tests.support.servers import HOST, Service, free_port
@@ -25,8 +26,6 @@ from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims
 
-OWN = "http://testserver"
-FOREIGN = "http://testserver:8002"
 Browser = Callable[[str], Client]
 
 
@@ -36,35 +35,26 @@ def browser() -> Browser:
 
     def log_in(token: str) -> Client:
         browser = Client(enforce_csrf_checks=True)
-        answer = send(browser, "/login", token=token)
-        assert answer.status_code == 302, answer.content
+        response = submit_form(browser, "/login", token=token)
+        assert response.status_code == 302, response.content
         return browser
 
     return log_in
 
 
-def send(browser: Client, path: str, page: str | None = None, origin: str = OWN, **fields: Any) -> Any:
-    """Send the form of a page as a browser does."""
-    shown = browser.get(page or path)
-    hidden = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]+)"', shown.content.decode()))
-    assert "csrfmiddlewaretoken" in hidden, shown.content
-    hidden = {name: html.unescape(value) for name, value in hidden.items()}
-    return browser.post(path, hidden | fields, headers={"Origin": origin})
-
-
 def test_login_returns_to_the_page_that_needed_it(ann: str) -> None:
     browser = Client(enforce_csrf_checks=True)
-    wanted = f"/week/{quote(ANN, safe='@')}"
+    next_url = f"/week/{quote(ANN, safe='@')}"
 
-    led = browser.get(wanted)
-    assert (led.status_code, led["Location"]) == (302, f"/login?next={quote(wanted, safe='')}")
-    back = send(browser, led["Location"], token=ann)
+    redirect = browser.get(next_url)
+    assert (redirect.status_code, redirect["Location"]) == (302, f"/login?next={quote(next_url, safe='')}")
+    back = submit_form(browser, redirect["Location"], token=ann)
 
-    assert (back.status_code, back["Location"]) == (302, wanted)
-    assert browser.get(wanted).status_code == 200
+    assert (back.status_code, back["Location"]) == (302, next_url)
+    assert browser.get(next_url).status_code == 200
 
 
-def test_the_session_cookie_is_a_token_hidden_from_scripts(ann: str, browser: Browser) -> None:
+def test_session_cookie_is_a_token_hidden_from_scripts(ann: str, browser: Browser) -> None:
     cookie = browser(ann).cookies[authentication.SESSION_COOKIE]
 
     assert cookie.value != ann
@@ -74,42 +64,42 @@ def test_the_session_cookie_is_a_token_hidden_from_scripts(ann: str, browser: Br
     assert 0 < cookie["max-age"] <= 86_400  # no longer than the token
 
 
-def test_the_cookie_is_secure_over_https(ann: str, users: Service) -> None:
+def test_cookie_is_secure_over_https(ann: str, users: Service) -> None:
     secure = {"X-Forwarded-Proto": "https"}
     with requests.Session() as session:
         page = session.get(f"{users.url}/login", headers=secure, timeout=30)
-        found = re.search(r'name="csrfmiddlewaretoken" value="(\w+)"', page.text)
-        assert found
+        match = re.search(r'name="csrfmiddlewaretoken" value="(\w+)"', page.text)
+        assert match
         host = users.url.removeprefix("http://")
         headers = secure | {"Origin": f"https://{host}", "Referer": f"https://{host}/login"}
-        fields = {"csrfmiddlewaretoken": found[1], "token": ann}
-        answer = session.post(f"{users.url}/login", fields, headers=headers, timeout=30, allow_redirects=False)
+        fields = {"csrfmiddlewaretoken": match[1], "token": ann}
+        response = session.post(f"{users.url}/login", fields, headers=headers, timeout=30, allow_redirects=False)
 
-    assert answer.status_code == 302, answer.text
-    assert "Secure" in answer.headers["Set-Cookie"]
+    assert response.status_code == 302, response.text
+    assert "Secure" in response.headers["Set-Cookie"]
 
 
 @pytest.mark.parametrize("token", ["nonsense", "w2m_nonsense", "x" * 5000, "a.b.c", "é"])
-def test_an_invalid_token_starts_no_session(token: str) -> None:
+def test_invalid_token_starts_no_session(token: str) -> None:
     browser = Client(enforce_csrf_checks=True)
 
-    answer = send(browser, "/login", token=token)
+    response = submit_form(browser, "/login", token=token)
 
-    assert answer.status_code == 401
+    assert response.status_code == 401
     assert authentication.SESSION_COOKIE not in browser.cookies
-    assert token not in answer.content.decode()
+    assert token not in response.content.decode()
     assert not list(django_redis.get_redis_connection().scan_iter("token*"))
 
 
 def test_too_many_logins_return_429(ann: str, settings: Any) -> None:
     settings.RATE_PER_MINUTE = 1
     browser = Client(enforce_csrf_checks=True)
-    while (refused := send(browser, "/login", token=ann)).status_code == 302:
+    while (rejected := submit_form(browser, "/login", token=ann)).status_code == 302:
         pass
 
-    assert refused.status_code == 429
-    assert 1 <= int(refused["Retry-After"]) <= 60
-    assert "Try again in" in refused.content.decode()
+    assert rejected.status_code == 429
+    assert 1 <= int(rejected["Retry-After"]) <= 60
+    assert "Try again in" in rejected.content.decode()
 
 
 @pytest.mark.long
@@ -118,48 +108,51 @@ def test_login_without_redis_returns_503(ann: str) -> None:
         session = requests.Session()
         token = FormReader(session.get(f"{service.url}/login", timeout=30).text).fields["csrfmiddlewaretoken"]
         form = {"csrfmiddlewaretoken": token, "token": ann}
-        refused = session.post(f"{service.url}/login", form, headers={"Origin": service.url}, timeout=30)
+        rejected = session.post(f"{service.url}/login", form, headers={"Origin": service.url}, timeout=30)
 
-    assert refused.status_code == 503
-    assert refused.headers["Retry-After"] == "1"
-    assert "Redis cannot be reached." in refused.text
+    assert rejected.status_code == 503
+    assert rejected.headers["Retry-After"] == "1"
+    assert "Redis cannot be reached." in rejected.text
 
 
 @pytest.mark.parametrize(
-    "wanted",
+    "next_url",
     ["//evil.example", "https://evil.example/", r"\\evil.example", "javascript:alert(1)", "http:evil"],
 )
-def test_login_does_not_lead_to_other_sites(wanted: str, ann: str) -> None:
+def test_login_does_not_lead_to_other_sites(next_url: str, ann: str) -> None:
     browser = Client(enforce_csrf_checks=True)
 
-    assert send(browser, f"/login?next={quote(wanted)}", token=ann)["Location"] == "/start"
+    assert submit_form(browser, f"/login?next={quote(next_url)}", token=ann)["Location"] == "/start"
 
 
 @pytest.mark.parametrize(
-    ("wanted", "location"),
+    ("next_url", "location"),
     [
         ("http://find.example.org:8003/find?a=1", "http://find.example.org:8003/find?a=1"),
         ("http://find.example.org/find", "/start"),
         ("http://find.example.org:8003.evil.example/", "/start"),
     ],
 )
-def test_login_returns_to_known_services_only(wanted: str, location: str, ann: str, settings: Any) -> None:
+def test_login_returns_to_known_services_only(next_url: str, location: str, ann: str, settings: Any) -> None:
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "http://find.example.org:8003"}
 
-    assert send(Client(enforce_csrf_checks=True), f"/login?next={quote(wanted)}", token=ann)["Location"] == location
+    assert (
+        submit_form(Client(enforce_csrf_checks=True), f"/login?next={quote(next_url)}", token=ann)["Location"]
+        == location
+    )
 
 
 def test_other_services_redirect_to_the_login_of_user_service(system: dict[str, Service]) -> None:
     service, login = system["suggestion-service"].url, f"{system['user-service'].url}/login"
-    wanted = f"/find?attendees={ANN}"
+    next_url = f"/find?attendees={ANN}"
 
-    led = requests.get(service + wanted, timeout=30, allow_redirects=False)
-    assert (led.status_code, led.headers["Location"]) == (302, f"/login?next={quote(wanted, safe='')}")
-    further = requests.get(service + led.headers["Location"], timeout=30, allow_redirects=False)
+    redirect = requests.get(service + next_url, timeout=30, allow_redirects=False)
+    assert (redirect.status_code, redirect.headers["Location"]) == (302, f"/login?next={quote(next_url, safe='')}")
+    further = requests.get(service + redirect.headers["Location"], timeout=30, allow_redirects=False)
 
     assert (further.status_code, further.headers["Location"]) == (
         302,
-        f"{login}?next={quote(service + wanted, safe='')}",
+        f"{login}?next={quote(service + next_url, safe='')}",
     )
 
 
@@ -169,50 +162,50 @@ def test_login_returns_to_the_public_url_of_a_service(settings: Any) -> None:
         "user-service": "http://users.example.org", "suggestion-service": "http://find.example.org",
     }  # fmt: skip
 
-    led = LoginRedirectView.as_view()(RequestFactory().get("/login?next=%2Ffind%3Fa%3D1"))
+    redirect = LoginRedirectView.as_view()(RequestFactory().get("/login?next=%2Ffind%3Fa%3D1"))
 
     back = quote("http://find.example.org/find?a=1", safe="")
-    assert led["Location"] == f"http://users.example.org/login?next={back}"
+    assert redirect["Location"] == f"http://users.example.org/login?next={back}"
 
 
 @pytest.mark.parametrize(
     ("query", "is_requested"), [("", False), ("?next=%2Fweek", True), ("?next=%2F%2Fevil.example", False)]
 )
-def test_the_login_page_links_to_the_requested_page(query: str, is_requested: bool, ann: str, browser: Browser) -> None:
-    stranger, known = (client.get(f"/login{query}").content.decode() for client in (Client(), browser(ann)))
+def test_login_page_links_to_the_requested_page(query: str, is_requested: bool, ann: str, browser: Browser) -> None:
+    stranger, logged_in = (client.get(f"/login{query}").content.decode() for client in (Client(), browser(ann)))
 
     assert ("Please log in to see this page." in stranger) == is_requested
-    assert ('<a class="button" href="/week">Continue</a>' in known) == is_requested
-    assert f"You are {ANN}." in known
-    assert "evil" not in stranger + known
+    assert ('<a class="button" href="/week">Continue</a>' in logged_in) == is_requested
+    assert f"You are {ANN}." in logged_in
+    assert "evil" not in stranger + logged_in
 
 
-def test_a_missing_login_url_names_the_setting(settings: Any) -> None:
+def test_missing_login_url_names_the_setting(settings: Any) -> None:
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"user-service": ""}
 
-    answer = LoginRedirectView.as_view()(RequestFactory().get("/login"))
+    response = LoginRedirectView.as_view()(RequestFactory().get("/login"))
 
-    assert answer.status_code == 404
-    assert "USER_SERVICE_PUBLIC_URL" in answer.content.decode()
+    assert response.status_code == 404
+    assert "USER_SERVICE_PUBLIC_URL" in response.content.decode()
 
 
-def test_a_session_has_the_scopes_of_its_token(create_token: CreateToken, ann: str, browser: Browser) -> None:
+def test_session_has_the_scopes_of_its_token(create_token: CreateToken, ann: str, browser: Browser) -> None:
     session = browser(create_token(ANN, "self"))
 
     assert session.get("/me").json()["scopes"] == ["self"]
     assert_problem(session.get(f"/users/availability?email={ANN}"), 403)
 
 
-def test_a_session_ends_with_its_token_and_with_its_user(
+def test_session_ends_with_its_token_and_with_its_user(
     ann: str, bob: str, root: str, api_request: APIRequest, browser: Browser
 ) -> None:
-    anns, bobs = browser(ann), browser(bob)
-    (token,) = [each for each in api_request("GET", "/tokens", ann).json()["results"] if not each["is_session"]]
+    ann_browser, bob_browser = browser(ann), browser(bob)
+    (token,) = [item for item in api_request("GET", "/tokens", ann).json()["results"] if not item["is_session"]]
 
     assert api_request("DELETE", f"/tokens/{token['id']}", ann).status_code == 204
     assert api_request("DELETE", f"/users/{BOB}", root).status_code == 204
 
-    for session in (anns, bobs):
+    for session in (ann_browser, bob_browser):
         assert session.get("/me").status_code == 401
         assert session.get("/week")["Location"].startswith("/login")
     redis = django_redis.get_redis_connection()
@@ -221,25 +214,25 @@ def test_a_session_ends_with_its_token_and_with_its_user(
 
 def test_logout_ends_the_session_and_keeps_the_token(ann: str, browser: Browser) -> None:
     session = browser(ann)
-    kept = session.cookies[authentication.SESSION_COOKIE].value
+    cookie_value = session.cookies[authentication.SESSION_COOKIE].value
 
-    out = send(session, "/logout", "/login")
+    out = submit_form(session, "/logout", "/login")
 
     assert (out.status_code, out["Location"]) == (302, "/login")
     assert session.cookies[authentication.SESSION_COOKIE].value == ""
-    assert Client().get("/me", headers={"Cookie": f"{authentication.SESSION_COOKIE}={kept}"}).status_code == 401
+    assert Client().get("/me", headers={"Cookie": f"{authentication.SESSION_COOKIE}={cookie_value}"}).status_code == 401
     assert Client().get("/me", headers={"Authorization": f"Bearer {ann}"}).status_code == 200
 
 
 @pytest.mark.parametrize(
     ("headers", "status"),
     [
-        ({"Origin": OWN}, 200),
+        ({"Origin": SAME_ORIGIN}, 200),
         ({"Sec-Fetch-Site": "same-origin"}, 200),
         ({"Sec-Fetch-Site": "none"}, 200),
         ({}, 403),
-        ({"Origin": FOREIGN}, 403),
-        ({"Origin": FOREIGN, "Sec-Fetch-Site": "same-origin"}, 403),
+        ({"Origin": OTHER_ORIGIN}, 403),
+        ({"Origin": OTHER_ORIGIN, "Sec-Fetch-Site": "same-origin"}, 403),
         ({"Origin": "null"}, 403),
         ({"Origin": "http://evil.example"}, 403),
         ({"Origin": ""}, 403),
@@ -253,16 +246,16 @@ def test_changes_under_a_session_must_come_from_this_site(
 ) -> None:
     session = browser(ann)
 
-    answer = session.generic(method, f"/users/{ANN}", '{"name": "Anna"}', "application/json", headers=headers)
+    response = session.generic(method, f"/users/{ANN}", '{"name": "Anna"}', "application/json", headers=headers)
 
     if status == 403:
-        assert_problem(answer, 403)
+        assert_problem(response, 403)
         assert session.get(f"/users/{ANN}").json()["name"] == "Ann"
     else:
-        assert answer.status_code in (200, 204)
+        assert response.status_code in (200, 204)
 
 
-def test_the_authorization_header_wins_over_the_session(ann: str, bob: str, browser: Browser) -> None:
+def test_authorization_header_wins_over_the_session(ann: str, bob: str, browser: Browser) -> None:
     session = browser(ann)
 
     assert session.get("/me", headers={"Authorization": f"Bearer {bob}"}).json()["email"] == BOB
@@ -274,17 +267,17 @@ def test_the_authorization_header_wins_over_the_session(ann: str, bob: str, brow
 
 
 def test_only_administrators_see_the_weeks_of_others(ann: str, bob: str, root: str, browser: Browser) -> None:
-    anns, roots = browser(ann), browser(root)
+    ann_browser, admin_browser = browser(ann), browser(root)
 
-    assert anns.get("/week")["Location"] == f"/week/{ANN}"
-    assert anns.get(f"/week/{ANN}").status_code == 200
-    refused = anns.get(f"/week/{BOB}")
-    assert refused.status_code == 403
-    assert f"This is the week of {BOB}, and you are logged in as {ANN}." in refused.content.decode()
-    assert roots.get(f"/week/{BOB}").status_code == 200
+    assert ann_browser.get("/week")["Location"] == f"/week/{ANN}"
+    assert ann_browser.get(f"/week/{ANN}").status_code == 200
+    rejected = ann_browser.get(f"/week/{BOB}")
+    assert rejected.status_code == 403
+    assert f"This is the week of {BOB}, and you are logged in as {ANN}." in rejected.content.decode()
+    assert admin_browser.get(f"/week/{BOB}").status_code == 200
 
 
-def test_the_form_for_a_new_token_lists_the_scopes(ann: str, browser: Browser) -> None:
+def test_form_for_a_new_token_lists_the_scopes(ann: str, browser: Browser) -> None:
     page = browser(ann).get("/tokens", headers={"Accept": "text/html"}).content.decode()
 
     assert "What it allows. Some of self, freebusy:read, " in page
@@ -294,9 +287,9 @@ def test_the_form_for_a_new_token_lists_the_scopes(ann: str, browser: Browser) -
 def test_only_administrators_can_look_up_weeks(ann: str, root: str, browser: Browser) -> None:
     offered = []
     for session in (browser(ann), browser(root)):
-        answer = send(session, "/week", "/login", email="no email", name="Eve", timezone="UTC")
-        assert answer.status_code == 400
-        offered.append("Been here before?" in answer.content.decode())
+        response = submit_form(session, "/week", "/login", email="no email", name="Eve", timezone="UTC")
+        assert response.status_code == 400
+        offered.append("Been here before?" in response.content.decode())
 
     assert offered == [False, True]
 
@@ -304,18 +297,18 @@ def test_only_administrators_can_look_up_weeks(ann: str, root: str, browser: Bro
 def test_users_cannot_change_the_week_of_others(ann: str, bob: str, browser: Browser) -> None:
     session = browser(ann)
 
-    answer = send(session, f"/week/{BOB}", f"/week/{ANN}", name="Changed", timezone="UTC", hours=["0.1"])
+    response = submit_form(session, f"/week/{BOB}", f"/week/{ANN}", name="Changed", timezone="UTC", hours=["0.1"])
 
-    assert answer.status_code == 403
+    assert response.status_code == 403
     assert Client().get(f"/users/{BOB}", headers={"Authorization": f"Bearer {bob}"}).json()["name"] == "Bob"
 
 
 def test_users_change_their_week_without_scripts(ann: str, browser: Browser) -> None:
     session = browser(ann)
 
-    answer = send(session, f"/week/{ANN}", name="Anna", timezone="UTC", hours=["0.1"])
+    response = submit_form(session, f"/week/{ANN}", name="Anna", timezone="UTC", hours=["0.1"])
 
-    assert answer.status_code == 302
+    assert response.status_code == 302
     assert session.get(f"/users/{ANN}").json()["name"] == "Anna"
 
 
@@ -326,7 +319,7 @@ def test_pages_are_not_cached(ann: str, browser: Browser) -> None:
         assert session.get(path)["Cache-Control"] == "no-store"
 
 
-def test_the_browsable_api_works_under_a_session(ann: str, browser: Browser) -> None:
+def test_browsable_api_works_under_a_session(ann: str, browser: Browser) -> None:
     session = browser(ann)
     page = {"Accept": "text/html"}
 
@@ -344,12 +337,12 @@ def at_provider(email: str) -> str:
 
 
 @pytest.mark.parametrize("page", [None, "/week"])
-def test_session_goes_on_for_the_user_who_signs_up_in_it(api_request: APIRequest, page: str | None) -> None:
+def test_session_continues_after_signing_up(api_request: APIRequest, page: str | None) -> None:
     session = at_provider(ANN)
     if page:
         browser = Client()
         browser.cookies[authentication.SESSION_COOKIE] = session
-        assert send(browser, page, "/login", email=ANN, name="Ann", timezone="UTC").status_code == 302
+        assert submit_form(browser, page, "/login", email=ANN, name="Ann", timezone="UTC").status_code == 302
     else:
         assert api_request("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
 
@@ -382,20 +375,20 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(
 ) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
     pages = [api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/") for _ in range(2)]
-    anns = browser(ann)
+    ann_browser = browser(ann)
     for page in pages:
-        anns.get(page)
-    assert anns.get("/start").text.count(">Lunch") == 2
+        ann_browser.get(page)
+    assert ann_browser.get("/start").text.count(">Lunch") == 2
 
-    left = send(anns, "/logout", "/login", **({"forget": "on"} if forget else {}))
+    left = submit_form(ann_browser, "/logout", "/login", **({"forget": "on"} if forget else {}))
 
-    gone = {(cookie.key, cookie["path"]) for cookie in left.cookies.values() if cookie["max-age"] == "0"}
-    assert gone == (
+    deleted = {(cookie.key, cookie["path"]) for cookie in left.cookies.values() if cookie["max-age"] == "0"}
+    assert deleted == (
         {(f"w2meet_event{part}", page) for part in ("", "_clock", "_left", "_others") for page in pages}
         if forget
         else set()
     )
-    assert anns.get("/start").text.count(">Lunch") == (0 if forget else 2)
+    assert ann_browser.get("/start").text.count(">Lunch") == (0 if forget else 2)
 
 
 @pytest.mark.parametrize("path", ["/start", "/login", "/event/new"])
@@ -409,8 +402,8 @@ def test_pages_that_depend_on_the_visitor_are_in_no_shared_cache(path: str) -> N
 def test_responses_to_a_token_or_a_session_are_in_no_shared_cache(api_request: Any, ann: str) -> None:
     session = {"Cookie": f"{authentication.SESSION_COOKIE}={ann}"}
 
-    for answer in (api_request("GET", f"/users/{ANN}", ann), api_request("GET", f"/users/{ANN}", **session)):
-        assert (answer.status_code, answer["Cache-Control"]) == (200, "private")
+    for response in (api_request("GET", f"/users/{ANN}", ann), api_request("GET", f"/users/{ANN}", **session)):
+        assert (response.status_code, response["Cache-Control"]) == (200, "private")
 
 
 @pytest.mark.parametrize("language", ["de", "fr", "es"])
@@ -418,16 +411,16 @@ def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, brows
     settings.OIDC_CLIENT_ID = "w2meet"
 
     def read(client: Client, path: str, language: str) -> set[str]:
-        answer = client.get(path, headers={"Accept-Language": language})
-        assert answer.status_code in (200, 403, 404, 503), path
-        texts = re.findall(r">([^<>]*[a-z]{2}[^<>]*)<", answer.content.decode().partition("<body>")[2])
+        response = client.get(path, headers={"Accept-Language": language})
+        assert response.status_code in (200, 403, 404, 503), path
+        texts = re.findall(r">([^<>]*[a-z]{2}[^<>]*)<", response.content.decode().partition("<body>")[2])
         return {html.unescape(text).strip(" .…") for text in texts}
 
-    stranger, known = Client(), browser(ann)
+    stranger, logged_in = Client(), browser(ann)
     stranger.cookies[services.PROMPT_COOKIE] = "1"
     pages = [(stranger, "/login"), (stranger, "/login/provider"), (stranger, "/login/callback")]
     with closed_port() as settings.OIDC_ISSUER:
-        for client, path in [*pages, (known, "/login"), (known, "/login/tokens")]:
+        for client, path in [*pages, (logged_in, "/login"), (logged_in, "/login/tokens")]:
             same = read(client, path, "en") & read(client, path, language)
 
             assert {text for text in same if ANN not in text} <= {"W2Meet", "Token", "A test"}, path

@@ -31,7 +31,7 @@ def read(page: Any) -> dict[str, Any]:
 
 
 def send(visitor: Client, path: str, **changes: Any) -> Any:
-    """Send the form of a page as a browser does."""
+    """Submit the form of a page as a browser does."""
     return visitor.post(path, read(visitor.get(path)) | changes, headers={"Origin": OWN})
 
 
@@ -40,7 +40,7 @@ def sharing(visitor: Client) -> Any:
     return visitor.get(f"/users/{ANN}/sharing").json()
 
 
-def test_the_rule_is_saved_together_with_the_week(visitor: Client) -> None:
+def test_rule_is_saved_together_with_the_week(visitor: Client) -> None:
     shown = read(visitor.get(WEEK))
     assert (shown["rule"], shown["people"]) == ("everyone", "")
 
@@ -57,7 +57,7 @@ def test_the_rule_is_saved_together_with_the_week(visitor: Client) -> None:
     assert "Who can see when I’m free: <b>Only these people</b>" in page.content.decode()
 
 
-def test_the_saved_rule_applies(visitor: Client, bob: str, api_request: APIRequest) -> None:
+def test_saved_rule_applies(visitor: Client, bob: str, api_request: APIRequest) -> None:
     for rule, people, status in (("nobody", BOB, 404), ("list", "", 404), ("list", BOB, 200), ("everyone", "", 200)):
         assert send(visitor, WEEK, rule=rule, people=people).status_code == 302
 
@@ -71,20 +71,20 @@ def test_the_saved_rule_applies(visitor: Client, bob: str, api_request: APIReque
         (" ".join(f"p{number}@example.org" for number in range(101)), "no more than 100"),
     ],
 )
-def test_an_error_appears_at_its_field_and_nothing_is_saved(people: str, message: str, visitor: Client) -> None:
-    answer = send(visitor, WEEK, rule="list", people=people, name="Changed")
+def test_error_appears_at_its_field_and_nothing_is_saved(people: str, message: str, visitor: Client) -> None:
+    response = send(visitor, WEEK, rule="list", people=people, name="Changed")
 
-    assert answer.status_code == 400
-    page = answer.content.decode()
+    assert response.status_code == 400
+    page = response.content.decode()
     assert message in re.findall(r'id="id_people_error">(.*?)</ul>', page, re.DOTALL)[0]
     assert re.search(r"<details[^>]* open>\s*<summary>Who can see", page)
     assert re.search(r'<textarea name="people"[^>]*autofocus', page)
-    assert (read(answer)["rule"], read(answer)["people"]) == ("list", people)
+    assert (read(response)["rule"], read(response)["people"]) == ("list", people)
     assert sharing(visitor) == {"rule": "everyone", "people": []}
     assert visitor.get(f"/users/{ANN}").json()["name"] == "Ann"
 
 
-def test_an_unchanged_rule_follows_the_setting(visitor: Client, settings: Any) -> None:
+def test_unchanged_rule_follows_the_setting(visitor: Client, settings: Any) -> None:
     assert send(visitor, WEEK, name="Anna").status_code == 302
     settings.SHARING = "nobody"
     assert sharing(visitor)["rule"] == "nobody"
@@ -96,7 +96,7 @@ def test_an_unchanged_rule_follows_the_setting(visitor: Client, settings: Any) -
     assert sharing(visitor)["rule"] == "everyone"
 
 
-def test_a_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRequest) -> None:
+def test_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRequest) -> None:
     form = read(visitor.get(WEEK))
     api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB]})
 
@@ -109,7 +109,7 @@ def test_a_conflict_shows_both_rules(ann: str, visitor: Client, api_request: API
     assert sharing(visitor)["rule"] == "nobody"
 
 
-def test_the_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:
+def test_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:
     send(visitor, WEEK, rule="list", people=BOB)
     form = read(visitor.get(WEEK))
     for name in ("rule", "people", "is_default"):

@@ -5,22 +5,21 @@ import re
 import pytest
 from django.test import Client
 
-from tests.access.contrib.pages.test_login import send
-from tests.access.contrib.pages.test_week_pages import log_in
 from tests.support.access import ANN, APIRequest
+from tests.support.login import log_in, submit_form
 
 PATH = "/login/tokens"
 
 
 def create(browser: Client, **fields: object) -> str:
     """Create a token on the page, and return it."""
-    page = send(browser, PATH, **{"name": "Backup", "days": 7, "scopes": ["self"]} | fields)
+    page = submit_form(browser, PATH, **{"name": "Backup", "days": 7, "scopes": ["self"]} | fields)
     assert page.status_code == 200, page.content
     assert page["Cache-Control"] == "no-store"
     return re.findall(r'value="(w2m_\w+)"', page.text)[0]
 
 
-def test_a_token_is_shown_once_and_can_be_revoked(ann: str, api_request: APIRequest) -> None:
+def test_token_is_shown_once_and_can_be_revoked(ann: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
 
     secret = create(browser)
@@ -34,19 +33,19 @@ def test_a_token_is_shown_once_and_can_be_revoked(ann: str, api_request: APIRequ
     page = browser.get(PATH).text
     assert secret not in page
     (token_id,) = re.findall(r'value="(\w+)" aria-label="Yes, revoke: Backup"', page)
-    assert send(browser, PATH, revoke=token_id)["Location"] == PATH
+    assert submit_form(browser, PATH, revoke=token_id)["Location"] == PATH
     assert api_request("GET", "/me", secret).status_code == 401
 
 
-def test_a_session_can_be_ended_from_another_browser(ann: str) -> None:
+def test_session_can_be_ended_from_another_browser(ann: str) -> None:
     here, there = log_in(ann), log_in(ann)
     (other,) = re.findall(r'value="(\w+)" aria-label="Log out there', here.get(PATH).text)
 
-    assert send(here, PATH, revoke=other)["Location"] == PATH
+    assert submit_form(here, PATH, revoke=other)["Location"] == PATH
     assert there.get(PATH).status_code == 302
 
     (own,) = re.findall(r'name="revoke" value="(\w+)">Log out<', here.get(PATH).text)
-    assert send(here, PATH, revoke=own)["Location"] == "/login"
+    assert submit_form(here, PATH, revoke=own)["Location"] == "/login"
     assert here.get(PATH).status_code == 302
 
 
@@ -54,7 +53,7 @@ def test_a_session_can_be_ended_from_another_browser(ann: str) -> None:
 def test_invalid_input_creates_nothing(ann: str, api_request: APIRequest, fields: dict[str, object]) -> None:
     browser = log_in(ann)
 
-    page = send(browser, PATH, **{"name": "Backup", "days": 7, "scopes": ["self"]} | fields)
+    page = submit_form(browser, PATH, **{"name": "Backup", "days": 7, "scopes": ["self"]} | fields)
 
     assert page.status_code == 400
     assert len(api_request("GET", "/tokens", ann).json()["results"]) == 2
@@ -64,7 +63,7 @@ def test_nobody_can_grant_scopes_that_they_do_not_have(ann: str, bob: str, api_r
     browser = log_in(ann)
 
     assert "users:write" not in browser.get(PATH).text
-    assert send(browser, PATH, name="Evil", days=7, scopes=["self", "users:write"]).status_code == 403
+    assert submit_form(browser, PATH, name="Evil", days=7, scopes=["self", "users:write"]).status_code == 403
     (foreign,) = api_request("GET", "/tokens", bob).json()["results"]
-    assert send(browser, PATH, revoke=foreign["id"]).status_code == 404
+    assert submit_form(browser, PATH, revoke=foreign["id"]).status_code == 404
     assert api_request("GET", "/me", bob).status_code == 200

@@ -7,8 +7,8 @@ import pytest
 from django.test import Client
 
 from common.api import authentication
-from tests.access.contrib.pages.test_login import FOREIGN, send
 from tests.support.access import ANN, APIRequest
+from tests.support.login import OTHER_ORIGIN, log_in, submit_form
 from tests.support.pages import read_form
 
 DATES, CALENDARS = f"/week/{ANN}/dates", f"/week/{ANN}/calendars"
@@ -20,15 +20,8 @@ CHANGES = {
 
 @pytest.fixture(autouse=True)
 def _keys(settings: Any) -> None:
-    """Set an encryption key for the addresses of calendars."""
+    """Set an encryption key for calendar URLs."""
     settings.CALENDAR_KEYS = ["MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="]
-
-
-def log_in(token: str) -> Client:
-    """Log in with a token, and return the browser."""
-    browser = Client(enforce_csrf_checks=True)
-    assert send(browser, "/login", token=token).status_code == 302
-    return browser
 
 
 def stored(api_request: APIRequest, token: str) -> list[int]:
@@ -38,16 +31,16 @@ def stored(api_request: APIRequest, token: str) -> list[int]:
 
 @pytest.mark.parametrize("path", CHANGES)
 def test_pages_without_a_session_redirect_to_the_login(ann: str, path: str) -> None:
-    answer = Client().get(path)
+    response = Client().get(path)
 
-    assert (answer.status_code, answer["Location"].partition("?")[0]) == (302, "/login")
+    assert (response.status_code, response["Location"].partition("?")[0]) == (302, "/login")
 
 
 def test_users_change_their_own_pages(ann: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
 
     for path, change in CHANGES.items():
-        assert send(browser, path, **change).status_code == 302
+        assert submit_form(browser, path, **change).status_code == 302
 
     assert stored(api_request, ann) == [1, 1]
 
@@ -57,22 +50,22 @@ def test_other_pages_need_an_administrator(ann: str, bob: str, root: str, api_re
     for path, change in CHANGES.items():
         read, changed = (
             other.get(path),
-            send(other, path, page=f"/week/bob@example.org/{path.rpartition('/')[2]}", **change),
+            submit_form(other, path, page=f"/week/bob@example.org/{path.rpartition('/')[2]}", **change),
         )
-        for refused in read, changed:
-            assert refused.status_code == 403
-            assert f"This is the week of {ANN}, and you are logged in as bob@example.org." in refused.content.decode()
+        for rejected in read, changed:
+            assert rejected.status_code == 403
+            assert f"This is the week of {ANN}, and you are logged in as bob@example.org." in rejected.content.decode()
     assert stored(api_request, ann) == [0, 0]
 
     administrator = log_in(root)
     for path, change in CHANGES.items():
-        assert send(administrator, path, **change).status_code == 302
+        assert submit_form(administrator, path, **change).status_code == 302
     assert stored(api_request, ann) == [1, 1]
 
 
 @pytest.mark.parametrize("path", CHANGES)
-def test_cross_origin_changes_are_refused(ann: str, api_request: APIRequest, path: str) -> None:
-    assert send(log_in(ann), path, origin=FOREIGN, **CHANGES[path]).status_code == 403
+def test_cross_origin_changes_are_rejected(ann: str, api_request: APIRequest, path: str) -> None:
+    assert submit_form(log_in(ann), path, origin=OTHER_ORIGIN, **CHANGES[path]).status_code == 403
     assert stored(api_request, ann) == [0, 0]
 
 
@@ -90,15 +83,15 @@ def test_too_many_requests_return_a_page_with_the_time_to_wait(ann: str, setting
 
 
 def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> None:
-    """A page that stores hours while it is hidden learns from this whether they are stored."""
+    """A page that autosaves in the background uses the ETag to detect whether saving succeeded."""
     browser = log_in(ann)
     path, headers = f"/week/{ANN}", {"Prefer": "return=minimal", "Sec-Fetch-Site": "same-origin"}
     form = read_form(browser.get(path))
 
     saved = browser.post(path, form | {"hours": ["0.9"]}, headers=headers)
     browser.cookies.pop(authentication.SESSION_COOKIE)
-    refused = browser.post(path, form, headers=headers)
+    rejected = browser.post(path, form, headers=headers)
 
-    assert (saved.status_code, refused.status_code) == (204, 204)
+    assert (saved.status_code, rejected.status_code) == (204, 204)
     assert saved["ETag"] not in ("", form["version"][0])
-    assert "ETag" not in refused
+    assert "ETag" not in rejected

@@ -13,9 +13,9 @@ from time_machine import TimeMachineFixture
 
 from common.contrib.people.cookies import TIMEZONE_COOKIE
 from common.domain.week import DAYS
+from tests.support.event_pages import create, press, save
 from tests.support.pages import read_form
 from tests.support.problems import get_field_errors
-from tests.user_service.contrib.visits import create, press, save
 from user_service.contrib.events import store as events
 from user_service.contrib.events.services.reservations import hold_reservations
 from user_service.contrib.events.tasks import release_orphaned_reservations

@@ -12,7 +12,7 @@ from django.test import Client
 
 from common.contrib.people.cookies import TIMEZONE_COOKIE
 from tests.support.pages import read_form
-from user_service.contrib.pages.grid import find_usual_week
+from user_service.contrib.pages.grid import find_typical_week
 
 WEEK = timedelta(weeks=1)
 # The event, the visitor, a day between two clock changes, and the visitor's hour when the event begins at 15:00.
@@ -41,7 +41,7 @@ def test_each_day_of_a_year_leads_to_a_usual_week(other: str) -> None:
     for number in range(366):
         today = date(2027, 1, 1) + timedelta(days=number)
 
-        monday = find_usual_week({one, two}, today)
+        monday = find_typical_week({one, two}, today)
 
         assert (monday.weekday(), monday > today) == (0, True)
         assert len({differ(one, two, monday + weeks * WEEK) for weeks in (0, 1, 4)}) == 1
@@ -64,7 +64,7 @@ def test_people_are_asked_about_a_usual_week(call, make, settings, gap) -> None:
 
         assert shown[0] == hour
         source = parse_qs(urlsplit(unescape(re.search(r'id="heatmap" data-source="([^"]+)"', after)[1])).query)
-        assert find_usual_week({ZoneInfo(home), ZoneInfo(zone)}, date.fromisoformat(today)) == date.fromisoformat(
+        assert find_typical_week({ZoneInfo(home), ZoneInfo(zone)}, date.fromisoformat(today)) == date.fromisoformat(
             source["start"][0][:10]
         )
 

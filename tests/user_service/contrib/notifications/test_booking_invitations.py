@@ -1,4 +1,4 @@
-"""Mail about bookings: who gets which, and what happens when the mail server refuses or fails."""
+"""Invitations to bookings: who gets which, and what happens when the SMTP server rejects them or fails."""
 
 import threading
 from dataclasses import replace
@@ -10,29 +10,28 @@ from icalendar import Calendar
 
 from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, RED, SEMINAR, book
 from tests.user_service.contrib.events.test_agreeing import hour
-from user_service.contrib.events import store as events
-from user_service.contrib.notifications import store as mail
-from user_service.contrib.notifications import tasks
+from user_service.contrib.events import store as event_store
+from user_service.contrib.notifications import store, tasks
 
 __all__ = ["book"]
 
 EVE = "eve@example.org"  # no user
 
 
-def test_people_hear_of_what_changes_for_them(call: Any, book: Any, send: Any) -> None:
+def test_invitees_are_notified_only_of_changes_that_affect_them(call: Any, book: Any, send: Any) -> None:
     book("one", hour(10), invite=[ANN, BEN])
     assert send() == [(ANN, "REQUEST"), (BEN, "REQUEST")]
     book("one", hour(10), invite=[ANN, BEN])
     assert send() == []
     book("one", hour(10), buffer=15, invite=[ANN, BEN])
-    assert send() == [], "the buffer is not their concern"
+    assert send() == [], "the buffer does not affect invitees"
     book("one", hour(10), invite=[ANN, RED])
     assert send() == [(BEN, "CANCEL"), (RED, "REQUEST")]
     book("one", hour(11), invite=[ANN, RED])
     assert send() == [(ANN, "REQUEST"), (RED, "REQUEST")]
     call("DELETE", "/bookings/one")
     assert send() == [(ANN, "CANCEL"), (RED, "CANCEL")]
-    assert mail.count_queued_events() == 0
+    assert store.count_queued_events() == 0
 
 
 def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any) -> None:
@@ -40,18 +39,18 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
         book("seminar", FIRST, **SEMINAR, skipped=skipped, invite=[EVE])
         tasks.send_due(threading.Event())
 
-        [found] = mail_server.take()
-        text = found.get_body(("plain",)).get_content()
+        [message] = mail_server.take()
+        text = message.get_body(("plain",)).get_content()
         assert text.startswith("Not on Mon 18 Mar" if skipped else "Mon 4 Mar")
         assert "Mon 4 Mar, 10:00 to 11:00, then every week until Mon 15 Apr (Europe/Berlin)" in text
         assert ("No meeting on Mon 18 Mar" in text) == bool(skipped)
-        calendar = Calendar.from_ical(found.get_body(("calendar",)).get_content())
+        calendar = Calendar.from_ical(message.get_body(("calendar",)).get_content())
         [event] = calendar.events
         assert (event["DTSTART"].params["TZID"], calendar.walk("VTIMEZONE")[0]["TZID"]) == ("Europe/Berlin",) * 2
         assert (event["SEQUENCE"], "EXDATE" in event) == (1 + len(skipped), bool(skipped))
 
 
-def test_nobody_hears_of_a_booking_that_has_come_and_gone(call: Any, book: Any, send: Any) -> None:
+def test_booking_canceled_before_delivery_sends_nothing(call: Any, book: Any, send: Any) -> None:
     book("one", hour(10), invite=[ANN])
     call("DELETE", "/bookings/one")
 
@@ -59,15 +58,15 @@ def test_nobody_hears_of_a_booking_that_has_come_and_gone(call: Any, book: Any, 
 
 
 def test_invitation_to_a_whole_day_has_its_date(call: Any, make: Any, take: Any) -> None:
-    """People in any time zone read the same date, whatever the clock of their mailbox."""
+    """Recipients see the same date in every time zone."""
     event = make(dates=["2030-01-12"], start="00:00", end="24:00", duration=1440)
     day = {"start": "2030-01-12T00:00:00+01:00", "end": "2030-01-13T00:00:00+01:00"}
     call("PUT", f"{event.path}/slot", day, event.key)
-    events.update(event.path[8:], lambda each: each._replace(event=replace(each.event, invited={ANN: "en-GB"})))
+    event_store.update(event.path[8:], lambda each: each._replace(event=replace(each.event, invited={ANN: "en-GB"})))
 
-    [(found, text)] = take()
+    [(message, text)] = take()
 
-    calendar = found.get_body(("calendar",)).get_content()
+    calendar = message.get_body(("calendar",)).get_content()
     assert text.splitlines()[0] == "Sat 12 Jan"
     assert "DTSTART;VALUE=DATE:20300112\r\nDTEND;VALUE=DATE:20300113" in calendar
 
@@ -81,23 +80,23 @@ def test_booking_under_the_id_of_a_canceled_one_is_another_meeting(call: Any, bo
     assert send() == [(ANN, "CANCEL"), (ANN, "REQUEST")]
 
 
-def test_mail_names_the_time_by_the_clock_of_its_reader(call: Any, book: Any, mail_server: Any, send: Any) -> None:
+def test_email_shows_the_time_in_the_time_zone_of_a_user(call: Any, book: Any, mail_server: Any, send: Any) -> None:
     call("PATCH", f"/users/{BEN}", {"timezone": "Europe/Berlin"})
     book("one", hour(10), title="Ärger\u2028Bcc: all@example.org", place="Room 1", invite=[BEN, EVE])
     tasks.send_due(threading.Event())
 
-    for each in mail_server.take():
-        text, calendar = each.get_body(("plain",)), each.get_body(("calendar",))
+    for message in mail_server.take():
+        text, calendar = message.get_body(("plain",)), message.get_body(("calendar",))
         assert text.get_content().splitlines() == ["Mon 7 Jan, 11:00 to 12:00 (Europe/Berlin)", "Room 1"]
-        assert each["Subject"] == "Ärger Bcc: all@example.org"
-        assert each["Bcc"] is None
+        assert message["Subject"] == "Ärger Bcc: all@example.org"
+        assert message["Bcc"] is None
         [event] = Calendar.from_ical(calendar.get_content()).events
-        assert event["ATTENDEE"] == f"mailto:{each['To']}"
+        assert event["ATTENDEE"] == f"mailto:{message['To']}"
         assert event["ATTENDEE"].params == {"PARTSTAT": "NEEDS-ACTION", "ROLE": "REQ-PARTICIPANT"}
         assert event["ORGANIZER"] == "mailto:meetings@example.org"
 
 
-def test_refused_address_is_tried_later_and_holds_up_nobody(
+def test_rejected_address_is_retried_and_does_not_block_others(
     book: Any, mail_server: Any, send: Any, caplog: Any, time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN, BEN])
@@ -114,7 +113,7 @@ def test_refused_address_is_tried_later_and_holds_up_nobody(
 
 
 @pytest.mark.long
-def test_refused_address_is_given_up_after_four_days(
+def test_rejected_address_is_given_up_after_four_days(
     call: Any, book: Any, mail_server: Any, send: Any, caplog: Any, time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN])
@@ -122,15 +121,15 @@ def test_refused_address_is_given_up_after_four_days(
     time_machine.move_to(datetime.now(UTC))
     for attempt, minutes in enumerate((0, 1, 2, 4, 8, 16, 32, 64, *47 * (120,)), 1):
         time_machine.shift(60 * minutes + 1)
-        assert (send(), mail.count_queued_events()) == ([], int(attempt < 55))
+        assert (send(), store.count_queued_events()) == ([], int(attempt < 55))
 
-    assert caplog.text.count("refuses mail") == 55
+    assert caplog.text.count("rejected message") == 55
     mail_server.answers.clear()
     call("DELETE", "/bookings/one")
     assert send() == [], "there is nothing to cancel"
 
 
-def test_booking_after_one_that_nobody_heard_of_is_told(call: Any, book: Any, mail_server: Any, send: Any) -> None:
+def test_booking_that_replaces_an_undelivered_one_is_sent(call: Any, book: Any, mail_server: Any, send: Any) -> None:
     mail_server.answers["rcpt"] = "450 full"
     book("one", hour(10), invite=[ANN])
     assert send() == []
@@ -141,17 +140,19 @@ def test_booking_after_one_that_nobody_heard_of_is_told(call: Any, book: Any, ma
     assert send() == [(ANN, "REQUEST")]
 
 
-@pytest.mark.parametrize("fault", [{"mail": "451 too many"}, {".": ""}], ids=["refuses all", "hangs up"])
-def test_outage_is_no_refusal(book: Any, mail_server: Any, send: Any, fault: dict[str, str], time_machine: Any) -> None:
+@pytest.mark.parametrize("replies", [{"mail": "451 too many"}, {".": ""}], ids=["rejects sender", "hangs up"])
+def test_outage_does_not_count_as_a_rejection(
+    book: Any, mail_server: Any, send: Any, replies: dict[str, str], time_machine: Any
+) -> None:
     book("one", hour(10), invite=[ANN, BEN])
-    mail_server.answers |= fault
+    mail_server.answers |= replies
     with pytest.raises(OSError, match=r"."):
         send()
     first = mail_server.take()
     mail_server.answers.clear()
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61 * len(first)))
     tasks.send_due(threading.Event())
-    mails = mail_server.take()
+    messages = mail_server.take()
 
-    assert [each["To"] for each in mails] == [ANN, BEN]
-    assert all(each["Message-ID"] == mails[0]["Message-ID"] for each in first), "the copy can be recognized"
+    assert [message["To"] for message in messages] == [ANN, BEN]
+    assert all(message["Message-ID"] == messages[0]["Message-ID"] for message in first), "the copy can be recognized"

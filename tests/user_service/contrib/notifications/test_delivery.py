@@ -1,4 +1,4 @@
-"""Mail servers that log people in, that are slow, and that refuse a mail halfway."""
+"""Delivery to SMTP servers that require a login, are slow, or reject a message."""
 
 import smtplib
 import threading
@@ -13,8 +13,7 @@ from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
 from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, SEMINAR, book
 from tests.user_service.contrib.events.test_agreeing import hour
-from user_service.contrib.notifications import store as mail
-from user_service.contrib.notifications import tasks
+from user_service.contrib.notifications import clients, store, tasks
 from user_service.store import connection, keys
 from user_service.store.connection import run
 
@@ -27,7 +26,7 @@ def encode(text: str) -> str:
 
 @pytest.mark.parametrize("has_plain", [True, False])
 def test_password_may_have_any_character(mail_server: Any, has_plain: bool) -> None:
-    """Exim takes such a password in the tests beside real programs. Microsoft 365 has only LOGIN."""
+    """The interoperability tests use such a password with Exim. Microsoft 365 has only LOGIN."""
     plain = "235 welcome" if has_plain else "504 unknown"
     mail_server.answers = {f"AUTH PLAIN {encode(chr(0) + 'jörg' + chr(0) + 'Grüße')}": plain, "AUTH": "535 wrong"}
     if not has_plain:
@@ -36,68 +35,68 @@ def test_password_may_have_any_character(mail_server: Any, has_plain: bool) -> N
             encode("Grüße"): "235 welcome",
         } | mail_server.answers
     with smtplib.SMTP(*mail_server.server_address) as connection:
-        tasks.log_in(connection, "jörg", "Grüße")
+        clients.log_in(connection, "jörg", "Grüße")
         mail_server.answers = {"AUTH": "535 wrong"}
         with pytest.raises(smtplib.SMTPAuthenticationError):
-            tasks.log_in(connection, "jörg", "Gruesse")
+            clients.log_in(connection, "jörg", "Gruesse")
 
 
-def test_certificates_are_trusted_although_the_system_has_none(monkeypatch: Any) -> None:
-    """So it is for some Pythons on a Mac."""
+def test_bundled_certificates_are_used_if_the_system_has_none(monkeypatch: Any) -> None:
+    """That is the case for some Python builds on macOS."""
     monkeypatch.delenv("REQUESTS_CA_BUNDLE", raising=False)
     for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
         monkeypatch.setenv(name, "/nowhere")
 
-    assert len(tasks.create_context(is_secret=True).get_ca_certs()) > 100
+    assert len(clients.create_ssl_context(verify=True).get_ca_certs()) > 100
 
 
-def test_slow_server_gets_a_mail_once(book: Any, mail_server: Any, monkeypatch: Any, time_machine: Any) -> None:
-    """It may look for spam for longer than the first lease of the process that sends."""
-    monkeypatch.setattr(tasks, "EXTEND_SECONDS", 0.05)
+def test_slow_server_receives_a_message_once(book: Any, mail_server: Any, monkeypatch: Any, time_machine: Any) -> None:
+    """Its spam scan may take longer than the sender's initial lease."""
+    monkeypatch.setattr(tasks, "LEASE_RENEWAL_SECONDS", 0.05)
     book("one", hour(10), invite=[ANN])
-    [event_id] = mail.get_due_event_ids()
+    [event_id] = store.get_due_event_ids()
     time_machine.move_to(datetime.now(UTC))
     mail_server.is_responsive.clear()
 
-    def find_end() -> float:
+    def get_lease_end() -> float:
         return float(run(connection.command("HGET", keys.delivery_log(event_id), "until")) or 0)
 
     with run_in_threads([lambda: tasks.send_due(threading.Event())], threading.Event()):
-        eventually(lambda: mail_server.mails, "the mail")
+        eventually(lambda: mail_server.mails, "the email")
         for _ in range(3):
             time_machine.shift(50)
-            eventually(lambda: find_end() > time.time() + 90, "a longer lease")
+            eventually(lambda: get_lease_end() > time.time() + 90, "a longer lease")
             tasks.send_due(threading.Event())
         mail_server.is_responsive.set()
     tasks.send_due(threading.Event())
 
-    assert [each["To"] for each in mail_server.take()] == [ANN]
-    assert mail.count_queued_events() == 0
+    assert [message["To"] for message in mail_server.take()] == [ANN]
+    assert store.count_queued_events() == 0
 
 
-def test_no_mail_is_lost_in_a_day_on_which_all_is_refused(
+def test_no_email_is_lost_if_all_are_rejected_for_a_day(
     book: Any, mail_server: Any, send: Any, time_machine: Any
 ) -> None:
-    """Gmail does so above a daily limit. Then everyone gets one mail, within two hours."""
+    """Gmail does so above a daily limit. Afterwards each recipient gets one email, within two hours."""
     mail_server.answers["."] = "550 5.4.5 Daily user sending limit exceeded"
     time_machine.move_to(datetime.now(UTC))
     book("one", hour(10), invite=[ANN, BEN])
     for _ in range(48):
         send()
         time_machine.shift(1800)
-    assert mail.count_queued_events() == 1
+    assert store.count_queued_events() == 1
 
     mail_server.answers.clear()
-    found = []
+    delivered = []
     for _ in range(5):
-        found += send()
+        delivered += send()
         time_machine.shift(1800)
 
-    assert sorted(found) == [(ANN, "REQUEST"), (BEN, "REQUEST")]
-    assert mail.count_queued_events() == 0
+    assert sorted(delivered) == [(ANN, "REQUEST"), (BEN, "REQUEST")]
+    assert store.count_queued_events() == 0
 
 
-def test_mail_after_one_that_is_refused_halfway_arrives(book: Any, mail_server: Any, time_machine: Any) -> None:
+def test_message_after_a_rejected_data_command_is_delivered(book: Any, mail_server: Any, time_machine: Any) -> None:
     mail_server.answers["data"] = "451 later"
     book("one", hour(10), invite=[ANN, BEN])
     tasks.send_due(threading.Event())
@@ -105,14 +104,14 @@ def test_mail_after_one_that_is_refused_halfway_arrives(book: Any, mail_server: 
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61))
     tasks.send_due(threading.Event())
 
-    assert [each["To"] for each in mail_server.take()] == [ANN, BEN]
+    assert [message["To"] for message in mail_server.take()] == [ANN, BEN]
 
 
-def test_line_that_begins_with_from_stays_as_it_is(call: Any, book: Any, mail_server: Any) -> None:
+def test_line_that_begins_with_from_is_not_escaped(call: Any, book: Any, mail_server: Any) -> None:
     call("PATCH", f"/users/{BEN}", {"timezone": "America/New_York"})
     book("seminar", FIRST, **SEMINAR, invite=[BEN])
     tasks.send_due(threading.Event())
 
-    [found] = mail_server.take()
+    [message] = mail_server.take()
 
-    assert "From Mon 11 Mar, 05:00 to 06:00" in found.get_body(("plain",)).get_content().splitlines()
+    assert "From Mon 11 Mar, 05:00 to 06:00" in message.get_body(("plain",)).get_content().splitlines()

@@ -1,1 +1,1 @@
-"""Tests of the browsable API and of the web pages."""
+"""Tests of the pages and of the browsable API."""

@@ -52,19 +52,19 @@ def file(*events: str, name: str = "my.ics") -> SimpleUploadedFile:
     return SimpleUploadedFile(name, content.encode(), "text/calendar")
 
 
-def send(visitor: Client, **fields: Any) -> Any:
-    """Send a form of the page."""
+def submit(visitor: Client, **fields: Any) -> Any:
+    """Submit a form of the page."""
     token = read_form(visitor.get(PAGE))["csrfmiddlewaretoken"][0]
     return visitor.post(PAGE, {"csrfmiddlewaretoken": token} | fields)
 
 
 def add_feed(visitor: Client, feed: StubServer, **fields: Any) -> Any:
-    """Send the form that adds a feed."""
-    return send(visitor, add="feed", name="Work", url=f"{feed.url}/{SECRET}.ics", **fields)
+    """Submit the form that adds a feed."""
+    return submit(visitor, add="feed", name="Work", url=f"{feed.url}/{SECRET}.ics", **fields)
 
 
-def read_due() -> None:
-    """Read all calendars that are due."""
+def sync_due() -> None:
+    """Sync all calendars that are due."""
     assert call("read_calendars", "--once").code == 0
 
 
@@ -80,18 +80,18 @@ def lines(page: Any) -> list[str]:
     return [" ".join(html.unescape(re.sub("<[^>]*>", " ", line)).split()) for line in listed]
 
 
-def fault(page: Any, field: str) -> str:
+def get_field_error(page: Any, field: str) -> str:
     """Return the error at a field."""
     return html.unescape(re.findall(rf'id="{field}_error">(.*?)</ul>', page.content.decode(), re.DOTALL)[0])
 
 
-def clock(moment: str) -> str:
-    """Write a time of the API as the page does, in the time zone of Ann."""
-    shown = datetime.fromisoformat(moment).astimezone(ZoneInfo("Europe/Berlin"))
+def format_timestamp(timestamp: str) -> str:
+    """Format an API timestamp as the page does, in Ann's time zone."""
+    shown = datetime.fromisoformat(timestamp).astimezone(ZoneInfo("Europe/Berlin"))
     return f"{shown:%a} {shown.day} {shown:%b, %H:%M}"
 
 
-def test_a_feed_is_added_and_read_without_showing_its_secret(visitor: Client, client: APIClient) -> None:
+def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, client: APIClient) -> None:
     assert lines(visitor.get(PAGE)) == []
     with StubServer() as feed:
         feed.behave = respond_with(file(BUSY, TENTATIVE, UNREADABLE).read(), "200 OK", "text/calendar")
@@ -101,42 +101,42 @@ def test_a_feed_is_added_and_read_without_showing_its_secret(visitor: Client, cl
         assert lines(visitor.get(PAGE)) == [
             f"Work Link to {HOST} Being read. This takes a few seconds. You’re free during tentative events."
         ]
-        read_due()
+        sync_due()
 
-    known = fetch_calendar(client)
+    stored_calendar = fetch_calendar(client)
     page = visitor.get(PAGE)
-    read, due = clock(known["as_of"]), clock(known["next_read"])
+    read, due = format_timestamp(stored_calendar["as_of"]), format_timestamp(stored_calendar["next_read"])
     counts = "Busy times: 1. Events that couldn’t be read: 1. You’re free during tentative events."
     assert lines(page) == [f"Work Link to {HOST} Up to date. Last read: {read}. Next: {due}. {counts}"]
     assert SECRET not in page.content.decode()
     assert "Times are in Europe/Berlin time." in page.content.decode()
-    assert known["tentative"] == "free"
+    assert stored_calendar["tentative"] == "free"
 
 
-def test_the_page_says_why_a_calendar_cannot_be_read_and_can_retry(visitor: Client, client: APIClient) -> None:
+def test_page_shows_the_sync_error_and_can_retry(visitor: Client, client: APIClient) -> None:
     with StubServer() as feed:
         feed.behave = respond_with(file(BUSY).read(), "200 OK", "text/calendar")
         add_feed(visitor, feed)
-        read_due()
+        sync_due()
         for status, state in (
             ("500 Oops", f"Can’t be read. {HOST} answered with status 500."),
             ("410 Gone", f"Refused. To try again, choose “Read now”. {HOST} no longer has this calendar."),
             ("200 OK", "Up to date."),
         ):
             feed.behave = respond_with(file(BUSY).read(), status, "text/calendar")
-            assert send(visitor, read="Work").status_code == HTTPStatus.FOUND
-            read_due()
+            assert submit(visitor, read="Work").status_code == HTTPStatus.FOUND
+            sync_due()
 
             (line,) = lines(visitor.get(PAGE))
             assert line.startswith(f"Work Link to {HOST} {state}")
-            assert f"Last read: {clock(fetch_calendar(client)['as_of'])}. " in line
+            assert f"Last read: {format_timestamp(fetch_calendar(client)['as_of'])}. " in line
             assert "Busy times: 1." in line
 
 
-def test_the_password_of_an_account_is_never_shown(visitor: Client, client: APIClient) -> None:
+def test_password_of_an_account_is_never_shown(visitor: Client, client: APIClient) -> None:
     account = {"add": "caldav", "name": "Home", "url": "https://dav.example.org", "username": "ann"}
 
-    assert send(visitor, **account, password=f" {SECRET} ").status_code == HTTPStatus.FOUND
+    assert submit(visitor, **account, password=f" {SECRET} ").status_code == HTTPStatus.FOUND
 
     assert (
         fetch_calendar(client, "Home").items()
@@ -144,32 +144,32 @@ def test_the_password_of_an_account_is_never_shown(visitor: Client, client: APIC
     )
     page = visitor.get(PAGE).content.decode()
     assert "Account at dav.example.org" in page
-    refused = send(visitor, **account | {"url": "ftp://dav.example.org"}, password=SECRET)
-    assert refused.status_code == HTTPStatus.BAD_REQUEST
-    assert "https" in fault(refused, "caldav_url")
-    assert 'name="username" value="ann"' in refused.content.decode()
-    assert SECRET not in page + refused.content.decode()
-    assert refused["Cache-Control"] == "no-store"
+    rejected = submit(visitor, **account | {"url": "ftp://dav.example.org"}, password=SECRET)
+    assert rejected.status_code == HTTPStatus.BAD_REQUEST
+    assert "https" in get_field_error(rejected, "caldav_url")
+    assert 'name="username" value="ann"' in rejected.content.decode()
+    assert SECRET not in page + rejected.content.decode()
+    assert rejected["Cache-Control"] == "no-store"
 
 
-def test_a_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: APIClient) -> None:
+def test_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: APIClient) -> None:
     with override_settings(CALENDAR_KEYS=[]):
         page = visitor.get(PAGE).content.decode()
         assert re.findall(r'name="add" value="(\w+)"', page) == ["upload"]
         assert "has to set CALENDAR_KEYS" in page
-        assert send(visitor, add="upload", name="Büro", file=file(BUSY)).status_code == HTTPStatus.FOUND
-        feed = send(visitor, add="feed", name="Work", url="https://example.org")
+        assert submit(visitor, add="upload", name="Büro", file=file(BUSY)).status_code == HTTPStatus.FOUND
+        feed = submit(visitor, add="feed", name="Work", url="https://example.org")
         assert feed.status_code == HTTPStatus.SERVICE_UNAVAILABLE
         assert "operator has to set CALENDAR_KEYS" in feed.content.decode()
-    read_due()
+    sync_due()
 
-    as_of = clock(fetch_calendar(client, "Büro")["as_of"])
+    as_of = format_timestamp(fetch_calendar(client, "Büro")["as_of"])
     assert lines(visitor.get(PAGE)) == [f"Büro Uploaded file Read. Last read: {as_of}. Busy times: 1."]
 
 
-def test_an_unreadable_file_cannot_be_read_again(visitor: Client) -> None:
-    send(visitor, add="upload", name="Old", file=SimpleUploadedFile("my.ics", b"BEGIN:VCALENDAR\r\nDTSTART\r\n"))
-    read_due()
+def test_invalid_upload_cannot_be_synced_again(visitor: Client) -> None:
+    submit(visitor, add="upload", name="Old", file=SimpleUploadedFile("my.ics", b"BEGIN:VCALENDAR\r\nDTSTART\r\n"))
+    sync_due()
 
     page = visitor.get(PAGE)
     (line,) = lines(page)
@@ -177,38 +177,40 @@ def test_an_unreadable_file_cannot_be_read_again(visitor: Client) -> None:
     assert 'name="read"' not in page.content.decode()
 
 
-def test_busy_time_pushed_by_a_program_can_be_removed(visitor: Client, client: APIClient) -> None:
+def test_pushed_busy_times_can_be_removed(visitor: Client, client: APIClient) -> None:
     body = {"kind": "busy", "intervals": [{"start": "2030-01-01T09:00:00Z", "end": "2030-01-01T10:00:00Z"}]}
     client.put(f"{CALENDARS}/Robot", body, format="json")
     page = visitor.get(PAGE)
-    sent_at = clock(fetch_calendar(client, "Robot")["as_of"])
+    sent_at = format_timestamp(fetch_calendar(client, "Robot")["as_of"])
     assert lines(page) == [f"Robot Sent by an app Up to date. Sent: {sent_at}. Busy times: 1."]
     text = page.content.decode()
     assert 'name="read"' not in text
     # The button is in a closed <details>, which asks for confirmation.
     assert text.index('<details class="ask">') < text.index('name="remove" value="Robot"')
 
-    assert send(visitor, remove="Robot").status_code == HTTPStatus.FOUND
+    assert submit(visitor, remove="Robot").status_code == HTTPStatus.FOUND
 
     assert client.get(CALENDARS).json() == {"calendars": []}
     for action in ("read", "remove"):
-        gone = send(visitor, **{action: "Robot"})
-        assert gone.status_code == HTTPStatus.NOT_FOUND
-        assert "There is no calendar Robot." in gone.content.decode()
+        deleted = submit(visitor, **{action: "Robot"})
+        assert deleted.status_code == HTTPStatus.NOT_FOUND
+        assert "There is no calendar Robot." in deleted.content.decode()
 
 
 def test_replacing_a_calendar_needs_confirmation(visitor: Client, client: APIClient) -> None:
     feed = {"add": "feed", "name": "Work", "url": "https://old.example.org"}
     assert "may_replace" not in visitor.get(PAGE).content.decode()
-    send(visitor, **feed)
+    submit(visitor, **feed)
 
-    taken = send(visitor, **feed | {"url": "https://new.example.org"})
+    taken = submit(visitor, **feed | {"url": "https://new.example.org"})
 
     assert taken.status_code == HTTPStatus.CONFLICT
-    assert "There is already a calendar Work." in fault(taken, "feed_name")
+    assert "There is already a calendar Work." in get_field_error(taken, "feed_name")
     assert fetch_calendar(client)["host"] == "old.example.org"
     assert 'name="may_replace"' in taken.content.decode()
-    assert send(visitor, **feed | {"url": "https://new.example.org"}, may_replace="on").status_code == HTTPStatus.FOUND
+    assert (
+        submit(visitor, **feed | {"url": "https://new.example.org"}, may_replace="on").status_code == HTTPStatus.FOUND
+    )
     assert fetch_calendar(client)["host"] == "new.example.org"
 
 
@@ -239,15 +241,15 @@ def test_replacing_a_calendar_needs_confirmation(visitor: Client, client: APICli
         "no user",
     ],
 )
-def test_an_error_is_shown_at_its_field_and_nothing_is_saved(
+def test_error_is_shown_at_its_field_and_nothing_is_saved(
     visitor: Client, client: APIClient, fields: dict[str, Any], field: str, message: str
 ) -> None:
     sent = {"add": "feed", "name": "Work", "url": "https://example.org/a.ics"} | fields
-    answer = send(visitor, **sent)
+    response = submit(visitor, **sent)
 
-    assert answer.status_code == HTTPStatus.BAD_REQUEST
-    page = read_markup(answer)
-    assert message in fault(answer, f"{sent['add']}_{field}")
+    assert response.status_code == HTTPStatus.BAD_REQUEST
+    page = read_markup(response)
+    assert message in get_field_error(response, f"{sent['add']}_{field}")
     assert (
         page.count('<details class="add" name="add" open>')
         == page.count("autofocus")
@@ -258,16 +260,16 @@ def test_an_error_is_shown_at_its_field_and_nothing_is_saved(
 
 
 @pytest.mark.parametrize("fields", [{}, {"add": "busy", "name": "x"}, {"add": ""}, {"read": ""}])
-def test_an_unknown_action_returns_400(visitor: Client, fields: dict[str, str]) -> None:
-    assert send(visitor, **fields).status_code == HTTPStatus.BAD_REQUEST
+def test_unknown_action_returns_400(visitor: Client, fields: dict[str, str]) -> None:
+    assert submit(visitor, **fields).status_code == HTTPStatus.BAD_REQUEST
 
 
 @pytest.mark.parametrize("action", ["read", "remove"])
-def test_an_invalid_name_matches_no_calendar(visitor: Client, client: APIClient, action: str) -> None:
+def test_invalid_name_matches_no_calendar(visitor: Client, client: APIClient, action: str) -> None:
     longest = "x" * 64
-    send(visitor, add="feed", name=longest, url="https://example.org/a.ics")
+    submit(visitor, add="feed", name=longest, url="https://example.org/a.ics")
 
-    assert send(visitor, **{action: f"{longest}y"}).status_code == HTTPStatus.BAD_REQUEST
+    assert submit(visitor, **{action: f"{longest}y"}).status_code == HTTPStatus.BAD_REQUEST
 
     assert [calendar["name"] for calendar in client.get(CALENDARS).json()["calendars"]] == [longest]
 
@@ -276,37 +278,37 @@ def test_too_many_calendars_return_409(visitor: Client, client: APIClient) -> No
     for number in range(20):
         client.put(f"{CALENDARS}/{number}", {"kind": "busy", "intervals": []}, format="json")
 
-    answer = send(visitor, add="upload", name="Old", file=file(BUSY))
+    response = submit(visitor, add="upload", name="Old", file=file(BUSY))
 
-    assert answer.status_code == HTTPStatus.CONFLICT
-    assert "A user has at most 20 calendars." in answer.content.decode()
-    assert len(lines(answer)) == 20
+    assert response.status_code == HTTPStatus.CONFLICT
+    assert "A user has at most 20 calendars." in response.content.decode()
+    assert len(lines(response)) == 20
 
 
 @pytest.mark.parametrize("headers", [{"Origin": "http://evil.example"}, {"Cookie": ""}])
-def test_a_forged_form_is_refused(visitor: Client, client: APIClient, headers: dict[str, str]) -> None:
+def test_form_without_csrf_token_is_rejected(visitor: Client, client: APIClient, headers: dict[str, str]) -> None:
     form = {"csrfmiddlewaretoken": read_form(visitor.get(PAGE))["csrfmiddlewaretoken"][0]}
     if "Cookie" in headers:
         visitor.cookies.clear()
 
-    answer = visitor.post(PAGE, form | {"add": "feed", "name": "x", "url": "https://example.org"}, headers=headers)
+    response = visitor.post(PAGE, form | {"add": "feed", "name": "x", "url": "https://example.org"}, headers=headers)
 
-    assert answer.status_code == HTTPStatus.FORBIDDEN
+    assert response.status_code == HTTPStatus.FORBIDDEN
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
-def test_a_file_over_the_body_limit_returns_a_page_with_413(server: Service) -> None:
+def test_file_over_the_body_limit_returns_a_page_with_413(server: Service) -> None:
     form = {"add": "upload", "name": "Old"}
     files = {"file": ("my.ics", b"x" * (MAX_BYTES + 1))}
 
     with requests.Session() as session:
         session.headers.update({"Accept": BROWSER, "Origin": server.url})
         session.get(server.url + PAGE, timeout=30)
-        answer = session.post(server.url + PAGE, form, files=files, timeout=30)
+        response = session.post(server.url + PAGE, form, files=files, timeout=30)
 
-    assert answer.status_code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE
-    assert answer.headers["Content-Type"] == "text/html; charset=utf-8"
-    assert "This is too large to be sent." in answer.text
+    assert response.status_code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE
+    assert response.headers["Content-Type"] == "text/html; charset=utf-8"
+    assert "This is too large to be sent." in response.text
 
 
 @pytest.mark.long

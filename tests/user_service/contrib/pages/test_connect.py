@@ -61,22 +61,22 @@ def test_button_leads_to_the_provider_and_back(google: Google) -> None:
 
 
 def follow(browser: Client, response: Any) -> str:
-    """Agree at the provider, and return where the browser is sent in the end."""
+    """Give consent at the provider, and return the final redirect."""
     consent = browser.get(response["Location"])["Location"]
     back = requests.get(consent, allow_redirects=False, timeout=30).headers["Location"]
     return str(browser.get(back.removeprefix("http://testserver"))["Location"])
 
 
-def test_people_choose_which_of_their_google_calendars_count(google: Google, client: APIClient) -> None:
+def test_user_selects_which_google_calendars_to_sync(google: Google, client: APIClient) -> None:
     google.busy = {"primary": [(NINE, NINE + HOUR)], "choir@group.example": [(NINE + 2 * HOUR, NINE + 3 * HOUR)]}
     browser = Client()
     follow(browser, browser.post(PAGE, {"add": "google", "name": "Mine"}))
     sync_due()
     assert 'href="?choose=Mine"' in browser.get(PAGE).content.decode()
 
-    # Only now, Google has to show their list.
-    asked = browser.get(f"{PAGE}?choose=Mine")
-    assert follow(browser, asked) == f"{PAGE}?choose=Mine"
+    # Only now is access to the calendar list requested.
+    prompt = browser.get(f"{PAGE}?choose=Mine")
+    assert follow(browser, prompt) == f"{PAGE}?choose=Mine"
     form = browser.get(f"{PAGE}?choose=Mine").content.decode()
     assert f'value="primary" checked> {ACCOUNT}' in form
     assert 'value="choir@group.example"> Choir' in form
@@ -93,9 +93,7 @@ def test_people_choose_which_of_their_google_calendars_count(google: Google, cli
     assert "Choir is missing. Google Calendar does not find this calendar" in browser.get(PAGE).content.decode()
 
 
-def test_people_choose_which_of_their_microsoft_calendars_count(
-    ann: dict[str, Any], client: APIClient, settings: Any
-) -> None:
+def test_user_selects_which_microsoft_calendars_to_sync(ann: dict[str, Any], client: APIClient, settings: Any) -> None:
     settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
     settings.MICROSOFT_CLIENT_ID, settings.MICROSOFT_CLIENT_SECRET = CLIENT["client_id"], CLIENT["client_secret"]
     browser = Client()
@@ -109,7 +107,7 @@ def test_people_choose_which_of_their_microsoft_calendars_count(
         assert 'value="primary" checked> Calendar' in form
         assert 'value="choir"> Choir' in form
 
-        # What was known stays, even if the next read fails.
+        # The busy times are kept even if the next sync fails.
         browser.post(PAGE, {"choose": "Mine", "counts": ["primary", "choir"]})
         microsoft.next[microsoft.api_path] = [respond_with({}, "403 Forbidden")]
         sync_due()

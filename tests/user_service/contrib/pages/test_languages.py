@@ -8,8 +8,8 @@ from django.test import Client
 from rest_framework.test import APIClient
 
 from tests.support.commands import call
+from tests.support.event_pages import create, save
 from tests.support.pages import read_form
-from tests.user_service.contrib.visits import create, save
 
 TOO_MANY = {"min_attendees": 100_000}
 
@@ -25,7 +25,7 @@ TOO_MANY = {"min_attendees": 100_000}
         ("", "en-GB", "Find a time that suits everyone"),
     ],
 )
-def test_pages_for_guests_speak_the_language_of_the_browser(accepted: str, language: str, heading: str) -> None:
+def test_guest_pages_use_the_language_of_the_browser(accepted: str, language: str, heading: str) -> None:
     page = Client().get("/start", headers={"Accept-Language": accepted})
 
     assert f'<html lang="{language}"' in page.content.decode()
@@ -33,8 +33,8 @@ def test_pages_for_guests_speak_the_language_of_the_browser(accepted: str, langu
     assert "Accept-Language" in page["Vary"]
 
 
-def test_faults_are_explained_in_the_language_of_each_visitor() -> None:
-    """Also by REST framework, whose fields keep the first wording of a message."""
+def test_errors_are_translated_for_each_visitor() -> None:
+    """REST framework's errors are translated too, although its fields cache the first translation."""
     messages = []
     for language in ("de", "fr", "en"):
         browser = Client(headers={"Accept-Language": language})
@@ -47,19 +47,19 @@ def test_faults_are_explained_in_the_language_of_each_visitor() -> None:
         assert text in message
 
 
-def test_people_and_users_who_are_gone_are_named_in_the_language_of_the_page() -> None:
+def test_unknown_participant_and_user_errors_are_translated() -> None:
     browser = Client(headers={"Accept-Language": "de"})
     path = create(browser)
     token = read_form(browser.get(path))
 
-    refused = browser.post(f"{path}/people", token | {"required": ["Ben"]})
+    rejected = browser.post(f"{path}/people", token | {"required": ["Ben"]})
 
-    assert "Von Ben gibt es keine Antwort." in refused.text
-    refused = save(browser, path, "", week="eve@example.org")
-    assert "Niemand hat hier die E-Mail-Adresse eve@example.org." in refused.text
+    assert "Von Ben gibt es keine Antwort." in rejected.text
+    rejected = save(browser, path, "", week="eve@example.org")
+    assert "Niemand hat hier die E-Mail-Adresse eve@example.org." in rejected.text
 
 
-def test_my_week_speaks_the_language_of_the_browser() -> None:
+def test_my_week_uses_the_language_of_the_browser() -> None:
     browser = Client(headers={"Accept-Language": "de"})
 
     created = browser.post("/week", read_form(browser.get("/week")) | {"email": "eva@example.org", "name": "Eva"})
@@ -75,8 +75,8 @@ def test_my_week_speaks_the_language_of_the_browser() -> None:
     assert "Frei 09:00 bis 12:00" in browser.get(dates).text
 
 
-def test_unreadable_calendar_is_explained_in_the_language_of_the_page(client: APIClient, ann: dict[str, Any]) -> None:
-    """The reason is stored in English, for programs."""
+def test_sync_error_is_translated(client: APIClient, ann: dict[str, Any]) -> None:
+    """The error is stored in English, for API clients."""
     calendar = f"/users/{ann['email']}/calendars/old"
     client.put(calendar, b"BEGIN:VCALENDAR\nBEGIN:VEVENT", content_type="text/calendar")
     assert call("read_calendars", "--once").code == 0
@@ -92,22 +92,22 @@ def test_unreadable_calendar_is_explained_in_the_language_of_the_page(client: AP
         assert reason in unescape(page.text)
 
 
-def test_errors_of_the_api_are_explained_in_the_language_of_the_page(ann: dict[str, Any]) -> None:
+def test_api_errors_are_translated_on_pages(ann: dict[str, Any]) -> None:
     browser = Client(headers={"Accept-Language": "de", "Accept": "text/html"})
     dates = f"/week/{ann['email']}/dates"
     backwards = {"first": "2060-01-05", "last": "2060-01-01", "choice": "away"}
 
     assert "Unter dieser Adresse gibt es nichts." in browser.get("/event/").text
     assert "Es gibt keinen Kalender old." in browser.get(f"/week/{ann['email']}/calendars?choose=old").text
-    refused = browser.post(dates, read_form(browser.get(dates)) | backwards).text
-    assert "Der letzte Tag darf nicht vor dem ersten liegen." in refused
+    rejected = browser.post(dates, read_form(browser.get(dates)) | backwards).text
+    assert "Der letzte Tag darf nicht vor dem ersten liegen." in rejected
 
 
-def test_the_api_stays_english() -> None:
+def test_api_stays_english() -> None:
     browser = Client(headers={"Accept-Language": "de"})
     browser.get("/start")
 
-    answer = browser.post("/events", {"weekdays": ["monday"]} | TOO_MANY, "application/json")
+    response = browser.post("/events", {"weekdays": ["monday"]} | TOO_MANY, "application/json")
 
-    assert "Ensure this value is less than or equal to 250." in answer.content.decode()
-    assert "This field is required." in answer.content.decode()
+    assert "Ensure this value is less than or equal to 250." in response.content.decode()
+    assert "This field is required." in response.content.decode()

@@ -27,7 +27,7 @@ def _ann(ann: dict[str, Any]) -> None:
 
 
 def day(number: int) -> str:
-    """Return a date so many days into the summer."""
+    """Return the date this many days after SUMMER."""
     return (SUMMER + timedelta(days=number)).isoformat()
 
 
@@ -48,32 +48,32 @@ def stored(client: APIClient) -> dict[str, str]:
     """Return the free times that the API has for each date."""
     overrides = client.get(OVERRIDES).json()["overrides"]
     return {
-        each["date"]: ", ".join(f"{interval['start']} to {interval['end']}" for interval in each["intervals"])
-        for each in overrides
+        override["date"]: ", ".join(f"{interval['start']} to {interval['end']}" for interval in override["intervals"])
+        for override in overrides
     }
 
 
 def lines(page: Any) -> list[str]:
-    """Return the text of each exception on the page."""
+    """Return the text of each override on the page."""
     listed = re.findall(r"<li>\s*<div>(.*?)</div>", page.content.decode(), re.DOTALL)
     return [" ".join(html.unescape(re.sub("<[^>]*>", " ", line)).split()) for line in listed]
 
 
-def write(first: int, last: int | None = None) -> str:
-    """Write a range of dates as the page does."""
+def format_range(first: int, last: int | None = None) -> str:
+    """Format a date range as the page does."""
     days = [SUMMER + timedelta(days=number) for number in ({first} if last is None else (first, last))]
-    return " \N{EN DASH} ".join(f"{each:%a} {each.day} {each:%b} {each.year}" for each in days)
+    return " \N{EN DASH} ".join(f"{day:%a} {day.day} {day:%b} {day.year}" for day in days)
 
 
-def test_a_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient) -> None:
+def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient) -> None:
     assert "No exceptions yet." in visitor.get(PAGE).content.decode()
 
-    answer = save(visitor, first=day(0), last=day(20))
+    response = save(visitor, first=day(0), last=day(20))
 
-    assert (answer.status_code, answer["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
+    assert (response.status_code, response["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
     assert stored(client) == {day(number): "" for number in range(21)}
     page = visitor.get(PAGE)
-    assert lines(page) == [f"{write(0, 20)} (21 days) Away all day"]
+    assert lines(page) == [f"{format_range(0, 20)} (21 days) Away all day"]
     assert "Times are in Europe/Berlin time." in page.content.decode()
 
 
@@ -89,7 +89,7 @@ def test_times_can_be_written_in_any_usual_way(visitor: Client, client: APIClien
     assert save(visitor, first=day(0), choice="times", times=times).status_code == HTTPStatus.FOUND
 
     assert stored(client) == {day(0): hours}
-    assert lines(visitor.get(PAGE)) == [f"{write(0)} Free {hours}"]
+    assert lines(visitor.get(PAGE)) == [f"{format_range(0)} Free {hours}"]
 
 
 def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, client: APIClient) -> None:
@@ -98,16 +98,16 @@ def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, cli
     save(visitor, first=day(5), last=day(6), choice="week")
 
     assert lines(visitor.get(PAGE)) == [
-        f"{write(0, 2)} (3 days) Away all day",
-        f"{write(3)} Free 09:00 to 12:00",
-        f"{write(4)} Away all day",
-        f"{write(7, 9)} (3 days) Away all day",
+        f"{format_range(0, 2)} (3 days) Away all day",
+        f"{format_range(3)} Free 09:00 to 12:00",
+        f"{format_range(4)} Away all day",
+        f"{format_range(7, 9)} (3 days) Away all day",
     ]
     assert remove(visitor, f"{day(0)}/{day(2)}").status_code == HTTPStatus.FOUND
     assert stored(client).keys() == {day(number) for number in (3, 4, 7, 8, 9)}
 
 
-def test_past_exceptions_are_collapsed_and_can_be_removed_together(visitor: Client, client: APIClient) -> None:
+def test_past_overrides_are_collapsed_and_can_be_removed_together(visitor: Client, client: APIClient) -> None:
     old = [(TODAY - timedelta(days=days)).isoformat() for days in (30, 20)]
     for date_over in old:
         client.put(f"{OVERRIDES}/{date_over}", {"intervals": []}, format="json")
@@ -115,7 +115,7 @@ def test_past_exceptions_are_collapsed_and_can_be_removed_together(visitor: Clie
 
     page = visitor.get(PAGE).content.decode()
     folded = page.partition("<summary>Past exceptions</summary>")[2]
-    assert [page.count(f'"{each}/{each}"') for each in old] == [folded.count(f'"{each}/{each}"') for each in old]
+    assert [page.count(f'"{day}/{day}"') for day in old] == [folded.count(f'"{day}/{day}"') for day in old]
     assert remove(visitor, f"{old[0]}/{old[1]}").status_code == HTTPStatus.FOUND
 
     assert list(stored(client)) == [day(0)]
@@ -151,13 +151,13 @@ def test_today_depends_on_the_time_zone_of_the_user(visitor: Client, client: API
         ({"choice": "asleep"}, "choice", "Select a valid choice."),
     ],
 )
-def test_an_error_is_shown_at_its_field_and_nothing_is_saved(
+def test_error_is_shown_at_its_field_and_nothing_is_saved(
     visitor: Client, client: APIClient, fields: dict[str, str], field: str, message: str
 ) -> None:
-    answer = save(visitor, **{"first": day(0)} | fields)
+    response = save(visitor, **{"first": day(0)} | fields)
 
-    assert answer.status_code == HTTPStatus.BAD_REQUEST
-    page = read_markup(answer)
+    assert response.status_code == HTTPStatus.BAD_REQUEST
+    page = read_markup(response)
     assert message in html.unescape(re.findall(rf'id="id_{field}_error">(.*?)</ul>', page, re.DOTALL)[0])
     assert f'value="{fields.get("first", day(0))}"' in page or not fields.get("first", "x")
     assert "data-unsaved" in page
@@ -173,18 +173,18 @@ def test_invalid_dates_remove_nothing(visitor: Client, client: APIClient, dates:
     assert list(stored(client)) == ["2030-01-01"]
 
 
-def test_too_many_exceptions_are_refused_as_a_whole(visitor: Client, client: APIClient) -> None:
+def test_too_many_overrides_are_rejected_atomically(visitor: Client, client: APIClient) -> None:
     for first in (0, 366):
         save(visitor, first=day(first), last=day(first + 365))
 
-    answer = save(visitor, first=day(732), last=day(732 + 268))
+    response = save(visitor, first=day(732), last=day(732 + 268))
 
-    assert answer.status_code == HTTPStatus.CONFLICT
-    assert "A user can have at most 1000 overrides" in answer.content.decode()
+    assert response.status_code == HTTPStatus.CONFLICT
+    assert "A user can have at most 1000 overrides" in response.content.decode()
     assert len(stored(client)) == 732
 
 
-def test_a_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client: APIClient) -> None:
+def test_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client: APIClient) -> None:
     shown = read_form(visitor.get(PAGE))
     mine = {
         "csrfmiddlewaretoken": shown["csrfmiddlewaretoken"][0],
@@ -198,7 +198,7 @@ def test_a_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, clie
 
     assert stale.status_code == HTTPStatus.PRECONDITION_FAILED
     assert "Your exceptions were changed after you opened this page." in stale.content.decode()
-    assert lines(stale) == [f"{write(0)} Free 09:00 to 10:00"]
+    assert lines(stale) == [f"{format_range(0)} Free 09:00 to 10:00"]
     assert f'name="first" value="{day(0)}"' in stale.content.decode()
     assert visitor.post(PAGE, mine | {"version": read_form(stale)["version"][0]}).status_code == HTTPStatus.FOUND
     assert stored(client) == {day(0): ""}
@@ -206,7 +206,7 @@ def test_a_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, clie
 
 
 @pytest.mark.parametrize("headers", [{"Origin": "http://evil.example"}, {"Cookie": ""}])
-def test_a_forged_form_is_refused(visitor: Client, client: APIClient, headers: dict[str, str]) -> None:
+def test_form_without_csrf_token_is_rejected(visitor: Client, client: APIClient, headers: dict[str, str]) -> None:
     form = {"csrfmiddlewaretoken": read_form(visitor.get(PAGE))["csrfmiddlewaretoken"][0], "first": day(0)}
     if "Cookie" in headers:
         visitor.cookies.clear()
@@ -215,7 +215,7 @@ def test_a_forged_form_is_refused(visitor: Client, client: APIClient, headers: d
     assert stored(client) == {}
 
 
-def test_the_pages_of_my_week_link_to_each_other(visitor: Client) -> None:
+def test_pages_of_my_week_link_to_each_other(visitor: Client) -> None:
     page = visitor.get(PAGE)
 
     assert "default-src 'none'" in page["Content-Security-Policy"]
@@ -227,11 +227,11 @@ def test_the_pages_of_my_week_link_to_each_other(visitor: Client) -> None:
         assert f'href="{PAGE}"' in visitor.get(other).content.decode()
 
 
-def test_exceptions_of_an_unknown_user_return_404(visitor: Client) -> None:
-    answer = visitor.get("/week/eve@example.org/dates")
+def test_overrides_of_an_unknown_user_return_404(visitor: Client) -> None:
+    response = visitor.get("/week/eve@example.org/dates")
 
-    assert answer.status_code == HTTPStatus.NOT_FOUND
-    assert "There is no user with the email eve@example.org." in answer.content.decode()
+    assert response.status_code == HTTPStatus.NOT_FOUND
+    assert "There is no user with the email eve@example.org." in response.content.decode()
 
 
 @pytest.mark.long
@@ -250,7 +250,7 @@ def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
 
 
 @pytest.mark.long
-def test_page_says_that_a_change_without_an_answer_may_be_saved() -> None:
+def test_page_warns_that_a_change_may_be_saved_after_a_redis_timeout() -> None:
     redis = django_redis.get_redis_connection()
     with Service("user-service", REDIS_SECONDS="2") as impatient, requests.Session() as session:
         shown = FormReader(session.get(impatient.url + PAGE, timeout=30).text).fields

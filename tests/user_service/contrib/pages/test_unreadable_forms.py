@@ -1,4 +1,4 @@
-"""Forms that cannot be read."""
+"""Form bodies that cannot be parsed."""
 
 from collections.abc import Iterator
 
@@ -19,7 +19,7 @@ def test_unreadable_forms_get_the_same_error(impatient: Service, head: bytes, st
     form = b"POST /week HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded\r\n"
     cookie = b"Cookie: csrftoken=" + b"a" * 32 + b"\r\n"
 
-    answer = send_raw(impatient, form + cookie + head + END, b"a")
+    response = send_raw(impatient, form + cookie + head + END, b"a")
 
-    assert answer.startswith(b"HTTP/1.1 %d " % status), answer
-    assert b"application/problem+json" in answer
+    assert response.startswith(b"HTTP/1.1 %d " % status), response
+    assert b"application/problem+json" in response

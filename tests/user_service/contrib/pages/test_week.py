@@ -35,7 +35,7 @@ def read_intervals(client: APIClient, email: str = "ann@example.org") -> list[di
     return intervals
 
 
-def test_a_first_visit_shows_the_form(visitor: Client) -> None:
+def test_first_visit_shows_the_form(visitor: Client) -> None:
     page = visitor.get("/week")
 
     assert page.status_code == HTTPStatus.OK
@@ -45,9 +45,9 @@ def test_a_first_visit_shows_the_form(visitor: Client) -> None:
 
 
 def test_creating_a_user_leads_to_their_week(visitor: Client, client: APIClient) -> None:
-    answer = create(visitor, email=" Ann@Example.org ", timezone="Europe/Berlin")
+    response = create(visitor, email=" Ann@Example.org ", timezone="Europe/Berlin")
 
-    assert (answer.status_code, answer["Location"]) == (HTTPStatus.FOUND, ANN)
+    assert (response.status_code, response["Location"]) == (HTTPStatus.FOUND, ANN)
     assert client.get("/users/ann@example.org").json()["timezone"] == "Europe/Berlin"
     page = read_markup(visitor.get(ANN))
     assert "Europe/Berlin</span>" in page
@@ -56,7 +56,7 @@ def test_creating_a_user_leads_to_their_week(visitor: Client, client: APIClient)
     assert "hours" not in read_form(visitor.get(ANN))
 
 
-def test_a_partly_free_hour_is_kept_until_its_checkbox_is_cleared(
+def test_partly_free_hour_is_kept_until_its_checkbox_is_cleared(
     visitor: Client, client: APIClient, ann: dict[str, Any]
 ) -> None:
     half_past = {"day": "monday", "start": "08:30", "end": "10:15"}
@@ -74,7 +74,7 @@ def test_a_partly_free_hour_is_kept_until_its_checkbox_is_cleared(
 @pytest.mark.parametrize(
     "place", ["0.8/16", "0.8/", "0.8/3/1/1", "0.24", "7.0", "0.8.3", "-1.2", "0.\N{ARABIC-INDIC DIGIT ONE}"]
 )
-def test_an_invalid_hour_is_refused(visitor: Client, client: APIClient, ann: dict[str, Any], place: str) -> None:
+def test_invalid_hour_is_rejected(visitor: Client, client: APIClient, ann: dict[str, Any], place: str) -> None:
     before = read_intervals(client)
 
     assert save(visitor, hours=[place]).status_code == HTTPStatus.BAD_REQUEST
@@ -91,13 +91,13 @@ def test_an_invalid_hour_is_refused(visitor: Client, client: APIClient, ann: dic
         ("timezone", "Europe/Berln", "Did you mean &#x27;Europe/Berlin&#x27;?"),
     ],
 )
-def test_a_field_with_an_error_has_the_message_and_the_focus(
+def test_field_with_an_error_has_the_message_and_the_focus(
     visitor: Client, client: APIClient, field: str, value: str, message: str
 ) -> None:
-    answer = create(visitor, **{"email": "eve@example.org", "name": "Eve"} | {field: value})
+    response = create(visitor, **{"email": "eve@example.org", "name": "Eve"} | {field: value})
 
-    assert answer.status_code == HTTPStatus.BAD_REQUEST
-    page = read_markup(answer)
+    assert response.status_code == HTTPStatus.BAD_REQUEST
+    page = read_markup(response)
     assert message in re.findall(rf'id="id_{field}_error">(.*?)</ul>', page)[0]
     control = re.findall(rf'<(?:input|select)[^>]*name="{field}"[^>]*>', page)[0]
     assert "autofocus" in control
@@ -105,29 +105,29 @@ def test_a_field_with_an_error_has_the_message_and_the_focus(
     assert f"id_{field}_error" in control
     assert page.count("autofocus") == 1
     if field != "name":
-        assert read_form(answer)["name"] == ["Eve"]
+        assert read_form(response)["name"] == ["Eve"]
     assert "data-own-zone" not in page
     assert client.get("/users").json()["results"] == []
 
 
-def test_a_taken_email_offers_to_open_its_week(visitor: Client, ann: dict[str, Any]) -> None:
-    answer = create(visitor, name="Another")
+def test_taken_email_offers_to_open_its_week(visitor: Client, ann: dict[str, Any]) -> None:
+    response = create(visitor, name="Another")
 
-    assert answer.status_code == HTTPStatus.CONFLICT
-    page = answer.content.decode()
+    assert response.status_code == HTTPStatus.CONFLICT
+    page = response.content.decode()
     assert "There is already a user with the email ann@example.org." in page
     assert re.findall(r'<input[^>]*id="known_email"[^>]*>', page)[0].count('value="ann@example.org"') == 1
 
 
-def test_a_known_user_opens_their_week_by_email(visitor: Client) -> None:
+def test_known_user_opens_their_week_by_email(visitor: Client) -> None:
     assert visitor.get("/week", {"email": "Ann@Example.org"})["Location"] == ANN
 
-    answer = visitor.get("/week", {"email": "ann"})
-    assert answer.status_code == HTTPStatus.BAD_REQUEST
-    assert "Enter a valid email address." in answer.content.decode()
+    response = visitor.get("/week", {"email": "ann"})
+    assert response.status_code == HTTPStatus.BAD_REQUEST
+    assert "Enter a valid email address." in response.content.decode()
 
 
-def test_the_week_of_an_unknown_user_offers_to_create_it(visitor: Client) -> None:
+def test_week_of_an_unknown_user_offers_to_create_it(visitor: Client) -> None:
     page = visitor.get("/week/eve@example.org")
 
     assert page.status_code == HTTPStatus.NOT_FOUND
@@ -139,9 +139,9 @@ def test_saving_works_without_javascript(visitor: Client, client: APIClient, ann
     form = read_form(visitor.get(ANN))
     assert form["hours"] == ["0.9", "0.10", "0.11"]
 
-    answer = save(visitor, name="Anna", sure="renamed", timezone="Asia/Kathmandu", hours=["0.9", "6.23"])
+    response = save(visitor, name="Anna", sure="renamed", timezone="Asia/Kathmandu", hours=["0.9", "6.23"])
 
-    assert (answer.status_code, answer["Location"]) == (HTTPStatus.FOUND, f"{ANN}#saved")
+    assert (response.status_code, response["Location"]) == (HTTPStatus.FOUND, f"{ANN}#saved")
     assert client.get("/users/ann@example.org").json().items() >= {"name": "Anna", "timezone": "Asia/Kathmandu"}.items()
     assert read_intervals(client) == [
         {"day": "monday", "start": "09:00", "end": "10:00"},
@@ -151,7 +151,7 @@ def test_saving_works_without_javascript(visitor: Client, client: APIClient, ann
     assert read_intervals(client) == []
 
 
-def test_a_user_has_no_week_until_hours_are_marked(visitor: Client, client: APIClient) -> None:
+def test_user_has_no_week_until_hours_are_marked(visitor: Client, client: APIClient) -> None:
     def has_week() -> bool:
         query = {"emails": ["ann@example.org"]}
         return "unset" not in client.post("/users/availability/query", query, format="json").json()
@@ -170,17 +170,17 @@ def test_a_user_has_no_week_until_hours_are_marked(visitor: Client, client: APIC
 
 
 @pytest.mark.parametrize(("field", "value"), [("name", ""), ("timezone", "Nowhere"), ("hours", ["0.9", "7.0"])])
-def test_an_error_keeps_the_painted_hours(
+def test_error_keeps_the_painted_hours(
     visitor: Client, client: APIClient, ann: dict[str, Any], field: str, value: Any
 ) -> None:
-    answer = save(visitor, **{"hours": ["2.14"]} | {field: value})
+    response = save(visitor, **{"hours": ["2.14"]} | {field: value})
 
-    assert answer.status_code == HTTPStatus.BAD_REQUEST
-    page = read_markup(answer)
+    assert response.status_code == HTTPStatus.BAD_REQUEST
+    page = read_markup(response)
     assert "data-unsaved" in page
     assert "errorlist" in page
     assert ('<details class="who" open>' in page) == (field != "hours")
-    assert read_form(answer)["hours"] == (["0.9"] if field == "hours" else ["2.14"])
+    assert read_form(response)["hours"] == (["0.9"] if field == "hours" else ["2.14"])
     assert len(read_intervals(client)) == 1
 
 
@@ -193,7 +193,7 @@ def stale(visitor: Client, client: APIClient, ann: dict[str, Any]) -> Any:
     return visitor.post(ANN, form | {"hours": ["2.14"], "name": "Anna"})
 
 
-def test_a_stale_save_changes_nothing_and_shows_both_weeks(stale: Any, client: APIClient) -> None:
+def test_stale_save_changes_nothing_and_shows_both_weeks(stale: Any, client: APIClient) -> None:
     assert stale.status_code == HTTPStatus.PRECONDITION_FAILED
     rows = re.findall(r"<th scope=\"row\">(.*?)</th><td>(.*?)</td><td>(.*?)</td>", stale.content.decode())
     assert rows[:2] == [("Name ≠", "Ann", "Anna"), ("Time zone", "Europe/Berlin", "Europe/Berlin")]
@@ -222,29 +222,27 @@ def test_after_a_conflict_my_week_can_be_discarded(stale: Any, visitor: Client) 
     assert read_form(visitor.get(ANN))["hours"] == ["6.10"]
 
 
-def test_a_second_concurrent_change_is_a_conflict_again(stale: Any, visitor: Client, client: APIClient) -> None:
+def test_second_concurrent_change_is_a_conflict_again(stale: Any, visitor: Client, client: APIClient) -> None:
     client.put("/users/ann@example.org/availability", {"intervals": []}, format="json")
 
     assert visitor.post(ANN, read_form(stale)).status_code == HTTPStatus.PRECONDITION_FAILED
 
 
-def test_the_same_week_sent_twice_is_saved(visitor: Client, ann: dict[str, Any]) -> None:
+def test_same_week_sent_twice_is_saved(visitor: Client, ann: dict[str, Any]) -> None:
     form = read_form(visitor.get(ANN)) | {"hours": ["2.14"]}
 
     assert [visitor.post(ANN, form).status_code for _ in range(2)] == [HTTPStatus.FOUND] * 2
 
 
-def test_the_page_keeps_the_week_of_a_user_who_was_deleted(
-    visitor: Client, client: APIClient, ann: dict[str, Any]
-) -> None:
+def test_page_keeps_the_week_of_a_user_who_was_deleted(visitor: Client, client: APIClient, ann: dict[str, Any]) -> None:
     form = read_form(visitor.get(ANN))
     client.delete("/users/ann@example.org")
 
-    answer = visitor.post(ANN, form | {"hours": ["2.14"]})
+    response = visitor.post(ANN, form | {"hours": ["2.14"]})
 
-    assert answer.status_code == HTTPStatus.NOT_FOUND
-    assert "There is no user with the email ann@example.org." in answer.content.decode()
-    assert read_form(answer)["hours"] == ["2.14"]
+    assert response.status_code == HTTPStatus.NOT_FOUND
+    assert "There is no user with the email ann@example.org." in response.content.decode()
+    assert read_form(response)["hours"] == ["2.14"]
 
 
 @pytest.mark.parametrize("email", ODD_EMAILS)
@@ -277,18 +275,18 @@ def test_my_week_links_to_find_a_time(visitor: Client, client: APIClient, settin
     ids=["foreign", "malformed", "opaque", "no cookie"],
 )
 @pytest.mark.parametrize("path", ["/week", ANN])
-def test_a_forged_form_is_refused(
+def test_form_without_csrf_token_is_rejected(
     visitor: Client, client: APIClient, ann: dict[str, Any], path: str, headers: dict[str, str]
 ) -> None:
     form = read_form(visitor.get(path)) | {"hours": [], "email": "eve@example.org", "name": "Eve"}
     if "Cookie" in headers:
         visitor.cookies.clear()
 
-    answer = visitor.post(path, form, headers=headers)
+    response = visitor.post(path, form, headers=headers)
 
-    assert answer.status_code == HTTPStatus.FORBIDDEN
+    assert response.status_code == HTTPStatus.FORBIDDEN
     cause = "Allow cookies for this site" if "Cookie" in headers else "did not come from this site"
-    assert cause in answer.content.decode()
+    assert cause in response.content.decode()
     assert [user["name"] for user in client.get("/users").json()["results"]] == ["Ann"]
 
 
@@ -313,13 +311,13 @@ def test_names_are_escaped(visitor: Client) -> None:
     assert script not in visitor.get(f"/week/{script}").content.decode()
 
 
-def test_another_name_is_a_question_first(visitor: Client, client: APIClient, ann: dict[str, Any]) -> None:
-    answer = save(visitor, name="Carl", hours=["0.9"])
+def test_renaming_needs_confirmation(visitor: Client, client: APIClient, ann: dict[str, Any]) -> None:
+    response = save(visitor, name="Carl", hours=["0.9"])
 
-    assert answer.status_code == HTTPStatus.CONFLICT
-    assert "Is Ann now called Carl?" in answer.content.decode()
+    assert response.status_code == HTTPStatus.CONFLICT
+    assert "Is Ann now called Carl?" in response.content.decode()
     assert client.get("/users/ann@example.org").json()["name"] == "Ann"
-    assert read_form(answer).items() >= {"name": ["Carl"], "hours": ["0.9"]}.items()
+    assert read_form(response).items() >= {"name": ["Carl"], "hours": ["0.9"]}.items()
     assert save(visitor, name="ANN").status_code == HTTPStatus.FOUND
 
 
@@ -346,7 +344,7 @@ def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
 QUESTION = "https://find.example/find?attendees=ann@example.org&attendees=eve@example.org"
 
 
-def test_a_guest_creates_a_week_and_returns_to_the_question(visitor: Client, settings: Any) -> None:
+def test_guest_creates_a_week_and_returns_to_the_query(visitor: Client, settings: Any) -> None:
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example"}
     invitation = visitor.get("/week", {"email": "eve@example.org", "next": QUESTION})["Location"]
     fields = read_form(visitor.get(invitation)) | {"name": "Eve"}
@@ -360,7 +358,7 @@ def test_saving_does_not_redirect_to_other_sites(visitor: Client, ann: dict[str,
     assert save(visitor, f"{ANN}?next=https://evil.example/", hours=[])["Location"] == f"{ANN}#saved"
 
 
-def test_the_browser_remembers_whose_week_it_is(visitor: Client) -> None:
+def test_browser_remembers_whose_week_it_is(visitor: Client) -> None:
     create(visitor, email="u@exämple.org")
 
     assert unquote(visitor.get("/week")["Location"]) == "/week/u@exämple.org"

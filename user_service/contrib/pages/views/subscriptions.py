@@ -1,15 +1,8 @@
-"""Mail about an event, for people who want it.
-
-Anyone could enter the address of a stranger. So the owner of the mailbox is asked first, in a mail without a word of
-others. What they agree to is encrypted in its link, so the store shows no address of those who do not.
-"""
+"""Subscribe to an event's emails, and the pages that the links in those emails open."""
 
 from contextlib import suppress
-from dataclasses import replace
-from time import time
 from typing import Any
 
-from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.decorators import method_decorator
@@ -20,137 +13,144 @@ from rest_framework.exceptions import ValidationError
 from common.api.emails import parse_email
 from common.api.exceptions import Conflict, InvalidRequest
 from common.web.i18n import get_page_language
-from user_service.contrib.events import store as events
+from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
-from user_service.contrib.events.links import build_event_url
-from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate
-from user_service.contrib.events.notice import Notice
-from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.models import MAX_PARTICIPANTS
+from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.events.services.participants import remove_participant
-from user_service.contrib.notifications import store as mail
-from user_service.contrib.notifications.services.pending import read_token, write_time, write_token
-from user_service.contrib.pages.cookies import keep_key
-from user_service.contrib.pages.views.schedule import AskingView
+from user_service.contrib.notifications import tokens
+from user_service.contrib.notifications.formatting import format_meeting_time
+from user_service.contrib.notifications.services import subscriptions
+from user_service.contrib.pages import authentication, cookies
+from user_service.contrib.pages.paths import event_path
+from user_service.contrib.pages.views.base import Confirmation, ConfirmView
 
-QUESTION_MINUTES = 24 * 60  # after an outage of the mail server, it may still be welcome
 
+# Email clients post the one-click unsubscribe without a CSRF token, and browsers send no event key across sites.
+@method_decorator(csrf_exempt, name="dispatch")
+class SubscriptionView(ConfirmView):
+    """Request a subscription, confirm it (`?token=`), or decline the meeting or unsubscribe (`?stop=`)."""
 
-@method_decorator(csrf_exempt, name="dispatch")  # mail programs send `stop`, and other sites no key of this one
-class MailPageView(AskingView):
-    """Ask the owner of a mailbox whether they want mail, and whether they can still come."""
+    template_name = "user_service/event_mail.html"
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
-        """Show the question to which a link in a mail leads. Scanners of mail open it, too."""
+        """Ask for confirmation only, because virus scanners open the links in emails too."""
         if "stop" in request.GET:
-            [email] = read_token(request.GET["stop"], f"stop {event_id}")
-            record = events.get(event_id)
-            people = [
-                each for each in record.answers.values() if record.event.slot and each.notification_email == email
-            ]
-            title = gettext("Can’t come, or no more mail?") if people else gettext("No more mail about this event?")
-            zone = people[0].timezone if people else record.event.timezone
-            time = write_time(record, zone, get_page_language(request)) if record.event.slot else ""
-            return self._say(title, _explain_end(email), people=people, event=record.event, time=time, is_question=True)
+            return self._confirm_unsubscribe(event_id, tokens.parse_unsubscribe_token(event_id, request.GET["stop"]))
         if "token" in request.GET:
-            email, *_ = read_token(request.GET["token"], event_id)
-            title, yes = gettext("Mail to %(email)s?") % {"email": email}, gettext("Yes, mail me")
-            return self.ask(event_id, "mail", title, _explain_mail(), yes)
+            email = tokens.parse_recipient(event_id, request.GET["token"])
+            confirmation = Confirmation(
+                action="mail",
+                title=gettext("Mail to %(email)s?") % {"email": email},
+                text=_describe_subscription(),
+                confirm_label=gettext("Yes, mail me"),
+            )
+            return self.render_confirmation(confirmation)
         return super().get(request, event_id)
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
-        """Note what the owner of the mailbox has decided or, without such a link, ask them."""
         if "stop" in request.GET:
-            [email] = read_token(request.GET["stop"], f"stop {event_id}")
+            email = tokens.parse_unsubscribe_token(event_id, request.GET["stop"])
             if name := request.POST.get("remove"):
-                event = events.get(event_id).event
-                if event.slot is None:
-                    text = gettext("No time is agreed at the moment. Go back to the event, and reload the page.")
-                    raise Conflict(text)
-                with suppress(UnknownParticipant):  # a second click
-                    remove_participant(event_id, name, Credentials(notification_email=email))
-                return self._say(event.title, gettext("The organizer sees that you can’t come."))
-            events.update(event_id, lambda record: _leave_out(record, email))
-            return self._say(gettext("No more mail about this event"), _explain_end(email))
+                return self._decline(event_id, name, email)
+            subscriptions.unsubscribe(event_id, email)
+            return self._render_message(gettext("No more mail about this event"), _describe_unsubscribe(email))
         if "token" in request.GET:
-            email, key, count, language, *own_key = read_token(request.GET["token"], event_id)
-            events.update(event_id, lambda record: _invite(record, email, key, count, language))
-            response = self._say(gettext("We’ll keep you posted"), _explain_mail())
-            if any(own_key):  # people read mail on their other devices, too. Links of 1.5 have none
-                keep_key(request, response, event_id, own_key[0])
-            return response
-        return self._send_question(request, event_id)
+            return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
+        return self._send_opt_in(event_id)
 
-    def _send_question(self, request: HttpRequest, event_id: str) -> HttpResponse:
-        record, credentials = events.get(event_id), self.credentials()
-        is_organizer, own = credentials.is_organizer(record.event), credentials.get_own_participant(record)
-        if not (is_organizer or own or record.event.buffer is not None):
-            return super().get(request, event_id)  # there, people can answer
-        credentials.limit("mail")
-        try:
-            email = parse_email(request.POST.get("email", ""))
-        except ValidationError:
-            raise InvalidRequest(gettext("Enter a valid email address.")) from None
-        if not (settings.MAIL_URL and settings.CALENDAR_KEYS):
-            raise InvalidRequest(gettext("This site sends no mail."))
-        count = (is_organizer and request.POST.get("count")) or "0"
-        if not count.isdecimal() or int(count[:4]) > MAX_PARTICIPANTS:
-            raise TooManyParticipants
-        sent = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
-        end, language = int(time()) // 60 + QUESTION_MINUTES, get_page_language(request)
-        if not (is_organizer or own):  # calendar programs may hide the text of an invitation, with the way out
-            if email in record.invited:  # nobody else learns who is
-                link = f"{build_event_url(record.event)}/mail?stop={write_token(f'stop {event_id}', email)}"
-                text = f"{gettext('Can’t come, or no more mail?')} {link}"
-                notice = Notice(event_id, 0, end, record.event.title, is_canceled=True, text=text)
-                mail.ask(event_id, email, write_token(event_id, email), notice)
-            return self._say(gettext("Check your inbox"), sent % {"email": email})
-        is_guest = own and not is_organizer
-        wish = own.key if own and is_guest else "", int(count)
-        own_key = credentials.key if is_guest and Credentials(credentials.key).get_own_participant(record) else ""
-        token = write_token(event_id, email, *wish, language, own_key)
-        text = gettext(
-            "Would you like to get the time of an event by mail? Open this page, and press the button:\n\n"
-            "%(link)s\n\nIf you didn’t ask for this, ignore this mail."
+    def _confirm_unsubscribe(self, event_id: str, email: str) -> HttpResponse:
+        aggregate = event_store.get(event_id)
+        event = aggregate.event
+        participants = []
+        meeting_time = ""
+        if event.slot:
+            participants = [
+                participant
+                for participant in aggregate.participants.values()
+                if participant.notification_email == email
+            ]
+            timezone_name = participants[0].timezone if participants else event.timezone
+            meeting_time = format_meeting_time(event, timezone_name, get_page_language(self.request))
+        return self._render_message(
+            gettext("Can’t come, or no more mail?") if participants else gettext("No more mail about this event?"),
+            _describe_unsubscribe(email),
+            event=event,
+            participants=participants,
+            meeting_time=meeting_time,
+            needs_confirmation=True,
         )
-        text %= {"link": f"{build_event_url(record.event)}/mail?token={token}"}
-        notice = Notice(event_id, 0, end, gettext("Mail from W2Meet?"), is_canceled=True, text=text)
-        mail.ask(event_id, email, token, notice, " ".join(map(str, wish)))  # others may share the mailbox
-        return self._say(gettext("Check your inbox"), sent % {"email": email})
 
-    def _say(self, title: str, text: str, **more: Any) -> HttpResponse:
-        context = {"title": title, "text": text, "back": f"/event/{self.kwargs['event_id']}", **more}
-        return render(self.request, "user_service/event_mail.html", context)
+    def _decline(self, event_id: str, name: str, email: str) -> HttpResponse:
+        event = event_store.get(event_id).event
+        if event.slot is None:
+            raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
+        with suppress(UnknownParticipant):  # the form was submitted twice
+            remove_participant(event_id, name, Credentials(notification_email=email))
+        return self._render_message(event.title, gettext("The organizer sees that you can’t come."))
+
+    def _subscribe(self, event_id: str, subscription: tokens.Subscription) -> HttpResponse:
+        subscriptions.subscribe(event_id, subscription)
+        response = self._render_message(gettext("We’ll keep you posted"), _describe_subscription())
+        if subscription.participant_key:  # the email may be opened on another device
+            cookies.set_key(self.request, response, event_id, subscription.participant_key)
+        return response
+
+    def _send_opt_in(self, event_id: str) -> HttpResponse:
+        aggregate = event_store.get(event_id)
+        event = aggregate.event
+        credentials = authentication.get_credentials(self.request)
+        is_organizer = credentials.is_organizer(event)
+        participant = credentials.get_own_participant(aggregate)
+        if not (is_organizer or participant or event.is_booking):
+            return super().get(self.request, event_id)  # the visitor has to respond first
+
+        credentials.check_rate_limit(RateLimit.EMAIL)
+        email = _parse_email(self.request.POST.get("email", ""))
+        if not subscriptions.is_available():
+            raise InvalidRequest(gettext("This site sends no mail."))
+
+        language = get_page_language(self.request)
+        if is_organizer:
+            response_count = _parse_response_count(self.request.POST.get("count") or "0")
+            subscriptions.request_subscription(event, tokens.Subscription(email, "", response_count, language))
+        elif participant:
+            # A participant who is identified by their login may hold a key that belongs to nobody.
+            key = (
+                credentials.key
+                if credentials.key and Credentials(key=credentials.key).get_own_participant(aggregate)
+                else ""
+            )
+            subscriptions.request_subscription(
+                event, tokens.Subscription(email, participant.key_digest, 0, language, key)
+            )
+        else:
+            subscriptions.resend_unsubscribe_link(aggregate, email)
+
+        text = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
+        return self._render_message(gettext("Check your inbox"), text % {"email": email})
+
+    def _render_message(self, title: str, text: str, **extra_context: Any) -> HttpResponse:
+        context = {"title": title, "text": text, "back_url": event_path(self.kwargs["event_id"]), **extra_context}
+        return render(self.request, self.template_name, context)
 
 
-def _explain_mail() -> str:
+def _parse_email(text: str) -> str:
+    try:
+        return parse_email(text)
+    except ValidationError:
+        raise InvalidRequest(gettext("Enter a valid email address.")) from None
+
+
+def _parse_response_count(text: str) -> int:
+    if not text.isdecimal() or int(text[:4]) > MAX_PARTICIPANTS:
+        raise TooManyParticipants
+    return int(text)
+
+
+def _describe_subscription() -> str:
     return gettext("We’ll mail you the agreed time for your calendar, and any changes.")
 
 
-def _explain_end(email: str) -> str:
+def _describe_unsubscribe(email: str) -> str:
     return gettext("We won’t mail %(email)s again, even if the time changes.") % {"email": email}
-
-
-def _invite(record: EventAggregate, email: str, key: str, count: int, language: str) -> EventAggregate:
-    """Return the record with a mailbox of the organizer or, with the digest of their `key`, of one who has answered."""
-    event, answers = record.event, record.answers
-    if key:
-        name = next((name for name, answer in answers.items() if answer.key == key), None)
-        if name is None:
-            raise UnknownParticipant(email)
-        answer = replace(answers[name], notification_email=email, language=language)
-        return record._replace(answers={**answers, name: answer})
-    if len(event.invited) >= MAX_PARTICIPANTS:
-        raise TooManyParticipants
-    waiting = {**event.waiting, email: count} if count else event.waiting
-    return record._replace(event=replace(event, invited={**event.invited, email: language}, waiting=waiting))
-
-
-def _leave_out(record: EventAggregate, email: str) -> EventAggregate:
-    invited, waiting = dict(record.event.invited), dict(record.event.waiting)
-    for each in (invited, waiting):
-        each.pop(email, None)
-    answers = {
-        name: replace(answer, notification_email="", language="") if answer.notification_email == email else answer
-        for name, answer in record.answers.items()
-    }
-    return record._replace(event=replace(record.event, invited=invited, waiting=waiting), answers=answers)

@@ -1,4 +1,4 @@
-"""What people do on the pages of events, without JavaScript."""
+"""Actions on the event pages, as a browser without JavaScript performs them."""
 
 import re
 from datetime import date, timedelta
@@ -26,23 +26,23 @@ def create(browser: Client, **fields: Any) -> str:
 
 @cache
 def _open_form(today: date) -> tuple[dict[str, list[str]], SimpleCookie]:
-    """Return the fields of the form for a new event, and the cookies with it. The page takes longer than the rest."""
+    """Return the fields of the form for a new event, and its cookies. Cached, because the page is slow."""
     browser = Client()
     return read_form(browser.get("/event/new")), browser.cookies
 
 
 def save(browser: Client, path: str, name: str, *cells: str, **fields: Any) -> Any:
-    """Answer on the page of an event."""
+    """Submit a response on the event page."""
     return browser.post(path, read_form(browser.get(path)) | {"name": name, "free": list(cells)} | fields)
 
 
 def confirm(browser: Client, action: str, **fields: Any) -> Any:
-    """Send a form of an event's page, and answer yes to its question. Nothing changes before."""
+    """Submit a form of the event page and confirm it. Checks that nothing changes before the confirmation."""
     page = action.rpartition("/")[0]
     before = browser.get(page.replace("event", "events")).content
-    question = browser.post(action, read_form(browser.get(page)) | fields)
-    assert (question.status_code, browser.get(page.replace("event", "events")).content) == (200, before)
-    return browser.post(action, read_form(question))
+    confirmation = browser.post(action, read_form(browser.get(page)) | fields)
+    assert (confirmation.status_code, browser.get(page.replace("event", "events")).content) == (200, before)
+    return browser.post(action, read_form(confirmation))
 
 
 def press(browser: Client, action: str, page: Any, text: str) -> None:
@@ -50,3 +50,10 @@ def press(browser: Client, action: str, page: Any, text: str) -> None:
     button = re.search(rf'<button[^>]* name="([^"]+)" value="([^"]+)"[^>]*>{text}</button>', page.content.decode())
     assert button, text
     assert browser.post(action, read_form(page) | {button[1]: button[2]}).status_code == 302
+
+
+def extract_link_path(text: str) -> str:
+    """Return the path of the subscription link in an email."""
+    match = re.search(r"http://localhost:8001(/event/\S+/mail\S+)", text)
+    assert match, text
+    return match[1]

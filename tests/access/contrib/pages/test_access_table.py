@@ -1,4 +1,4 @@
-"""The table "Who sees what" of the page about access is true for every caller and every call."""
+"""The table "Who sees what" in the access README holds for every caller and every endpoint."""
 
 import re
 from collections.abc import Iterator
@@ -15,7 +15,7 @@ from tests.support.routes import EXAMPLES, get_routes
 from tests.support.servers import ROOT as SOURCE
 from tests.support.servers import Service
 from user_service.access.authentication import authenticate_token
-from user_service.access.models import FREEBUSY, READ_USERS, SELF, WRITE_USERS
+from user_service.access.models import Scope
 from user_service.access.services import start_session
 from user_service.contrib.bookings.services import renew_feed_secret
 from user_service.contrib.pages.cookies import KEY_COOKIE
@@ -28,21 +28,21 @@ EVERYONE, WITH_LINK, ORGANIZER, PERSON, TOKEN = (
     "this person",
     "every token",
 )
-SCOPES = (SELF, FREEBUSY, READ_USERS, WRITE_USERS)
+SCOPES = (Scope.SELF, Scope.FREEBUSY, Scope.READ_USERS, Scope.WRITE_USERS)
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}
-# They lead to a login provider or a calendar, and show nothing.
+# These redirect to a login or calendar provider, and show nothing.
 ELSEWHERE = ("/login/", "/connect/", "/nothing")
 
 
 class Row(NamedTuple):
-    """A call, and who may send it."""
+    """An endpoint, and who may use it."""
 
     call: str
     callers: set[str]
 
 
 class Caller(NamedTuple):
-    """What a caller sends along, and the values of paths that lead to their own records, if any."""
+    """A caller's credentials, and the path parameters of their own records, if any."""
 
     name: str
     sent: dict[str, Any]
@@ -50,7 +50,7 @@ class Caller(NamedTuple):
 
 
 def read_table() -> Iterator[Row]:
-    """Return the rows of the table, one for each call."""
+    """Return the rows of the table, one for each endpoint."""
     page = (SOURCE / "user_service/access/README.md").read_text()
     lines = page.partition("## Who sees what")[2].partition("## Scopes")[0].splitlines()
     for line in [line for line in lines if line.startswith("|")][2:]:
@@ -64,7 +64,7 @@ TABLE = list(read_table())
 
 @pytest.fixture
 def others(api_request: APIRequest, ann: str, bob: str, root: str) -> dict[str, str]:
-    """The values of paths that lead to records of Bob. Ann has the same records."""
+    """The path parameters of Bob's records. Ann has the same records."""
     event = api_request("POST", "/events", root, LUNCH).json()
     calendar = {"kind": "busy", "intervals": []}
     for email, token in ((ANN, ann), (BOB, bob)):
@@ -80,13 +80,18 @@ def others(api_request: APIRequest, ann: str, bob: str, root: str) -> dict[str, 
 
 @pytest.fixture
 def callers(api_request: APIRequest, ann: str, create_token: CreateToken, others: dict[str, str]) -> list[Caller]:
-    """Everyone who could ask: also a browser with an old session, and tokens of Ann with one scope each."""
+    """All kinds of callers, including an expired session and one token of Ann for each scope."""
     event = f"/events/{others['event']}/people"
     guest = api_request("PUT", f"{event}/Ben", None, {"intervals": []}).json()["key"]
     slot = {"start": "2030-01-07T10:00:00Z", "end": "2030-01-07T11:00:00Z"}
     assert api_request("PUT", f"/events/{others['event']}/slot", others["key"], slot).status_code == 200
-    own = others | {"email": ANN, "name": ANN, "token": authenticate_token(ann).token_id, "secret": users.get(ANN).feed}
-    found = [
+    own_records = others | {
+        "email": ANN,
+        "name": ANN,
+        "token": authenticate_token(ann).token_id,
+        "secret": users.get(ANN).feed,
+    }
+    all_callers = [
         Caller("nobody", {}, others),
         Caller("an old session", {"cookies": {authentication.SESSION_COOKIE: f"w2m_{'0' * 36}"}}, others),
         # Pages keep the key in a cookie.
@@ -94,67 +99,67 @@ def callers(api_request: APIRequest, ann: str, create_token: CreateToken, others
         Caller(ORGANIZER, {"headers": auth_headers(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
     ]
     tokens = {scope: create_token(ANN, scope) for scope in SCOPES}
-    session = start_session(authenticate_token(tokens[SELF]), tokens[SELF]).secret
-    found += [Caller(scope, {"headers": auth_headers(token)}, own) for scope, token in tokens.items()]
-    return [*found, Caller(SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own)]
+    session = start_session(authenticate_token(tokens[Scope.SELF]), tokens[Scope.SELF]).secret
+    all_callers += [Caller(scope, {"headers": auth_headers(token)}, own_records) for scope, token in tokens.items()]
+    return [*all_callers, Caller(Scope.SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own_records)]
 
 
 def may_see(caller: Caller, row: Row, *, is_own: bool) -> bool:
-    """Return what the table says."""
+    """Return whether the table grants access."""
     if row.callers & {EVERYONE, WITH_LINK} or (caller.name in SCOPES and TOKEN in row.callers):
         return True
-    if caller.name == SELF:
-        return is_own and bool(row.callers & {SELF, PERSON})
+    if caller.name == Scope.SELF:
+        return is_own and bool(row.callers & {Scope.SELF, PERSON})
     return caller.name in row.callers and (is_own or caller.name != PERSON)
 
 
-def is_admitted(session: requests.Session, url: str, call: str, values: dict[str, str], sent: dict[str, Any]) -> bool:
-    """Send a call. Return whether the caller has got what it shows."""
+def is_permitted(session: requests.Session, url: str, call: str, values: dict[str, str], sent: dict[str, Any]) -> bool:
+    """Send a request, and return whether it was permitted."""
     path, _, name = call.removeprefix("POST ").format(**values).partition("?")
     value = values["event" if name == "event" else "email"]
     if call.startswith("POST "):
         headers = {"Sec-Fetch-Site": "same-origin", **sent.get("headers", {})}
         body = {name: {"event": value, "events": {values["event"]: 0}}.get(name, [value])}
-        answer = session.post(url + path, json=body, timeout=30, **sent | {"headers": headers})
+        response = session.post(url + path, json=body, timeout=30, **sent | {"headers": headers})
     else:
         query = {name: value} if name else {}
-        answer = session.get(url + path, params=query, timeout=30, allow_redirects=False, **sent)
+        response = session.get(url + path, params=query, timeout=30, allow_redirects=False, **sent)
     session.cookies.clear()
-    is_refused = answer.status_code in (401, 403, 404) or answer.headers.get("Location", "").startswith("/login")
-    assert is_refused or answer.status_code in (200, 302), (call, answer.status_code, answer.text)
+    is_refused = response.status_code in (401, 403, 404) or response.headers.get("Location", "").startswith("/login")
+    assert is_refused or response.status_code in (200, 302), (call, response.status_code, response.text)
     return not is_refused
 
 
 @pytest.mark.long
-def test_every_caller_sees_what_the_table_says(
+def test_access_matches_the_documented_table(
     callers: list[Caller], others: dict[str, str], system: dict[str, Service]
 ) -> None:
     redis, wrong = django_redis.get_redis_connection(), []
     with requests.Session() as session:
         for caller, row in product(callers, TABLE):
-            redis.delete(keys.rate_limit(ANN))  # so many requests in a minute are too many
+            redis.delete(keys.rate_limit(ANN))  # this many requests would exceed the rate limit
             if EVERYONE in row.callers and caller.sent:
                 continue  # test_every_route.py shows that these ignore credentials
             is_personal = re.search("{(email|name|token)}|[?](attendees|email)", row.call)
             records = [caller.own, others] if is_personal and caller.own is not others else [caller.own]
-            for values, service in product(records, find_services(row.call)):
+            for values, service in product(records, get_services(row.call)):
                 is_own = values is not others
-                is_seen = is_admitted(session, system[service].url, row.call, values, caller.sent)
+                is_seen = is_permitted(session, system[service].url, row.call, values, caller.sent)
                 if is_seen != may_see(caller, row, is_own=is_own):
                     wrong.append(f"{caller.name}, {row.call}, {service}, own: {is_own}, seen: {is_seen}")
 
     assert wrong == []
 
 
-def find_services(call: str) -> list[str]:
-    """Return the services that have the path of a call."""
-    pattern = make_pattern(call)
+def get_services(call: str) -> list[str]:
+    """Return the services that serve the path of an endpoint."""
+    pattern = build_pattern(call)
     names = ("user-service", "availability-service", "suggestion-service")
     return [name for name in names if any(pattern.fullmatch(route.path) for route in get_routes(name))]
 
 
-def make_pattern(call: str) -> re.Pattern[str]:
-    """Return the pattern of the example paths of a call."""
+def build_pattern(call: str) -> re.Pattern[str]:
+    """Return the pattern of the example paths of an endpoint."""
     path = call.removeprefix("POST ").partition("?")[0]
     return re.compile(re.sub(r"\{(\w+)\}", lambda found: PATTERNS.get(found[1], "[^/]+"), path))
 
@@ -163,13 +168,15 @@ PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["
 
 
 @pytest.mark.parametrize("service", ["user-service", "availability-service", "suggestion-service"])
-def test_table_has_everything_that_can_be_read(service: str, root: str, system: dict[str, Service]) -> None:
+def test_table_lists_every_readable_endpoint(service: str, root: str, system: dict[str, Service]) -> None:
     missing = []
     for path in sorted({route.path for route in get_routes(service)}):
-        if path.startswith(ELSEWHERE) or any(make_pattern(row.call).fullmatch(path) for row in TABLE):
+        if path.startswith(ELSEWHERE) or any(build_pattern(row.call).fullmatch(path) for row in TABLE):
             continue
-        answer = requests.get(system[service].url + path, headers=auth_headers(root), timeout=30, allow_redirects=False)
-        is_form_alone = answer.status_code == 405 or answer.headers.get("Location") == path.rpartition("/")[0]
+        response = requests.get(
+            system[service].url + path, headers=auth_headers(root), timeout=30, allow_redirects=False
+        )
+        is_form_alone = response.status_code == 405 or response.headers.get("Location") == path.rpartition("/")[0]
         if not is_form_alone:
             missing.append(path)
 

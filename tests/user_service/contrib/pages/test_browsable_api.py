@@ -27,7 +27,7 @@ def browse(client: APIClient, path: str) -> Any:
     "path",
     ["/", "/health", "/health/live", "/users", ANN, f"{ANN}/availability", "/users/availability?email=ann@example.org"],
 )
-def test_a_browser_gets_a_page_for_every_resource(client: APIClient, ann: dict[str, Any], path: str) -> None:
+def test_browser_gets_a_page_for_every_resource(client: APIClient, ann: dict[str, Any], path: str) -> None:
     page = browse(client, path)
 
     assert page.status_code == 200
@@ -43,7 +43,7 @@ def test_a_browser_gets_a_page_for_every_resource(client: APIClient, ann: dict[s
         {"User-Agent": "Mozilla/5.0 (X11; Linux x86_64)"},
     ],
 )
-def test_people_who_open_the_plain_address_get_the_start_page(client: APIClient, headers: dict[str, str]) -> None:
+def test_root_redirects_browsers_to_the_start_page(client: APIClient, headers: dict[str, str]) -> None:
     page = client.get("/", headers={"Accept": BROWSER, **headers})
 
     assert (page.status_code, page["Location"]) == (302, "/start")
@@ -70,7 +70,7 @@ def test_links_within_the_api_stay_there(client: APIClient) -> None:
         (f"/users{'/a@b.org' * 5000}", 404, "There is no user with the email"),
     ],
 )
-def test_a_browser_gets_a_page_for_errors(client: APIClient, path: str, status: int, text: str) -> None:
+def test_browser_gets_a_page_for_errors(client: APIClient, path: str, status: int, text: str) -> None:
     page = browse(client, path)
 
     assert page.status_code == status
@@ -78,7 +78,7 @@ def test_a_browser_gets_a_page_for_errors(client: APIClient, path: str, status: 
     assert text in page.content.decode()
 
 
-def test_a_page_shows_the_curl_command(client: APIClient, ann: dict[str, Any]) -> None:
+def test_page_shows_the_curl_command(client: APIClient, ann: dict[str, Any]) -> None:
     page = browse(client, f"{ANN}/availability").content.decode()
 
     assert f"curl http://testserver{ANN}/availability" in page
@@ -104,7 +104,7 @@ def test_options_describes_a_resource(client: APIClient, ann: dict[str, Any]) ->
     assert client.options("/users?limit=5", headers={"Accept": BROWSER}).status_code == 200
 
 
-def test_a_long_response_is_shortened_on_the_page(client: APIClient, create_user: Callable[..., Any]) -> None:
+def test_long_response_is_shortened_on_the_page(client: APIClient, create_user: Callable[..., Any]) -> None:
     for number in range(100):
         create_user(f"user{number}@example.org", name="N" * 200)
 
@@ -117,13 +117,13 @@ def test_a_long_response_is_shortened_on_the_page(client: APIClient, create_user
 @pytest.mark.parametrize(
     ("path", "method"), [("/users", "post"), (ANN, "patch"), (ANN, "delete"), (f"{ANN}/availability", "put")]
 )
-def test_a_page_has_a_form_for_each_change(client: APIClient, ann: dict[str, Any], path: str, method: str) -> None:
+def test_page_has_a_form_for_each_change(client: APIClient, ann: dict[str, Any], path: str, method: str) -> None:
     page = browse(client, path).content.decode()
 
     assert re.search(f'method="{method}"', page, re.IGNORECASE)
 
 
-def test_the_root_links_to_all_resources(client: APIClient) -> None:
+def test_root_links_to_all_resources(client: APIClient) -> None:
     root = client.get("/").json()
 
     assert root.pop("service") == "user-service"
@@ -154,35 +154,35 @@ def test_all_files_of_the_pages_exist(server: Service) -> None:
     with requests.Session() as session:
 
         def load(address: str) -> requests.Response:
-            answer = session.get(urljoin(server.url, address), headers={"Accept": BROWSER}, timeout=30)
-            assert answer.status_code == 200, address
-            return answer
+            response = session.get(urljoin(server.url, address), headers={"Accept": BROWSER}, timeout=30)
+            assert response.status_code == 200, address
+            return response
 
         pages = [load(path).text for path in ("/", "/users", "/docs")]
         assets = {address for page in pages for address in find_loaded_urls(page)}
         for address in assets:
-            answer = load(address)
-            if answer.headers["Content-Type"].startswith("text/css"):
-                for inner in urls_in_css(answer.text):
-                    load(urljoin(answer.url, inner))
+            response = load(address)
+            if response.headers["Content-Type"].startswith("text/css"):
+                for inner in urls_in_css(response.text):
+                    load(urljoin(response.url, inner))
 
 
-def test_browsers_keep_files_until_they_change(server: Service) -> None:
+def test_static_files_are_cached_until_they_change(server: Service) -> None:
     with requests.Session() as session:
         page = session.get(f"{server.url}/event/new", timeout=30).text
-        address = next(each for each in find_loaded_urls(page) if each.endswith("event-days.js"))
+        address = next(url for url in find_loaded_urls(page) if url.endswith("event-days.js"))
         version = address.split("/")[2]
 
-        kept = session.get(server.url + address, timeout=30)
+        cached = session.get(server.url + address, timeout=30)
         other = session.get(server.url + address.replace(version, "0" * 12), timeout=30)  # of another release
 
-    assert "immutable" in kept.headers["Cache-Control"]
+    assert "immutable" in cached.headers["Cache-Control"]
     assert "immutable" not in other.headers["Cache-Control"]
-    assert kept.content == other.content
-    assert kept.headers["Content-Encoding"] == "gzip"
+    assert cached.content == other.content
+    assert cached.headers["Content-Encoding"] == "gzip"
 
 
-def test_script_of_an_event_names_all_modules_so_that_a_browser_fetches_them_at_once(server: Service) -> None:
+def test_event_script_imports_all_modules_so_that_they_load_in_parallel(server: Service) -> None:
     imports = re.compile(r'^import .*"(.+)";', re.MULTILINE)
     with requests.Session() as session:
 
@@ -195,7 +195,7 @@ def test_script_of_an_event_names_all_modules_so_that_a_browser_fetches_them_at_
 
 
 @pytest.mark.parametrize("path", ["/start", "/event/new", "/week"])
-def test_page_may_run_and_draw_what_is_written_into_it(path: str) -> None:
+def test_content_security_policy_allows_inline_scripts_and_styles(path: str) -> None:
     page = Client().get(path)
 
     written = re.findall(r"<(script|style)>(.*?)</\1>", page.content.decode(), re.DOTALL)
@@ -206,7 +206,7 @@ def test_page_may_run_and_draw_what_is_written_into_it(path: str) -> None:
 
 
 def urls_in_css(text: str) -> Iterator[str]:
-    """Yield the addresses that a style sheet loads. Check that none is on another host."""
+    """Yield the URLs that a style sheet loads. Check that none is on another host."""
     for match in _URL_IN_CSS.finditer(text):
         address = match[1] or match[2]
         if not address.startswith("data:"):
@@ -214,7 +214,7 @@ def urls_in_css(text: str) -> Iterator[str]:
             yield address
 
 
-def test_the_docs_show_the_schema_of_this_service(client: APIClient) -> None:
+def test_docs_show_the_schema_of_this_service(client: APIClient) -> None:
     page = browse(client, "/docs")
     script = client.get("/docs?script=")
 
@@ -223,7 +223,7 @@ def test_the_docs_show_the_schema_of_this_service(client: APIClient) -> None:
     assert 'url: "/schema"' in script.content.decode()
 
 
-def test_the_schema_is_openapi_3_1(client: APIClient) -> None:
+def test_schema_is_openapi_3_1(client: APIClient) -> None:
     schema = client.get("/schema?format=json").json()
 
     assert schema["openapi"].startswith("3.1.")
@@ -231,14 +231,14 @@ def test_the_schema_is_openapi_3_1(client: APIClient) -> None:
     assert client.get("/schema").status_code == 200
 
 
-def test_form_without_cookies_says_to_allow_them(visitor: Client) -> None:
-    refused = visitor.post("/week", {"email": "eve@example.org"})
+def test_form_without_cookies_explains_how_to_allow_them(visitor: Client) -> None:
+    rejected = visitor.post("/week", {"email": "eve@example.org"})
 
-    assert refused.status_code == 403
-    assert "Allow cookies for this site" in refused.content.decode()
+    assert rejected.status_code == 403
+    assert "Allow cookies for this site" in rejected.content.decode()
 
 
-def test_form_sent_by_a_script_returns_where_to_go_next(visitor: Client) -> None:
+def test_form_submitted_by_a_script_returns_204_with_location(visitor: Client) -> None:
     form = read_form(visitor.get("/week")) | {"email": "eve@example.org", "name": "Eve", "timezone": "UTC"}
 
     sent = visitor.post("/week", form, headers={"Prefer": "return=minimal"})

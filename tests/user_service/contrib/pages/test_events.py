@@ -11,8 +11,8 @@ from django.test import Client
 from time_machine import TimeMachineFixture
 
 from common.contrib.people.cookies import TIMEZONE_COOKIE
+from tests.support.event_pages import DAY, confirm, create, save
 from tests.support.pages import find_loaded_urls, read_form
-from tests.user_service.contrib.visits import DAY, confirm, create, save
 from user_service.contrib.pages.cookies import KEY_COOKIE
 
 
@@ -38,14 +38,14 @@ def test_place_is_text_and_only_web_addresses_become_links(organizer: Client) ->
     assert f'<p class="place"><bdi>{shown}</bdi></p>' in page
 
 
-def test_event_without_a_day_is_refused_and_input_is_kept(organizer: Client) -> None:
+def test_event_without_a_day_is_rejected_and_input_is_kept(organizer: Client) -> None:
     form = read_form(organizer.get("/event/new"))
 
-    refused = organizer.post("/event/new", form | {"kind": "dates", "title": "Lunch"})
+    rejected = organizer.post("/event/new", form | {"kind": "dates", "title": "Lunch"})
 
-    assert refused.status_code == 400
-    assert "Choose at least one day." in refused.content.decode()
-    assert 'value="Lunch"' in refused.content.decode()
+    assert rejected.status_code == 400
+    assert "Choose at least one day." in rejected.content.decode()
+    assert 'value="Lunch"' in rejected.content.decode()
 
 
 @pytest.mark.parametrize(
@@ -57,13 +57,13 @@ def test_event_without_a_day_is_refused_and_input_is_kept(organizer: Client) -> 
         ({"dates": [str(DAY + timedelta(days=number)) for number in range(61)]}, "Choose at most 60 days."),
     ],
 )
-def test_event_with_impossible_times_is_refused(organizer: Client, times: dict[str, Any], message: str) -> None:
+def test_event_with_invalid_times_is_rejected(organizer: Client, times: dict[str, Any], message: str) -> None:
     form = read_form(organizer.get("/event/new")) | {"kind": "dates", "dates": [str(DAY)]}
 
-    refused = organizer.post("/event/new", form | times)
+    rejected = organizer.post("/event/new", form | times)
 
-    assert refused.status_code == 400
-    assert message in refused.content.decode()
+    assert rejected.status_code == 400
+    assert message in rejected.content.decode()
 
 
 def test_event_can_be_later_than_the_calendar_shows(organizer: Client, call: Any) -> None:
@@ -78,22 +78,22 @@ def test_event_can_be_later_than_the_calendar_shows(organizer: Client, call: Any
 def test_event_needs_dates_that_exist(organizer: Client, day: str) -> None:
     form = read_form(organizer.get("/event/new")) | {"kind": "dates", "dates": [day]}
 
-    refused = organizer.post("/event/new", form)
+    rejected = organizer.post("/event/new", form)
 
-    assert refused.status_code == 400
-    assert "Choose another one" in refused.content.decode()
+    assert rejected.status_code == 400
+    assert "Choose another one" in rejected.content.decode()
 
 
-def test_thousands_of_dates_are_refused_without_drawing_their_weeks(organizer: Client) -> None:
+def test_thousands_of_dates_are_rejected_without_rendering_their_weeks(organizer: Client) -> None:
     days = [str(DAY + timedelta(weeks=number)) for number in range(2_500)]
     form = read_form(organizer.get("/event/new")) | {"kind": "dates", "dates": days}
 
-    refused = organizer.post("/event/new", form)
+    rejected = organizer.post("/event/new", form)
     filled_in = organizer.get("/event/new", {"month": "", "dates": days})
 
-    assert refused.status_code == 400
-    assert "Choose at most 60 days." in refused.content.decode()
-    assert [page.content.count(b'name="dates"') < 1_500 for page in (refused, filled_in)] == [True, True]
+    assert rejected.status_code == 400
+    assert "Choose at most 60 days." in rejected.content.decode()
+    assert [page.content.count(b'name="dates"') < 1_500 for page in (rejected, filled_in)] == [True, True]
 
 
 def test_event_can_last_all_day(organizer: Client, call: Any) -> None:
@@ -105,7 +105,7 @@ def test_event_can_last_all_day(organizer: Client, call: Any) -> None:
     assert organizer.get(path).content.decode().count('name="free"') == 24
 
 
-def test_change_keeps_dates_that_are_over(organizer: Client, call: Any, time_machine: TimeMachineFixture) -> None:
+def test_update_keeps_past_dates(organizer: Client, call: Any, time_machine: TimeMachineFixture) -> None:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=3))])
     time_machine.move_to(datetime.combine(DAY + timedelta(days=1), time(12), UTC))
 
@@ -120,11 +120,11 @@ def test_change_keeps_dates_that_are_over(organizer: Client, call: Any, time_mac
     time_machine.shift(timedelta(days=30))  # after the last date
     form = read_form(organizer.get(f"{path}/change"))
     assert organizer.post(f"{path}/change", form | {"title": "Dinner"}).status_code == 302
-    refused = organizer.post(f"{path}/change", form | {"start": "12:00", "dates": [], "kind": "weekdays"})
-    assert "Choose at least one day." in refused.text
+    rejected = organizer.post(f"{path}/change", form | {"start": "12:00", "dates": [], "kind": "weekdays"})
+    assert "Choose at least one day." in rejected.text
 
 
-def test_event_that_is_over_says_so(organizer: Client, guest: Client, time_machine: TimeMachineFixture) -> None:
+def test_past_event_shows_a_notice(organizer: Client, guest: Client, time_machine: TimeMachineFixture) -> None:
     path = create(organizer)
     time_machine.move_to(datetime.combine(DAY + timedelta(days=1), time(12), UTC))
 
@@ -134,7 +134,7 @@ def test_event_that_is_over_says_so(organizer: Client, guest: Client, time_machi
     assert 'name="free"' not in page
 
 
-def test_hours_that_are_over_are_not_offered(organizer: Client, time_machine: TimeMachineFixture) -> None:
+def test_past_hours_are_not_offered(organizer: Client, time_machine: TimeMachineFixture) -> None:
     path = create(organizer)
     time_machine.move_to(datetime.combine(DAY, time(13, 30), ZoneInfo("Europe/Berlin")))
 
@@ -143,7 +143,7 @@ def test_hours_that_are_over_are_not_offered(organizer: Client, time_machine: Ti
     assert re.findall(r'name="free" value="\S+\.(\d\d)"', page) == ["13", "14", "15", "16"]
 
 
-def test_agreed_time_is_a_calendar_file_named_after_the_event(organizer: Client, guest: Client) -> None:
+def test_calendar_download_is_named_after_the_event(organizer: Client, guest: Client) -> None:
     path = create(organizer, title="Lunch/Dinner")
     assert guest.get(f"{path}/calendar").status_code == 409
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T18:00", timezone="Europe/Berlin")
@@ -164,7 +164,7 @@ def test_event_can_have_weekdays_instead_of_dates(organizer: Client, call: Any) 
     assert 'aria-label="Friday 23:00"' in organizer.get(path).content.decode()
 
 
-def test_guest_sees_the_saved_answer_on_return(organizer: Client, guest: Client) -> None:
+def test_returning_guest_sees_their_response(organizer: Client, guest: Client) -> None:
     path = create(organizer)
 
     saved = save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10/3", f"{DAY}.11/0/12")
@@ -177,22 +177,22 @@ def test_guest_sees_the_saved_answer_on_return(organizer: Client, guest: Client)
     assert read_form(organizer.get(path))["name"] == [""]
 
 
-def test_form_can_be_sent_twice(organizer: Client, guest: Client) -> None:
+def test_response_can_be_submitted_twice(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     form = read_form(guest.get(path)) | {"name": "Ben"}
 
     assert [guest.post(path, form).status_code for _ in range(2)] == [302, 302]
 
 
-def test_taken_name_is_refused_and_input_is_kept(organizer: Client, guest: Client) -> None:
+def test_taken_name_is_rejected_and_input_is_kept(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Fritz", f"{DAY}.09")
 
-    refused = save(guest, path, "fritz", f"{DAY}.10")
+    rejected = save(guest, path, "fritz", f"{DAY}.10")
 
-    assert refused.status_code == 403
-    assert "Fritz has answered already." in refused.content.decode()
-    assert read_form(refused)["free"] == [f"{DAY}.10"]
+    assert rejected.status_code == 403
+    assert "Fritz has answered already." in rejected.content.decode()
+    assert read_form(rejected)["free"] == [f"{DAY}.10"]
     assert read_form(organizer.get(path))["free"] == [f"{DAY}.09"]
 
 
@@ -200,15 +200,15 @@ def test_name_can_be_corrected(organizer: Client, guest: Client, call: Any) -> N
     path = create(organizer)
     save(guest, path, "Bne", f"{DAY}.09")
 
-    question = save(guest, path, "Ben", f"{DAY}.09")
+    confirmation = save(guest, path, "Ben", f"{DAY}.09")
 
-    assert question.status_code == 409
-    assert "Is Bne now called Ben?" in question.content.decode()
-    assert guest.post(path, read_form(question) | {"sure": "renamed"}).status_code == 302
+    assert confirmation.status_code == 409
+    assert "Is Bne now called Ben?" in confirmation.content.decode()
+    assert guest.post(path, read_form(confirmation) | {"sure": "renamed"}).status_code == 302
     assert [person["name"] for person in call("GET", path.replace("event", "events")).json()["people"]] == ["Ben"]
 
 
-def test_personal_link_opens_the_answer_in_another_browser(organizer: Client, guest: Client) -> None:
+def test_personal_link_opens_the_response_in_another_browser(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
     link = re.search(r'value="([^"]+#\w{24})"', guest.get(path).content.decode())
@@ -221,14 +221,14 @@ def test_personal_link_opens_the_answer_in_another_browser(organizer: Client, gu
 
     assert opened.status_code == 302
     assert read_form(other.get(path))["free"] == [f"{DAY}.09"]
-    refused = other.post(f"{path}/key", read_form(other.get(path)) | {"key": "0" * 24})
-    assert refused.status_code == 400
-    assert ">This personal link no longer works." in refused.content.decode()
-    refused = other.post(f"{path}/key", read_form(other.get(path)) | {"key": f"Lunch?\nhttp://testserver{path}"})
-    assert ">This is the link for everyone. You find your personal link on the device" in refused.text
+    rejected = other.post(f"{path}/key", read_form(other.get(path)) | {"key": "0" * 24})
+    assert rejected.status_code == 400
+    assert ">This personal link no longer works." in rejected.content.decode()
+    rejected = other.post(f"{path}/key", read_form(other.get(path)) | {"key": f"Lunch?\nhttp://testserver{path}"})
+    assert ">This is the link for everyone. You find your personal link on the device" in rejected.text
 
 
-def test_organizer_can_correct_an_answer_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
+def test_organizer_can_edit_a_response_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
 
@@ -241,17 +241,17 @@ def test_organizer_can_correct_an_answer_renew_a_link_and_remove_a_guest(organiz
     assert "have answered" not in organizer.get(path).content.decode()
 
 
-def test_invalid_time_is_refused(organizer: Client) -> None:
+def test_invalid_time_is_rejected(organizer: Client) -> None:
     path = create(organizer)
     for begin, message in [
         ("", "Choose a day and a time."),
         ("2206-01-01T12:00", "Choose a day and a time."),
         ("2020-01-01T12:00", "This time has passed."),
     ]:
-        refused = organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": begin, "timezone": "UTC"})
-        assert refused.status_code == 400
-        assert f">{message}<" in refused.content.decode()
-    assert organizer.get(f"{path}/slot")["Location"] == path  # the address of a form, opened again
+        rejected = organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": begin, "timezone": "UTC"})
+        assert rejected.status_code == 400
+        assert f">{message}<" in rejected.content.decode()
+    assert organizer.get(f"{path}/slot")["Location"] == path  # the target of a form, opened directly
 
 
 def test_guest_cannot_use_the_actions_of_the_organizer(organizer: Client, guest: Client) -> None:
@@ -265,7 +265,7 @@ def test_guest_cannot_use_the_actions_of_the_organizer(organizer: Client, guest:
     assert "Ann" in guest.get(path).content.decode()
 
 
-def test_organizer_agrees_on_a_time_and_changes_it(organizer: Client, guest: Client, call: Any) -> None:
+def test_organizer_schedules_and_reschedules(organizer: Client, guest: Client, call: Any) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
 
@@ -296,7 +296,7 @@ def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, 
     assert read_form(guest.get(f"{path}?clock=event"))["free"] == [f"{DAY}.12/7", f"{DAY}.13/8"]
 
 
-def test_user_can_answer_with_the_stored_week(organizer: Client, ann: Any, call: Any) -> None:
+def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann: Any, call: Any) -> None:
     path = create(organizer, dates=[str(DAY + timedelta(days=after)) for after in range(7)])
     organizer.cookies["w2meet_email"] = ann["email"]
     assert f'<button class="quiet" name="week" value="{ann["email"]}">' in organizer.get(path).content.decode()
@@ -321,7 +321,7 @@ def test_keys_are_hidden_from_scripts_referrers_and_other_events(organizer: Clie
     cookie = organizer.cookies[KEY_COOKIE]
 
     assert (cookie["httponly"], cookie["samesite"], cookie["path"]) == (True, "Lax", path)
-    assert cookie["max-age"] >= 396 * 24 * 3600  # 30 days longer than the longest series on which the group may agree
+    assert cookie["max-age"] >= 396 * 24 * 3600  # 30 days longer than the longest series that can be scheduled
     page = organizer.get(path)
     assert page["Referrer-Policy"] == "same-origin"
     assert page["X-Robots-Tag"] == "noindex"
@@ -364,7 +364,7 @@ def test_unknown_event_returns_a_page_with_404(guest: Client) -> None:
     assert "There is no such event." in page.content.decode()
 
 
-def test_a_week_without_free_time_in_these_hours_is_not_offered(organizer: Client, client: Any) -> None:
+def test_week_without_free_time_in_these_hours_is_not_offered(organizer: Client, client: Any) -> None:
     mornings = {"intervals": [{"day": f"{DAY:%A}".lower(), "start": "09:00", "end": "12:00"}]}
     client.post(
         "/users",
@@ -383,7 +383,7 @@ def test_a_week_without_free_time_in_these_hours_is_not_offered(organizer: Clien
     assert read_form(late)["name"] == read_form(noon)["name"] == ["Ann"]
 
 
-def test_event_opens_in_the_week_whose_clock_change_skips_its_only_hour(
+def test_event_opens_in_the_week_in_which_dst_skips_its_only_hour(
     organizer: Client, ann: Any, time_machine: TimeMachineFixture
 ) -> None:
     time_machine.move_to(datetime(2031, 3, 27, 12, tzinfo=UTC))
@@ -393,8 +393,8 @@ def test_event_opens_in_the_week_whose_clock_change_skips_its_only_hour(
     assert organizer.get(path).status_code == 200
 
 
-def test_a_guest_is_unconfirmed_for_days_that_were_added_or_never_in_sight(organizer: Client) -> None:
-    """Nobody said "no" to these. The form sends which days a person has seen; see painter.js."""
+def test_response_is_outdated_for_days_that_were_added_or_never_shown(organizer: Client) -> None:
+    """The participant has not declined these days. The form submits which days were shown; see painter.js."""
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=9))])
     [first, second] = read_form(organizer.get(path))["asked"]
 
@@ -420,7 +420,9 @@ def test_a_guest_is_unconfirmed_for_days_that_were_added_or_never_in_sight(organ
     assert describe() == [True]
 
 
-def test_time_of_the_event_is_offered_where_it_differs_and_stays(organizer: Client, guest: Client) -> None:
+def test_event_time_zone_is_offered_if_it_differs_and_the_choice_is_remembered(
+    organizer: Client, guest: Client
+) -> None:
     path = create(organizer, start="12:00", end="14:00")  # in Berlin
     offer = "Show Europe/Berlin time"
     guest.cookies[TIMEZONE_COOKIE] = "Europe/Vienna"
@@ -437,8 +439,8 @@ def test_time_of_the_event_is_offered_where_it_differs_and_stays(organizer: Clie
     assert f'value="{DAY}.11"' in guest.get(path).content.decode()
 
 
-def test_browsers_do_not_restore_who_must_come(organizer: Client, guest: Client) -> None:
-    """Firefox fills in ticks by position, so another person would have one once somebody is gone."""
+def test_required_checkboxes_disable_autocomplete(organizer: Client, guest: Client) -> None:
+    """Firefox restores checkboxes by position, which would mark the wrong participant after a removal."""
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
 

@@ -1,4 +1,4 @@
-"""Who may book whom, and what a login is good for in a booked meeting."""
+"""Permissions for page bookings."""
 
 import re
 from typing import Any
@@ -24,18 +24,18 @@ def browse(token: str | None = None) -> Client:
     return browser
 
 
-def link(*people: str, **fields: Any) -> str:
-    return f"/event/book?{urlencode({'attendees': people} | NINE | fields, doseq=True)}"
+def link(*attendees: str, **fields: Any) -> str:
+    return f"/event/book?{urlencode({'attendees': attendees} | NINE | fields, doseq=True)}"
 
 
-def book(browser: Client, *people: str) -> str:
-    done = browser.post(link(*people), read_form(browser.get(link(*people))))
-    assert done.status_code == 302, done.text
-    return str(done["Location"])
+def book(browser: Client, *attendees: str) -> str:
+    response = browser.post(link(*attendees), read_form(browser.get(link(*attendees))))
+    assert response.status_code == 302, response.text
+    return str(response["Location"])
 
 
-def list_people(browser: Client, path: str) -> list[str]:
-    return [each["name"] for each in browser.get(path.replace("event", "events")).json()["people"]]
+def get_participant_names(browser: Client, path: str) -> list[str]:
+    return [participant["name"] for participant in browser.get(path.replace("event", "events")).json()["people"]]
 
 
 def test_visitors_log_in_first_and_take_part(ann: str, bob: str) -> None:
@@ -43,10 +43,10 @@ def test_visitors_log_in_first_and_take_part(ann: str, bob: str) -> None:
 
     path = book(browse(ann), BOB)
 
-    assert list_people(browse(), path) == ["Ann", "Bob"]
+    assert get_participant_names(browse(), path) == ["Ann", "Bob"]
 
 
-def test_people_who_hide_their_free_time_are_as_unknown_as_strangers(
+def test_hidden_users_are_reported_as_unknown(
     ann: str, create_user: Any, api_request: Any, create_token: CreateToken
 ) -> None:
     create_user(EVE, name="Eve")
@@ -59,7 +59,7 @@ def test_people_who_hide_their_free_time_are_as_unknown_as_strangers(
     assert texts[0] == [texts[1][0].replace("nobody@example.org", EVE)]
 
 
-def test_organizer_cannot_find_out_when_somebody_is_free_who_hides_it_since(
+def test_rescheduling_does_not_reveal_availability_that_is_no_longer_shared(
     ann: str, bob: str, api_request: Any
 ) -> None:
     browser = browse(ann)
@@ -68,8 +68,8 @@ def test_organizer_cannot_find_out_when_somebody_is_free_who_hides_it_since(
 
     form = read_form(browser.get(f"{path}?another")) | {"timezone": "UTC"}
     for begin in ("2030-01-07T10:00", "2030-01-08T10:00"):  # one suits Bob, the other does not
-        answer = browser.post(f"{path}/slot", form | {"begin": begin})
-        assert (answer.status_code, BOB in answer.text) == (403, True)
+        response = browser.post(f"{path}/slot", form | {"begin": begin})
+        assert (response.status_code, BOB in response.text) == (403, True)
 
 
 def test_token_needs_both_scopes(ann: str, bob: str, create_token: CreateToken) -> None:
@@ -77,17 +77,17 @@ def test_token_needs_both_scopes(ann: str, bob: str, create_token: CreateToken) 
         assert browse(create_token(ANN, scope)).get(link(BOB)).status_code == 403
 
 
-def test_attendee_says_no_after_a_login(ann: str, bob: str) -> None:
+def test_attendee_can_decline_after_logging_in(ann: str, bob: str) -> None:
     organizer, attendee, guest = browse(ann), browse(bob), browse()
     path = book(organizer, BOB)
     assert "/login?next=" in guest.get(path).text
     form = read_form(guest.get(path)) | {"remove": "Bob", "sure": "remove"}
     assert guest.post(f"{path}/people", form).status_code == 403
 
-    question = attendee.post(f"{path}/people", read_form(attendee.get(path)) | {"remove": "Bob"})
-    assert attendee.post(f"{path}/people", read_form(question)).status_code == 302
+    confirmation = attendee.post(f"{path}/people", read_form(attendee.get(path)) | {"remove": "Bob"})
+    assert attendee.post(f"{path}/people", read_form(confirmation)).status_code == 302
 
-    assert list_people(guest, path) == ["Ann"]
+    assert get_participant_names(guest, path) == ["Ann"]
     assert re.search(r"Can’t come any more:</b>\s*Bob", organizer.get(path).text)
 
 
@@ -105,7 +105,7 @@ def test_organizer_needs_no_key_on_another_device(ann: str, bob: str) -> None:
     assert browse().get(path).status_code == 404
 
 
-def test_key_alone_cannot_move_it_or_invite(ann: str, bob: str) -> None:
+def test_key_alone_cannot_reschedule_or_invite(ann: str, bob: str) -> None:
     browser = browse(ann)
     path = book(browser, BOB)
     phone = browse()
@@ -117,12 +117,12 @@ def test_key_alone_cannot_move_it_or_invite(ann: str, bob: str) -> None:
         assert phone.post(f"{path}/{action}", form)["Location"].startswith("/login?next=")
 
 
-def test_nobody_books_if_nobody_creates_events(ann: str, bob: str, settings: Any) -> None:
+def test_booking_is_denied_if_creating_events_is_disabled(ann: str, bob: str, settings: Any) -> None:
     settings.EVENTS = "nobody"
 
     assert browse(ann).get(link(BOB)).status_code == 403
 
 
 @pytest.mark.long
-def test_find_a_time_knows_who_asks(ann: str, suggestions: Service) -> None:
+def test_find_a_time_identifies_the_logged_in_user(ann: str, suggestions: Service) -> None:
     assert f"{ANN}\n</textarea>" in http_get(suggestions, "/find", ann).text

@@ -17,12 +17,12 @@ def send(client: APIClient, path: str, headers: dict[str, str], **fields: str) -
     return client.post(path, fields, format="multipart", headers={"Accept": BROWSER, **headers})
 
 
-def test_a_form_of_the_browsable_api_creates_a_user(client: APIClient) -> None:
+def test_form_of_the_browsable_api_creates_a_user(client: APIClient) -> None:
     fields = {"email": "eve@example.org", "name": "Eve", "timezone": "", "csrfmiddlewaretoken": "x"}
 
-    answer = send(client, "/users?limit=5", {"Origin": OWN}, **fields)
+    response = send(client, "/users?limit=5", {"Origin": OWN}, **fields)
 
-    assert (answer.status_code, answer["Location"]) == (201, "/users/eve@example.org")
+    assert (response.status_code, response["Location"]) == (201, "/users/eve@example.org")
     assert client.get("/users/eve@example.org").json()["timezone"] == "UTC"
 
 
@@ -47,17 +47,17 @@ def test_sec_fetch_site_replaces_a_missing_origin(client: APIClient, site: str) 
     ],
 )
 @pytest.mark.parametrize("content_type", ["multipart/form-data; boundary=b", "text/plain"])
-def test_forms_of_other_sites_are_refused(
+def test_cross_site_forms_are_rejected(
     client: APIClient, ann: dict[str, Any], headers: dict[str, str], content_type: str
 ) -> None:
     parts = [f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n' for name, text in FORGED.items()]
     body = "".join([*parts, "--b--\r\n"]) if "multipart" in content_type else '{"email": "eve@example.org"}'
-    answers = [
+    responses = [
         client.generic("POST", path, body, content_type, headers={"Accept": BROWSER, **headers})
         for path in ("/users", ANN)
     ]
 
-    assert [answer.status_code for answer in answers] == [415, 405]
+    assert [response.status_code for response in responses] == [415, 405]
     assert [user["email"] for user in client.get("/users").json()["results"]] == ["ann@example.org"]
     assert client.get(ANN).json()["name"] == "Ann"
 
@@ -66,80 +66,80 @@ FORGED = {"email": "eve@example.org", "name": "Eve", "_method": "DELETE"}
 
 
 def test_errors_are_shown_at_their_fields_and_input_is_kept(client: APIClient) -> None:
-    answer = send(client, "/users", {"Origin": OWN}, email="eve", name="Eve <b>", nmae="typo")
+    response = send(client, "/users", {"Origin": OWN}, email="eve", name="Eve <b>", nmae="typo")
 
-    assert answer.status_code == 400
+    assert response.status_code == 400
     for text in ("Enter a valid email address.", "Unknown field.", 'value="eve"', 'value="Eve &lt;b&gt;"'):
-        assert text in answer.text
-    assert "<b>Eve" not in answer.text
+        assert text in response.text
+    assert "<b>Eve" not in response.text
 
 
-def test_a_form_for_an_existing_user_stays_filled_in(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = send(client, "/users", {"Origin": OWN}, email="ann@example.org", name="Another")
+def test_form_for_an_existing_user_stays_filled_in(client: APIClient, ann: dict[str, Any]) -> None:
+    response = send(client, "/users", {"Origin": OWN}, email="ann@example.org", name="Another")
 
-    assert answer.status_code == 409
-    assert 'value="Another"' in answer.text
+    assert response.status_code == 409
+    assert 'value="Another"' in response.text
 
 
 def test_invalid_raw_data_stays_in_its_form(client: APIClient, ann: dict[str, Any]) -> None:
-    answer = client.patch(ANN, {"timezone": "Nowhere/Land"}, format="json", headers={"Accept": BROWSER})
+    response = client.patch(ANN, {"timezone": "Nowhere/Land"}, format="json", headers={"Accept": BROWSER})
 
-    assert answer.status_code == 400
-    textarea = answer.text.partition("<textarea")[2].partition("</textarea>")[0]
+    assert response.status_code == 400
+    textarea = response.text.partition("<textarea")[2].partition("</textarea>")[0]
     assert "Nowhere/Land" in textarea
 
 
 def test_invalid_raw_data_is_not_shown_larger_than_sent(client: APIClient) -> None:
     deep = f'{{"email": {"[" * 30}{"1," * 100_000}1{"]" * 30}}}'
 
-    answer = client.generic("POST", "/users", deep, "application/json", headers={"Accept": BROWSER})
+    response = client.generic("POST", "/users", deep, "application/json", headers={"Accept": BROWSER})
 
-    assert answer.status_code == 400
-    assert "1,1,1" in answer.text.partition("<textarea")[2]
-    assert len(answer.content) < 2 * len(deep)
+    assert response.status_code == 400
+    assert "1,1,1" in response.text.partition("<textarea")[2]
+    assert len(response.content) < 2 * len(deep)
 
 
 @pytest.mark.long
-def test_a_list_that_is_too_long_keeps_all_items(client: APIClient) -> None:
-    answer = send(client, "/users/availability/query", {"Origin": OWN}, emails="a\n" * 100_000)
+def test_list_that_is_too_long_keeps_all_items(client: APIClient) -> None:
+    response = send(client, "/users/availability/query", {"Origin": OWN}, emails="a\n" * 100_000)
 
-    assert answer.status_code == 400
-    area = answer.text.partition('name="emails"')[2].partition("</textarea>")[0]
+    assert response.status_code == 400
+    area = response.text.partition('name="emails"')[2].partition("</textarea>")[0]
     assert area.split().count("a") >= 99_999
     assert area.count("\n") <= MAX_EMAILS + 1
 
 
-def test_the_raw_data_form_contains_the_current_values(client: APIClient, ann: dict[str, Any]) -> None:
+def test_raw_data_form_contains_the_current_values(client: APIClient, ann: dict[str, Any]) -> None:
     for path, text in ((ANN, "Europe/Berlin"), (f"{ANN}/availability", "intervals")):
         textarea = client.get(path, headers={"Accept": BROWSER}).text.partition("<textarea")[2]
         assert text in textarea.partition("</textarea>")[0]
 
 
 @pytest.mark.parametrize("content_type", ["application/json", "multipart/form-data", "image/png"])
-def test_an_unreadable_form_returns_a_page(client: APIClient, content_type: str) -> None:
-    answer = client.generic("POST", "/users", "{", content_type, headers={"Accept": BROWSER, "Origin": OWN})
+def test_unreadable_form_returns_a_page(client: APIClient, content_type: str) -> None:
+    response = client.generic("POST", "/users", "{", content_type, headers={"Accept": BROWSER, "Origin": OWN})
 
-    assert answer.status_code == (415 if content_type == "image/png" else 400)
-    assert answer["Content-Type"] == "text/html; charset=utf-8"
+    assert response.status_code == (415 if content_type == "image/png" else 400)
+    assert response["Content-Type"] == "text/html; charset=utf-8"
 
 
 def test_empty_parameters_are_removed_from_the_url(client: APIClient) -> None:
-    answer = client.get("/users?limit=5&cursor=", headers={"Accept": BROWSER})
+    response = client.get("/users?limit=5&cursor=", headers={"Accept": BROWSER})
 
-    assert (answer.status_code, answer["Location"]) == (302, "/users?limit=5")
+    assert (response.status_code, response["Location"]) == (302, "/users?limit=5")
     assert client.get("/users?limit=&cursor=").status_code == 400
 
 
-def test_a_list_has_an_item_on_each_line(client: APIClient) -> None:
-    answer = client.get("/users/availability?email=a@b.cd%0D%0Ae@f.gh%0D%0A", headers={"Accept": BROWSER})
+def test_list_has_an_item_on_each_line(client: APIClient) -> None:
+    response = client.get("/users/availability?email=a@b.cd%0D%0Ae@f.gh%0D%0A", headers={"Accept": BROWSER})
 
-    assert (answer.status_code, answer["Location"]) == (302, "/users/availability?email=a@b.cd&email=e@f.gh")
+    assert (response.status_code, response["Location"]) == (302, "/users/availability?email=a@b.cd&email=e@f.gh")
 
 
-def test_a_first_visit_shows_the_form_without_errors(client: APIClient) -> None:
+def test_first_visit_shows_the_form_without_errors(client: APIClient) -> None:
     for query in ("", "?format=api"):
-        answer = client.get(f"/users/availability{query}", headers={"Accept": BROWSER})
-        assert answer.status_code == 200
-        assert "Fill in the form to send a request." in answer.text
-        assert 'name="email"' in answer.text
+        response = client.get(f"/users/availability{query}", headers={"Accept": BROWSER})
+        assert response.status_code == 200
+        assert "Fill in the form to send a request." in response.text
+        assert 'name="email"' in response.text
     assert client.get("/users/availability").status_code == 400

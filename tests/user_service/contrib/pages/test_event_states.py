@@ -1,4 +1,4 @@
-"""What the page of an event says and asks: after the first answer, after an agreement, and when hours are over."""
+"""The event page in each state: after the first response, once scheduled, and when its hours have passed."""
 
 import gzip
 import re
@@ -10,9 +10,9 @@ import pytest
 from django.test import Client
 from time_machine import TimeMachineFixture
 
+from tests.support.event_pages import DAY, confirm, create, save
 from tests.support.pages import read_form
-from tests.user_service.contrib.visits import DAY, confirm, create, save
-from user_service.contrib.events import store as events
+from user_service.contrib.events import store as event_store
 
 BERLIN = ZoneInfo("Europe/Berlin")
 
@@ -22,18 +22,18 @@ def read(browser: Client, path: str) -> str:
     return str(browser.get(path).content.decode())
 
 
-def find_links(page: str) -> list[tuple[str, str]]:
-    """Return the links to copy, each with the words on its button."""
+def get_share_links(page: str) -> list[tuple[str, str]]:
+    """Return the links to copy, each with the label of its button."""
     return re.findall(r'<input readonly value="([^"]+)".*?data-copy hidden>([^<]+)<', page, re.DOTALL)
 
 
-def test_organizer_gets_the_link_for_everyone_first_and_the_personal_one_with_a_warning(organizer: Client) -> None:
+def test_organizer_sees_the_public_link_first_and_the_personal_link_with_a_warning(organizer: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
 
     page = read(organizer, path)
 
-    (everyone, copy), (personal, copy_personal) = find_links(page)
+    (everyone, copy), (personal, copy_personal) = get_share_links(page)
     assert (everyone, copy) == (f"http://testserver{path}", "Copy link")
     assert re.fullmatch(re.escape(everyone) + r"#\w{24}", personal)
     assert copy_personal == "Copy my personal link"
@@ -42,17 +42,17 @@ def test_organizer_gets_the_link_for_everyone_first_and_the_personal_one_with_a_
     assert label < page.index(f'value="{everyone}"') < people < warning < page.index(personal)
 
 
-def test_guest_gets_the_link_for_everyone_first(organizer: Client, guest: Client) -> None:
+def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
 
     page = read(guest, path)
 
-    assert [copy for _, copy in find_links(page)] == ["Copy link", "Copy my personal link"]
+    assert [copy for _, copy in get_share_links(page)] == ["Copy link", "Copy my personal link"]
     assert "Anyone who has it can change your answer." in page
 
 
-def test_text_for_the_chat_names_those_who_have_answered(organizer: Client, guest: Client) -> None:
+def test_share_text_names_the_participants(organizer: Client, guest: Client) -> None:
     path = create(organizer, title="Dinner")
     save(organizer, path, "Ann", f"{DAY}.09")
     assert 'data-tell="Dinner: when can you come?"' in read(organizer, path)
@@ -63,7 +63,7 @@ def test_text_for_the_chat_names_those_who_have_answered(organizer: Client, gues
         assert 'data-tell="Dinner: Ann and Ben &amp; Co have answered. Who is missing?"' in read(browser, path)
 
 
-def test_answer_without_hours_says_that_no_time_suits(organizer: Client, guest: Client) -> None:
+def test_empty_response_shows_a_warning(organizer: Client, guest: Client) -> None:
     path = create(organizer)
 
     save(guest, path, "Ben")
@@ -74,7 +74,7 @@ def test_answer_without_hours_says_that_no_time_suits(organizer: Client, guest: 
     assert "<b>Saved: no time suits Ben.</b>" in read(organizer, f"{path}{corrected['Location']}")
 
 
-def test_agreed_event_asks_nothing_more(organizer: Client, guest: Client) -> None:
+def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) -> None:
     path = create(organizer, min_attendees="5")
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
@@ -93,9 +93,7 @@ def test_agreed_event_asks_nothing_more(organizer: Client, guest: Client) -> Non
         assert f'"og:description" content="Agreed: {DAY:%a %-d %b}, 12:30 to 13:30 (Europe/Berlin time)"' in page
 
 
-def test_event_that_is_over_asks_nothing_more(
-    organizer: Client, guest: Client, time_machine: TimeMachineFixture
-) -> None:
+def test_past_event_has_no_response_form(organizer: Client, guest: Client, time_machine: TimeMachineFixture) -> None:
     path = create(organizer, min_attendees="5")
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
@@ -108,7 +106,7 @@ def test_event_that_is_over_asks_nothing_more(
             assert text not in page
 
 
-def test_agreed_meeting_is_over_when_it_ends(
+def test_scheduled_event_is_over_when_the_meeting_ends(
     organizer: Client, guest: Client, time_machine: TimeMachineFixture
 ) -> None:
     path = create(organizer, start="09:00", end="18:00", duration="60")
@@ -127,7 +125,7 @@ def test_agreed_meeting_is_over_when_it_ends(
 
 
 def test_event_is_over_once_no_meeting_can_begin(organizer: Client, time_machine: TimeMachineFixture) -> None:
-    """The page then asks the other services nothing: they would answer for hours that have passed."""
+    """The page then does not query the other services, which would return hours that have passed."""
     path = create(organizer, start="09:00", end="18:00", duration="60")
     save(organizer, path, "Ann", f"{DAY}.09", f"{DAY}.17")
 
@@ -142,7 +140,7 @@ def test_event_is_over_once_no_meeting_can_begin(organizer: Client, time_machine
 
 
 @pytest.mark.parametrize("zone", ["Europe/Berlin", "Asia/Kathmandu"])
-def test_saving_again_keeps_marks_of_hours_that_are_over(
+def test_saving_again_keeps_selected_past_hours(
     organizer: Client, guest: Client, call: Any, time_machine: TimeMachineFixture, zone: str
 ) -> None:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=1))])
@@ -157,20 +155,24 @@ def test_saving_again_keeps_marks_of_hours_that_are_over(
     assert guest.post(path, form | {"name": "Ben"}).status_code == 302
 
     saved = call("GET", person, key=key).json()
-    assert find_times(saved["intervals"], saved["timezone"]) == find_times(stored, "Europe/Berlin")
+    assert get_response_intervals(saved["intervals"], saved["timezone"]) == get_response_intervals(
+        stored, "Europe/Berlin"
+    )
 
 
-def find_times(intervals: list[dict[str, Any]], zone: str) -> list[tuple[datetime, datetime, bool]]:
-    """Return the intervals of an answer in UTC."""
+def get_response_intervals(intervals: list[dict[str, Any]], zone: str) -> list[tuple[datetime, datetime, bool]]:
+    """Return the intervals of a response in UTC."""
     return [
         (
             *(
-                datetime.fromisoformat(f"{each['date']}T{each[side]}").replace(tzinfo=ZoneInfo(zone)).astimezone(UTC)
+                datetime.fromisoformat(f"{interval['date']}T{interval[side]}")
+                .replace(tzinfo=ZoneInfo(zone))
+                .astimezone(UTC)
                 for side in ("start", "end")
             ),
-            each["if_needed"],
+            interval["if_needed"],
         )
-        for each in intervals
+        for interval in intervals
     ]
 
 
@@ -183,27 +185,27 @@ def test_all_hours_of_the_longest_event_can_be_saved(organizer: Client, call: An
     assert saved.status_code == 302
 
 
-def test_change_asks_before_answers_or_the_agreed_time_no_longer_fit(organizer: Client, guest: Client) -> None:
+def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(organizer: Client, guest: Client) -> None:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=7))])
     save(guest, path, "Ben", f"{DAY}.09")
     change = f"{path}/change"
     form = read_form(organizer.get(change))
 
-    question = organizer.post(change, form | {"kind": "weekdays", "weekdays": ["monday"]})
-    assert "1 person has answered about other days" in question.content.decode()
-    assert organizer.post(change, read_form(question)).status_code == 302
+    confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": ["monday"]})
+    assert "1 person has answered about other days" in confirmation.content.decode()
+    assert organizer.post(change, read_form(confirmation)).status_code == 302
     assert "Monday · 1 hour" in read(guest, path)
     assert "you haven’t answered yet" in read(guest, path)
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
     form = read_form(organizer.get(change))
-    question = organizer.post(change, form | {"duration": "90"})
-    assert f"You have agreed on {DAY:%a %-d %b}, 12:30 to 13:30." in question.content.decode()
-    assert organizer.post(change, read_form(question)).status_code == 302
+    confirmation = organizer.post(change, form | {"duration": "90"})
+    assert f"You have agreed on {DAY:%a %-d %b}, 12:30 to 13:30." in confirmation.content.decode()
+    assert organizer.post(change, read_form(confirmation)).status_code == 302
     assert organizer.post(change, read_form(organizer.get(change)) | {"title": "Lunch"}).status_code == 302
 
 
-def test_guest_can_leave_an_agreed_event_and_the_organizer_sees_it(organizer: Client, guest: Client) -> None:
+def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.12")
     save(guest, path, "Ben", f"{DAY}.12")
@@ -212,9 +214,9 @@ def test_guest_can_leave_an_agreed_event_and_the_organizer_sees_it(organizer: Cl
     assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
 
     for browser, title in ((guest, "I can’t come"), (organizer, "Remove Ben?")):
-        asked = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": "Ben"})
-        assert f"<h1>{title}</h1>" in asked.text
-        assert ("the organizer sees it" if browser is guest else "The answer of Ben is deleted") in asked.text
+        prompt = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": "Ben"})
+        assert f"<h1>{title}</h1>" in prompt.text
+        assert ("the organizer sees it" if browser is guest else "The answer of Ben is deleted") in prompt.text
     confirm(guest, f"{path}/people", remove="Ben")
 
     assert "<b>Can’t come any more:</b> Ben" in read(organizer, path)
@@ -223,7 +225,7 @@ def test_guest_can_leave_an_agreed_event_and_the_organizer_sees_it(organizer: Cl
     assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
 
 
-def test_older_tab_changes_only_what_was_changed_in_it(organizer: Client, guest: Client, call: Any) -> None:
+def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client, call: Any) -> None:
     path = create(organizer, title="Lunch")
     old = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", old | {"title": "Dinner", "start": "08:00", "duration": "30"})
@@ -240,7 +242,7 @@ def test_older_tab_changes_only_what_was_changed_in_it(organizer: Client, guest:
     assert read_form(guest.get(path))["free"] == [f"{DAY}.10/0/15", f"{DAY}.11", f"{DAY}.15"]
 
 
-def test_end_of_answers_is_by_the_clock_of_the_event(organizer: Client, call: Any) -> None:
+def test_deadline_is_in_the_time_zone_of_the_event(organizer: Client, call: Any) -> None:
     eve = DAY - timedelta(days=1)
     path = create(organizer, closes_at=f"{eve}T13:00")
     event, key = path.replace("event", "events"), organizer.cookies["w2meet_event"].value
@@ -253,14 +255,14 @@ def test_end_of_answers_is_by_the_clock_of_the_event(organizer: Client, call: An
     assert change(timezone="Asia/Tokyo") == f"{eve}T13:00:00+09:00"
     assert read_form(organizer.get("/event/new", {"again": path[7:]}))["closes_at"] == [""]
     assert change(closes_at="") is None
-    again = "2030-10-27T02:30:00+01:00"  # this hour comes twice
+    again = "2030-10-27T02:30:00+01:00"  # DST repeats this hour
     later = {"dates": ["2030-10-28"], "timezone": "Europe/Berlin", "closes_at": again}
     assert call("PATCH", event, later, key).status_code == 200
     assert change(title="Dinner") == again
 
 
 @pytest.mark.parametrize(
-    ("kind", "moment"),
+    ("kind", "timestamp"),
     [
         ("dates", f"{DAY - timedelta(days=8)}T13:00"),
         ("dates", f"{DAY + timedelta(days=1)}T00:00"),
@@ -268,21 +270,21 @@ def test_end_of_answers_is_by_the_clock_of_the_event(organizer: Client, call: An
         ("weekdays", "9999-12-31T23:59"),
     ],
 )
-def test_end_of_answers_is_between_now_and_the_event(organizer: Client, kind: str, moment: str) -> None:
+def test_deadline_must_be_between_now_and_the_last_date(organizer: Client, kind: str, timestamp: str) -> None:
     days = {"kind": kind, "dates": [str(DAY)], "weekdays": ["monday"]}
 
-    refused = organizer.post("/start", read_form(organizer.get("/start")) | days | {"closes_at": moment})
+    rejected = organizer.post("/start", read_form(organizer.get("/start")) | days | {"closes_at": timestamp})
 
-    assert refused.status_code == 400
-    assert "Choose a time between now and the last day of the event." in refused.text
-    assert re.findall(r'name="(\w+)"[^>]* autofocus', refused.text) == ["closes_at"]
-    assert "<details open>" in refused.text
+    assert rejected.status_code == 400
+    assert "Choose a time between now and the last day of the event." in rejected.text
+    assert re.findall(r'name="(\w+)"[^>]* autofocus', rejected.text) == ["closes_at"]
+    assert "<details open>" in rejected.text
 
 
 def test_pages_are_compressed_but_not_the_api(organizer: Client) -> None:
     path = create(organizer)
     page, event = (
-        organizer.get(each, headers={"Accept-Encoding": "gzip"}) for each in (path, path.replace("event", "events"))
+        organizer.get(url, headers={"Accept-Encoding": "gzip"}) for url in (path, path.replace("event", "events"))
     )
 
     assert page["Content-Encoding"] == "gzip"
@@ -291,7 +293,7 @@ def test_pages_are_compressed_but_not_the_api(organizer: Client) -> None:
     assert event["ETag"].startswith('"')
 
 
-def test_deleted_user_is_gone_from_events(organizer: Client, guest: Client, ann: Any, call: Any) -> None:
+def test_deleted_user_is_removed_from_events(organizer: Client, guest: Client, ann: Any, call: Any) -> None:
     path = create(organizer)
     guest.get("/week", {"email": ann["email"]})
     save(guest, path, "Ann", week=ann["email"])
@@ -303,15 +305,17 @@ def test_deleted_user_is_gone_from_events(organizer: Client, guest: Client, ann:
 
     assert call("DELETE", f"/users/{ann['email']}").status_code == 204
 
-    assert [(each["name"], each["required"]) for each in call("GET", event).json()["people"]] == [("Ben", True)]
+    assert [(participant["name"], participant["required"]) for participant in call("GET", event).json()["people"]] == [
+        ("Ben", True)
+    ]
     assert call("POST", "/events/query", {"event": path[7:]}).json()["event"]["attendees"] == ["Ben"]
     assert "Ann" not in read(organizer, path)
     save(organizer, path, "Ben", f"{DAY}.10")
-    assert list(events.get(path[7:]).answers) == ["ben"]
+    assert list(event_store.get(path[7:]).answers) == ["ben"]
 
 
-def test_summer_reunion_can_be_planned(organizer: Client) -> None:
-    """The calendar shows more than a year, also to those who change the event."""
+def test_date_picker_covers_more_than_a_year(organizer: Client) -> None:
+    """The update form covers the same range."""
     summer = DAY + timedelta(days=400)
     path = create(
         organizer, dates=[str(DAY), str(summer)] if (summer - DAY).days <= 90 else [str(summer)], all_day="on"
@@ -323,7 +327,7 @@ def test_summer_reunion_can_be_planned(organizer: Client) -> None:
     assert f'value="{DAY}" aria' in change
 
 
-def test_change_offers_all_dates_of_the_event(organizer: Client, call: Any) -> None:
+def test_update_form_shows_all_dates_of_the_event(organizer: Client, call: Any) -> None:
     dates = [str(DAY + timedelta(days=number)) for number in (520, 600)]
     path = create(organizer)
     key = organizer.cookies["w2meet_event"].value
@@ -337,7 +341,7 @@ def test_change_offers_all_dates_of_the_event(organizer: Client, call: Any) -> N
     assert (changed["title"], changed["dates"]) == ("Reunion", dates)
 
 
-def test_calendar_can_begin_years_from_now_and_keeps_what_was_entered(organizer: Client) -> None:
+def test_paging_the_date_picker_keeps_the_input(organizer: Client) -> None:
     entered = read_form(organizer.get("/start")) | {"title": "Jubilee", "dates": [str(DAY)], "start": ""}
     token = {"csrfmiddlewaretoken": entered["csrfmiddlewaretoken"]}
 
@@ -352,7 +356,7 @@ def test_calendar_can_begin_years_from_now_and_keeps_what_was_entered(organizer:
     assert 'value="2060-01-05" checked' in read(organizer, f"{created['Location']}/change")
 
 
-def test_link_can_fill_in_the_form_of_an_event(organizer: Client) -> None:
+def test_query_prefills_the_event_form(organizer: Client) -> None:
     page = read(organizer, "/start?month=2060-01-01&title=Choir&dates=2060-01-05")
 
     assert 'value="Choir"' in page
@@ -362,7 +366,7 @@ def test_link_can_fill_in_the_form_of_an_event(organizer: Client) -> None:
     } == {200}
 
 
-def test_change_can_show_later_days(organizer: Client, call: Any) -> None:
+def test_update_form_can_page_to_later_dates(organizer: Client, call: Any) -> None:
     path = create(organizer)
     form = read_form(organizer.get(f"{path}/change"))
 
@@ -383,7 +387,7 @@ def test_weekends_may_have_hours_of_their_own(organizer: Client, call: Any) -> N
 
     form = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", form | {"dates": [friday, saturday, sunday]})
-    assert [each["date"] for each in call("GET", event).json()["other_hours"]] == [saturday, sunday]
+    assert [hours["date"] for hours in call("GET", event).json()["other_hours"]] == [saturday, sunday]
 
     form = read_form(organizer.get(f"{path}/change"))
     assert "Choose a time." in organizer.post(f"{path}/change", form | {"weekend_end": ""}).content.decode()
@@ -413,10 +417,10 @@ def test_form_keeps_other_hours_that_it_does_not_show(organizer: Client, call: A
     assert call("GET", event).json()["other_hours"] == hours
     organizer.post(f"{path}/change", form | {"weekend_start": "09:00", "weekend_end": "10:00"})
 
-    assert [each["start"] for each in call("GET", event).json()["other_hours"]] == ["10:00", "09:00", "09:00"]
+    assert [hours["start"] for hours in call("GET", event).json()["other_hours"]] == ["10:00", "09:00", "09:00"]
 
 
-def test_faults_of_dates_are_shown(organizer: Client) -> None:
+def test_date_errors_are_shown(organizer: Client) -> None:
     form = read_form(organizer.get("/start"))
     for days, message in (([-8], "That day is over."), ([0, 92], "The dates must lie within 92 days.")):
         sent = organizer.post("/start", form | {"dates": [str(DAY + timedelta(days=number)) for number in days]})
@@ -424,7 +428,7 @@ def test_faults_of_dates_are_shown(organizer: Client) -> None:
 
 
 @pytest.mark.long
-def test_weeks_begin_on_sunday_where_people_are_used_to_it() -> None:
+def test_first_weekday_depends_on_the_locale() -> None:
     sunday = dict.fromkeys(("en-US", "en", "en-IN", "pt-BR,pt;q=0.9", "ja", "hi-IN"), "Sunday") | {"es-MX": "domingo"}
     monday = dict.fromkeys(("en-GB", "sv", "ca-ES", ""), "Monday") | {"de": "Montag", "es-ES": "lunes"}
     for language, first in (sunday | monday).items():
@@ -434,22 +438,22 @@ def test_weeks_begin_on_sunday_where_people_are_used_to_it() -> None:
         assert f'aria-label="{first}' in column
 
 
-def test_change_that_does_not_fit_what_is_stored_is_explained(organizer: Client, guest: Client) -> None:
+def test_update_that_conflicts_with_stored_fields_shows_an_error(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
     people, change = read_form(organizer.get(path)), read_form(organizer.get(f"{path}/change"))
     confirm(guest, f"{path}/people", remove="Ben")
 
-    refused = organizer.post(f"{path}/people", people | {"required": ["Ben"]})
-    assert refused.status_code == 400
-    assert '<p class="notice bad" role="alert">There is no answer by Ben.' in refused.text
-    refused = organizer.post(f"{path}/change", change | {"title": "Dinner", "start": "17:00"})
-    assert (refused.status_code, read_form(refused)["title"]) == (400, ["Dinner"])
-    assert "<li>The end must differ from the start." in refused.text
-    assert re.findall(r'name="(\w+)"[^>]* autofocus', refused.text) == ["end"]
+    rejected = organizer.post(f"{path}/people", people | {"required": ["Ben"]})
+    assert rejected.status_code == 400
+    assert '<p class="notice bad" role="alert">There is no answer by Ben.' in rejected.text
+    rejected = organizer.post(f"{path}/change", change | {"title": "Dinner", "start": "17:00"})
+    assert (rejected.status_code, read_form(rejected)["title"]) == (400, ["Dinner"])
+    assert "<li>The end must differ from the start." in rejected.text
+    assert re.findall(r'name="(\w+)"[^>]* autofocus', rejected.text) == ["end"]
 
 
-def test_organizers_link_to_another_answer_shows_guests_their_own(organizer: Client, guest: Client) -> None:
+def test_edit_link_of_the_organizer_shows_guests_their_own_response(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.12")
     save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10")
@@ -459,22 +463,22 @@ def test_organizers_link_to_another_answer_shows_guests_their_own(organizer: Cli
     assert read_form(Client().get(f"{path}?person=Ann"))["name"] == [""]
 
 
-def test_refused_answer_is_shown_by_the_clock_of_its_marks(organizer: Client, guest: Client, ann: Any) -> None:
+def test_rejected_response_is_shown_in_the_submitted_time_zone(organizer: Client, guest: Client, ann: Any) -> None:
     path = create(organizer)
     form = read_form(guest.get(path)) | {"free": [f"{DAY}.11"]}
     change = read_form(organizer.get(f"{path}/change"))
     assert organizer.post(f"{path}/change", change | {"timezone": "Asia/Kolkata"}).status_code == 302
 
-    refused = guest.post(path, form)
-    assert (refused.status_code, read_form(refused)["timezone"]) == (400, ["Europe/Berlin"])
-    assert "<b>Europe/Berlin</b> time" in refused.text
+    rejected = guest.post(path, form)
+    assert (rejected.status_code, read_form(rejected)["timezone"]) == (400, ["Europe/Berlin"])
+    assert "<b>Europe/Berlin</b> time" in rejected.text
     assert guest.post(path, form | {"name": "Ben"}).status_code == 302
     unknown = {"name": "", "timezone": "Mars/Base", "week": "ann@example.org"}
     for _ in range(2):
         assert guest.post(path, read_form(guest.get(path)) | unknown).status_code == 302
 
 
-def test_second_click_changes_nothing_and_asks_nothing(organizer: Client, guest: Client) -> None:
+def test_submitting_twice_changes_nothing_and_needs_no_confirmation(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")

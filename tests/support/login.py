@@ -1,0 +1,26 @@
+"""Log in and submit forms as a browser without JavaScript does."""
+
+import html
+import re
+from typing import Any
+
+from django.test import Client
+
+SAME_ORIGIN = "http://testserver"
+OTHER_ORIGIN = "http://testserver:8002"
+
+
+def submit_form(browser: Client, path: str, page: str | None = None, origin: str = SAME_ORIGIN, **fields: Any) -> Any:
+    """Submit the form of a page as a browser does."""
+    shown = browser.get(page or path)
+    hidden = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]+)"', shown.content.decode()))
+    assert "csrfmiddlewaretoken" in hidden, shown.content
+    hidden = {name: html.unescape(value) for name, value in hidden.items()}
+    return browser.post(path, hidden | fields, headers={"Origin": origin})
+
+
+def log_in(token: str) -> Client:
+    """Log in with a token, and return the browser."""
+    browser = Client(enforce_csrf_checks=True)
+    assert submit_form(browser, "/login", token=token).status_code == 302
+    return browser

@@ -1,0 +1,43 @@
+"""The stored form of notifications, which other releases read and write too."""
+
+import pytest
+
+from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
+
+STORED = (
+    b'{"uid":"u","start":60,"end":120,"title":"Choir","place":"Hall","series":["weekly","UTC",[60,10140]],'
+    b'"is_canceled":false,"sequence":3,"at":17,"language":"de","text":"Text","link":"/event/e","day_in":"",'
+    b'"refusals":2,"retry_at":99,"is_sent":false,"is_known":true,"known":[30,90,"Old",null,["weekly","UTC",[30]]],'
+    b'"news":"New","is_coming":true}'
+)
+
+
+@pytest.mark.parametrize(
+    ("field", "key"),
+    [
+        ("a@b.org", NotificationKey(NotificationKind.INVITATION, "a@b.org")),
+        ("gAAAA-x=", NotificationKey(NotificationKind.OPT_IN, "gAAAA-x=")),
+        ("a@b.org 3", NotificationKey(NotificationKind.RESPONSE_COUNT, "a@b.org", "3")),
+        ("a@b.org -Ben B", NotificationKey(NotificationKind.WITHDRAWAL, "a@b.org", "Ben B")),
+        ("a@b.org --", NotificationKey(NotificationKind.WITHDRAWAL, "a@b.org", "-")),
+        ("a@b.org -", NotificationKey(NotificationKind.ABSENCES, "a@b.org")),
+        ("a@b.org +Ben", NotificationKey(NotificationKind.NEW_DATES, "a@b.org", "Ben")),
+    ],
+)
+def test_key_round_trips_through_its_field_name(field: str, key: NotificationKey) -> None:
+    assert NotificationKey.decode(field) == key
+    assert key.encode() == field
+
+
+def test_notification_round_trips_byte_for_byte() -> None:
+    assert Notification.decode(STORED).encode() == STORED
+
+
+def test_series_expires_at_the_end_of_its_last_occurrence() -> None:
+    assert Notification.decode(STORED).expires_at == 10200 * 60
+
+
+def test_decode_ignores_unknown_keys_and_fills_in_missing_ones() -> None:
+    stored = b'{"uid":"u","start":60,"end":120,"title":"Choir","added_later":1}'
+
+    assert Notification.decode(stored) == Notification(uid="u", start=60, end=120, title="Choir")

@@ -1,0 +1,412 @@
+"""Page bookings: meetings that an organizer books from *Find a time*."""
+
+import re
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta
+from typing import Any
+from urllib.parse import parse_qs, urlencode, urlsplit
+
+import pytest
+from django.test import Client
+
+from common.domain.timezones import EPOCH, MINUTE
+from tests.support.event_pages import create, save
+from tests.support.pages import read_form, read_markup
+
+ANN, BEN, CLEO = (f"{name}@example.org" for name in ("ann", "ben", "cleo"))
+# 7 January 2030 is a Monday.
+TEN = {"start": "2030-01-07T10:00:00+01:00", "end": "2030-01-07T11:00:00+01:00", "timezone": "Europe/Berlin"}
+SHOWN = '<span class="phrase">Mon 7 Jan,</span> <span class="phrase">10:00 to 11:00</span>'
+MONDAYS = {"repeat": "weekly", "until": "2030-01-28"}
+EARLY = {"start": "2030-01-07T06:00:00+01:00", "end": "2030-01-07T07:00:00+01:00"}
+
+
+@pytest.fixture
+def attendees(create_user: Any) -> list[str]:
+    """Store Ann, Ben and Cleo, who are free on weekdays from 9 to 17."""
+    for email in (ANN, BEN, CLEO):
+        create_user(
+            email, name=email.partition("@")[0].title(), timezone="Europe/Berlin", availability=hours("09:00", "17:00")
+        )
+    return [ANN, BEN, CLEO]
+
+
+def hours(start: str, end: str) -> dict[str, Any]:
+    days = ("monday", "tuesday", "wednesday", "thursday", "friday")
+    return {"intervals": [{"day": day, "start": start, "end": end} for day in days]}
+
+
+def booking_url(attendees: list[str], **fields: Any) -> str:
+    return f"/event/book?{urlencode({'attendees': attendees} | TEN | fields, doseq=True)}"
+
+
+def submit(browser: Client, address: str, **typed: Any) -> Any:
+    """Fill in the form at this URL, and submit it."""
+    page = browser.get(address)
+    assert page.status_code == 200, page.text
+    return browser.post(address, read_form(page) | typed)
+
+
+def book(browser: Client, attendees: list[str], **fields: Any) -> str:
+    """Book these attendees, and return the path of the event."""
+    response = submit(browser, booking_url(attendees, **fields))
+    assert response.status_code == 302, read_markup(response)
+    return str(response["Location"])
+
+
+def get_busy_times(call: Any, email: str) -> list[str]:
+    """Return when a user is busy in January 2030, in UTC."""
+    start, end = ((datetime.fromisoformat(f"2030-0{month}-01T00:00Z") - EPOCH) // MINUTE for month in (1, 2))
+    response = call("POST", "/users/availability/query", {"emails": [email], "start": start, "end": end})
+    return [f"{EPOCH + since * MINUTE:%d %H:%M}" for since, _ in response.json().get("busy", {}).get(email, [])]
+
+
+def reschedule(browser: Client, path: str, begin: str) -> Any:
+    """Reschedule to a typed time in Europe/Berlin."""
+    form = read_form(browser.get(f"{path}?another"))
+    return browser.post(f"{path}/slot", form | {"begin": begin, "timezone": "Europe/Berlin"})
+
+
+def test_booking_reserves_all_attendees_and_redirects_to_its_page(organizer: Client, attendees: Any, call: Any) -> None:
+    response = submit(organizer, booking_url(attendees), title="Plans", place="Room 5")
+
+    page = read_markup(organizer.get(response["Location"]))
+
+    assert "<bdi>Plans</bdi>" in page
+    assert "Room 5" in page
+    assert f'<p class="time">{SHOWN}</p>' in page
+    assert "Who is invited" in page
+    assert "Choose another time" in page
+    assert [get_busy_times(call, email) for email in attendees] == 3 * [["07 09:00"]]
+
+
+def test_title_defaults_to_the_participant_names(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, attendees)
+
+    assert call("GET", path.replace("event", "events")).json()["title"] == "Ann, Ben and Cleo"
+
+
+def test_query_prefills_title_and_place_and_the_form_overrides_them(
+    organizer: Client, attendees: Any, call: Any
+) -> None:
+    response = submit(organizer, booking_url(attendees, title='"Plans" & more', place="Room 5"), place="")
+
+    event = call("GET", response["Location"].replace("event", "events")).json()
+
+    assert (event["title"], event["place"]) == ('"Plans" & more', None)
+
+
+def test_opening_the_link_books_nothing(organizer: Client, attendees: Any, call: Any) -> None:
+    page = read_markup(organizer.get(booking_url(attendees)))
+
+    assert f"<h1>{SHOWN}</h1>" in page
+    assert "For Ann, Ben and Cleo. All of them are busy then, and can still say no." in page
+    assert get_busy_times(call, ANN) == []
+    assert organizer.get("/event/book")["Location"] == "/start"
+
+
+def test_submitting_twice_creates_one_booking(organizer: Client, guest: Client, attendees: Any) -> None:
+    form = read_form(organizer.get(booking_url(attendees)))
+
+    first, second = (organizer.post(booking_url(attendees), form) for _ in range(2))
+    guest.cookies["w2meet_email"] = BEN
+    decline(guest, first["Location"], "Ben")
+    third = organizer.post(booking_url(attendees), form)
+
+    assert first.status_code == 302
+    assert first["Location"] == second["Location"] == third["Location"]
+    assert 'value="Ben"' not in read_markup(organizer.get(first["Location"])), "he has declined"
+
+
+def test_only_one_of_two_concurrent_bookings_succeeds(attendees: Any, call: Any) -> None:
+    browsers = [Client(enforce_csrf_checks=True) for _ in range(2)]
+    forms = [read_form(browser.get(booking_url(attendees))) for browser in browsers]
+
+    with ThreadPoolExecutor() as pool:
+        responses = [*pool.map(lambda browser, form: browser.post(booking_url(attendees), form), browsers, forms)]
+
+    assert sorted(response.status_code for response in responses) == [302, 409]
+    assert get_busy_times(call, ANN) == ["07 09:00"]
+
+
+def test_conflict_names_the_busy_attendees_and_links_to_find_a_time(
+    organizer: Client, guest: Client, attendees: Any, settings: Any
+) -> None:
+    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "http://localhost:8003"}
+    book(guest, [BEN, CLEO])
+
+    late = submit(organizer, booking_url(attendees), title="Plans")
+
+    assert late.status_code == 409
+    page = read_markup(late)
+    assert "Ben and Cleo can’t come then" in page
+    assert 'value="Plans"' in page, "the input is kept"
+    [again] = re.findall(r'href="([^"]*)">Find another time', page)
+    assert parse_qs(urlsplit(again.replace("&amp;", "&")).query) == {"attendees": attendees, "duration": ["60"]}
+
+
+def test_unavailable_or_unknown_attendees_cannot_be_booked(organizer: Client, attendees: Any, call: Any) -> None:
+    assert submit(organizer, booking_url(attendees, **EARLY)).status_code == 409
+    for unusual in ({"if_free": "false"}, {"invite": "eve@example.com"}, {"booking": "interview"}):
+        assert organizer.get(booking_url(attendees, **unusual)).status_code == 400
+    unknown = organizer.get(booking_url([*attendees, "eve@example.com"]))
+    assert (unknown.status_code, "eve@example.com" in unknown.text) == (404, True)
+    past = {"start": "2020-01-06T10:00:00+01:00", "end": "2020-01-06T11:00:00+01:00"}
+    assert "This time has passed." in organizer.get(booking_url(attendees, **past)).text
+    assert get_busy_times(call, ANN) == []
+
+
+def test_link_reveals_availability_during_the_meeting_only(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, attendees).replace("event", "events")
+
+    query = {"event": path.rpartition("/")[2], "start": "2030-01-07T00:00:00Z", "end": "2030-01-09T00:00:00Z"}
+
+    response = call("POST", "/events/query", query).json()
+
+    ten = (datetime.fromisoformat(TEN["start"]) - EPOCH) // MINUTE
+    assert response["hours"] == [[ten, ten + 60]]
+    assert response["busy"] == {"Ann": [], "Ben": [], "Cleo": []}
+
+
+def decline(browser: Client, path: str, name: str) -> None:
+    """Press "I can't come", and confirm."""
+    confirmation = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": name})
+    assert "I can’t come" in confirmation.text
+    assert browser.post(f"{path}/people", read_form(confirmation)).status_code == 302
+
+
+def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(
+    organizer: Client, guest: Client, attendees: Any, call: Any
+) -> None:
+    path = book(organizer, attendees)
+    assert "Tell the organizer" in guest.get(path).text
+    guest.cookies["w2meet_email"] = BEN
+    assert "Can’t come?" in guest.get(path).text
+
+    decline(guest, path, "Ben")
+
+    assert (get_busy_times(call, BEN), get_busy_times(call, ANN)) == ([], ["07 09:00"])
+    assert re.search(r"Can’t come any more:</b>\s*Ben", organizer.get(path).text)
+    assert "The organizer sees that you can’t come." in guest.get(path).text
+
+
+def test_visitor_cookie_does_not_identify_participants_of_polls(
+    organizer: Client, guest: Client, attendees: Any
+) -> None:
+    path = create(organizer)
+    save(organizer, path, "", week=BEN)
+    guest.cookies["w2meet_email"] = BEN
+
+    assert "(you)" not in guest.get(path).text
+
+
+def test_organizer_reschedules_only_to_a_time_without_conflicts(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, attendees)
+
+    late = reschedule(organizer, path, "2030-01-08T20:00")
+    assert (late.status_code, "can’t come then" in late.text, "anyway" in late.text) == (409, True, False)
+    assert get_busy_times(call, BEN) == ["07 09:00"]
+
+    assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
+    assert get_busy_times(call, BEN) == ["08 13:30"]
+    shown = call("GET", path.replace("event", "events")).json()
+    assert (shown["dates"], shown["start"], shown["end"]) == (["2030-01-08"], "14:30", "15:30")
+    assert reschedule(organizer, path, "2030-01-08T15:00").status_code == 302, "it does not conflict with itself"
+
+
+def test_api_applies_the_same_rules_to_a_page_booking(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, attendees).replace("event", "events")
+    key = organizer.cookies["w2meet_event"].value
+
+    assert call("PUT", f"{path}/slot", EARLY, key).status_code == 409
+    assert call("DELETE", f"{path}/slot", key=key).status_code == 409
+    wider = call("PATCH", path, {"title": "Plans", "dates": ["2030-01-08"], "start": "00:00"}, key)
+    assert [error["field"] for error in wider.json()["errors"]] == ["dates", "start"]
+    everywhere = {"intervals": [{"date": "2030-01-07", "start": "00:00", "end": "24:00"}]}
+    assert call("PUT", f"{path}/people/Eve", everywhere, key).status_code == 409
+    assert call("PATCH", path, {"title": "Plans", "place": "Room 5"}, key).json()["title"] == "Plans"
+
+
+def test_organizer_can_rename_invite_and_cancel(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, [ANN, BEN])
+
+    assert submit(organizer, f"{path}/change", title="Plans", place="Room 5").status_code == 302
+    assert "Room 5" in organizer.get(path).text
+    assert "<bdi>Plans</bdi>" in organizer.get(path).text
+    form = read_form(organizer.get(path))
+    for _ in range(2):
+        assert organizer.post(f"{path}/invite", form | {"email": CLEO}).status_code == 302
+    assert get_busy_times(call, CLEO) == ["07 09:00"]
+
+    confirmation = organizer.post(f"{path}/change", read_form(organizer.get(path)) | {"delete": "1"})
+    assert get_busy_times(call, CLEO) == ["07 09:00"]
+    assert organizer.post(f"{path}/change", read_form(confirmation)).status_code == 302
+    assert [get_busy_times(call, email) for email in attendees] == [[], [], []]
+
+
+def test_only_the_organizer_can_change_a_booking(organizer: Client, guest: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, [ANN, BEN])
+    guest.cookies["w2meet_email"] = BEN
+    form = read_form(guest.get(path))
+
+    assert guest.post(f"{path}/invite", form | {"email": CLEO}).status_code == 403
+    assert guest.post(f"{path}/change", form | {"delete": "1", "sure": "delete"}).status_code == 403
+    assert guest.post(f"{path}/people", form | {"remove": "Ann", "sure": "remove"}).status_code == 403
+    assert reschedule(guest, path, "2030-01-08T14:30").status_code == 403
+    assert (get_busy_times(call, ANN), get_busy_times(call, CLEO)) == (["07 09:00"], [])
+
+
+def test_busy_or_unknown_users_cannot_be_invited(organizer: Client, guest: Client, attendees: Any) -> None:
+    book(guest, [CLEO])
+    path = book(organizer, [ANN, BEN])
+    form = read_form(organizer.get(path))
+
+    busy = organizer.post(f"{path}/invite", form | {"email": CLEO})
+    assert (busy.status_code, "Cleo" in busy.text) == (409, True)
+    assert organizer.post(f"{path}/invite", form | {"email": "eve@example.com"}).status_code == 404
+    assert organizer.post(f"{path}/invite", form | {"email": "eve"}).status_code == 400
+    poll = create(organizer)
+    organizer.post(f"{poll}/invite", read_form(organizer.get(poll)) | {"email": CLEO})
+    assert "Cleo" not in organizer.get(poll).text, "participants of a poll respond themselves"
+
+
+def test_series_requires_each_attendee_to_be_free_at_least_once(
+    organizer: Client, guest: Client, attendees: Any, call: Any
+) -> None:
+    book(guest, [BEN])
+    path = book(organizer, attendees, **MONDAYS)
+
+    assert get_busy_times(call, ANN) == ["07 09:00", "14 09:00", "21 09:00", "28 09:00"]
+    assert submit(organizer, booking_url(attendees, **EARLY, **MONDAYS)).status_code == 409
+    assert "then every week until Mon 28 Jan" in organizer.get(path).text
+
+
+def test_series_can_skip_a_date_and_be_rescheduled(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, attendees, **MONDAYS, skipped=["2030-01-14"])
+
+    form = read_form(organizer.get(path))
+    assert organizer.post(f"{path}/slot", form | {"skip": "2030-01-07"}).status_code == 302
+    assert get_busy_times(call, ANN) == ["21 09:00", "28 09:00"]
+    assert reschedule(organizer, path, "2030-01-22T12:00").status_code == 302
+    assert get_busy_times(call, ANN) == ["22 11:00"]
+    late = reschedule(organizer, path, "2030-02-05T12:00")
+    assert (late.status_code, get_busy_times(call, ANN)) == (400, ["22 11:00"])
+
+
+def test_participants_get_unique_names(organizer: Client, create_user: Any, call: Any) -> None:
+    named = {"jo@example.org": "Jo", "jo2@example.org": "JO", "a/b@example.org": "R&D/Sales", "dots@example.org": ".."}
+    for email, name in named.items():
+        create_user(email, name=name, availability=hours("00:00", "24:00"))
+
+    path = book(organizer, list(named)).replace("event", "events")
+
+    names = {participant["name"] for participant in call("GET", path).json()["people"]}
+    assert names == {"JO", "jo@example.org", "R&D Sales", "dots@example.org"}
+
+
+def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, create_user: Any, call: Any) -> None:
+    always = [{"day": day, "start": "00:00", "end": "24:00"} for day in ("monday", "tuesday")]
+    for email in (ANN, BEN):
+        create_user(email, timezone="America/New_York", availability={"intervals": always})
+
+    for start, length in (("2030-01-07T23:00:00+01:00", 2), ("2030-01-08T06:00:00+01:00", 24)):
+        end = datetime.fromisoformat(start) + timedelta(hours=length)
+        path = book(organizer, [ANN, BEN], start=start, end=end.isoformat())
+        shown = call("GET", path.replace("event", "events")).json()
+        assert shown["slot"] == {"start": start, "end": end.isoformat()}
+    assert get_busy_times(call, ANN) == ["07 22:00", "08 05:00"]
+
+
+def test_deleted_user_leaves_the_meeting(organizer: Client, attendees: Any, call: Any) -> None:
+    path = book(organizer, attendees)
+
+    assert call("DELETE", f"/users/{BEN}").status_code == 204
+
+    assert "Ben</bdi>" not in organizer.get(path).text
+    assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
+
+
+def test_page_booking_is_in_the_feed_but_not_in_the_api_list(organizer: Client, attendees: Any, call: Any) -> None:
+    from user_service.contrib.bookings.services import renew_feed_secret  # noqa: PLC0415  needs the settings
+    from user_service.store import users  # noqa: PLC0415
+
+    book(organizer, attendees)
+    renew_feed_secret(BEN, "")
+
+    feed = call("GET", f"/users/{BEN}/bookings/{users.get(BEN).feed}").content.decode()
+
+    assert "SUMMARY:Ann\\, Ben and Cleo" in feed
+    assert call("GET", f"/bookings?attendees={BEN}&start=2030-01-01&end=2030-02-01").json()["results"] == []
+
+
+def test_bookings_are_limited_to_ten_per_user_and_minute(organizer: Client, attendees: Any) -> None:
+    page = organizer.get(booking_url([ANN], **EARLY))
+
+    responses = [organizer.post(booking_url([ANN], **EARLY), read_form(page)).status_code for _ in range(11)]
+
+    assert responses == [*10 * [409], 429]
+
+
+def extract_decline_path(text: str) -> str:
+    """Return the path of the link that declines the meeting."""
+    [path] = re.findall(r"http://localhost:8001(/event/\S+/mail\?stop=\S+)", text)
+    return str(path)
+
+
+def test_attendees_get_an_invitation_with_a_link_to_decline(
+    organizer: Client, guest: Client, attendees: Any, take: Any, call: Any
+) -> None:
+    organizer.cookies["w2meet_email"] = ANN
+    path = book(organizer, attendees)
+
+    messages = {message["To"]: text for message, text in take()}
+    assert sorted(messages) == attendees
+    assert all("Mon 7 Jan, 10:00 to 11:00 (Europe/Berlin)" in text for text in messages.values())
+    for _ in range(2):
+        assert "I can’t come" in guest.get(extract_decline_path(messages[BEN])).text
+    assert get_busy_times(call, BEN) == ["07 09:00"], "scanners open links"
+    assert "can’t come" in guest.post(extract_decline_path(messages[BEN]), {"remove": "Ben"}).text
+
+    assert get_busy_times(call, BEN) == []
+    notifications = {(message["To"], "METHOD:CANCEL" in message.as_string()): text for message, text in take()}
+    assert notifications.keys() == {(BEN, True), (ANN, False)}
+    assert "Can’t come any more: Ben" in notifications[ANN, False]
+    assert "Ben</bdi>" not in organizer.get(path).text
+
+
+def test_unsubscribing_keeps_the_meeting(organizer: Client, guest: Client, attendees: Any, take: Any) -> None:
+    path = book(organizer, attendees)
+    [text] = [text for message, text in take() if message["To"] == BEN]
+
+    assert guest.post(extract_decline_path(text)).status_code == 200
+
+    assert take() == []
+    assert "Ben</bdi>" in organizer.get(path).text
+
+
+def test_unsubscribe_link_is_resent_to_invited_addresses_only(
+    organizer: Client, guest: Client, attendees: Any, take: Any
+) -> None:
+    path = book(organizer, [ANN, BEN])
+    take()
+
+    responses = [
+        guest.post(f"{path}/mail", read_form(guest.get(path)) | {"email": email}).text.replace(email, "")
+        for email in (BEN, CLEO)
+    ]
+
+    assert responses[0].partition("<main")[2] == responses[1].partition("<main")[2], "nobody learns who is invited"
+    [(mail, text)] = take()
+    assert mail["To"] == BEN
+    assert "I can’t come" in guest.get(extract_decline_path(text)).text
+
+
+def test_attendees_are_notified_of_rescheduling_and_cancellation(organizer: Client, attendees: Any, take: Any) -> None:
+    path = book(organizer, attendees)
+    take()
+
+    assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
+    assert {message["To"]: "Tue 8 Jan, 14:30" in text for message, text in take()} == dict.fromkeys(attendees, True)
+    confirmation = organizer.post(f"{path}/change", read_form(organizer.get(path)) | {"delete": "1"})
+    organizer.post(f"{path}/change", read_form(confirmation))
+    assert [("METHOD:CANCEL" in message.as_string()) for message, _ in take()] == 3 * [True]

@@ -1,0 +1,124 @@
+"""The SMTP client. Django's email backend is not used, because it has no opportunistic STARTTLS."""
+
+import os
+import smtplib
+import ssl
+from base64 import b64encode
+from collections.abc import Iterator
+from contextlib import contextmanager
+from email.message import EmailMessage
+from email.utils import parseaddr
+from pathlib import Path
+from urllib.parse import unquote
+
+from django.conf import settings
+from requests.utils import DEFAULT_CA_BUNDLE_PATH
+
+from common.api.exceptions import ServiceUnavailable
+
+CONNECT_TIMEOUT_SECONDS = 60  # for each reply until the session is set up
+# The server may scan a message for spam. A shorter timeout would cause duplicates (RFC 5321, section 4.5.3.2).
+SEND_TIMEOUT_SECONDS = 600
+
+# These errors concern a single message. After any other error, the next message would fail too.
+MESSAGE_ERRORS = (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError, smtplib.SMTPNotSupportedError, ValueError)
+
+_AUTH_SUCCEEDED = 235
+_AUTH_MECHANISM_UNSUPPORTED = 504
+
+
+@contextmanager
+def connect() -> Iterator[smtplib.SMTP]:
+    """Open a session with the server in MAIL_URL.
+
+    Credentials are only sent to a server with a valid certificate. A relay that needs no login is often on the local
+    network, so its certificate is not verified.
+
+    Raises:
+        OSError: The connection or the login failed. This includes all errors of smtplib.
+
+    """
+    url = settings.MAIL_URL
+    assert url, "email is only sent if MAIL_URL is set"
+    context = create_ssl_context(verify=bool(url.username))
+    # Without a local host name, smtplib looks it up in DNS, which can take half a minute.
+    _, _, local_hostname = _get_sender().rpartition("@")
+    smtp: smtplib.SMTP
+    if url.scheme == "smtps":
+        port = url.port or 465
+        smtp = smtplib.SMTP_SSL(url.hostname, port, local_hostname, timeout=CONNECT_TIMEOUT_SECONDS, context=context)
+    else:
+        port = url.port or (587 if url.username else 25)
+        smtp = smtplib.SMTP(url.hostname, port, local_hostname, timeout=CONNECT_TIMEOUT_SECONDS)
+    with smtp:
+        smtp.ehlo_or_helo_if_needed()
+        if url.scheme == "smtp" and (url.username or smtp.has_extn("starttls")):
+            smtp.starttls(context=context)
+        if url.username:
+            log_in(smtp, unquote(url.username), unquote(url.password or ""))
+        assert smtp.sock, "the session is open"
+        smtp.sock.settimeout(SEND_TIMEOUT_SECONDS)
+        yield smtp
+
+
+def send_message(smtp: smtplib.SMTP, message: EmailMessage) -> None:
+    # SMTP.send_message() would put ">" before lines that begin with "From ".
+    _, recipient = parseaddr(message["To"])
+    smtp.sendmail(_get_sender(), recipient, message.as_bytes())
+
+
+def create_ssl_context(*, verify: bool) -> ssl.SSLContext:
+    """Return a context that trusts the same CAs as our HTTP clients or, without `verify`, any certificate."""
+    if not verify:  # loading the CA certificates takes longer than sending a message
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+        return context
+    bundle = os.environ.get("REQUESTS_CA_BUNDLE")
+    if not bundle:
+        context = ssl.create_default_context()
+        context.load_verify_locations(DEFAULT_CA_BUNDLE_PATH)  # some Python builds for macOS have no system CAs
+        return context
+    if Path(bundle).is_dir():
+        return ssl.create_default_context(capath=bundle)
+    return ssl.create_default_context(cafile=bundle)
+
+
+def log_in(smtp: smtplib.SMTP, username: str, password: str) -> None:
+    """Like `SMTP.login`, but also for credentials that are not ASCII.
+
+    Raises:
+        SMTPAuthenticationError: The server rejected the credentials.
+
+    """
+    if username.isascii() and password.isascii():
+        smtp.login(username, password)
+        return
+    smtp.ehlo_or_helo_if_needed()  # required again after STARTTLS
+    code, reply = smtp.docmd("AUTH", "PLAIN " + _base64(f"\0{username}\0{password}"))
+    if code == _AUTH_MECHANISM_UNSUPPORTED:  # Microsoft 365 has no PLAIN
+        smtp.docmd("AUTH", "LOGIN " + _base64(username))
+        code, reply = smtp.docmd(_base64(password))
+    if code != _AUTH_SUCCEEDED:
+        raise smtplib.SMTPAuthenticationError(code, reply)
+
+
+def format_error(exc: Exception) -> str:
+    """Describe a failure for the log. Of an SMTP reply only the code is used, because the text may name the address."""
+    if isinstance(exc, smtplib.SMTPRecipientsRefused):
+        code, _ = next(iter(exc.recipients.values()))
+        return str(code)
+    if isinstance(exc, smtplib.SMTPResponseException):
+        return f"{type(exc).__name__} {exc.smtp_code}"
+    if isinstance(exc, (OSError, ServiceUnavailable)):
+        return str(exc)
+    return type(exc).__name__
+
+
+def _get_sender() -> str:
+    _, address = parseaddr(settings.MAIL_FROM)
+    return address
+
+
+def _base64(text: str) -> str:
+    return b64encode(text.encode()).decode()

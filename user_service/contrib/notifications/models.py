@@ -1,0 +1,268 @@
+"""Notifications, the keys that identify them, and their stored form.
+
+Unless noted otherwise, times are minutes since the Unix epoch.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Any, Self
+
+import orjson
+
+from user_service.contrib.events.models import Meeting, Recurrence
+
+
+class NotificationKind(Enum):
+    """What a notification is about."""
+
+    INVITATION = auto()  # the scheduled time, an update or a cancellation
+    OPT_IN = auto()  # a link that somebody requested on a page
+    RESPONSE_COUNT = auto()  # enough participants have responded
+    WITHDRAWAL = auto()  # a participant cannot attend any more
+    ABSENCES = auto()  # participants miss some dates of a series
+    NEW_DATES = auto()  # the event has dates or hours that the recipient has not responded to
+
+
+@dataclass(frozen=True, slots=True)
+class NotificationKey:
+    """Identifies a notification within one event.
+
+    Attributes:
+        recipient: The email address. For `OPT_IN` it is a token that contains the address, so that Redis holds no
+            readable address of somebody who has not consented.
+        detail: The count for `RESPONSE_COUNT`, and the participant's name for `WITHDRAWAL` and `NEW_DATES`.
+
+    """
+
+    kind: NotificationKind
+    recipient: str
+    detail: str = ""
+
+    @property
+    def is_opt_in(self) -> bool:
+        return self.kind is NotificationKind.OPT_IN
+
+    def encode(self) -> str:
+        """Return the name of the hash field in Redis."""
+        match self.kind:
+            case NotificationKind.INVITATION | NotificationKind.OPT_IN:
+                return self.recipient
+            case NotificationKind.RESPONSE_COUNT:
+                return f"{self.recipient} {self.detail}"
+            case NotificationKind.WITHDRAWAL | NotificationKind.ABSENCES:
+                return f"{self.recipient} -{self.detail}"
+            case NotificationKind.NEW_DATES:
+                return f"{self.recipient} +{self.detail}"
+
+    @classmethod
+    def decode(cls, field: str) -> Self:
+        if "@" not in field:
+            return cls(NotificationKind.OPT_IN, field)
+        recipient, separator, suffix = field.partition(" ")
+        if not separator:
+            return cls(NotificationKind.INVITATION, recipient)
+        if suffix == "-":
+            return cls(NotificationKind.ABSENCES, recipient)
+        if suffix.startswith("-"):
+            return cls(NotificationKind.WITHDRAWAL, recipient, suffix.removeprefix("-"))
+        if suffix.startswith("+"):
+            return cls(NotificationKind.NEW_DATES, recipient, suffix.removeprefix("+"))
+        return cls(NotificationKind.RESPONSE_COUNT, recipient, suffix)
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingDetails:
+    """The parts of a meeting whose change triggers an email."""
+
+    start: int
+    end: int
+    title: str
+    place: str | None
+    recurrence: Recurrence | None
+
+    @property
+    def starts(self) -> tuple[int, ...]:
+        """The start of every occurrence."""
+        return self.recurrence.starts if self.recurrence else (self.start,)
+
+    @property
+    def duration(self) -> int:
+        return self.end - self.start
+
+
+# Attribute -> key in the stored JSON, in the stored order.
+_STORED_KEYS = {
+    "uid": "uid",
+    "start": "start",
+    "end": "end",
+    "title": "title",
+    "place": "place",
+    "recurrence": "series",
+    "is_canceled": "is_canceled",
+    "sequence": "sequence",
+    "changed_at": "at",
+    "language": "language",
+    "text": "text",
+    "link": "link",
+    "all_day_timezone": "day_in",
+    "failed_attempts": "refusals",
+    "retry_at": "retry_at",
+    "is_sent": "is_sent",
+    "may_be_in_calendar": "is_known",
+    "previous_details": "known",
+    "change_summary": "news",
+    "is_accepted": "is_coming",
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Notification:
+    """One email to one recipient, with its delivery state.
+
+    An invitation describes a `Meeting`. Any other notification has no `start`, and expires at `end`.
+
+    Attributes:
+        is_canceled: The meeting is canceled. The store deletes a canceled notification once it is sent.
+        changed_at: When the meeting changed, in seconds since the epoch.
+        text: The body of the email. For an invitation, the formatted time.
+        link: The URL of the event's page, if it has one.
+        all_day_timezone: For an all-day meeting, the time zone that defines the day.
+        retry_at: The earliest time for the next attempt, in seconds since the epoch.
+        may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
+        previous_details: The details that an earlier email has certainly delivered.
+        change_summary: What has changed since `previous_details`, one change per line.
+        is_accepted: The recipient has said that they are available.
+
+    """
+
+    uid: str
+    start: int = 0
+    end: int
+    title: str
+    place: str | None = None
+    recurrence: Recurrence | None = None
+    is_canceled: bool = False
+    sequence: int = 0
+    changed_at: int = 0
+    language: str = ""
+    text: str = ""
+    link: str = ""
+    all_day_timezone: str = ""
+    failed_attempts: int = 0
+    retry_at: int = 0
+    is_sent: bool = False
+    may_be_in_calendar: bool = False
+    previous_details: MeetingDetails | None = None
+    change_summary: str = ""
+    is_accepted: bool = False
+
+    @property
+    def is_invitation(self) -> bool:
+        return self.start != 0
+
+    @property
+    def details(self) -> MeetingDetails:
+        return MeetingDetails(self.start, self.end, self.title, self.place, self.recurrence)
+
+    @property
+    def delivered_details(self) -> MeetingDetails | None:
+        """The latest details that the recipient has certainly received."""
+        return self.details if self.is_sent else self.previous_details
+
+    @property
+    def expires_at(self) -> int:
+        """When the notification stops being relevant, in seconds since the epoch: the end of the last occurrence."""
+        details = self.details
+        return (details.starts[-1] + details.duration) * 60
+
+    @classmethod
+    def from_meeting(cls, meeting: Meeting) -> Self:
+        return cls(
+            uid=meeting.uid,
+            start=meeting.start,
+            end=meeting.end,
+            title=meeting.title,
+            place=meeting.place,
+            recurrence=meeting.recurrence,
+            sequence=meeting.sequence,
+            changed_at=meeting.changed_at,
+            link=meeting.description,
+            all_day_timezone=meeting.all_day_timezone,
+        )
+
+    def to_meeting(self, description: str) -> Meeting:
+        return Meeting(
+            uid=self.uid,
+            start=self.start,
+            end=self.end,
+            title=self.title,
+            place=self.place,
+            recurrence=self.recurrence,
+            is_canceled=self.is_canceled,
+            sequence=self.sequence,
+            changed_at=self.changed_at,
+            description=description,
+            all_day_timezone=self.all_day_timezone,
+        )
+
+    def encode(self) -> bytes:
+        """Return the stored JSON."""
+        stored = {key: getattr(self, attribute) for attribute, key in _STORED_KEYS.items()}
+        stored["series"] = _encode_recurrence(self.recurrence)
+        stored["known"] = _encode_details(self.previous_details)
+        return orjson.dumps(stored)
+
+    @classmethod
+    def decode(cls, data: bytes) -> Self:
+        """Parse stored JSON. Keys that a later release has added are ignored."""
+        stored = orjson.loads(data)
+        values = {attribute: stored[key] for attribute, key in _STORED_KEYS.items() if key in stored}
+        values["recurrence"] = _decode_recurrence(stored.get("series"))
+        values["previous_details"] = _decode_details(stored.get("known"))
+        return cls(**values)
+
+
+@dataclass(frozen=True, slots=True)
+class Outbox:
+    """The notifications of one event: those that were sent, and those that are queued or being retried.
+
+    `debounce_since` is the time of the first change that is being held back, in seconds since the epoch.
+    """
+
+    notifications: Mapping[NotificationKey, Notification]
+    debounce_since: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Lease:
+    """The exclusive right of one process to send the notifications of an event."""
+
+    event_id: str
+    token: str
+
+
+def _encode_recurrence(recurrence: Recurrence | None) -> list[Any] | None:
+    if recurrence is None:
+        return None
+    return [recurrence.repeat, recurrence.timezone, recurrence.starts]
+
+
+def _decode_recurrence(stored: list[Any] | None) -> Recurrence | None:
+    if stored is None:
+        return None
+    repeat, timezone, starts = stored
+    return Recurrence(repeat=repeat, timezone=timezone, starts=tuple(starts))
+
+
+def _encode_details(details: MeetingDetails | None) -> list[Any] | None:
+    if details is None:
+        return None
+    return [details.start, details.end, details.title, details.place, _encode_recurrence(details.recurrence)]
+
+
+def _decode_details(stored: list[Any] | None) -> MeetingDetails | None:
+    if stored is None:
+        return None
+    start, end, title, place, recurrence = stored
+    return MeetingDetails(start, end, title, place, _decode_recurrence(recurrence))

@@ -1,0 +1,114 @@
+"""Subscribe to the notifications of an event, with double opt-in.
+
+Anyone can enter a stranger's address. So the first email only asks for consent, and contains no text that a visitor has
+written. The subscription is encrypted in its link, so Redis holds no readable address until the owner confirms.
+"""
+
+import time
+from dataclasses import replace
+
+from django.conf import settings
+from django.utils.translation import gettext
+
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
+from user_service.contrib.events.links import build_event_url
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate
+from user_service.contrib.notifications import emails, store, tokens
+from user_service.contrib.notifications.models import Notification
+from user_service.contrib.notifications.tokens import Subscription
+
+OPT_IN_EXPIRY_MINUTES = 24 * 60  # the email is still useful after an outage of the SMTP server
+
+
+def is_available() -> bool:
+    """Return whether visitors can subscribe. That needs an SMTP server, and a key to encrypt the links."""
+    return bool(settings.MAIL_URL and settings.CALENDAR_KEYS)
+
+
+def request_subscription(event: Event, subscription: Subscription) -> None:
+    """Queue the opt-in email, in the active language."""
+    token = tokens.make_opt_in_token(event.id, subscription)
+    text = gettext(
+        "Would you like to get the time of an event by mail? Open this page, and press the button:\n\n"
+        "%(link)s\n\nIf you didn’t ask for this, ignore this mail."
+    ) % {"link": f"{build_event_url(event)}/mail?token={token}"}
+    notification = _build_opt_in(event, gettext("Mail from W2Meet?"), text)
+    # Participants who share an address each get their own email.
+    request_id = f"{subscription.participant_digest} {subscription.response_count}"
+    store.enqueue_opt_in(event.id, subscription.email, token, notification, request_id)
+
+
+def resend_unsubscribe_link(aggregate: EventAggregate, email: str) -> None:
+    """Queue an email with the link to decline or unsubscribe, which calendar apps may hide in an invitation.
+
+    Does nothing if the address is not subscribed, so that the caller does not learn who is.
+    """
+    if email not in aggregate.recipients:
+        return
+    event = aggregate.event
+    url = emails.build_unsubscribe_url(event.id, build_event_url(event), email)
+    prompt = gettext("Can’t come, or no more mail?")
+    notification = _build_opt_in(event, event.title, f"{prompt} {url}")
+    store.enqueue_opt_in(event.id, email, tokens.make_recipient_token(event.id, email), notification)
+
+
+def subscribe(event_id: str, subscription: Subscription) -> None:
+    """Store a confirmed subscription.
+
+    Raises:
+        UnknownEvent: The event does not exist.
+        UnknownPerson: The participant was removed, or has a new key.
+        TooManyPeople: The event has too many organizer addresses.
+
+    """
+    add = _subscribe_participant if subscription.participant_digest else _subscribe_organizer
+    event_store.update(event_id, lambda aggregate: add(aggregate, subscription))
+
+
+def unsubscribe(event_id: str, email: str) -> None:
+    """Remove an address from the event and from all of its participants. Raises UnknownEvent."""
+
+    def remove(aggregate: EventAggregate) -> EventAggregate:
+        event = replace(
+            aggregate.event,
+            subscribers={
+                address: language for address, language in aggregate.event.subscribers.items() if address != email
+            },
+            response_thresholds={
+                address: count for address, count in aggregate.event.response_thresholds.items() if address != email
+            },
+        )
+        participants = dict(aggregate.participants)
+        for name, participant in aggregate.participants.items():
+            if participant.notification_email == email:
+                participants[name] = replace(participant, notification_email="", language="")
+        return replace(aggregate, event=event, participants=participants)
+
+    event_store.update(event_id, remove)
+
+
+def _subscribe_participant(aggregate: EventAggregate, subscription: Subscription) -> EventAggregate:
+    for name, participant in aggregate.participants.items():
+        if participant.key_digest == subscription.participant_digest:
+            subscribed = replace(participant, notification_email=subscription.email, language=subscription.language)
+            return replace(aggregate, participants={**aggregate.participants, name: subscribed})
+    raise UnknownParticipant(subscription.email)
+
+
+def _subscribe_organizer(aggregate: EventAggregate, subscription: Subscription) -> EventAggregate:
+    event = aggregate.event
+    if len(event.subscribers) >= MAX_PARTICIPANTS:
+        raise TooManyParticipants
+    event = replace(event, subscribers={**event.subscribers, subscription.email: subscription.language})
+    if subscription.response_count:
+        event = replace(
+            event, response_thresholds={**event.response_thresholds, subscription.email: subscription.response_count}
+        )
+    return aggregate.with_event(event)
+
+
+def _build_opt_in(event: Event, subject: str, text: str) -> Notification:
+    expiry_minute = int(time.time()) // 60 + OPT_IN_EXPIRY_MINUTES
+    # `is_canceled` makes the store delete it once it is sent.
+    return Notification(uid=event.id, end=expiry_minute, title=subject, text=text, is_canceled=True)

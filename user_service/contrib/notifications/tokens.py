@@ -1,0 +1,79 @@
+"""Encrypted tokens for the links in emails. Each is valid for one event and one purpose."""
+
+from dataclasses import dataclass
+from typing import Any
+
+import orjson
+from cryptography.fernet import InvalidToken
+
+from common.api.exceptions import UnknownEvent
+from user_service.contrib.calendars.crypto import get_fernet
+
+
+@dataclass(frozen=True, slots=True)
+class Subscription:
+    """A request for notifications about an event, which the owner of the address has yet to confirm.
+
+    Attributes:
+        participant_digest: The digest of the participant's key, or "" for the organizer.
+        response_count: The organizer gets an email once this many participants have responded; 0 for no such email.
+        participant_key: Lets the browser that confirms the subscription act as the participant.
+
+    """
+
+    email: str
+    participant_digest: str
+    response_count: int
+    language: str
+    participant_key: str = ""  # absent in links from release 1.5
+
+
+def make_opt_in_token(event_id: str, subscription: Subscription) -> str:
+    return _encrypt(
+        event_id,
+        subscription.email,
+        subscription.participant_digest,
+        subscription.response_count,
+        subscription.language,
+        subscription.participant_key,
+    )
+
+
+def parse_opt_in_token(event_id: str, token: str) -> Subscription:
+    """Raises UnknownEvent if the token is invalid."""
+    return Subscription(*_decrypt(event_id, token)[:5])
+
+
+def make_recipient_token(event_id: str, email: str) -> str:
+    """Return a token that only hides the address of a queued email."""
+    return _encrypt(event_id, email)
+
+
+def parse_recipient(event_id: str, token: str) -> str:
+    """Return the address in an opt-in or recipient token. Raises UnknownEvent if the token is invalid."""
+    email, *_ = _decrypt(event_id, token)
+    return str(email)
+
+
+def make_unsubscribe_token(event_id: str, email: str) -> str:
+    return _encrypt(f"stop {event_id}", email)
+
+
+def parse_unsubscribe_token(event_id: str, token: str) -> str:
+    """Return the address to unsubscribe. Raises UnknownEvent if the token is invalid."""
+    [email] = _decrypt(f"stop {event_id}", token)
+    return str(email)
+
+
+def _encrypt(scope: str, *values: str | int) -> str:
+    return get_fernet().encrypt(orjson.dumps([scope, *values])).decode()
+
+
+def _decrypt(scope: str, token: str) -> list[Any]:
+    try:
+        token_scope, *values = orjson.loads(get_fernet().decrypt(token))
+    except (InvalidToken, ValueError):
+        raise UnknownEvent from None
+    if token_scope != scope:
+        raise UnknownEvent
+    return list(values)

@@ -1,0 +1,83 @@
+"""Identify the visitor of an event page, by their session and by the keys in their cookies."""
+
+import re
+from dataclasses import replace
+
+from django.conf import settings
+from django.http import HttpRequest
+
+from common.contrib.people.cookies import get_visitor_email
+from user_service.access.authentication import get_optional_caller
+from user_service.access.models import ADMINISTRATOR, Caller
+from user_service.contrib.events.authentication import get_client_address
+from user_service.contrib.events.identifiers import KEY_LENGTH
+from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.pages import cookies
+
+# A key follows a "#", which email clients may have URL-encoded once or several times.
+_KEY_IN_LINK = re.compile(rf"(?:^|#|%(?:25)*23)([0-9a-z]{{{KEY_LENGTH}}})(?![0-9a-z])")
+
+
+def parse_personal_link(text: str) -> str:
+    """Return the key in a personal link, or "" if there is none."""
+    match = _KEY_IN_LINK.search(text.strip().lower())
+    return match[1] if match else ""
+
+
+def get_page_caller(request: HttpRequest) -> Caller | None:
+    """Return the logged-in user, if any. With ACCESS=open, every visitor is an administrator."""
+    return ADMINISTRATOR if settings.IS_OPEN else get_optional_caller(request)
+
+
+def get_credentials(request: HttpRequest) -> Credentials:
+    """Return the visitor's credentials. `?new` ignores the login, so that somebody else can respond in this browser."""
+    key = cookies.get_key(request)
+    address = get_client_address(request)
+    if "new" in request.GET:
+        return Credentials(key=key, address=address)
+    return Credentials(
+        key=key, caller=get_page_caller(request), address=address, visitor_email=get_visitor_email(request)
+    )
+
+
+def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None) -> Credentials:
+    """Return the credentials for a tab that shows the participant `name`, or "" for an organizer without a response.
+
+    The active key may belong to somebody else, who has responded in this browser since the tab was opened.
+    """
+    credentials = get_credentials(request)
+    active = credentials.get_own_participant(aggregate)
+    active_name = active.name if active else ""
+    if name is None or name == active_name or "person" in request.GET:
+        return credentials
+    key = get_other_identities(request, aggregate, credentials.caller).get(name)
+    if key is not None:
+        return replace(credentials, key=key)
+    if name and active and active.former_name != aggregate.resolve_name(name):
+        # The tab's participant was removed, so its next response creates a new one.
+        return Credentials(address=credentials.address)
+    return credentials
+
+
+def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller: Caller | None) -> dict[str, str]:
+    """Return the keys that the visitor can switch to, by participant name.
+
+    An organizer without a response has the name "". The logged-in user needs no key, and has the key "".
+    """
+    keys_by_name: dict[str, str] = {}
+    for key in cookies.get_other_keys(request):
+        credentials = Credentials(key=key)
+        if participant := credentials.get_own_participant(aggregate):
+            keys_by_name.setdefault(participant.name, key)
+        elif credentials.is_organizer(aggregate.event):
+            keys_by_name.setdefault("", key)
+    if participant := Credentials(caller=caller).get_own_participant(aggregate):
+        keys_by_name.setdefault(participant.name, "")
+    return keys_by_name
+
+
+def is_valid_key(aggregate: EventAggregate, key: str | None) -> bool:
+    """Return whether the key belongs to the organizer or to a participant."""
+    credentials = Credentials(key=key)
+    return credentials.is_organizer(aggregate.event) or credentials.get_own_participant(aggregate) is not None

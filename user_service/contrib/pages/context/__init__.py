@@ -1,0 +1,1 @@
+"""Template context for the larger pages."""

@@ -1,0 +1,99 @@
+"""The template context of the calendars page."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from urllib.parse import urlencode
+from zoneinfo import ZoneInfo
+
+from django.utils.translation import gettext, gettext_lazy
+
+from common.domain.timezones import to_local
+from user_service.contrib.calendars.connect.services import build_connect_path
+from user_service.contrib.calendars.models import (
+    OAUTH_KINDS,
+    RESERVATIONS_CALENDAR,
+    Calendar,
+    CalendarKind,
+    SyncStatus,
+    TentativePolicy,
+)
+from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
+
+_SOURCE_LABELS = {
+    CalendarKind.BUSY: gettext_lazy("Sent by an app"),
+    CalendarKind.UPLOAD: gettext_lazy("Uploaded file"),
+    CalendarKind.FEED: gettext_lazy("Link to"),
+    CalendarKind.CALDAV: gettext_lazy("Account at"),
+    **PROVIDER_NAMES,
+}
+_STATUS_LABELS = {
+    SyncStatus.WAITING: gettext_lazy("Being read. This takes a few seconds"),
+    SyncStatus.OK: gettext_lazy("Up to date"),
+    SyncStatus.FAILING: gettext_lazy("Can’t be read"),
+    SyncStatus.REFUSED: gettext_lazy("Refused. To try again, choose “Read now”"),
+}
+_UPLOAD_STATUS_LABELS = {
+    **_STATUS_LABELS,
+    SyncStatus.OK: gettext_lazy("Read"),
+    SyncStatus.REFUSED: gettext_lazy("Can’t be read. Remove it, or upload another file"),
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class CalendarRow:
+    """An entry in the list of calendars. A URL is empty if the visitor cannot use it."""
+
+    calendar: Calendar
+    source_label: str
+    status_label: str
+    has_error: bool
+    synced_at: datetime | None
+    next_sync_at: datetime | None
+    is_tentative_free: bool
+    can_sync: bool
+    can_remove: bool
+    connect_url: str
+    choose_url: str
+
+
+def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner: bool) -> CalendarRow:
+    if not is_owner:
+        calendar = calendar.hide_names()
+    is_oauth = calendar.kind in OAUTH_KINDS
+    is_reservations = calendar.name == RESERVATIONS_CALENDAR
+    was_never_connected = calendar.state == SyncStatus.WAITING and calendar.next_sync is None
+    needs_consent = is_oauth and (calendar.state == SyncStatus.REFUSED or was_never_connected)
+    # Uploads are parsed again every day too, but that is not shown, because their content does not change.
+    can_sync = (is_oauth or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)) and not needs_consent
+    has_choices = is_oauth or (calendar.kind == CalendarKind.CALDAV and calendar.as_of is not None)
+    can_choose = has_choices and is_owner and not needs_consent
+
+    next_sync_at = None
+    if can_sync and calendar.state != SyncStatus.WAITING and calendar.next_sync is not None:
+        next_sync_at = to_local(calendar.next_sync, tz)
+    if is_reservations:
+        source_label = gettext("Times on which your events have agreed")
+    else:
+        source_label = f"{_SOURCE_LABELS[calendar.kind]} {calendar.host or calendar.account}".strip()
+    return CalendarRow(
+        calendar=calendar,
+        source_label=source_label,
+        status_label=_get_status_label(calendar, needs_consent=needs_consent, is_owner=is_owner),
+        has_error=calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED),
+        synced_at=None if calendar.as_of is None else to_local(calendar.as_of, tz),
+        next_sync_at=next_sync_at,
+        is_tentative_free=calendar.tentative == TentativePolicy.FREE,
+        can_sync=can_sync,
+        can_remove=not is_reservations,
+        connect_url=build_connect_path(email, calendar) if needs_consent and is_owner else "",
+        choose_url=f"?{urlencode({'choose': calendar.name})}" if can_choose else "",
+    )
+
+
+def _get_status_label(calendar: Calendar, *, needs_consent: bool, is_owner: bool) -> str:
+    if needs_consent and is_owner:
+        return gettext("Not connected")
+    if needs_consent:
+        return gettext("Not connected. Only its owner can connect it, on this page")
+    labels = _UPLOAD_STATUS_LABELS if calendar.kind == CalendarKind.UPLOAD else _STATUS_LABELS
+    return str(labels[SyncStatus(calendar.state)])

@@ -1,0 +1,347 @@
+"""The template context of the event page and of the start page."""
+
+import json
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, time
+from typing import Any, NamedTuple
+from urllib.parse import urlencode, urljoin
+
+from django.http import HttpRequest
+from django.utils import timezone
+from django.utils.translation import get_language, gettext
+
+from common import ical
+from common.contrib.people import links
+from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
+from common.domain import timezones, week
+from common.domain.intervals import get_utc_offsets
+from common.domain.recurrence import WEEKLY
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, format_rfc3339, from_local, to_local
+from common.domain.window import MAX_SERIES_DAYS
+from common.web.formatting import format_day_and_time, format_slot
+from common.web.i18n import get_page_language
+from common.web.links import get_public_url
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.formatting import (
+    SeriesDate,
+    format_absences,
+    format_days,
+    format_duration,
+    format_schedule,
+    format_series_exceptions,
+    format_truncated_list,
+    get_upcoming_dates,
+)
+from user_service.contrib.events.links import build_event_url
+from user_service.contrib.events.models import Event, EventAggregate, EventState, Participant
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.notifications.services import subscriptions
+from user_service.contrib.pages import authentication, cookies, grid
+from user_service.contrib.pages.forms.participants import ResponseFormState
+
+
+class UtcOffset(NamedTuple):
+    """The offset of a time zone from the minute `since` on. Scripts get it as a JSON array."""
+
+    since: int
+    minutes: int
+    abbreviation: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ParticipantRow:
+    """An entry in the list of participants."""
+
+    name: str
+    edit_query: str
+    uses_weekly_availability: bool
+    is_outdated: bool  # the event has hours that the participant has not responded to
+    is_required: bool
+    is_visitor: bool
+    can_edit: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ScheduleSummary:
+    """The scheduled time in the visitor's time zone, except for `share_text`, which uses that of the event."""
+
+    time: str
+    is_all_day: bool
+    exceptions: Sequence[str]
+    upcoming_dates: Sequence[SeriesDate]
+    share_text: str
+    google_calendar_url: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GroupQueries:
+    """The URLs from which scripts load the group's availability, and the default dates of a new series."""
+
+    heatmap_url: str
+    suggestions_url: str
+    series_start: str
+    series_until: str
+
+
+class EventPageContext:
+    """Builds the context of event.html and the templates that it includes."""
+
+    def __init__(
+        self, request: HttpRequest, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState
+    ) -> None:
+        self.request = request
+        self.aggregate = aggregate
+        self.credentials = credentials
+        self.form_state = form_state
+        self.event = aggregate.event
+        self.tz = form_state.tz
+        self.participant = form_state.participant
+        self.now = timezone.now()
+        self.language = get_page_language(request)
+        self.is_organizer = credentials.is_organizer(self.event)
+        self.is_editing_other = self.is_organizer and "person" in request.GET
+        self.event_url = build_event_url(self.event, request)
+        self.span = grid.compute_span(aggregate, self.tz, self.now)
+        self.grid = grid.build_grid(self.event, self.span, self.tz, form_state.selection, self.now, self.language)
+
+    def build(self) -> dict[str, Any]:
+        event = self.event
+        return {
+            "event": event,
+            "state": event.state(self.now),
+            "etag": self.aggregate.etag(self.now),
+            "event_url": self.event_url,
+            "tz": self.tz,
+            "grid": self.grid,
+            "is_organizer": self.is_organizer,
+            "is_editing_other": self.is_editing_other,
+            "is_over": not event.upcoming_meetings(self.now) if event.meetings else not self.grid.rows,
+            # With ?another, the organizer is choosing a new time.
+            "is_final": bool(event.slot) and not (self.is_organizer and "another" in self.request.GET),
+            "schedule": self._build_schedule_summary(),
+            "group": self._build_group_queries(),
+            **self._build_header_context(),
+            **self._build_response_context(),
+            **self._build_participants_context(),
+            **self._build_links_context(),
+        }
+
+    def _build_header_context(self) -> dict[str, Any]:
+        """The line below the title: the days, the duration, the deadline and the time zones."""
+        event = self.event
+        visitor_timezone = get_visitor_timezone(self.request) or event.timezone
+        other_timezone = visitor_timezone if self.tz.key == event.timezone else event.timezone
+        utc_offsets = {name: _get_utc_offsets(event, name, self.now) for name in (self.tz.key, other_timezone)}
+        is_same_time = _without_names(utc_offsets[self.tz.key]) == _without_names(utc_offsets[other_timezone])
+
+        deadline = ""
+        if event.closes_at:
+            deadline_tz = timezones.get_timezone(visitor_timezone) if event.is_all_day else self.tz
+            deadline = format_day_and_time(to_local(event.closes_at, deadline_tz), self.language)
+        return {
+            "days": format_days(event, self.language),
+            "duration": format_duration(event.duration),
+            "deadline": deadline,
+            "other_timezone": "" if is_same_time else other_timezone,
+            "utc_offsets": json.dumps(utc_offsets),
+        }
+
+    def _build_response_context(self) -> dict[str, Any]:
+        """The response form, and the shortcuts above its grid."""
+        participant = self.participant
+        is_open = self.event.state(self.now) is EventState.OPEN
+        context: dict[str, Any] = {
+            "form": self.form_state.form,
+            "participant": participant,
+            "show_response_form": bool(self.grid.rows) and (is_open or self.is_editing_other),
+            "was_saved": cookies.has_saved_flash(self.request),
+            "is_empty_response": participant and not participant.is_user and not self.grid.has_selected_cells,
+            "declined_dates": [str(day) for day in participant.absences] if participant else [],
+        }
+        if not self.is_editing_other:
+            names = authentication.get_other_identities(self.request, self.aggregate, self.credentials.caller)
+            context["other_identities"] = [name for name in names if not (participant and name == participant.name)]
+            context["user_availability"] = self._get_visitor_availability()
+        return context
+
+    def _get_visitor_availability(self) -> grid.UserFreeTime | None:
+        """Return the availability of a visitor who is a user, unless they have already responded with it."""
+        caller = self.credentials.caller
+        email = caller.email if caller and caller.email else get_visitor_email(self.request)
+        if not email or any(participant.email == email for participant in self.aggregate.participants.values()):
+            return None
+        visitor = Participant(name="", key_digest="", responded_at=self.now, email=email)
+        return grid.get_free_time(self.event, visitor, self.span, self.now)
+
+    def _build_participants_context(self) -> dict[str, Any]:
+        """Who has responded, who has to respond again, and who cannot attend."""
+        aggregate = self.aggregate
+        rows = self._build_participant_rows()
+        outdated_names = [row.name for row in rows if row.is_outdated and not row.is_visitor]
+        withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
+        shown_name = self.participant.name if self.participant else None
+        return {
+            "participants": rows,
+            "participant_names": format_truncated_list([row.name for row in rows]) if rows else "",
+            "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
+            "is_response_outdated": any(row.is_outdated for row in rows if row.name == shown_name),
+            "is_alone": len(rows) <= (1 if self.participant else 0),
+            "is_below_quorum": len(rows) < (self.event.min_attendees or 0),
+            "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
+            "withdrawn_names": withdrawn_names,
+            "has_withdrawn": any(cookies.has_withdrawn(self.request, name) for name in withdrawn_names),
+            "absences": format_absences(aggregate, self.tz, self.now, self.language) if self.is_organizer else [],
+        }
+
+    def _build_participant_rows(self) -> list[ParticipantRow]:
+        outdated = get_unconfirmed_names(self.aggregate, self.now)
+        visitor = self.credentials.get_own_participant(self.aggregate)
+        return [
+            ParticipantRow(
+                name=participant.name,
+                edit_query=urlencode({"person": participant.name}),
+                uses_weekly_availability=participant.is_user and not self.event.is_booking,
+                is_outdated=normalized_name in outdated,
+                is_required=normalized_name in self.event.required_names,
+                is_visitor=participant is visitor,
+                can_edit=self.is_organizer or self.credentials.is_participant(participant),
+            )
+            for normalized_name, participant in self.aggregate.participants.items()
+        ]
+
+    def _build_links_context(self) -> dict[str, Any]:
+        key = self.credentials.key
+        has_personal_link = authentication.is_valid_key(self.aggregate, key)  # a logged-in user may have no key
+        feed_query = urlencode({"format": ical.FORMAT, "language": get_language()})
+        return {
+            "personal_link": f"{self.event_url}#{key}" if has_personal_link else "",
+            "can_subscribe": subscriptions.is_available(),
+            "subscription": links.build_subscription_links(
+                urljoin(self.event_url, f"/events/{self.event.id}?{feed_query}")
+            ),
+        }
+
+    def _build_schedule_summary(self) -> ScheduleSummary | None:
+        event, now, language = self.event, self.now, self.language
+        if event.slot is None:
+            return None
+        event_tz = timezones.get_timezone(event.timezone)
+        start: date
+        end: date
+        if all_day_date := event.all_day_date(event.slot):
+            tz = event_tz
+            start, end = all_day_date, all_day_date + DAY
+            headline = "%(title)s: %(time)s"
+        else:
+            tz = self.tz
+            start, end = (EPOCH + minute * MINUTE for minute in event.slot)
+            headline = gettext("%(title)s: %(time)s (%(zone)s time)")
+
+        event_time = format_schedule(event, event_tz, now, language)
+        share_lines = [headline % {"title": event.title, "time": event_time, "zone": event.timezone}]
+        share_lines += format_series_exceptions(event, event_tz, now, language)
+        if event.place:
+            share_lines.append(event.place)
+
+        google_url = ""
+        if not event.series:  # such a link cannot skip dates
+            google_url = links.build_google_calendar_url(event.title, start, end, self.event_url, event.place or "")
+        return ScheduleSummary(
+            time=format_schedule(event, tz, now, language),
+            is_all_day=all_day_date is not None,
+            exceptions=format_series_exceptions(event, tz, now, language),
+            upcoming_dates=get_upcoming_dates(event, tz, now, language),
+            share_text="\n".join(share_lines),
+            google_calendar_url=google_url,
+        )
+
+    def _build_group_queries(self) -> GroupQueries | None:
+        event = self.event
+        if event.is_booking or not self.aggregate.participants or not self.grid.rows:
+            return None
+        series_start = series_until = ""
+        if event.weekdays:
+            today = self.now.astimezone(self.tz).date()
+            series_start = str(today + DAY)  # not today: a single tap must not schedule a meeting for tonight
+            series_until = str(_last_day_of_month(today, months_ahead=3))
+        return GroupQueries(
+            heatmap_url=self._build_heatmap_url(),
+            suggestions_url=self._build_suggestions_url(),
+            series_start=series_start,
+            series_until=series_until,
+        )
+
+    def _build_heatmap_url(self) -> str:
+        base_url = get_public_url(self.request, "availability-service")
+        if not base_url:
+            return ""
+        query = {"event": self.event.id, "timezone": self.tz.key}
+        if self.event.weekdays:  # show the same week as the grid
+            span_start, _ = self.span
+            monday = to_local(span_start, timezones.get_timezone(self.event.timezone)).date()
+            start = datetime.combine(monday, time(self.grid.first_hour))
+            query["start"] = format_rfc3339(from_local(start, self.tz), self.tz)
+            query["end"] = format_rfc3339(from_local(start + len(week.DAYS) * DAY, self.tz), self.tz)
+        return f"{base_url}/availability/heatmap?{urlencode(query)}"
+
+    def _build_suggestions_url(self) -> str:
+        base_url = get_public_url(self.request, "suggestion-service")
+        if not base_url:
+            return ""
+        event = self.event
+        query = {
+            "event": event.id,
+            "timezone": event.timezone,  # whole days and the dates of a series are defined in this time zone
+            "prefer": "best",
+            "stretches": "true",
+            "step": "15",
+            "align": "15",
+            "limit": "5",
+        }
+        if not event.min_attendees and (event.weekdays or not event.required_names):
+            query["min_attendees"] = "1"  # show the best times even if none suits everybody
+        if event.weekdays:
+            query["repeat"] = WEEKLY
+        return f"{base_url}/suggestions?{urlencode(query)}"
+
+
+def get_recent_events(request: HttpRequest) -> list[tuple[Event, str]]:
+    """Return the events that this browser has opened, each with its next meeting or its candidate days."""
+    language = get_page_language(request)
+    now = timezone.now()
+    recent_events = []
+    for event in event_store.get_events(cookies.get_recent_event_ids(request)):
+        if slot := event.next_meeting(now):
+            timezone_name = (
+                event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
+            )
+            when = format_slot(slot, timezones.get_timezone(timezone_name), language)
+        else:
+            when = format_days(event, language)
+        recent_events.append((event, when))
+    return recent_events
+
+
+def _get_utc_offsets(event: Event, timezone_name: str, now: datetime) -> list[UtcOffset]:
+    """Return the offsets during which the event can take place. Scripts need them: browsers' rules are often stale."""
+    if event.dates:
+        start, end = event.span()
+    else:
+        start = (now - DAY - EPOCH) // MINUTE
+        end = start + (MAX_SERIES_DAYS + len(week.DAYS)) * DAY_MINUTES
+    tz = timezones.get_timezone(timezone_name)
+    return [
+        UtcOffset(since, seconds // 60, f"{to_local(since, tz):%Z}")
+        for since, _, seconds in get_utc_offsets(tz, start, end)
+    ]
+
+
+def _without_names(utc_offsets: Sequence[UtcOffset]) -> list[tuple[int, int]]:
+    return [(offset.since, offset.minutes) for offset in utc_offsets]
+
+
+def _last_day_of_month(day: date, months_ahead: int) -> date:
+    years, month_index = divmod(day.month + months_ahead, 12)
+    return date(day.year + years, month_index + 1, 1) - DAY

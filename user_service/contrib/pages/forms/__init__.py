@@ -1,0 +1,1 @@
+"""Forms of the pages. They delegate validation to the serializers of the API."""

@@ -1,0 +1,208 @@
+"""The forms that add a calendar, one for each kind."""
+
+from typing import Any, ClassVar
+
+from django import forms
+from django.conf import settings
+from django.utils.translation import gettext_lazy
+from rest_framework.exceptions import APIException
+
+from common.contrib.people.forms import SerializerForm
+from common.web.views import format_exception
+from user_service.contrib.calendars.connect.providers import get_configured_kinds
+from user_service.contrib.calendars.connect.services import save_connection
+from user_service.contrib.calendars.exceptions import CalendarExists
+from user_service.contrib.calendars.models import (
+    OAUTH_KINDS,
+    Calendar,
+    CalendarKind,
+    TentativePolicy,
+)
+from user_service.contrib.calendars.parsers import read_calendar_file
+from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
+from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN, NewCalendarSerializer
+from user_service.contrib.calendars.services import (
+    Precondition,
+    allow_overwrite,
+    forbid_overwrite,
+    save_source,
+    save_upload,
+)
+
+_VERBATIM_ATTRS = {"autocomplete": "off", "autocapitalize": "none", "spellcheck": "false"}
+
+
+class CalendarForm(SerializerForm):
+    """A new calendar. It only replaces a calendar of the same name if the user confirms that."""
+
+    kind: ClassVar[str]
+    title: ClassVar[Any]
+    submit_label: ClassVar[Any] = gettext_lazy("Add")
+    conflict_fields = {CalendarExists: "name"}
+
+    name = forms.CharField(
+        label=gettext_lazy("Name"),
+        initial=gettext_lazy("Calendar"),
+        widget=forms.TextInput({"autocomplete": "off"}),
+    )
+    is_free = forms.BooleanField(label=gettext_lazy("I’m free during tentative events"), required=False)
+    may_replace = forms.BooleanField(label=gettext_lazy("Replace the calendar that has this name"), required=False)
+
+    field_order = ["name", "url", "username", "password", "owner", "file", "is_free", "may_replace"]
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, auto_id=f"{self.kind}_%s", **kwargs)
+
+    def clean_name(self) -> str:
+        name: str = self.cleaned_data["name"]
+        if not NAME_PATTERN.fullmatch(name):
+            raise forms.ValidationError(INVALID_NAME)
+        return name
+
+    def add_calendar(self, email: str) -> None:
+        """Add the calendar to this user."""
+        raise NotImplementedError
+
+    @property
+    def calendar(self) -> Calendar:
+        """The calendar, without its content and credentials."""
+        return Calendar(
+            name=self.cleaned_data["name"],
+            kind=self.kind,
+            tentative=TentativePolicy.FREE if self.cleaned_data.get("is_free") else TentativePolicy.BUSY,
+            owner=self.cleaned_data.get("owner", ""),
+        )
+
+    @property
+    def precondition(self) -> Precondition:
+        return allow_overwrite if self.cleaned_data["may_replace"] else forbid_overwrite
+
+
+class OAuthCalendarForm(CalendarForm):
+    """An account at a provider. The user gives their consent there in the next step."""
+
+    submit_label = gettext_lazy("Connect")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["name"].initial = PROVIDER_NAMES[self.kind]
+
+    def add_calendar(self, email: str) -> None:
+        save_connection(email, self.calendar, check=self.precondition)
+
+
+class GoogleForm(OAuthCalendarForm):
+    """A Google account. Google does not report which events are tentative."""
+
+    kind = CalendarKind.GOOGLE
+    title = PROVIDER_NAMES[CalendarKind.GOOGLE]
+    is_free = None  # type: ignore[assignment]  # removes the inherited field
+
+
+class MicrosoftForm(OAuthCalendarForm):
+    """A work or personal Microsoft account."""
+
+    kind = CalendarKind.MICROSOFT
+    title = f"{PROVIDER_NAMES[CalendarKind.MICROSOFT]} or Outlook.com"
+
+
+class RemoteCalendarForm(CalendarForm):
+    """A calendar that is synced from a URL. Its `credential_fields` are stored encrypted."""
+
+    credential_fields: ClassVar[tuple[str, ...]] = ("url",)
+
+    owner = forms.CharField(
+        label=gettext_lazy("Your email address there"),
+        required=False,
+        help_text=gettext_lazy(
+            "Only if it’s a different one. Meetings that you declined with it don’t count. Separate several by commas."
+        ),
+        widget=forms.EmailInput({**_VERBATIM_ATTRS, "multiple": True}),
+    )
+
+    def clean(self) -> None:
+        if self.errors:
+            return
+        self.credentials = {name: self.cleaned_data[name] for name in self.credential_fields}
+        data = {"kind": self.kind, **self.credentials}
+        if self.cleaned_data["owner"]:
+            data["owner"] = self.cleaned_data["owner"]
+        self.cleaned_data["owner"] = self.validate_with(NewCalendarSerializer, data).get("owner", "")
+
+    def add_calendar(self, email: str) -> None:
+        save_source(email, self.calendar, self.credentials, check=self.precondition)
+
+
+class FeedForm(RemoteCalendarForm):
+    """An iCalendar feed."""
+
+    kind = CalendarKind.FEED
+    title = gettext_lazy("Google, Outlook and others, by link")
+
+    url = forms.CharField(
+        label=gettext_lazy("Link"),
+        help_text=gettext_lazy(
+            "It starts with https: or webcal:. In Google Calendar it is the “secret address in iCal format”, in "
+            "Outlook the ICS link of a published calendar."
+        ),
+        widget=forms.URLInput(_VERBATIM_ATTRS),
+    )
+
+
+class CaldavForm(RemoteCalendarForm):
+    """All calendars of a CalDAV account."""
+
+    kind = CalendarKind.CALDAV
+    title = gettext_lazy("iPhone, Nextcloud and others, by CalDAV")
+    credential_fields = ("url", "username", "password")
+
+    url = forms.CharField(
+        label=gettext_lazy("Server"),
+        help_text=gettext_lazy(
+            "Such as https://caldav.icloud.com, or your Nextcloud. All your calendars there count, unless you choose "
+            "some later."
+        ),
+        widget=forms.URLInput(_VERBATIM_ATTRS),
+    )
+    username = forms.CharField(label=gettext_lazy("User name"), widget=forms.TextInput(_VERBATIM_ATTRS))
+    password = forms.CharField(
+        label=gettext_lazy("Password"),
+        help_text=gettext_lazy("Use an app password, which you can revoke there."),
+        strip=False,
+        widget=forms.PasswordInput({"autocomplete": "new-password"}),
+    )
+
+
+class UploadForm(CalendarForm):
+    """An uploaded iCalendar file."""
+
+    kind = CalendarKind.UPLOAD
+    title = gettext_lazy("From a file")
+
+    file = forms.FileField(
+        label=gettext_lazy("File"),
+        help_text=gettext_lazy("An .ics file. After changes, upload it again."),
+        widget=forms.FileInput({"accept": ".ics,text/calendar"}),
+    )
+
+    def clean_file(self) -> bytes:
+        try:
+            return read_calendar_file(self.cleaned_data["file"])
+        except APIException as exc:
+            raise forms.ValidationError(format_exception(exc)) from None
+
+    def add_calendar(self, email: str) -> None:
+        save_upload(email, self.calendar, self.cleaned_data["file"], check=self.precondition)
+
+
+FORM_CLASSES: dict[str, type[CalendarForm]] = {
+    form_class.kind: form_class for form_class in (GoogleForm, MicrosoftForm, FeedForm, CaldavForm, UploadForm)
+}
+
+
+def get_available_form_classes() -> list[type[CalendarForm]]:
+    """Return the forms for the kinds of calendars that this installation is configured for."""
+    if not settings.CALENDAR_KEYS:  # needed to encrypt URLs, passwords and tokens
+        return [UploadForm]
+    configured_providers = get_configured_kinds()
+    return [form for kind, form in FORM_CLASSES.items() if kind not in OAUTH_KINDS or kind in configured_providers]

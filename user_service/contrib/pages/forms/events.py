@@ -1,0 +1,324 @@
+"""The forms that create and update an event."""
+
+from collections.abc import Collection, Iterable, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date
+from functools import cached_property
+from typing import Any, cast
+
+from django import forms
+from django.forms.utils import ErrorDict
+from django.utils import timezone
+from django.utils.html import format_html_join
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext, gettext_lazy
+
+from common.contrib.people.forms import SerializerForm
+from common.contrib.people.widgets import TimeZoneSelect
+from common.domain import timezones, week
+from common.domain.timezones import to_aware, to_local
+from common.domain.window import LAST_YEAR
+from user_service.contrib.events.formatting import format_duration
+from user_service.contrib.events.models import (
+    DEFAULT_DURATION,
+    MAX_PARTICIPANTS,
+    Event,
+    apply_changes,
+    to_epoch_minutes,
+)
+from user_service.contrib.events.serializers.events import (
+    MAX_DATES,
+    TITLE_MAX_LENGTH,
+    EventCreateSerializer,
+    EventUpdateSerializer,
+)
+from user_service.contrib.pages.forms.date_picker import DatePicker
+from user_service.timeparse import MIDNIGHT
+
+DEFAULT_TITLE = gettext_lazy("Meeting")
+DURATIONS = (15, 30, 45, 60, 90, 120, 180, 240, 360, 480, 1440)
+
+_TIME_INPUT = forms.TimeInput({"type": "time", "step": 900})  # the browser shows it in the visitor's format
+_DATETIME_INPUT = forms.DateTimeInput({"type": "datetime-local"}, "%Y-%m-%dT%H:%M")
+_COLLAPSED_FIELDS = {"place", "weekend_start", "timezone", "closes_at", "min_attendees"}
+_WEEKEND = ("saturday", "sunday")
+
+
+class FutureDatesField(forms.MultipleChoiceField):
+    """ISO dates from `today` on. With a list of choices, each submitted date would need a linear search."""
+
+    today: date
+
+    def valid_value(self, value: str) -> bool:
+        return any(day >= self.today and str(day) == value for day in _parse_dates([value]))
+
+
+class EventForm(SerializerForm):
+    """The fields of an event.
+
+    If the data has `month`, the visitor is only paging through the date picker: the form then shows the input so far,
+    without validating it.
+    """
+
+    title = forms.CharField(
+        label=gettext_lazy("What for?"),
+        required=False,
+        max_length=TITLE_MAX_LENGTH,
+        widget=forms.TextInput({"dir": "auto", "placeholder": gettext_lazy("Team lunch")}),
+    )
+    place = forms.CharField(
+        label=gettext_lazy("Where?"),
+        required=False,
+        max_length=TITLE_MAX_LENGTH,
+        empty_value=None,
+        widget=forms.TextInput({"dir": "auto", "placeholder": gettext_lazy("A room, an address or a link")}),
+    )
+    kind = forms.ChoiceField(
+        choices={"dates": gettext_lazy("Dates"), "weekdays": gettext_lazy("Days of the week")},
+        initial="dates",
+        required=False,
+        widget=forms.RadioSelect,
+    )
+    dates = FutureDatesField(
+        required=False, error_messages={"invalid_choice": gettext_lazy("That day is over. Choose another one.")}
+    )
+    weekdays = forms.MultipleChoiceField(
+        required=False,
+        choices={day: gettext_lazy(day.capitalize()) for day in week.DAYS},
+        widget=forms.CheckboxSelectMultiple,
+    )
+    start = forms.CharField(label=gettext_lazy("From"), initial="09:00", required=False, widget=_TIME_INPUT)
+    end = forms.CharField(label=gettext_lazy("To"), initial="17:00", required=False, widget=_TIME_INPUT)
+    weekend_start = forms.CharField(label=gettext_lazy("Sat and Sun from"), required=False, widget=_TIME_INPUT)
+    weekend_end = forms.CharField(label=gettext_lazy("Sat and Sun to"), required=False, widget=_TIME_INPUT)
+    all_day = forms.BooleanField(label=gettext_lazy("All day"), required=False)
+    timezone = forms.CharField(
+        label=gettext_lazy("Time zone"),
+        initial=timezones.DEFAULT_TIMEZONE,
+        widget=TimeZoneSelect({"data-own-zone": True}),
+    )
+    closes_at = forms.DateTimeField(label=gettext_lazy("Answer until"), required=False, widget=_DATETIME_INPUT)
+    duration = forms.ChoiceField(label=gettext_lazy("How long?"), initial=DEFAULT_DURATION, required=False)
+    min_attendees = forms.IntegerField(
+        label=gettext_lazy("How many must come?"),
+        help_text=gettext_lazy("Leave empty for all."),
+        min_value=1,
+        max_value=MAX_PARTICIPANTS,
+        required=False,
+        widget=forms.NumberInput({"inputmode": "numeric"}),
+    )
+
+    field_name_map = {"other_hours": "weekend_start"}
+
+    def __init__(self, *args: Any, today: date, starts_on_sunday: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.today = today
+        self.starts_on_sunday = starts_on_sunday
+        cast("FutureDatesField", self.fields["dates"]).today = today
+
+        duration_field = cast("forms.ChoiceField", self.fields["duration"])
+        durations = sorted({*DURATIONS, int(self.get_initial_for_field(duration_field, "duration"))})
+        duration_field.choices = [(minutes, format_duration(minutes)) for minutes in durations]
+
+        if starts_on_sunday:
+            weekdays_field = cast("forms.ChoiceField", self.fields["weekdays"])
+            weekdays_field.choices = [(day, gettext(day.capitalize())) for day in (week.DAYS[-1], *week.DAYS[:-1])]
+        if self.is_bound or "timezone" in self.initial:  # otherwise a script selects the browser's time zone
+            del self.fields["timezone"].widget.attrs["data-own-zone"]
+
+    @property
+    def is_paging(self) -> bool:
+        return "month" in self.data
+
+    @property
+    def errors(self) -> ErrorDict:
+        return ErrorDict() if self.is_paging else super().errors
+
+    def is_valid(self) -> bool:
+        return not self.is_paging and super().is_valid()
+
+    @property
+    def has_collapsed_errors(self) -> bool:
+        return not _COLLAPSED_FIELDS.isdisjoint(self.errors)
+
+    @cached_property
+    def date_picker(self) -> DatePicker:
+        selected = self["dates"].value() or ()
+        # The dates may be on another page of the picker. Each can add a row, so their number is limited.
+        extra_dates = [*self.initial.get("dates", ()), *selected][: 2 * MAX_DATES]
+        return DatePicker(
+            today=self.today,
+            first_day=max([self.today, *_parse_dates([self.data.get("month", "")])]),
+            extra_dates=_parse_dates(extra_dates),
+            selected=set(selected),
+            starts_on_sunday=self.starts_on_sunday,
+        )
+
+    def get_error_message(self, error: Mapping[str, str]) -> str:
+        return gettext("Choose a time.") if error["code"] == "blank" else super().get_error_message(error)
+
+    def build_api_data(self) -> dict[str, Any]:
+        """Return the cleaned data as the API expects it. Adds an error if no day is selected."""
+        cleaned = self.cleaned_data
+        days_field = cleaned["kind"] or "dates"
+        days = cleaned[days_field]
+        if days_field == "dates":
+            days = [*self.initial.get("past_dates", ()), *days]
+        if not days:
+            self.add_error(None, gettext("Choose at least one day."))
+        is_all_day = cleaned["all_day"]
+        return {
+            "title": cleaned["title"] or str(DEFAULT_TITLE),
+            "place": cleaned["place"],
+            days_field: days,
+            "start": "00:00" if is_all_day else cleaned["start"],
+            "end": MIDNIGHT if is_all_day else cleaned["end"],
+            "timezone": cleaned["timezone"],
+            "closes_at": None,  # set by `resolve_deadline`, which needs the validated time zone
+            "duration": int(cleaned["duration"] or DEFAULT_DURATION),
+            "min_attendees": cleaned["min_attendees"],
+            "other_hours": [] if is_all_day else self._build_other_hours(days_field, days),
+        }
+
+    def _build_other_hours(self, days_field: str, days: Iterable[str]) -> list[dict[str, str]]:
+        """Return the weekend hours, and any other hours that were set through the API."""
+        weekend_hours = {"start": self.cleaned_data["weekend_start"], "end": self.cleaned_data["weekend_end"]}
+        stored_hours = self.initial.get("other_hours", {})
+        day_key = "date" if days_field == "dates" else "day"
+        other_hours = []
+        for day in days:
+            if _is_weekend(day) and any(weekend_hours.values()):
+                other_hours.append({day_key: day, **weekend_hours})
+            elif day in stored_hours:
+                other_hours.append({day_key: day, **stored_hours[day]})
+        return other_hours
+
+    def check_duration(self, event: Event, changed_fields: Collection[str]) -> None:
+        """Add an error if the meeting does not fit into the hours of a day. The API allows that."""
+        if {"start", "end", "duration"}.isdisjoint(changed_fields):
+            return
+        quarters = (event.end - event.start) % week.QUARTERS_PER_DAY or week.QUARTERS_PER_DAY
+        if event.duration > quarters * week.QUARTER_MINUTES:
+            self.add_error("duration", gettext("That’s longer than the hours you ask about."))
+
+    def resolve_deadline(self, event: Event, changed_fields: Collection[str]) -> int | None:
+        """Return `closes_at` if the form has a deadline that needs saving. Adds an error if it is out of range."""
+        deadline = self.cleaned_data["closes_at"]
+        if not deadline or {"closes_at", "timezone"}.isdisjoint(changed_fields):
+            return None
+        tz = timezones.get_timezone(event.timezone)
+        local_deadline = deadline.replace(tzinfo=None)
+        local_now = timezone.now().astimezone(tz).replace(tzinfo=None)
+        last_date = max(event.dates, default=date(LAST_YEAR, 12, 31))
+        if "closes_at" in changed_fields and (local_deadline <= local_now or local_deadline.date() > last_date):
+            self.add_error("closes_at", gettext("Choose a time between now and the last day of the event."))
+            return None
+        return to_epoch_minutes(to_aware(local_deadline, tz))
+
+
+class EventCreateForm(EventForm):
+    """A new event. After validation, `event_input` holds its fields."""
+
+    def clean(self) -> None:
+        if self.errors:
+            return
+        data = self.build_api_data()
+        if self.errors:
+            return
+        values = self.validate_with(EventCreateSerializer, data)
+        if self.errors:
+            return
+        event_input = EventCreateSerializer().create(values)
+        event = event_input.to_event(created_at=timezone.now())
+        self.check_duration(event, values)
+        self.event_input = replace(event_input, closes_at=self.resolve_deadline(event, values))
+
+
+class EventUpdateForm(EventForm):
+    """Changes to an event. After validation, `changes` holds them. Past dates are kept, but not shown."""
+
+    def __init__(self, *args: Any, event: Event, starts_on_sunday: bool) -> None:
+        self.event = event
+        tz = timezones.get_timezone(event.timezone)
+        today = timezone.localdate(timezone=tz)
+        initial = {
+            **build_initial_data(event),
+            "dates": [day.isoformat() for day in event.dates if day >= today],
+            "past_dates": [day.isoformat() for day in event.dates if day < today],
+            "closes_at": to_local(event.closes_at, tz) if event.closes_at else None,
+        }
+        super().__init__(*args, today=today, starts_on_sunday=starts_on_sunday, initial=initial)
+        for field in self.fields.values():
+            field.show_hidden_initial = True  # only edited fields are saved, because another tab may be newer
+
+    @property
+    def hidden_initial_fields(self) -> SafeString:
+        return format_html_join("", "{}", ((field.as_hidden(only_initial=True),) for field in self))
+
+    def clean(self) -> None:
+        if self.errors:
+            return
+        data = self.build_api_data()
+        if self.errors:
+            return
+        changed = set(self.changed_data)
+        if "all_day" in changed:
+            changed |= {"start", "end"}
+        if changed & {"weekend_start", "weekend_end", "all_day", "dates", "weekdays"}:
+            changed.add("other_hours")
+        changed_data = {name: value for name, value in data.items() if name in changed}
+        values = self.validate_with(EventUpdateSerializer, changed_data)
+        self.changes = EventUpdateSerializer().create(values)
+        event = apply_changes(self.event, self.changes)
+        self.check_duration(event, values)
+        if (closes_at := self.resolve_deadline(event, values)) is not None:
+            self.changes["closes_at"] = closes_at
+
+
+def build_initial_data(event: Event) -> dict[str, Any]:
+    """Return the form's values for an event, without its dates and its deadline.
+
+    The weekend fields are filled if all weekend days have the same special hours. `other_hours` has the remaining ones.
+    """
+    other_hours = {
+        day: {"start": week.format_time(start), "end": week.format_time(end % week.QUARTERS_PER_DAY)}
+        for day, (start, end) in event.other_hours.items()
+    }
+    weekend_hours: dict[str, str] = {}
+    hours_of_weekend_days = [other_hours.get(day, {}) for day in event.days if _is_weekend(day)]
+    if hours_of_weekend_days and all(hours == hours_of_weekend_days[0] for hours in hours_of_weekend_days):
+        weekend_hours = hours_of_weekend_days[0]
+    if weekend_hours:
+        other_hours = {day: hours for day, hours in other_hours.items() if not _is_weekend(day)}
+    return {
+        "title": event.title,
+        "place": event.place,
+        "kind": "dates" if event.dates else "weekdays",
+        "weekdays": [week.DAYS[day] for day in event.weekdays],
+        "start": week.format_time(event.start),
+        "end": week.format_time(event.end % week.QUARTERS_PER_DAY),
+        "weekend_start": weekend_hours.get("start"),
+        "weekend_end": weekend_hours.get("end"),
+        "other_hours": other_hours,
+        "all_day": (event.start, event.end) == (0, week.QUARTERS_PER_DAY),
+        "timezone": event.timezone,
+        "duration": str(event.duration),  # a string, like the submitted value that it is compared with
+        "min_attendees": event.min_attendees,
+    }
+
+
+def _parse_dates(values: Iterable[str]) -> list[date]:
+    """Return the valid dates among the values."""
+    dates = []
+    for value in values:
+        with suppress(ValueError):  # reported by the field
+            day = date.fromisoformat(value)
+            if day.year <= LAST_YEAR:
+                dates.append(day)
+    return dates
+
+
+def _is_weekend(day: str) -> bool:
+    weekday = day if day in week.DAYS else week.DAYS[date.fromisoformat(day).weekday()]
+    return weekday in _WEEKEND

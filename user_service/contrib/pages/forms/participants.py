@@ -1,0 +1,47 @@
+"""The form with which a participant responds to an event."""
+
+from dataclasses import dataclass
+from zoneinfo import ZoneInfo
+
+from django import forms
+from django.utils.translation import gettext_lazy
+
+from common.contrib.people.forms import SerializerForm
+from user_service.contrib.events.exceptions import NameTaken
+from user_service.contrib.events.models import Participant
+from user_service.contrib.pages.grid import Selection
+from user_service.contrib.pages.serializers import ResponseFormSerializer
+
+
+class ResponseForm(SerializerForm):
+    """All fields of a response except the cells of the grid."""
+
+    name = forms.CharField(
+        label=gettext_lazy("Your name"),
+        required=False,
+        widget=forms.TextInput({"autocomplete": "name", "dir": "auto"}),
+    )
+    timezone = forms.CharField(widget=forms.HiddenInput)  # of the grid
+    asked_in = forms.CharField(widget=forms.HiddenInput, required=False)  # the event's time zone when it was rendered
+    before = forms.CharField(widget=forms.HiddenInput, required=False)  # the initial name
+    shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the initially selected cells
+    week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week
+
+    conflict_fields = {NameTaken: "name"}
+
+    def clean(self) -> None:
+        name = self.cleaned_data.get("name", "")
+        if not name and self.cleaned_data.get("week"):
+            return  # the name defaults to that of the user
+        data = {"name": name, "timezone": self.cleaned_data.get("timezone", "")}
+        self.cleaned_data.update(self.validate_with(ResponseFormSerializer, data))
+
+
+@dataclass(frozen=True, slots=True)
+class ResponseFormState:
+    """The form, the selection in its grid, the time zone of the grid, and the participant who is being edited."""
+
+    form: ResponseForm
+    selection: Selection
+    tz: ZoneInfo
+    participant: Participant | None

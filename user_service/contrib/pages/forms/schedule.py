@@ -1,0 +1,96 @@
+"""Parse the form with which an organizer schedules an event.
+
+Its input comes from several buttons, some of which a script renders, so it is not a Django form.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any
+
+from django.http import QueryDict
+from django.utils.translation import gettext
+
+from common.api.exceptions import InvalidRequest
+from common.domain import timezones
+from common.domain.timezones import compute_meeting_end, from_local
+from common.domain.window import FIRST_YEAR, LAST_YEAR
+from user_service.contrib.events.formatting import format_slot_value
+from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.events.services.schedule import ParticipantSelection
+
+
+@dataclass(frozen=True, slots=True)
+class ScheduleRequest:
+    """The event with its new schedule, and the participants who have to be free then, or None for no check."""
+
+    event: Event
+    if_free: ParticipantSelection | None
+
+
+def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleRequest:
+    """Parse one of three inputs.
+
+    - `drop` removes the scheduled time.
+    - `slot` is a suggestion: its start, its end, and then the available participants or the skipped dates, all
+      separated by slashes. `known` lists the participants that the page showed. Any others have to be free too.
+    - `begin` is a local time in `timezone` that the organizer typed.
+
+    Raises:
+        RefusedRequest: The form has no time.
+        ValidationError: The time or the series is invalid.
+
+    """
+    event = aggregate.event
+    if "drop" in data:
+        return ScheduleRequest(replace(event, slot=None, series=None), if_free=None)
+
+    start, _, rest = data.get("slot", "").partition("/")
+    end, *extras = rest.split("/")
+    if_free: ParticipantSelection
+    if start:
+        if_free = [*extras, *_get_unseen_names(data, aggregate)]
+    else:
+        start, end = _parse_typed_time(data, event)
+        if_free = True
+
+    serializer = ScheduleSerializer(data={"start": start, "end": end, **_get_series_data(data, event, extras)})
+    serializer.is_valid(raise_exception=True)
+    values = serializer.validated_data
+    return ScheduleRequest(replace(event, slot=to_slot(values), series=to_series(values)), if_free)
+
+
+def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:
+    """Return the participants who have responded since the page was loaded."""
+    if "known" not in data:
+        return []
+    seen_names = data.get("known", "").split("/")
+    return [participant.name for participant in aggregate.participants.values() if participant.name not in seen_names]
+
+
+def _parse_typed_time(data: QueryDict, event: Event) -> tuple[str, str]:
+    """Return the start and end in RFC 3339."""
+    error = InvalidRequest(gettext("Choose a day and a time."))
+    try:
+        tz = timezones.get_timezone(data.get("timezone", ""))
+        local_start = datetime.fromisoformat(data.get("begin", "")).replace(tzinfo=None)
+    except ValueError:
+        raise error from None
+    if not FIRST_YEAR < local_start.year <= LAST_YEAR:
+        raise error
+    start_minute = from_local(local_start, tz)
+    start, end = format_slot_value((start_minute, compute_meeting_end(start_minute, event.duration, tz))).split("/")
+    return start, end
+
+
+def _get_series_data(data: QueryDict, event: Event, skipped: Sequence[str]) -> dict[str, Any]:
+    if event.is_booking and event.series:  # a booking keeps its series when it is moved
+        series = event.series
+        return {"repeat": series.repeat, "until": str(series.until), "skipped": [str(day) for day in series.skipped]}
+    if not data.get("repeat"):
+        return {}
+    series_data = {"repeat": data["repeat"], "skipped": skipped}
+    if data.get("until"):
+        series_data["until"] = data["until"]
+    return series_data

@@ -1,0 +1,218 @@
+"""The forms that create a user and edit their weekly availability."""
+
+import re
+from dataclasses import dataclass
+from typing import Any, Self
+
+from django import forms
+from django.conf import settings
+from django.utils.translation import gettext, gettext_lazy
+
+from common.api.exceptions import PreconditionFailed
+from common.contrib.people.cells import format_cell, parse_cell
+from common.contrib.people.fields import MultiEmailField
+from common.contrib.people.forms import ConfirmationRequired, SerializerForm
+from common.contrib.people.widgets import TimeZoneSelect
+from common.domain import timezones, week
+from common.web.formatting import format_weekday
+from user_service.contrib.pages.serializers import EmailSerializer
+from user_service.etags import user_etag
+from user_service.exceptions import EmailTaken
+from user_service.models import Sharing, SharingRule, User, apply_changes
+from user_service.serializers.users import PROFILE_FIELDS, SharingSerializer, UserCreateSerializer, UserUpdateSerializer
+from user_service.services.sharing import build_sharing, get_current_sharing
+
+SHARING_RULE_LABELS: dict[str, Any] = {
+    SharingRule.EVERYONE: gettext_lazy("Everyone who has logged in"),
+    SharingRule.LIST: gettext_lazy("Only these people"),
+    SharingRule.NOBODY: gettext_lazy("Nobody"),
+}
+
+# Not type="email": browsers reject some valid addresses and rewrite others.
+_EMAIL_INPUT = forms.TextInput(
+    {"autocomplete": "email", "inputmode": "email", "autocapitalize": "none", "spellcheck": "false"}
+)
+# One option group for each row of the table. The value `0.9` is Monday at 09:00.
+_HOUR_CHOICES = [
+    (f"{hour:02d}:00", [(f"{day}.{hour}", f"{name.capitalize()} {hour:02d}:00") for day, name in enumerate(week.DAYS)])
+    for hour in range(week.HOURS_PER_DAY)
+]
+_CELL_NAME = re.compile(r"([0-6])\.(\d|1\d|2[0-3])", re.ASCII)
+
+
+class UserLookupForm(SerializerForm):
+    """The email of an existing user."""
+
+    serializer_class = EmailSerializer
+
+    email = forms.CharField(label=gettext_lazy("Email"), widget=_EMAIL_INPUT)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, auto_id="known_%s", **kwargs)
+
+
+class UserCreateForm(SerializerForm):
+    """A new user, without weekly availability."""
+
+    serializer_class = UserCreateSerializer
+    conflict_fields = {EmailTaken: "email"}
+
+    email = forms.CharField(label=gettext_lazy("Email"), widget=_EMAIL_INPUT)
+    name = forms.CharField(
+        label=gettext_lazy("Name"),
+        help_text=gettext_lazy("Others see it beside your answer."),
+        widget=forms.TextInput({"autocomplete": "name"}),
+    )
+    timezone = forms.CharField(
+        label=gettext_lazy("Time zone"), initial=timezones.DEFAULT_TIMEZONE, widget=TimeZoneSelect
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not self.is_bound:  # a script selects the browser's time zone
+            self.fields["timezone"].widget.attrs["data-own-zone"] = True
+
+
+class WeekTable(forms.CheckboxSelectMultiple):
+    """A table of checkboxes with a row for each hour and a column for each weekday."""
+
+    template_name = "user_service/week_table.html"
+
+    def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        context = super().get_context(name, value, attrs)
+        # The value of a partly selected hour also has its quarters, such as `0.9/12`.
+        values_by_cell = {cell_value.partition("/")[0]: cell_value for cell_value in value or ()}
+        for _, options, _ in context["widget"]["optgroups"]:
+            for option in options:
+                if cell_value := values_by_cell.get(option["value"]):
+                    option.update(value=cell_value, selected=True)
+        context["days"] = [format_weekday(day) for day in week.DAYS]
+        return context
+
+
+class WeekHoursField(forms.MultipleChoiceField):
+    """The selected cells of a `WeekTable`."""
+
+    widget = WeekTable
+
+    def valid_value(self, value: Any) -> bool:
+        try:
+            name, _, _ = parse_cell(value)
+        except ValueError:
+            return False
+        return _CELL_NAME.fullmatch(name) is not None
+
+
+@dataclass(frozen=True, slots=True)
+class EditConflict:
+    """The two versions of a user who was changed after the form was rendered."""
+
+    stored: User
+    submitted: User
+
+
+class WeekForm(SerializerForm):
+    """A user's profile, weekly availability and sharing rule.
+
+    A profile field that is not declared here gets a text input. With ACCESS=open there are no sharing fields.
+    """
+
+    name = forms.CharField(label=gettext_lazy("Name"), widget=forms.TextInput({"autocomplete": "name"}))
+    timezone = forms.CharField(label=gettext_lazy("Time zone"), widget=TimeZoneSelect)
+    hours = WeekHoursField(choices=_HOUR_CHOICES, required=False)
+    version = forms.CharField(widget=forms.HiddenInput, required=False)  # the user's ETag when the form was rendered
+    rule = forms.ChoiceField(
+        label=gettext_lazy("Who can see when I’m free"),
+        choices=SHARING_RULE_LABELS,
+        widget=forms.RadioSelect,
+        required=False,
+    )
+    people = MultiEmailField(
+        label=gettext_lazy("These people"), help_text=gettext_lazy("For “Only these people”."), required=False, rows=3
+    )
+    # The user has never chosen a rule. An unchanged rule is then not stored, so the SHARING setting still applies.
+    is_default = forms.BooleanField(widget=forms.HiddenInput, required=False)
+
+    conflict: EditConflict | None = None
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        for name, field in PROFILE_FIELDS.items():
+            self.fields.setdefault(name, forms.CharField(help_text=field.help_text or "", required=False))
+        if settings.IS_OPEN:
+            for name in ("rule", "people", "is_default"):
+                del self.fields[name]
+
+    @classmethod
+    def for_user(cls, user: User) -> Self:
+        """Return an unbound form with the user's current values."""
+        cells = [
+            format_cell(f"{day}.{hour}", quarters)
+            for day in range(len(week.DAYS))
+            for hour in range(week.HOURS_PER_DAY)
+            if (quarters := week.get_hour_quarters(user.week, day, hour))
+        ]
+        sharing = get_current_sharing(user)
+        form = cls(
+            initial={
+                **{name: getattr(user, name) for name in PROFILE_FIELDS},
+                "hours": cells,
+                "version": user_etag(user),
+                "rule": sharing.rule,
+                "people": "\n".join(sharing.emails),
+                "is_default": user.sharing is None,
+            }
+        )
+        if not user.has_week and user.timezone == timezones.DEFAULT_TIMEZONE:
+            # An administrator has created the user. Offer the browser's time zone before any hours are selected.
+            form.fields["timezone"].widget.attrs["data-own-zone"] = True
+        return form
+
+    @property
+    def profile_fields(self) -> list[forms.BoundField]:
+        return [self[name] for name in PROFILE_FIELDS if name in self.fields]
+
+    def clean(self) -> None:
+        data = self.cleaned_data
+        data.update(self.validate_with(UserUpdateSerializer, self._get_profile_data()))
+        if data.get("rule") and "people" in data:
+            sharing = self.validate_with(SharingSerializer, {"rule": data["rule"], "people": data["people"]})
+            data["sharing"] = build_sharing(sharing["rule"], sharing["people"]) if sharing else None
+
+    def get_changes(self, stored: User) -> dict[str, Any]:
+        """Return the fields to update.
+
+        Raises:
+            PreconditionFailed: The user was changed to other values after the form was rendered. Sets `conflict`.
+            Unsure: The name has changed. Without logins, that may mean that somebody else is using the device.
+
+        """
+        changes = self._get_profile_data()
+        sharing = self.cleaned_data.get("sharing")
+        keeps_default_rule = self.cleaned_data.get("is_default") and sharing == Sharing(settings.SHARING, ())
+        if sharing is not None and not keeps_default_rule:
+            changes["sharing"] = sharing
+        new_week = self._parse_week()
+        if stored.has_week or new_week:  # a user who only changes their name is not "never free"
+            changes["week"] = new_week
+
+        submitted = apply_changes(stored, stored.updated_at, **changes)
+        if self.cleaned_data["version"] != user_etag(stored) and submitted != stored:
+            self.conflict = EditConflict(stored, submitted)
+            raise PreconditionFailed
+        is_renamed = submitted.name.casefold() != stored.name.casefold()
+        if is_renamed and settings.IS_OPEN and "sure" not in self.data:
+            message = gettext("Is %(before)s now called %(name)s?")
+            raise ConfirmationRequired(message % {"before": stored.name, "name": submitted.name})
+        return changes
+
+    def _get_profile_data(self) -> dict[str, Any]:
+        return {name: self.cleaned_data[name] for name in PROFILE_FIELDS if name in self.cleaned_data}
+
+    def _parse_week(self) -> int:
+        hours = []
+        for value in self.cleaned_data["hours"]:
+            name, quarters, _ = parse_cell(value)
+            day, hour = name.split(".")
+            hours.append((int(day), int(hour), quarters))
+        return week.from_hours(hours)

@@ -1,0 +1,26 @@
+"""Paths of the pages, for links, redirects and cookies."""
+
+from urllib.parse import quote, urlencode
+
+from common.web.links import NEXT_PARAM
+
+
+def event_path(event_id: str) -> str:
+    return f"/event/{event_id}"
+
+
+def week_path(email: str, next_url: str = "") -> str:
+    """Return the path of a user's weekly availability. Saving it redirects to `next_url`.
+
+    Unlike `reverse()`, this escapes a slash in the email, because browsers drop `/./` from a path.
+    """
+    path = f"/week/{quote(email, safe='@')}"
+    return f"{path}?{urlencode({NEXT_PARAM: next_url})}" if next_url else path
+
+
+def calendars_path(email: str) -> str:
+    return f"{week_path(email)}/calendars"
+
+
+def overrides_path(email: str) -> str:
+    return f"{week_path(email)}/dates"

@@ -1,0 +1,27 @@
+"""Serializers for form input that no API endpoint accepts in this shape."""
+
+from django.utils.translation import gettext_lazy
+
+from common.api.fields import EmailField, TimeZoneField
+from common.api.serializers import StrictSerializer
+from user_service.contrib.bookings.serializers import BookingInputSerializer
+from user_service.contrib.events.fields import NewNameField
+
+
+class EmailSerializer(StrictSerializer):
+    """The email of a user."""
+
+    email = EmailField()
+
+
+class ResponseFormSerializer(StrictSerializer):
+    """The name of a participant, and the time zone in which the grid was shown."""
+
+    name = NewNameField(error_messages={"blank": gettext_lazy("Write your name.")})
+    timezone = TimeZoneField(allow_legacy_names=True)  # it comes from the event or from the browser
+
+
+class PageBookingSerializer(BookingInputSerializer):
+    """A booking in which every attendee is invited and has to be free."""
+
+    invite = if_free = booking = None  # type: ignore[assignment]  # removes the inherited fields

@@ -1,0 +1,151 @@
+"""Book a meeting from the pages.
+
+A page booking is an event that is scheduled from the start. It has a page, on which participants can decline. As with
+an API booking, all of them must be free at that time.
+"""
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from itertools import count
+
+from django.utils import timezone
+from django.utils.translation import gettext
+from rest_framework.exceptions import ErrorDetail, ValidationError
+
+from common.domain.timezones import DEFAULT_TIMEZONE
+from user_service import exceptions
+from user_service.access.models import Caller
+from user_service.contrib.bookings.models import BookingInput
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.fields import NAME_MAX_LENGTH
+from user_service.contrib.events.formatting import format_truncated_list
+from user_service.contrib.events.identifiers import ID_LENGTH, NO_KEY, derive_key, hash_key, normalize_name
+from user_service.contrib.events.models import Event, EventAggregate, Participant
+from user_service.contrib.events.serializers.events import TITLE_MAX_LENGTH
+from user_service.contrib.events.services.schedule import get_bookable_users, update_if_free, with_booking_time
+from user_service.contrib.notifications.services import subscriptions
+from user_service.store import users
+
+_INVALID_NAMES = ("", ".", "..")  # a name is a path segment in the API
+
+
+def build_booking(
+    booking: BookingInput, *, caller: Caller, visitor_email: str, key: str, language: str
+) -> EventAggregate:
+    """Return the booking without saving it. Its id derives from the organizer's `key`, so a retry gets the same id.
+
+    A logged-in caller always takes part. Without logins, `visitor_email` identifies the organizer among the attendees.
+    A booking without a title is named after its participants.
+
+    Raises:
+        ValidationError: The time has passed, or the series is invalid.
+        PermissionDenied: The caller may not book these users.
+        UnknownUser: An attendee does not exist, or is hidden from the caller.
+
+    """
+    now = timezone.now()
+    emails = {*booking.attendees, caller.email} if caller.email else set(booking.attendees)
+    participants = _build_participants(caller, emails, language)
+    for name, participant in participants.items():
+        if participant.email == (caller.email or visitor_email):
+            participants[name] = replace(participant, key_digest=hash_key(key))
+
+    default_title = format_truncated_list([participant.name for participant in participants.values()])[
+        :TITLE_MAX_LENGTH
+    ]
+    event = Event(
+        id=derive_key(key, "")[:ID_LENGTH],
+        created_at=now,
+        key_digest=hash_key(key),
+        title=booking.title or default_title,
+        place=booking.place or None,
+        timezone=booking.timezone or DEFAULT_TIMEZONE,
+        start=0,  # the hours are derived from the slot below
+        end=0,
+        buffer=booking.buffer,
+        creator_id=caller.user_id or None,
+    )
+    event = with_booking_time(event, booking.slot, booking.series)
+    if not event.upcoming_meetings(now):
+        raise ValidationError({"end": [ErrorDetail(gettext("This time has passed."), code="past")]})
+    return EventAggregate(event, participants)
+
+
+def save_booking(booking: EventAggregate) -> None:
+    """Save the result of `build_booking`, unless it is already saved.
+
+    Raises:
+        NotFree: A participant is not free at that time.
+
+    """
+    update_if_free(
+        booking.event.id,
+        lambda stored: stored if stored.is_saved else booking,
+        buffer=booking.event.buffer or 0,
+        default=EventAggregate(booking.event),
+    )
+
+
+def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -> None:
+    """Add a user to a booking. Does nothing for a poll, to which participants respond themselves.
+
+    Raises:
+        NotFree: The user is not free at that time.
+        PermissionDenied: The caller may not book the user.
+        UnknownUser: The user does not exist, or is hidden from the caller.
+
+    """
+
+    def add_participant(aggregate: EventAggregate) -> EventAggregate:
+        participants = aggregate.participants
+        if not aggregate.event.is_booking or any(participant.email == email for participant in participants.values()):
+            return aggregate
+        added = _build_participants(caller, [email], language, taken_names=participants)
+        return replace(aggregate, participants={**participants, **added})
+
+    update_if_free(event_id, add_participant, buffer=event_store.get(event_id).event.buffer or 0)
+
+
+def to_participant_name(user_name: str) -> str:
+    """Return a user's name in a form that is valid for a participant."""
+    return user_name.replace("/", " ")[:NAME_MAX_LENGTH]
+
+
+def _build_participants(
+    caller: Caller | None, emails: Collection[str], language: str, taken_names: Collection[str] = ()
+) -> dict[str, Participant]:
+    """Return a participant for each user, by a unique normalized name."""
+    bookable_users, unknown_emails = get_bookable_users(caller, emails)
+    if unknown_emails:
+        raise exceptions.UnknownUser(", ".join(unknown_emails))
+    now = timezone.now()
+    participants: dict[str, Participant] = {}
+    for user in bookable_users:
+        user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without an id
+        unavailable_names = {*_INVALID_NAMES, *taken_names, *participants}
+        name = next(
+            name for name in _suggest_names(user.name, user.email) if normalize_name(name) not in unavailable_names
+        )
+        participants[normalize_name(name)] = Participant(
+            name=name,
+            key_digest=NO_KEY + user_id,
+            responded_at=now,
+            timezone=user.timezone,
+            email=user.email,
+            user_id=user_id,
+            notification_email=user.email if subscriptions.is_available() else "",
+            language=language,
+        )
+    return participants
+
+
+def _suggest_names(user_name: str, email: str) -> Iterator[str]:
+    """Yield the user's name, their email, and then numbered emails without end."""
+
+    def clean(name: str) -> str:
+        return name.replace("/", " ").strip()[:NAME_MAX_LENGTH]
+
+    yield clean(user_name)
+    yield clean(email)
+    for number in count(2):
+        yield clean(f"{number} {email}")

@@ -1,0 +1,87 @@
+"""Base classes for the pages of an event."""
+
+import re
+from dataclasses import dataclass
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.http.response import HttpResponseBase
+from django.shortcuts import render
+
+from common.middleware import set_security_headers
+from common.web.links import get_public_origins
+from common.web.views import PageView
+from user_service.contrib.events.identifiers import ID_LENGTH
+from user_service.contrib.pages.authentication import parse_personal_link
+from user_service.contrib.pages.paths import event_path
+
+# A path, followed by text that chat apps take for part of the link: punctuation, a no-break space, or the next word.
+_PATH_WITH_TRAILING_TEXT = re.compile(rf"(/event/[0-9a-z]{{{ID_LENGTH}}}(?:/[a-z]+)?)[^0-9a-z/].*", re.DOTALL)
+
+
+class EventPageView(PageView):
+    """A page or a form target of an event. Anyone who has the link can open it."""
+
+    is_public = True
+
+    def get_back_url(self) -> str:
+        return event_path(self.kwargs["event_id"]) if self.request.method == "POST" else ""
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Redirect a mangled link, and keep the page out of search engines and shared caches."""
+        path, _, fragment = request.path.lower().partition("#")  # Outlook encodes "#" as "%23"
+        canonical_path = _PATH_WITH_TRAILING_TEXT.sub(r"\1", path)
+        if request.method == "GET" and request.path != canonical_path:
+            # Browsers only send the visitor's key to the canonical path.
+            request.path = canonical_path
+            url = request.get_full_path()
+            return HttpResponseRedirect(f"{url}#{parse_personal_link(fragment)}" if fragment else url)
+
+        response = super().dispatch(request, *args, **kwargs)
+        origins = " ".join(get_public_origins(request))
+        set_security_headers(response, images=origins, connections=origins)
+        response.headers["X-Robots-Tag"] = "noindex"
+        response.headers["Cache-Control"] = "private, no-cache"
+        return response
+
+    def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
+        """Redirect to the event if the target of a form is opened directly."""
+        return HttpResponseRedirect(event_path(event_id))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Confirmation:
+    """The content of a confirmation page.
+
+    Attributes:
+        action: Identifies what is being confirmed. The page submits it as `sure`.
+        cancel_label: Replaces "Cancel".
+        cancel_url: Replaces the link back to the event.
+        alternative_slot: A value for `slot` that the page offers as a third button.
+
+    """
+
+    action: str
+    title: str
+    text: str
+    confirm_label: str
+    cancel_label: str = ""
+    cancel_url: str = ""
+    alternative_slot: str = ""
+
+
+class ConfirmView(EventPageView):
+    """A view that asks for confirmation before a change that is irreversible or that conflicts with a newer one."""
+
+    def is_confirmed(self, action: str) -> bool:
+        return action in self.request.POST.getlist("sure")
+
+    def render_confirmation(self, confirmation: Confirmation) -> HttpResponse:
+        """Render a page whose form submits the current fields again, together with the confirmation."""
+        context = {
+            "title": confirmation.title,
+            "confirmation": confirmation,
+            "cancel_url": confirmation.cancel_url or event_path(self.kwargs["event_id"]),
+            "submitted_fields": self.request.POST.lists(),
+        }
+        return render(self.request, "user_service/event_question.html", context)
