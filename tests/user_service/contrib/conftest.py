@@ -1,10 +1,10 @@
-"""Requests about events, an event to answer, and browsers."""
+"""Fixtures for events, bookings, browsers and email."""
 
 import json
 import threading
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
-from typing import Any, NamedTuple
+from typing import Any
 from urllib.parse import quote, urlsplit
 
 import pytest
@@ -12,32 +12,17 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
+from tests.support.events import ALWAYS, ANN, BEN, LUNCH, RED, TUESDAY_NOON, CreatedEvent
 from tests.support.mail_server import MailServer
 
-LUNCH = {
-    "title": "Team lunch",
-    "timezone": "Europe/Berlin",
-    "dates": ["2030-01-08", "2030-01-09"],
-    "start": "11:00",
-    "end": "15:00",
-}
-TUESDAY_NOON = {"date": "2030-01-08", "start": "12:00", "end": "14:00"}
-
-Call = Callable[..., Any]
-
-
-class Lunch(NamedTuple):
-    """An event, and the organizer's key."""
-
-    path: str
-    key: str
+ApiRequest = Callable[..., Any]
 
 
 @pytest.fixture
-def call(client: APIClient) -> Call:
-    """Return a function that sends a request, with an event key or without one."""
+def api_request(client: APIClient) -> ApiRequest:
+    """Return a function that sends a request, optionally with an event key."""
 
-    def call(method: str, path: str, body: Any = None, key: str | None = None, **headers: str) -> Any:
+    def api_request(method: str, path: str, body: Any = None, key: str | None = None, **headers: str) -> Any:
         credentials = {"Authorization": f"Bearer {key}"} if key else {}
         return client.generic(
             method,
@@ -47,38 +32,40 @@ def call(client: APIClient) -> Call:
             headers=credentials | headers,
         )
 
-    return call
+    return api_request
 
 
 @pytest.fixture
-def make(call: Call) -> Callable[..., Lunch]:
-    """Return a function that creates an event like the lunch, with other fields."""
+def create_event(api_request: ApiRequest) -> Callable[..., CreatedEvent]:
+    """Return a function that creates an event. Its arguments override the fields of LUNCH."""
 
-    def make(**more: Any) -> Lunch:
-        answer = call("POST", "/events", {name: value for name, value in (LUNCH | more).items() if value is not None})
-        assert answer.status_code == 201, answer.content
-        return Lunch(answer["Location"], answer.json()["key"])
+    def create_event(**fields: Any) -> CreatedEvent:
+        response = api_request(
+            "POST", "/events", {name: value for name, value in (LUNCH | fields).items() if value is not None}
+        )
+        assert response.status_code == 201, response.content
+        return CreatedEvent(response["Location"], response.json()["key"])
 
-    return make
+    return create_event
 
 
 @pytest.fixture
-def lunch(make: Callable[..., Lunch]) -> Lunch:
+def lunch(create_event: Callable[..., CreatedEvent]) -> CreatedEvent:
     """A lunch on one of two days."""
-    return make()
+    return create_event()
 
 
 @pytest.fixture
-def answer(call: Call) -> Call:
-    """Return a function that answers an event and returns the key of the new person."""
+def respond(api_request: ApiRequest) -> ApiRequest:
+    """Return a function that saves a guest's response and returns the new participant's key."""
 
-    def answer(event: Lunch, name: str, *intervals: dict[str, Any], **more: Any) -> str:
-        body = {"intervals": intervals or [TUESDAY_NOON], **more}
-        done = call("PUT", f"{event.path}/people/{quote(name)}", body)
-        assert done.status_code == 201, done.content
-        return str(done.json()["key"])
+    def respond(event: CreatedEvent, name: str, *intervals: dict[str, Any], **fields: Any) -> str:
+        body = {"intervals": intervals or [TUESDAY_NOON], **fields}
+        response = api_request("PUT", f"{event.path}/people/{quote(name)}", body)
+        assert response.status_code == 201, response.content
+        return str(response.json()["key"])
 
-    return answer
+    return respond
 
 
 @pytest.fixture
@@ -103,28 +90,68 @@ def mail_server(settings: Any) -> Iterator[MailServer]:
 
 
 @pytest.fixture
-def send(mail_server: MailServer) -> Callable[[], list[tuple[str, str]]]:
-    """Return a function that sends what is due, and returns the recipients and methods of the new mails."""
-    from user_service.contrib.notifications import store as mail  # noqa: PLC0415
+def send_emails(mail_server: MailServer) -> Callable[[], list[tuple[str, str]]]:
+    """Return a function that sends due notifications, and returns the recipient and method of each."""
+    from user_service.contrib.notifications import store as outbox  # noqa: PLC0415
     from user_service.contrib.notifications import tasks  # noqa: PLC0415  needs the settings
 
-    def send() -> list[tuple[str, str]]:
-        while mail.get_due_event_ids():
+    def send_emails() -> list[tuple[str, str]]:
+        while outbox.get_due_event_ids():
             tasks.send_due(threading.Event())
-        return [(str(each["To"]), str(list(each.walk())[3].get_param("method"))) for each in mail_server.take()]
+        return [
+            (str(message["To"]), str(list(message.walk())[3].get_param("method"))) for message in mail_server.take()
+        ]
 
-    return send
+    return send_emails
 
 
 @pytest.fixture
-def take(mail_server: Any, time_machine: Any) -> Any:
-    """Return a function that sends what is due after a while, and returns each new mail with its text."""
+def receive_emails(mail_server: Any, time_machine: Any) -> Any:
+    """Return a function that waits, sends due notifications, and returns each email with its text."""
     from user_service.contrib.notifications import tasks  # noqa: PLC0415  needs the settings
 
-    def take(seconds: float = 11) -> list[tuple[Any, str]]:
+    def receive_emails(seconds: float = 11) -> list[tuple[Any, str]]:
         time_machine.move_to(datetime.now(UTC) + timedelta(seconds=seconds))
-        for _ in range(3):  # the last round has nothing to send
+        for _ in range(3):  # the last round has nothing to send_emails
             tasks.send_due(threading.Event())
-        return [(each, each.get_body(("plain",)).get_content()) for each in mail_server.take()]
+        return [(message, message.get_body(("plain",)).get_content()) for message in mail_server.take()]
 
-    return take
+    return receive_emails
+
+
+@pytest.fixture
+def book(api_request: Any, create_user: Any) -> Any:
+    """Return a function that books a meeting of users who are always free."""
+    for email in (ANN, BEN, RED):
+        create_user(email, availability=ALWAYS)
+
+    def book(booking_id: str, slot: dict[str, str], *attendees: str, headers: Any = None, **fields: Any) -> Any:
+        body = {"title": "Interview", "attendees": attendees or (ANN, BEN), **slot, **fields}
+        return api_request("PUT", f"/bookings/{booking_id}", body, **headers or {})
+
+    return book
+
+
+@pytest.fixture
+def busy_hours(api_request: Any) -> Callable[[str], list[str]]:
+    """Return a function that lists when a user is busy, such as `09-10`."""
+
+    def busy_hours(email: str) -> list[str]:
+        busy = api_request("GET", f"/users/{email}/busy?start=2030-01-01&end=2030-02-01").json()["busy"]
+        return [f"{interval['start'][11:13]}-{interval['end'][11:13]}" for interval in busy]
+
+    return busy_hours
+
+
+@pytest.fixture
+def join(api_request: Any, create_user: Any) -> Callable[..., Any]:
+    """Return a function that adds a user to an event. If `is_new`, it first creates the user as always available."""
+
+    def join(event: Any, name: str, *, key: str | None = None, is_new: bool = True) -> str:
+        email = f"{name.lower()}@example.org"
+        if is_new:
+            create_user(email, availability=ALWAYS)
+        assert api_request("PUT", f"{event.path}/people/{name}", {"email": email}, key).status_code == 201
+        return email
+
+    return join

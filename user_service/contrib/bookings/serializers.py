@@ -23,7 +23,7 @@ from common.api.schema import with_examples
 from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 from common.domain import timezones
 from common.domain.timezones import format_rfc3339
-from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, locate_times
+from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, get_local_time_errors, localize_times
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking
 from user_service.contrib.events.formatting import format_utc
 from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, Slot, from_epoch_minutes
@@ -92,11 +92,10 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
     )
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
-        return locate_times(dict(attrs), dict(errors))
+        return get_local_time_errors(attrs, errors)
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        locate_times(attrs, {})
-        attrs = super().validate(attrs)
+        attrs = super().validate(localize_times(attrs))
         validate_series_fields(attrs)
         return attrs
 
@@ -187,11 +186,10 @@ class BookingListQuerySerializer(PageQuerySerializer):
     timezone = QueryTimeZoneField(required=False)
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
-        return locate_times(dict(attrs), dict(errors))
+        return get_local_time_errors(attrs, errors)
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        locate_times(attrs, {})
-        return attrs
+        return localize_times(attrs)
 
     def create(self, validated_data: dict[str, Any]) -> BookingFilter:
         return BookingFilter(

@@ -14,7 +14,7 @@ from user_service.access.models import Caller, Scope
 from user_service.access.services import enforce_rate_limit
 from user_service.contrib.events.exceptions import KeyRequired
 from user_service.contrib.events.identifiers import NO_KEY, hash_key
-from user_service.contrib.events.models import Event, EventAggregate, Participant, bridge_old_names
+from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.exceptions import UnknownUser
 from user_service.store import tokens, users
 
@@ -103,8 +103,7 @@ class Credentials:
         """Raise KeyRequired or PermissionDenied unless these are the participant's or the organizer's credentials."""
         if not (self.is_participant(participant) or self.is_organizer(event)):
             raise self._deny(
-                "Only this participant and the organizer can do this. "
-                "Send one of their keys: Authorization: Bearer KEY."
+                "Only this person and the organizer can do this. Send one of their keys: Authorization: Bearer KEY."
             )
 
     def check_can_change(self, aggregate: EventAggregate) -> None:
@@ -139,7 +138,3 @@ def check_can_create(caller: Caller | None) -> None:
         raise PermissionDenied(gettext("Creating events is disabled: EVENTS=nobody."))
     if settings.EVENTS == "users" and caller is None:
         raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")
-
-
-# BRIDGE: use the new names
-bridge_old_names(Credentials, visitor="visitor_email", limit="check_rate_limit")

@@ -1,4 +1,4 @@
-"""Events with ACCESS=token: guests only need the link, and users need a token to answer with their week."""
+"""Events with ACCESS=token: guests only need the link, and users need a token to respond with their availability."""
 
 from typing import Any
 
@@ -11,10 +11,9 @@ from tests.support.access import ANN, BOB
 from tests.support.pages import read_form
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
-from user_service.access.models import FREEBUSY, SELF
-from user_service.contrib.events import permissions
+from user_service.access.models import Scope
 from user_service.contrib.events.models import MAX_PARTICIPANTS
-from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE
+from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE, RateLimit
 
 LUNCH = {
     "title": "Team lunch",
@@ -34,24 +33,26 @@ def lunch(api_request: Any, ann: str) -> str:
 
 
 @pytest.mark.parametrize(
-    ("setting", "of_guest", "of_user"), [("users", 401, 201), ("everyone", 201, 201), ("nobody", 403, 403)]
+    ("setting", "guest_status", "user_status"), [("users", 401, 201), ("everyone", 201, 201), ("nobody", 403, 403)]
 )
 def test_setting_decides_who_can_create_events(
-    api_request: Any, ann: str, setting: str, of_guest: int, of_user: int
+    api_request: Any, ann: str, setting: str, guest_status: int, user_status: int
 ) -> None:
     with override_settings(EVENTS=setting):
-        assert api_request("POST", "/events", None, LUNCH).status_code == of_guest
-        assert api_request("POST", "/events", ann, LUNCH).status_code == of_user
+        assert api_request("POST", "/events", None, LUNCH).status_code == guest_status
+        assert api_request("POST", "/events", ann, LUNCH).status_code == user_status
 
 
 @pytest.mark.parametrize(
-    ("setting", "of_guest", "of_user"), [("users", 302, 200), ("everyone", 200, 200), ("nobody", 403, 403)]
+    ("setting", "guest_status", "user_status"), [("users", 302, 200), ("everyone", 200, 200), ("nobody", 403, 403)]
 )
-def test_start_page_has_the_form_or_leads_to_the_login(ann: str, setting: str, of_guest: int, of_user: int) -> None:
+def test_start_page_has_the_form_or_redirects_to_the_login(
+    ann: str, setting: str, guest_status: int, user_status: int
+) -> None:
     guest, user = Client(), Client()
     user.post("/login", {"token": ann})
     with override_settings(EVENTS=setting):
-        for visitor, status in ((guest, of_guest), (user, of_user)):
+        for visitor, status in ((guest, guest_status), (user, user_status)):
             page = visitor.get("/start").content.decode()
             assert ("Create the link" in page) == (status == 200)
             assert ('class="button" href="/event/new"' in page) == (status == 302)
@@ -80,12 +81,12 @@ def test_group_can_be_queried_with_only_the_link(api_request: Any, lunch: str, s
         ("suggestion-service", "/suggestions"),
     ]:
         url = f"{system[service].url}{path}"
-        answer = requests.get(url, query, timeout=30)
-        assert answer.status_code == 200, answer.text
+        response = requests.get(url, query, timeout=30)
+        assert response.status_code == 200, response.text
         missing = requests.get(url, {"event": 16 * "0"}, timeout=30)
         assert_problem(missing, 404)
-        for each in (answer, missing):
-            assert each.headers["Access-Control-Allow-Origin"] == "*"
+        for result in (response, missing):
+            assert result.headers["Access-Control-Allow-Origin"] == "*"
         assert requests.post(url, json=query, timeout=30).status_code == 200
         assert requests.get(url, {"attendees": ANN}, timeout=30).status_code == 401
         assert requests.post(url, json={"attendees": [ANN]}, timeout=30).status_code == 401
@@ -95,7 +96,7 @@ def test_invalid_token_returns_401_although_none_is_needed(api_request: Any, lun
     assert_problem(api_request("GET", lunch, f"w2m_{'0' * 36}"), 401)
 
 
-def test_users_can_only_answer_with_their_own_week(api_request: Any, lunch: str, ann: str, bob: str) -> None:
+def test_users_can_only_respond_with_their_own_availability(api_request: Any, lunch: str, ann: str, bob: str) -> None:
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     for token in (None, ann):
         assert_problem(api_request("PUT", f"{lunch}/people/Bob", token, {"email": BOB}), 403, f"Log in as {BOB}")
@@ -105,21 +106,21 @@ def test_users_can_only_answer_with_their_own_week(api_request: Any, lunch: str,
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"intervals": []}).status_code == 200
 
 
-def test_programs_that_manage_users_answer_for_them(
+def test_clients_that_manage_users_can_respond_for_them(
     api_request: Any, lunch: str, root: str, bob: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level("INFO", "audit")
     assert api_request("PUT", f"{lunch}/people/Bob", root, {"email": BOB}).status_code == 201
-    assert [record.args["outcome"] for record in caplog.records if record.name == "audit"] == [201]
+    assert [aggregate.args["outcome"] for aggregate in caplog.records if aggregate.name == "audit"] == [201]
     assert api_request("DELETE", f"{lunch}/people/Bob", bob).status_code == 204
 
     api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
-    refused = api_request("PUT", f"{lunch}/people/Bob", root, {"email": BOB})
-    assert_problem(refused, 403, detail=f"{BOB} shares with nobody, so only they can answer with their week.")
+    rejected = api_request("PUT", f"{lunch}/people/Bob", root, {"email": BOB})
+    assert_problem(rejected, 403, detail=f"{BOB} shares with nobody, so only they can answer with their week.")
     assert api_request("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
 
 
-def test_personal_link_opens_its_answer_whoever_is_logged_in(api_request: Any, lunch: str, ann: str) -> None:
+def test_personal_link_opens_its_response_whoever_is_logged_in(api_request: Any, lunch: str, ann: str) -> None:
     """Save would otherwise replace the week of the user with the hours of the guest."""
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     bens = api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).json()["key"]
@@ -132,11 +133,11 @@ def test_personal_link_opens_its_answer_whoever_is_logged_in(api_request: Any, l
     assert shown["name"] == ["Ben"]
     browser.post(page, shown | {"name": "Benjamin", "sure": "renamed"})
 
-    people = {person["name"]: person["is_user"] for person in api_request("GET", lunch).json()["people"]}
+    people = {participant["name"]: participant["is_user"] for participant in api_request("GET", lunch).json()["people"]}
     assert people == {"Ann": True, "Benjamin": False}
 
 
-def test_somebody_else_answers_in_the_browser_of_a_user(api_request: Any, lunch: str, ann: str) -> None:
+def test_someone_else_can_respond_in_the_browser_of_a_user(api_request: Any, lunch: str, ann: str) -> None:
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     page, browser = lunch.replace("/events/", "/event/"), Client(headers={"Sec-Fetch-Site": "same-origin"})
     browser.cookies[authentication.SESSION_COOKIE] = ann
@@ -152,7 +153,7 @@ def test_somebody_else_answers_in_the_browser_of_a_user(api_request: Any, lunch:
     assert "I’m Ann" in eves.text
     browser.post(f"{page}/key", {"person": "Ann"})
     assert read_form(browser.get(page))["name"] == ["Ann"]
-    people = {person["name"]: person["is_user"] for person in api_request("GET", lunch).json()["people"]}
+    people = {participant["name"]: participant["is_user"] for participant in api_request("GET", lunch).json()["people"]}
     assert people == {"Ann": True, "Eve": False}
 
 
@@ -168,17 +169,17 @@ def test_personal_link_is_offered_only_with_its_key(api_request: Any, lunch: str
 
 
 @pytest.mark.long
-def test_new_answers_from_one_address_are_limited(api_request: Any, lunch: str) -> None:
-    def answer(name: object, address: str, key: str = "") -> Any:
+def test_new_responses_are_rate_limited_per_address(api_request: Any, lunch: str) -> None:
+    def respond(name: object, address: str, key: str = "") -> Any:
         headers = {"X-Forwarded-For": address}
         return api_request("PUT", f"{lunch}/people/{name}", key or None, {"intervals": []}, **headers)
 
-    school, key = "203.0.113.1", answer("Ann", "203.0.113.1").json()["key"]
-    # Neither corrections nor refused answers count as new ones.
-    assert {answer("Ann", school, key).status_code for _ in range(REQUESTS_PER_MINUTE["new"])} == {200}
-    assert {answer("Ann", school).status_code for _ in range(REQUESTS_PER_MINUTE["new"])} == {403}
-    assert {answer(number, school).status_code for number in range(MAX_PARTICIPANTS - 1)} == {201}
-    assert_problem(answer("Late", school), 409, code="too-many-people")
+    school, key = "203.0.113.1", respond("Ann", "203.0.113.1").json()["key"]
+    # Neither corrections nor rejected responses count as new ones.
+    assert {respond("Ann", school, key).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {200}
+    assert {respond("Ann", school).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {403}
+    assert {respond(number, school).status_code for number in range(MAX_PARTICIPANTS - 1)} == {201}
+    assert_problem(respond("Late", school), 409, code="too-many-people")
 
     with override_settings(EVENTS="everyone"):
 
@@ -186,29 +187,29 @@ def test_new_answers_from_one_address_are_limited(api_request: Any, lunch: str) 
             return api_request("POST", "/events", None, LUNCH, **{"X-Forwarded-For": address})
 
         # The seconds until now have allowed a few more.
-        while (refused := create(f"198.51.100.7, {school}")).status_code == 201:
+        while (rejected := create(f"198.51.100.7, {school}")).status_code == 201:
             pass
         assert create("203.0.113.2").status_code == 201
 
-    assert_problem(refused, 429)
-    assert int(refused["Retry-After"]) >= 1
-    assert answer("Ann", school, key).status_code == 200
+    assert_problem(rejected, 429)
+    assert int(rejected["Retry-After"]) >= 1
+    assert respond("Ann", school, key).status_code == 200
 
 
-def test_page_keeps_the_hours_of_a_guest_who_has_to_wait(lunch: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(permissions.REQUESTS_PER_MINUTE, "new", 1)
+def test_page_keeps_the_hours_of_a_throttled_guest(lunch: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(REQUESTS_PER_MINUTE, RateLimit.CREATE, 1)
     path = lunch.replace("events", "event")
 
-    def answer(name: str) -> Any:
+    def respond(name: str) -> Any:
         guest = Client(enforce_csrf_checks=True, headers={"X-Forwarded-For": "203.0.113.9"})
         return guest.post(path, read_form(guest.get(path)) | {"name": name, "free": ["2030-01-07.12"]})
 
-    assert answer("Ben").status_code == 302
-    refused = answer("Cleo")
+    assert respond("Ben").status_code == 302
+    rejected = respond("Cleo")
 
-    assert refused.status_code == 429
-    assert "Try again in" in refused.content.decode()
-    assert read_form(refused)["free"] == ["2030-01-07.12"]
+    assert rejected.status_code == 429
+    assert "Try again in" in rejected.content.decode()
+    assert read_form(rejected)["free"] == ["2030-01-07.12"]
 
 
 def test_bookings_need_a_scope_before_any_email_is_looked_up(api_request: Any, ann: str, root: str) -> None:
@@ -227,17 +228,17 @@ def test_token_that_created_an_event_is_as_good_as_its_key(
     event = api_request("POST", "/events", ann, LUNCH)["Location"]
     slot = {"start": "2030-01-07T11:00:00+01:00", "end": "2030-01-07T12:00:00+01:00"}
 
-    for token in (bob, create_token(ANN, FREEBUSY)):
+    for token in (bob, create_token(ANN, Scope.FREEBUSY)):
         assert_problem(api_request("PUT", f"{event}/slot", token, slot), 401)
     assert api_request("PUT", f"{event}/people/Guest", ann, {"intervals": []}).status_code == 201
     assert api_request("PUT", f"{event}/slot", ann, slot).status_code == 200
-    assert api_request("DELETE", event, create_token(ANN, SELF)).status_code == 204
+    assert api_request("DELETE", event, create_token(ANN, Scope.SELF)).status_code == 204
 
 
-def test_program_adds_more_answers_than_guests_of_one_address(
+def test_client_with_a_token_is_exempt_from_the_limit_per_address(
     api_request: Any, ann: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setitem(permissions.REQUESTS_PER_MINUTE, "new", 1)
+    monkeypatch.setitem(REQUESTS_PER_MINUTE, RateLimit.CREATE, 1)
     event = api_request("POST", "/events", ann, LUNCH)["Location"]
 
     assert {api_request("PUT", f"{event}/people/{name}", ann, {"intervals": []}).status_code for name in "abc"} == {201}

@@ -1,4 +1,4 @@
-"""The link of an event opens it, whatever other credentials a browser or a program sends along."""
+"""The link of an event opens it, whatever other credentials a browser or an API client sends."""
 
 from typing import Any
 
@@ -18,7 +18,7 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.store import keys
 
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}
-QUESTIONS = {
+QUERY_PATHS = {
     "user-service": ("/events/query", ()),
     "availability-service": ("/availability/common", ("/availability/common", "/availability/heatmap")),
     "suggestion-service": ("/suggestions", ("/suggestions",)),
@@ -27,14 +27,14 @@ QUESTIONS = {
 
 @pytest.fixture
 def lunch(api_request: APIRequest, ann: str) -> str:
-    """The id of an event, which Ann answers with her week."""
+    """The id of an event, to which Ann responds with her availability."""
     event = str(api_request("POST", "/events", ann, LUNCH).json()["id"])
     assert api_request("PUT", f"/events/{event}/people/Nick", ann, {"email": ANN}).status_code == 201
     return event
 
 
 @pytest.fixture
-def ended(ann: str, create_token: CreateToken, api_request: APIRequest) -> str:
+def expired_session(ann: str, create_token: CreateToken, api_request: APIRequest) -> str:
     """The cookie of a session whose token has been revoked."""
     token = create_token(ANN)
     caller = authenticate_token(token)
@@ -44,27 +44,27 @@ def ended(ann: str, create_token: CreateToken, api_request: APIRequest) -> str:
     return session
 
 
-@pytest.mark.parametrize("service", QUESTIONS)
-def test_ended_session_does_not_close_a_public_link(
-    service: str, lunch: str, ended: str, system: dict[str, Service]
+@pytest.mark.parametrize("service", QUERY_PATHS)
+def test_expired_session_does_not_block_a_public_link(
+    service: str, lunch: str, expired_session: str, system: dict[str, Service]
 ) -> None:
-    url, cookies = system[service].url, {authentication.SESSION_COOKIE: ended}
-    posted, read = QUESTIONS[service]
+    url, cookies = system[service].url, {authentication.SESSION_COOKIE: expired_session}
+    posted, read = QUERY_PATHS[service]
 
     for path in read or (f"/events/{lunch}", f"/event/{lunch}"):
-        answer = requests.get(url + path, {"event": lunch} if read else {}, cookies=cookies, timeout=30)
-        assert answer.status_code == 200, answer.text
+        response = requests.get(url + path, {"event": lunch} if read else {}, cookies=cookies, timeout=30)
+        assert response.status_code == 200, response.text
     # A session is not accepted from another site. It is not needed either.
     for headers in ({}, {"Sec-Fetch-Site": "same-origin"}, {"Origin": "https://other.example"}):
-        answer = requests.post(url + posted, json={"event": lunch}, cookies=cookies, headers=headers, timeout=30)
-        assert answer.status_code == 200, answer.text
+        response = requests.post(url + posted, json={"event": lunch}, cookies=cookies, headers=headers, timeout=30)
+        assert response.status_code == 200, response.text
 
 
-@pytest.mark.parametrize("service", QUESTIONS)
+@pytest.mark.parametrize("service", QUERY_PATHS)
 def test_key_of_an_event_does_not_turn_a_mistake_into_a_401(
     service: str, lunch: str, system: dict[str, Service]
 ) -> None:
-    url, (posted, read) = system[service].url, QUESTIONS[service]
+    url, (posted, read) = system[service].url, QUERY_PATHS[service]
     key = auth_headers(generate_key())
 
     assert requests.post(url + posted, json={"event": lunch}, headers=key, timeout=30).status_code == 200
@@ -85,16 +85,18 @@ def test_key_of_an_event_does_not_turn_a_wrong_path_into_a_401(lunch: str, api_r
     assert_problem(api_request("GET", "/user", key), 401)
 
 
-def test_ended_session_spends_no_requests_of_its_user(ended: str, api_request: APIRequest) -> None:
+def test_expired_session_does_not_count_against_the_users_rate_limit(
+    expired_session: str, api_request: APIRequest
+) -> None:
     redis = django_redis.get_redis_connection()
     redis.delete(keys.rate_limit(ANN))
 
-    assert_problem(api_request("GET", "/me", ended), 401)
+    assert_problem(api_request("GET", "/me", expired_session), 401)
 
     assert not redis.exists(keys.rate_limit(ANN))
 
 
-def test_revoked_token_spends_no_requests_of_its_user(
+def test_revoked_token_does_not_count_against_the_users_rate_limit(
     ann: str, create_token: CreateToken, api_request: APIRequest
 ) -> None:
     """Also if revoking it was interrupted, so that its record is still there."""
@@ -107,7 +109,7 @@ def test_revoked_token_spends_no_requests_of_its_user(
     assert not redis.exists(keys.rate_limit(ANN))
 
 
-def test_answers_belong_to_the_user_and_not_to_the_address(
+def test_responses_belong_to_the_user_and_not_to_the_email(
     lunch: str, ann: str, root: str, api_request: APIRequest, create_user: Any, create_token: CreateToken
 ) -> None:
     path = f"/events/{lunch}/people/Nick"
@@ -128,7 +130,7 @@ def test_next_owner_of_an_email_is_not_the_participant_in_an_event_that_was_alre
 ) -> None:
     """The store hides deleted users, but an email can change hands between loading an event and checking access."""
     aggregate = event_store.get(lunch)
-    [participant] = aggregate.answers.values()
+    [participant] = aggregate.participants.values()
     assert Credentials(caller=authenticate_token(ann)).is_participant(participant)
 
     assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
@@ -139,7 +141,7 @@ def test_next_owner_of_an_email_is_not_the_participant_in_an_event_that_was_alre
     assert next_owner.get_own_participant(aggregate) is None
 
 
-def test_organizer_does_not_read_the_address_of_a_deleted_user(
+def test_organizer_cannot_read_the_email_of_a_deleted_user(
     ann: str, bob: str, root: str, api_request: APIRequest, create_user: Any
 ) -> None:
     event = api_request("POST", "/events", bob, LUNCH).json()
@@ -156,7 +158,7 @@ def test_organizer_does_not_read_the_address_of_a_deleted_user(
         api_request("DELETE", f"/users/{ANN}", root)
 
 
-def test_organizer_opens_no_more_hours_of_a_week_with_a_new_key_for_its_user(
+def test_organizer_cannot_reveal_more_availability_by_renewing_a_users_key(
     ann: str, bob: str, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
     event = api_request("POST", "/events", bob, LUNCH).json()
@@ -194,18 +196,20 @@ FORMATS = [
 def test_every_format_shows_the_name_that_a_user_chose(
     lunch: str, create_user: Any, create_token: CreateToken, api_request: APIRequest, system: dict[str, Service]
 ) -> None:
-    """Zoe has time, and Nick has none: an answer names them when people are free, missing, or in the way."""
+    """Zoe has time, and Nick has none: a result names them as free, missing or blocking."""
     create_user("zoe@example.org", name="Zoe Zander", timezone="Asia/Tokyo")
     user = create_token("zoe@example.org")
     assert api_request("PUT", f"/events/{lunch}/people/Kit", user, {"email": "zoe@example.org"}).status_code == 201
 
     texts = []
     for service, path, formats in FORMATS:
-        for each in formats:
+        for format_name in formats:
             url = f"{system[service].url}{path.format(event=lunch)}"
-            answer = requests.get(f"{url}{'&' if '?' in url else '?'}format={each}" if each else url, timeout=30)
-            assert answer.status_code == 200, (url, answer.text)
-            texts.append(answer.text)
+            response = requests.get(
+                f"{url}{'&' if '?' in url else '?'}format={format_name}" if format_name else url, timeout=30
+            )
+            assert response.status_code == 200, (url, response.text)
+            texts.append(response.text)
     segments = f"{system['availability-service'].url}/availability/segments"
     texts.append(requests.post(segments, json={"event": lunch}, timeout=30).text)
 
@@ -215,27 +219,27 @@ def test_every_format_shows_the_name_that_a_user_chose(
     assert "Zander" not in shown
 
 
-def test_form_of_an_event_does_not_tell_who_has_an_account(lunch: str, bob: str, system: dict[str, Service]) -> None:
+def test_response_form_does_not_reveal_who_has_an_account(lunch: str, bob: str, system: dict[str, Service]) -> None:
     page = f"{system['user-service'].url}/event/{lunch}"
     shown = set()
     for email in (BOB, "nobody@example.org"):
         with requests.Session() as browser:
             token = browser.get(page, timeout=30).text.partition('name="csrfmiddlewaretoken" value="')[2][:64]
             form = {"csrfmiddlewaretoken": token, "week": email, "timezone": "UTC"}
-            refused = browser.post(page, form, timeout=30, allow_redirects=False)
-        shown.add((refused.status_code, refused.text.replace(email, "").replace(token, "")))
+            rejected = browser.post(page, form, timeout=30, allow_redirects=False)
+        shown.add((rejected.status_code, rejected.text.replace(email, "").replace(token, "")))
 
     assert [status for status, _ in shown] == [403]
 
 
-def test_schema_says_which_calls_need_no_token(system: dict[str, Service]) -> None:
+def test_schema_marks_the_endpoints_that_need_no_token(system: dict[str, Service]) -> None:
     def read(service: str, path: str, method: str) -> Any:
         schema = requests.get(f"{system[service].url}/schema", {"format": "json"}, timeout=30).json()
         return schema["paths"][path][method].get("security", [])
 
     assert read("user-service", "/users", "get") == [{"token": []}]
     assert read("user-service", "/events/{event_id}", "get") == [{"token": []}, {}]
-    for service, (_, paths) in QUESTIONS.items():
+    for service, (_, paths) in QUERY_PATHS.items():
         for path in paths:
             assert read(service, path, "get") == read(service, path, "post") == [{"token": []}, {}]
     assert read("availability-service", "/availability/segments", "post") == [{"token": []}, {}]

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from icalendar import Calendar
 
-from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, RED, SEMINAR, book
-from tests.user_service.contrib.events.test_agreeing import hour
+from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
+from tests.user_service.contrib.conftest import book
 from user_service.contrib.events import store as event_store
 from user_service.contrib.notifications import store, tasks
 
@@ -18,19 +18,19 @@ __all__ = ["book"]
 EVE = "eve@example.org"  # no user
 
 
-def test_invitees_are_notified_only_of_changes_that_affect_them(call: Any, book: Any, send: Any) -> None:
+def test_invitees_are_notified_only_of_changes_that_affect_them(api_request: Any, book: Any, send_emails: Any) -> None:
     book("one", hour(10), invite=[ANN, BEN])
-    assert send() == [(ANN, "REQUEST"), (BEN, "REQUEST")]
+    assert send_emails() == [(ANN, "REQUEST"), (BEN, "REQUEST")]
     book("one", hour(10), invite=[ANN, BEN])
-    assert send() == []
+    assert send_emails() == []
     book("one", hour(10), buffer=15, invite=[ANN, BEN])
-    assert send() == [], "the buffer does not affect invitees"
+    assert send_emails() == [], "the buffer does not affect invitees"
     book("one", hour(10), invite=[ANN, RED])
-    assert send() == [(BEN, "CANCEL"), (RED, "REQUEST")]
+    assert send_emails() == [(BEN, "CANCEL"), (RED, "REQUEST")]
     book("one", hour(11), invite=[ANN, RED])
-    assert send() == [(ANN, "REQUEST"), (RED, "REQUEST")]
-    call("DELETE", "/bookings/one")
-    assert send() == [(ANN, "CANCEL"), (RED, "CANCEL")]
+    assert send_emails() == [(ANN, "REQUEST"), (RED, "REQUEST")]
+    api_request("DELETE", "/bookings/one")
+    assert send_emails() == [(ANN, "CANCEL"), (RED, "CANCEL")]
     assert store.count_queued_events() == 0
 
 
@@ -50,38 +50,42 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
         assert (event["SEQUENCE"], "EXDATE" in event) == (1 + len(skipped), bool(skipped))
 
 
-def test_booking_canceled_before_delivery_sends_nothing(call: Any, book: Any, send: Any) -> None:
+def test_booking_canceled_before_delivery_sends_nothing(api_request: Any, book: Any, send_emails: Any) -> None:
     book("one", hour(10), invite=[ANN])
-    call("DELETE", "/bookings/one")
+    api_request("DELETE", "/bookings/one")
 
-    assert send() == []
+    assert send_emails() == []
 
 
-def test_invitation_to_a_whole_day_has_its_date(call: Any, make: Any, take: Any) -> None:
+def test_invitation_to_a_whole_day_has_its_date(api_request: Any, create_event: Any, receive_emails: Any) -> None:
     """Recipients see the same date in every time zone."""
-    event = make(dates=["2030-01-12"], start="00:00", end="24:00", duration=1440)
+    event = create_event(dates=["2030-01-12"], start="00:00", end="24:00", duration=1440)
     day = {"start": "2030-01-12T00:00:00+01:00", "end": "2030-01-13T00:00:00+01:00"}
-    call("PUT", f"{event.path}/slot", day, event.key)
+    api_request("PUT", f"{event.path}/slot", day, event.key)
     event_store.update(event.path[8:], lambda each: each._replace(event=replace(each.event, invited={ANN: "en-GB"})))
 
-    [(message, text)] = take()
+    [(message, text)] = receive_emails()
 
     calendar = message.get_body(("calendar",)).get_content()
     assert text.splitlines()[0] == "Sat 12 Jan"
     assert "DTSTART;VALUE=DATE:20300112\r\nDTEND;VALUE=DATE:20300113" in calendar
 
 
-def test_booking_under_the_id_of_a_canceled_one_is_another_meeting(call: Any, book: Any, send: Any) -> None:
+def test_booking_under_the_id_of_a_canceled_one_is_another_meeting(
+    api_request: Any, book: Any, send_emails: Any
+) -> None:
     book("one", hour(10), invite=[ANN])
-    send()
-    call("DELETE", "/bookings/one")
+    send_emails()
+    api_request("DELETE", "/bookings/one")
     book("one", hour(12), invite=[ANN])
 
-    assert send() == [(ANN, "CANCEL"), (ANN, "REQUEST")]
+    assert send_emails() == [(ANN, "CANCEL"), (ANN, "REQUEST")]
 
 
-def test_email_shows_the_time_in_the_time_zone_of_a_user(call: Any, book: Any, mail_server: Any, send: Any) -> None:
-    call("PATCH", f"/users/{BEN}", {"timezone": "Europe/Berlin"})
+def test_email_shows_the_time_in_the_time_zone_of_a_user(
+    api_request: Any, book: Any, mail_server: Any, send_emails: Any
+) -> None:
+    api_request("PATCH", f"/users/{BEN}", {"timezone": "Europe/Berlin"})
     book("one", hour(10), title="Ärger\u2028Bcc: all@example.org", place="Room 1", invite=[BEN, EVE])
     tasks.send_due(threading.Event())
 
@@ -97,57 +101,59 @@ def test_email_shows_the_time_in_the_time_zone_of_a_user(call: Any, book: Any, m
 
 
 def test_rejected_address_is_retried_and_does_not_block_others(
-    book: Any, mail_server: Any, send: Any, caplog: Any, time_machine: Any
+    book: Any, mail_server: Any, send_emails: Any, caplog: Any, time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN, BEN])
     mail_server.answers[f"rcpt TO:<{ANN}>"] = f"550 no {ANN} here"
 
-    assert send() == [(BEN, "REQUEST")]
+    assert send_emails() == [(BEN, "REQUEST")]
     assert "550" in caplog.text
     assert ANN not in caplog.text
     mail_server.answers.clear()
     book("one", hour(10), buffer=15, invite=[ANN, BEN])
-    assert send() == [], "it is not due yet, although the booking has changed"
+    assert send_emails() == [], "it is not due yet, although the booking has changed"
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61))
-    assert send() == [(ANN, "REQUEST")]
+    assert send_emails() == [(ANN, "REQUEST")]
 
 
 @pytest.mark.long
 def test_rejected_address_is_given_up_after_four_days(
-    call: Any, book: Any, mail_server: Any, send: Any, caplog: Any, time_machine: Any
+    api_request: Any, book: Any, mail_server: Any, send_emails: Any, caplog: Any, time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN])
     mail_server.answers["rcpt"] = "450 full"
     time_machine.move_to(datetime.now(UTC))
     for attempt, minutes in enumerate((0, 1, 2, 4, 8, 16, 32, 64, *47 * (120,)), 1):
         time_machine.shift(60 * minutes + 1)
-        assert (send(), store.count_queued_events()) == ([], int(attempt < 55))
+        assert (send_emails(), store.count_queued_events()) == ([], int(attempt < 55))
 
     assert caplog.text.count("rejected message") == 55
     mail_server.answers.clear()
-    call("DELETE", "/bookings/one")
-    assert send() == [], "there is nothing to cancel"
+    api_request("DELETE", "/bookings/one")
+    assert send_emails() == [], "there is nothing to cancel"
 
 
-def test_booking_that_replaces_an_undelivered_one_is_sent(call: Any, book: Any, mail_server: Any, send: Any) -> None:
+def test_booking_that_replaces_an_undelivered_one_is_sent(
+    api_request: Any, book: Any, mail_server: Any, send_emails: Any
+) -> None:
     mail_server.answers["rcpt"] = "450 full"
     book("one", hour(10), invite=[ANN])
-    assert send() == []
+    assert send_emails() == []
     mail_server.answers.clear()
-    call("DELETE", "/bookings/one")
+    api_request("DELETE", "/bookings/one")
     book("one", hour(12), invite=[ANN])
 
-    assert send() == [(ANN, "REQUEST")]
+    assert send_emails() == [(ANN, "REQUEST")]
 
 
 @pytest.mark.parametrize("replies", [{"mail": "451 too many"}, {".": ""}], ids=["rejects sender", "hangs up"])
 def test_outage_does_not_count_as_a_rejection(
-    book: Any, mail_server: Any, send: Any, replies: dict[str, str], time_machine: Any
+    book: Any, mail_server: Any, send_emails: Any, replies: dict[str, str], time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN, BEN])
     mail_server.answers |= replies
     with pytest.raises(OSError, match=r"."):
-        send()
+        send_emails()
     first = mail_server.take()
     mail_server.answers.clear()
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61 * len(first)))

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
+from tests.support.events import ANN, BEN, FIRST, SEMINAR, hour
 from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
-from tests.user_service.contrib.bookings.test_bookings import ANN, BEN, FIRST, SEMINAR, book
-from tests.user_service.contrib.events.test_agreeing import hour
+from tests.user_service.contrib.conftest import book
 from user_service.contrib.notifications import clients, store, tasks
 from user_service.store import connection, keys
 from user_service.store.connection import run
@@ -75,21 +75,21 @@ def test_slow_server_receives_a_message_once(book: Any, mail_server: Any, monkey
 
 
 def test_no_email_is_lost_if_all_are_rejected_for_a_day(
-    book: Any, mail_server: Any, send: Any, time_machine: Any
+    book: Any, mail_server: Any, send_emails: Any, time_machine: Any
 ) -> None:
     """Gmail does so above a daily limit. Afterwards each recipient gets one email, within two hours."""
     mail_server.answers["."] = "550 5.4.5 Daily user sending limit exceeded"
     time_machine.move_to(datetime.now(UTC))
     book("one", hour(10), invite=[ANN, BEN])
     for _ in range(48):
-        send()
+        send_emails()
         time_machine.shift(1800)
     assert store.count_queued_events() == 1
 
     mail_server.answers.clear()
     delivered = []
     for _ in range(5):
-        delivered += send()
+        delivered += send_emails()
         time_machine.shift(1800)
 
     assert sorted(delivered) == [(ANN, "REQUEST"), (BEN, "REQUEST")]
@@ -107,8 +107,8 @@ def test_message_after_a_rejected_data_command_is_delivered(book: Any, mail_serv
     assert [message["To"] for message in mail_server.take()] == [ANN, BEN]
 
 
-def test_line_that_begins_with_from_is_not_escaped(call: Any, book: Any, mail_server: Any) -> None:
-    call("PATCH", f"/users/{BEN}", {"timezone": "America/New_York"})
+def test_line_that_begins_with_from_is_not_escaped(api_request: Any, book: Any, mail_server: Any) -> None:
+    api_request("PATCH", f"/users/{BEN}", {"timezone": "America/New_York"})
     book("seminar", FIRST, **SEMINAR, invite=[BEN])
     tasks.send_due(threading.Event())
 

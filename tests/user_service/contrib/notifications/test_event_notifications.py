@@ -9,10 +9,10 @@ from django.test import Client
 from icalendar import Calendar
 
 from tests.support.event_pages import extract_link_path
+from tests.support.events import CHOIR, SERIES
 from tests.support.pages import read_form
 from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
-from tests.user_service.contrib.events.test_series import CHOIR, SERIES
 
 NOON, ONE = (
     {"start": f"2030-01-08T{hour}:00:00+01:00", "end": f"2030-01-08T{hour + 1}:00:00+01:00"} for hour in (12, 13)
@@ -29,14 +29,14 @@ class Subscriber(NamedTuple):
 
 
 @pytest.fixture
-def subscribe(take: Any) -> Any:
+def subscribe(receive_emails: Any) -> Any:
     """Return a function that subscribes the holder of a key to an event's notifications."""
 
     def subscribe(event: Any, key: str, email: str, **fields: str) -> Subscriber:
         browser, path = Client(), event.path.replace("events", "event")
         browser.post(f"{path}/key", {"key": key})
         assert browser.post(f"{path}/mail", {"email": email, **fields}).status_code == 200
-        [(opt_in, text)] = [message for message in take() if "mail?token" in message[1]]
+        [(opt_in, text)] = [message for message in receive_emails() if "mail?token" in message[1]]
         assert opt_in["To"] == email
         assert Client().post(extract_link_path(text)).status_code == 200
         return Subscriber(email, browser, path)
@@ -45,11 +45,11 @@ def subscribe(take: Any) -> Any:
 
 
 @pytest.fixture
-def schedule(call: Any) -> Any:
+def schedule(api_request: Any) -> Any:
     """Return a function that schedules an event."""
 
     def schedule(event: Any, time: dict[str, Any]) -> None:
-        assert call("PUT", f"{event.path}/slot", time, event.key).status_code == 200
+        assert api_request("PUT", f"{event.path}/slot", time, event.key).status_code == 200
 
     return schedule
 
@@ -65,73 +65,76 @@ def get_vevent(mail: Any) -> Any:
 
 
 def test_consecutively_skipped_dates_are_debounced_into_one_email(
-    make: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    choir = make(**CHOIR)
-    subscribe(choir, answer(choir, "Ben", EVENING), "ben@example.org")
+    choir = create_event(**CHOIR)
+    subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
     schedule(choir, SERIES)
-    assert summarize(take()) == [
+    assert summarize(receive_emails()) == [
         ("ben@example.org", "Choir", "Tue 12 Mar, 19:00 to 20:30, then every week until Tue 9 Apr (Europe/Berlin)")
     ]
 
     for skipped in (["2030-03-26", "2030-04-02"], ["2030-03-19", "2030-03-26", "2030-04-02"]):
         schedule(choir, SERIES | {"skipped": skipped})
-        assert take(1) == []
+        assert receive_emails(1) == []
 
-    assert summarize(take()) == [("ben@example.org", "Changed: Choir", "Not on Tue 19 Mar and Tue 2 Apr")]
+    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Not on Tue 19 Mar and Tue 2 Apr")]
     schedule(choir, SERIES | {"skipped": ["2030-03-26", "2030-04-02"]})
-    assert summarize(take()) == [("ben@example.org", "Changed: Choir", "Also on Tue 19 Mar")]
+    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Also on Tue 19 Mar")]
 
 
 def test_debounce_ends_after_a_minute_of_continuous_changes(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
     waited = 0
-    while not (messages := take(5)):
+    while not (messages := receive_emails(5)):
         waited += 5
-        call("PATCH", lunch.path, {"place": f"Room {waited}"}, lunch.key)
+        api_request("PATCH", lunch.path, {"place": f"Room {waited}"}, lunch.key)
 
     assert 50 <= waited <= 60
     assert len(messages) == 1
-    assert summarize(take()) == [("ben@example.org", "Changed: Team lunch", f"New place: Room {waited}")] or waited
+    assert (
+        summarize(receive_emails()) == [("ben@example.org", "Changed: Team lunch", f"New place: Room {waited}")]
+        or waited
+    )
 
 
 def test_reverted_change_sends_nothing(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, take: Any, mail_server: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any, mail_server: Any
 ) -> None:
     def schedule(event: Any, time: dict[str, str]) -> None:
-        assert call("PUT", f"{event.path}/slot", time, event.key).status_code == 200
+        assert api_request("PUT", f"{event.path}/slot", time, event.key).status_code == 200
 
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
     schedule(lunch, ONE)
-    call("DELETE", f"{lunch.path}/slot", key=lunch.key)
-    assert take() == [], "nobody was notified of the first time"
+    api_request("DELETE", f"{lunch.path}/slot", key=lunch.key)
+    assert receive_emails() == [], "nobody was notified of the first time"
     schedule(lunch, NOON)
-    assert len(take()) == 1
+    assert len(receive_emails()) == 1
 
     schedule(lunch, ONE)
     schedule(lunch, NOON)
-    assert take() == []
+    assert receive_emails() == []
     mail_server.answers["data"] = "451 later"
     schedule(lunch, ONE)
-    assert take() == []
+    assert receive_emails() == []
     mail_server.answers.clear()
     schedule(lunch, NOON)
-    assert take(3600) == [], "the email about the other time was rejected"
+    assert receive_emails(3600) == [], "the email about the other time was rejected"
 
 
 def test_update_starts_with_a_summary_of_the_changes(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
-    take()
+    receive_emails()
     schedule(lunch, ONE)
-    call("PATCH", lunch.path, {"place": "Room 2", "title": "Dinner"}, lunch.key)
+    api_request("PATCH", lunch.path, {"place": "Room 2", "title": "Dinner"}, lunch.key)
 
-    [(message, text)] = take()
+    [(message, text)] = receive_emails()
 
     assert message["Subject"] == "Changed: Dinner"
     assert text.splitlines()[:7] == [
@@ -146,17 +149,17 @@ def test_update_starts_with_a_summary_of_the_changes(
 
 
 def test_invitation_has_the_participation_status_and_no_rsvp(
-    lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     """Nobody would read the replies."""
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
     subscribe(
-        lunch, answer(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"}), "cleo@example.org"
+        lunch, respond(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"}), "cleo@example.org"
     )
     subscribe(lunch, lunch.key, "ann@example.org")
     schedule(lunch, NOON)
 
-    messages = {message["To"]: message for message, _ in take()}
+    messages = {message["To"]: message for message, _ in receive_emails()}
 
     status = {email: get_vevent(message)["ATTENDEE"].params for email, message in messages.items()}
     assert {email: params["PARTSTAT"] for email, params in status.items()} == {
@@ -169,12 +172,12 @@ def test_invitation_has_the_participation_status_and_no_rsvp(
 
 
 def test_description_has_the_body_without_the_unsubscribe_link(
-    lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
 
-    [(message, text)] = take()
+    [(message, text)] = receive_emails()
 
     shown, personal = text.split("\r\n\r\n") if "\r" in text else text.split("\n\n")
     assert get_vevent(message)["DESCRIPTION"].splitlines() == shown.splitlines()
@@ -182,19 +185,19 @@ def test_description_has_the_body_without_the_unsubscribe_link(
 
 
 def test_time_is_shown_in_the_time_zone_of_the_response(
-    call: Any, create_user: Any, lunch: Any, answer: Any, subscribe: Any, take: Any
+    api_request: Any, create_user: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
 ) -> None:
     """Nia travels, Ben has responded with his week, and the organizer has not responded."""
     create_user("nia@example.org", timezone="Europe/Berlin")
     create_user("ben@example.org", timezone="Europe/London")
     morning = {"date": "2030-01-08", "start": "05:00", "end": "09:00"}
-    subscribe(lunch, answer(lunch, "Nia", morning, timezone="America/New_York"), "nia@example.org")
-    key = call("PUT", f"{lunch.path}/people/Ben", {"email": "ben@example.org"}).json()["key"]
+    subscribe(lunch, respond(lunch, "Nia", morning, timezone="America/New_York"), "nia@example.org")
+    key = api_request("PUT", f"{lunch.path}/people/Ben", {"email": "ben@example.org"}).json()["key"]
     subscribe(lunch, key, "home@example.org")
     subscribe(lunch, lunch.key, "ann@example.org")
-    call("PUT", f"{lunch.path}/slot", NOON, lunch.key)
+    api_request("PUT", f"{lunch.path}/slot", NOON, lunch.key)
 
-    assert {to: line for to, _, line in summarize(take())} == {
+    assert {to: line for to, _, line in summarize(receive_emails())} == {
         "nia@example.org": "Tue 8 Jan, 06:00 to 07:00 (America/New_York)",
         "home@example.org": "Tue 8 Jan, 11:00 to 12:00 (Europe/London)",
         "ann@example.org": "Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)",
@@ -202,63 +205,65 @@ def test_time_is_shown_in_the_time_zone_of_the_response(
 
 
 def test_link_in_the_email_declines_only_after_confirmation(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
-    answer(lunch, "Cleo")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    respond(lunch, "Cleo")
     subscribe(lunch, lunch.key, "ann@example.org")
     schedule(lunch, NOON)
-    link = next(extract_link_path(text) for message, text in take() if message["To"] == "ben@example.org")
-    before = call("GET", lunch.path)["ETag"]
+    link = next(extract_link_path(text) for message, text in receive_emails() if message["To"] == "ben@example.org")
+    before = api_request("GET", lunch.path)["ETag"]
 
     page = Client().get(link)
 
     assert "Tue 8 Jan, 12:00 to 13:00" in page.content.decode()
     assert re.findall(r"<button[^>]*>([^<]+)</button>", page.content.decode()) == ["I can’t come", "Stop the mail"]
-    assert call("GET", lunch.path)["ETag"] == before
+    assert api_request("GET", lunch.path)["ETag"] == before
     assert Client().post(link, {"remove": "Cleo"}).status_code != 200
     for _ in range(2):
         assert "The organizer sees that you can’t come." in Client().post(link, {"remove": "Ben"}).content.decode()
-    messages = take()
+    messages = receive_emails()
     assert summarize(messages) == [
         ("ann@example.org", "Team lunch", "Can’t come any more: Ben"),
         ("ben@example.org", "Canceled: Team lunch", "Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)"),
     ]
     assert get_vevent(messages[1][0])["STATUS"] == "CANCELLED"
-    assert [participant["name"] for participant in call("GET", lunch.path).json()["people"]] == ["Cleo"]
-    call("DELETE", f"{lunch.path}/slot", key=lunch.key)
+    assert [participant["name"] for participant in api_request("GET", lunch.path).json()["people"]] == ["Cleo"]
+    api_request("DELETE", f"{lunch.path}/slot", key=lunch.key)
     assert Client().post(link, {"remove": "Ben"}).status_code == 409
 
 
 def test_organizer_is_notified_of_each_withdrawal(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    keys = {name: answer(lunch, name) for name in ("Ben", "Cleo", "Dee")}
+    keys = {name: respond(lunch, name) for name in ("Ben", "Cleo", "Dee")}
     subscribe(lunch, lunch.key, "ann@example.org")
     schedule(lunch, NOON)
-    take()
+    receive_emails()
 
     for name in ("Ben", "Cleo"):
-        call("DELETE", f"{lunch.path}/people/{name}", key=keys[name])
-    assert [line for _, _, line in summarize(take())] == [f"Can’t come any more: {name}" for name in ("Ben", "Cleo")]
-    call("DELETE", f"{lunch.path}/people/Dee", key=lunch.key)
-    assert take() == [], "organizers know whom they remove"
+        api_request("DELETE", f"{lunch.path}/people/{name}", key=keys[name])
+    assert [line for _, _, line in summarize(receive_emails())] == [
+        f"Can’t come any more: {name}" for name in ("Ben", "Cleo")
+    ]
+    api_request("DELETE", f"{lunch.path}/people/Dee", key=lunch.key)
+    assert receive_emails() == [], "organizers know whom they remove"
 
 
 def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
-    make: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    choir = make(**CHOIR)
-    ben = subscribe(choir, answer(choir, "Ben", EVENING), "ben@example.org")
+    choir = create_event(**CHOIR)
+    ben = subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
     subscribe(choir, choir.key, "ann@example.org")
     schedule(choir, SERIES)
-    take()
+    receive_emails()
 
     for day in ("2030-03-19", "2030-04-02"):
         form = read_form(ben.browser.get(ben.path)) | {"person": "Ben", "miss": day}
         assert ben.browser.post(f"{ben.path}/absences", form).status_code == 302
 
-    messages = take()
+    messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
         ("ann@example.org", ["Without Ben: Tue 19 Mar", "Without Ben: Tue 2 Apr"]),
         ("ben@example.org", ["Not on Tue 19 Mar and Tue 2 Apr", ""]),
@@ -267,70 +272,70 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
 
 
 def test_participants_are_notified_once_of_new_dates(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, take: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
 ) -> None:
-    key = answer(lunch, "Ben")
-    answer(lunch, "Cleo")
+    key = respond(lunch, "Ben")
+    respond(lunch, "Cleo")
     subscribe(lunch, key, "ben@example.org")
     subscribe(lunch, lunch.key, "ann@example.org")
     days = ["2030-01-08", "2030-01-09", "2030-01-10"]
 
-    call("PATCH", lunch.path, {"dates": days}, lunch.key)
-    [(message, text)] = take()
+    api_request("PATCH", lunch.path, {"dates": days}, lunch.key)
+    [(message, text)] = receive_emails()
     assert (message["To"], text.splitlines()[1]) == ("ben@example.org", "Thu 10 Jan")
-    call("PATCH", lunch.path, {"place": "Room 1"}, lunch.key)
-    assert take() == []
-    call("PATCH", lunch.path, {"dates": [*days, "2030-01-11"]}, lunch.key)
-    [(second, text)] = take()
+    api_request("PATCH", lunch.path, {"place": "Room 1"}, lunch.key)
+    assert receive_emails() == []
+    api_request("PATCH", lunch.path, {"dates": [*days, "2030-01-11"]}, lunch.key)
+    [(second, text)] = receive_emails()
     assert text.splitlines()[1:3] == ["Thu 10 Jan", "Fri 11 Jan"]
     assert second["Message-ID"] != message["Message-ID"], "mailboxes drop duplicates"
-    call("PUT", f"{lunch.path}/people/Ben", {"intervals": []}, key)
-    call("PATCH", lunch.path, {"dates": days}, lunch.key)
-    assert take() == []
+    api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}, key)
+    api_request("PATCH", lunch.path, {"dates": days}, lunch.key)
+    assert receive_emails() == []
 
 
 def test_participants_can_share_an_address(
-    call: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    keys = {name: answer(lunch, name) for name in ("Ben", "Cleo")}
+    keys = {name: respond(lunch, name) for name in ("Ben", "Cleo")}
     for key in keys.values():
         subscribe(lunch, key, "home@example.org")
     schedule(lunch, NOON)
 
-    [(_, text)] = take()
+    [(_, text)] = receive_emails()
 
     assert re.findall("(\\w+) can’t come</button>", Client().get(extract_link_path(text)).content.decode()) == [
         "Ben",
         "Cleo",
     ]
-    call("DELETE", f"{lunch.path}/people/Ben", key=keys["Ben"])
-    assert take() == [], "Cleo still comes"
+    api_request("DELETE", f"{lunch.path}/people/Ben", key=keys["Ben"])
+    assert receive_emails() == [], "Cleo still comes"
 
 
-def test_latest_response_count_applies(lunch: Any, answer: Any, subscribe: Any, take: Any) -> None:
+def test_latest_response_count_applies(lunch: Any, respond: Any, subscribe: Any, receive_emails: Any) -> None:
     for count in ("2", "3"):
         subscribe(lunch, lunch.key, "ann@example.org", count=count)
-    answer(lunch, "Ben")
-    answer(lunch, "Cleo")
-    assert take() == []
-    answer(lunch, "Dee")
+    respond(lunch, "Ben")
+    respond(lunch, "Cleo")
+    assert receive_emails() == []
+    respond(lunch, "Dee")
 
-    assert summarize(take()) == [("ann@example.org", "Team lunch", "3 people have answered")]
+    assert summarize(receive_emails()) == [("ann@example.org", "Team lunch", "3 people have answered")]
 
 
 def test_unsubscribing_during_delivery_sends_no_cancellation(
-    lunch: Any, answer: Any, subscribe: Any, schedule: Any, take: Any, mail_server: Any
+    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any, mail_server: Any
 ) -> None:
-    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
-    [(_, text)] = take()
+    [(_, text)] = receive_emails()
     schedule(lunch, ONE)
     mail_server.is_responsive.clear()
-    with run_in_threads([take], threading.Event()):
+    with run_in_threads([receive_emails], threading.Event()):
         eventually(lambda: mail_server.mails, "the second email")
         assert Client().post(extract_link_path(text), {"List-Unsubscribe": "One-Click"}).status_code == 200
         mail_server.is_responsive.set()
 
-    assert take() == [], "no cancellation"
+    assert receive_emails() == [], "no cancellation"
     schedule(lunch, NOON)
-    assert take() == []
+    assert receive_emails() == []

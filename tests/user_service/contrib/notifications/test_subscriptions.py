@@ -22,9 +22,9 @@ def request_subscription(browser: Client, path: str, email: str = EVE, **fields:
     return browser.post(f"{path}/mail", {"email": email, **fields}, headers=GERMAN)
 
 
-def subscribe(browser: Client, path: str, take: Any, email: str = EVE, **fields: Any) -> None:
+def subscribe(browser: Client, path: str, receive_emails: Any, email: str = EVE, **fields: Any) -> None:
     assert request_subscription(browser, path, email, **fields).status_code == 200
-    [(_, text)] = take()
+    [(_, text)] = receive_emails()
     assert Client().post(extract_link_path(text)).status_code == 200
 
 
@@ -37,29 +37,33 @@ def schedule(browser: Client, path: str, time: str) -> None:
 
 
 @pytest.mark.long
-def test_subscription_is_confirmed_in_another_browser(organizer: Client, guest: Client, take: Any, call: Any) -> None:
+def test_subscription_is_confirmed_in_another_browser(
+    organizer: Client, guest: Client, receive_emails: Any, api_request: Any
+) -> None:
     path = create(organizer, title="Buy pills")
     save(guest, path, "Cheap Charly", f"{DAY} 9")
     request_subscription(guest, path)
 
-    [(opt_in, text)] = take()
+    [(opt_in, text)] = receive_emails()
 
     assert (opt_in["To"], opt_in["Subject"]) == (EVE, "E-Mails von W2Meet?")
     assert not re.search("pills|Charly", opt_in.as_string())
-    before = call("GET", path.replace("event", "events"))["ETag"]
+    before = api_request("GET", path.replace("event", "events"))["ETag"]
     assert EVE in Client().get(extract_link_path(text)).content.decode()
-    assert call("GET", path.replace("event", "events"))["ETag"] == before, "virus scanners open links"
+    assert api_request("GET", path.replace("event", "events"))["ETag"] == before, "virus scanners open links"
     schedule(organizer, path, "09:00")
-    assert take() == []
+    assert receive_emails() == []
     assert Client().post(extract_link_path(text)).status_code == 200
-    assert [message["To"] for message, _ in take()] == [EVE]
+    assert [message["To"] for message, _ in receive_emails()] == [EVE]
 
 
-def test_confirming_gives_another_device_the_participant_key(organizer: Client, guest: Client, take: Any) -> None:
+def test_confirming_gives_another_device_the_participant_key(
+    organizer: Client, guest: Client, receive_emails: Any
+) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
     request_subscription(guest, path)
-    [(_, text)] = take()
+    [(_, text)] = receive_emails()
     laptop = Client()
     save(laptop, path, "Cleo", f"{DAY}.10")
 
@@ -73,13 +77,15 @@ def test_confirming_gives_another_device_the_participant_key(organizer: Client, 
     assert read_form(guest.get(path))["shown"] == [f"{DAY}.11"]
 
 
-def test_email_uses_the_page_language_and_has_an_unsubscribe_link(organizer: Client, guest: Client, take: Any) -> None:
+def test_email_uses_the_page_language_and_has_an_unsubscribe_link(
+    organizer: Client, guest: Client, receive_emails: Any
+) -> None:
     path = create(organizer, title="Mittagessen")
     save(guest, path, "Eve", f"{DAY} 9")
-    subscribe(guest, path, take)
+    subscribe(guest, path, receive_emails)
     schedule(organizer, path, "09:00")
 
-    [(message, text)] = take()
+    [(message, text)] = receive_emails()
 
     weekday = ["Mo", "Di", "Mi", "Do", "Fr", "Sa", "So"][DAY.weekday()]
     assert text.startswith(f"{weekday}"), text
@@ -93,66 +99,70 @@ def test_email_uses_the_page_language_and_has_an_unsubscribe_link(organizer: Cli
     assert Client().get(end).status_code == 200
     assert Client().post(end.replace("stop=", "token=")).status_code == 404, "this token can only unsubscribe"
     schedule(organizer, path, "10:00")
-    assert len(take()) == 1
+    assert len(receive_emails()) == 1
     for _ in range(2):
         assert Client(enforce_csrf_checks=True).post(end, {"List-Unsubscribe": "One-Click"}).status_code == 200
     schedule(organizer, path, "11:00")
     confirm(organizer, f"{path}/change", delete="1")
-    assert take() == []
+    assert receive_emails() == []
 
 
-def test_withdrawing_sends_a_cancellation_and_unsubscribes(organizer: Client, guest: Client, take: Any) -> None:
+def test_withdrawing_sends_a_cancellation_and_unsubscribes(
+    organizer: Client, guest: Client, receive_emails: Any
+) -> None:
     path = create(organizer)
     save(guest, path, "Eve", f"{DAY} 9")
-    subscribe(guest, path, take)
+    subscribe(guest, path, receive_emails)
     schedule(organizer, path, "09:00")
-    assert len(take()) == 1
+    assert len(receive_emails()) == 1
 
     confirm(guest, f"{path}/people", remove="Eve")
 
-    [(message, _)] = take()
+    [(message, _)] = receive_emails()
     assert (message["To"], message.get_body(("calendar",)).get_param("method")) == (EVE, "CANCEL")
     schedule(organizer, path, "10:00")
-    assert take() == []
+    assert receive_emails() == []
 
 
-def test_organizer_is_notified_once_at_the_response_count(organizer: Client, guest: Client, take: Any) -> None:
+def test_organizer_is_notified_once_at_the_response_count(
+    organizer: Client, guest: Client, receive_emails: Any
+) -> None:
     path = create(organizer, title="Lunch")
-    subscribe(organizer, path, take, count="2")
+    subscribe(organizer, path, receive_emails, count="2")
     save(organizer, path, "Ann", f"{DAY} 9")
-    assert take() == []
+    assert receive_emails() == []
     save(guest, path, "Ben", f"{DAY} 9")
 
-    [(message, text)] = take()
+    [(message, text)] = receive_emails()
 
     assert (message["Subject"], text.splitlines()[0]) == ("Lunch", "2 Personen haben geantwortet")
     save(Client(), path, "Cleo", f"{DAY} 9")
-    assert take() == []
+    assert receive_emails() == []
 
 
 @pytest.mark.long
-def test_opt_in_emails_are_rate_limited(guest: Client, take: Any) -> None:
+def test_opt_in_emails_are_rate_limited(guest: Client, receive_emails: Any) -> None:
     browsers = [Client() for _ in range(6)]
     paths = [create(browser) for browser in browsers]
     assert request_subscription(guest, paths[0]).status_code == 302, "only participants can subscribe"
-    assert take() == []
+    assert receive_emails() == []
     for _ in range(2):
         for browser, path in zip(browsers[:5], paths, strict=False):
             assert request_subscription(browser, path).status_code == 200
-    assert len(take()) == 5
+    assert len(receive_emails()) == 5
     assert 429 in (request_subscription(browsers[5], paths[5]).status_code for _ in range(50)), "ten in a minute"
 
 
 @pytest.mark.long
-def test_sixth_opt_in_email_of_a_day_is_not_sent(take: Any) -> None:
+def test_sixth_opt_in_email_of_a_day_is_not_sent(receive_emails: Any) -> None:
     for _ in range(6):
         browser = Client()
         request_subscription(browser, create(browser))
 
-    assert len(take()) == 5
+    assert len(receive_emails()) == 5
 
 
-def test_invalid_input_is_rejected(organizer: Client, take: Any) -> None:
+def test_invalid_input_is_rejected(organizer: Client, receive_emails: Any) -> None:
     path = create(organizer)
 
     assert request_subscription(organizer, path, "no email").status_code == 400
@@ -160,10 +170,12 @@ def test_invalid_input_is_rejected(organizer: Client, take: Any) -> None:
     for link in ("token=x", "stop="):
         assert organizer.get(f"{path}/mail?{link}").status_code == 404
         assert organizer.post(f"{path}/mail?{link}").status_code == 404
-    assert take() == []
+    assert receive_emails() == []
 
 
-def test_rejected_opt_in_email_is_dropped(organizer: Client, mail_server: Any, take: Any, time_machine: Any) -> None:
+def test_rejected_opt_in_email_is_dropped(
+    organizer: Client, mail_server: Any, receive_emails: Any, time_machine: Any
+) -> None:
     """A mistyped address must not trigger the alert, which fires after an hour."""
     mail_server.answers["rcpt"] = "550 nobody"
     path = create(organizer)
@@ -171,7 +183,7 @@ def test_rejected_opt_in_email_is_dropped(organizer: Client, mail_server: Any, t
     time_machine.move_to(datetime.now(UTC))
     for minutes in (0, 1, 2, 4, 8, 43):
         time_machine.shift(60 * minutes + 1)
-        assert take() == []
+        assert receive_emails() == []
 
     assert store.count_queued_events() == 0
     assert store.get_outbox(path.rpartition("/")[2]) == Outbox({})

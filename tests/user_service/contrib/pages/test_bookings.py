@@ -54,10 +54,10 @@ def book(browser: Client, attendees: list[str], **fields: Any) -> str:
     return str(response["Location"])
 
 
-def get_busy_times(call: Any, email: str) -> list[str]:
+def get_busy_times(api_request: Any, email: str) -> list[str]:
     """Return when a user is busy in January 2030, in UTC."""
     start, end = ((datetime.fromisoformat(f"2030-0{month}-01T00:00Z") - EPOCH) // MINUTE for month in (1, 2))
-    response = call("POST", "/users/availability/query", {"emails": [email], "start": start, "end": end})
+    response = api_request("POST", "/users/availability/query", {"emails": [email], "start": start, "end": end})
     return [f"{EPOCH + since * MINUTE:%d %H:%M}" for since, _ in response.json().get("busy", {}).get(email, [])]
 
 
@@ -67,7 +67,9 @@ def reschedule(browser: Client, path: str, begin: str) -> Any:
     return browser.post(f"{path}/slot", form | {"begin": begin, "timezone": "Europe/Berlin"})
 
 
-def test_booking_reserves_all_attendees_and_redirects_to_its_page(organizer: Client, attendees: Any, call: Any) -> None:
+def test_booking_reserves_all_attendees_and_redirects_to_its_page(
+    organizer: Client, attendees: Any, api_request: Any
+) -> None:
     response = submit(organizer, booking_url(attendees), title="Plans", place="Room 5")
 
     page = read_markup(organizer.get(response["Location"]))
@@ -77,31 +79,31 @@ def test_booking_reserves_all_attendees_and_redirects_to_its_page(organizer: Cli
     assert f'<p class="time">{SHOWN}</p>' in page
     assert "Who is invited" in page
     assert "Choose another time" in page
-    assert [get_busy_times(call, email) for email in attendees] == 3 * [["07 09:00"]]
+    assert [get_busy_times(api_request, email) for email in attendees] == 3 * [["07 09:00"]]
 
 
-def test_title_defaults_to_the_participant_names(organizer: Client, attendees: Any, call: Any) -> None:
+def test_title_defaults_to_the_participant_names(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees)
 
-    assert call("GET", path.replace("event", "events")).json()["title"] == "Ann, Ben and Cleo"
+    assert api_request("GET", path.replace("event", "events")).json()["title"] == "Ann, Ben and Cleo"
 
 
 def test_query_prefills_title_and_place_and_the_form_overrides_them(
-    organizer: Client, attendees: Any, call: Any
+    organizer: Client, attendees: Any, api_request: Any
 ) -> None:
     response = submit(organizer, booking_url(attendees, title='"Plans" & more', place="Room 5"), place="")
 
-    event = call("GET", response["Location"].replace("event", "events")).json()
+    event = api_request("GET", response["Location"].replace("event", "events")).json()
 
     assert (event["title"], event["place"]) == ('"Plans" & more', None)
 
 
-def test_opening_the_link_books_nothing(organizer: Client, attendees: Any, call: Any) -> None:
+def test_opening_the_link_books_nothing(organizer: Client, attendees: Any, api_request: Any) -> None:
     page = read_markup(organizer.get(booking_url(attendees)))
 
     assert f"<h1>{SHOWN}</h1>" in page
     assert "For Ann, Ben and Cleo. All of them are busy then, and can still say no." in page
-    assert get_busy_times(call, ANN) == []
+    assert get_busy_times(api_request, ANN) == []
     assert organizer.get("/event/book")["Location"] == "/start"
 
 
@@ -118,7 +120,7 @@ def test_submitting_twice_creates_one_booking(organizer: Client, guest: Client, 
     assert 'value="Ben"' not in read_markup(organizer.get(first["Location"])), "he has declined"
 
 
-def test_only_one_of_two_concurrent_bookings_succeeds(attendees: Any, call: Any) -> None:
+def test_only_one_of_two_concurrent_bookings_succeeds(attendees: Any, api_request: Any) -> None:
     browsers = [Client(enforce_csrf_checks=True) for _ in range(2)]
     forms = [read_form(browser.get(booking_url(attendees))) for browser in browsers]
 
@@ -126,7 +128,7 @@ def test_only_one_of_two_concurrent_bookings_succeeds(attendees: Any, call: Any)
         responses = [*pool.map(lambda browser, form: browser.post(booking_url(attendees), form), browsers, forms)]
 
     assert sorted(response.status_code for response in responses) == [302, 409]
-    assert get_busy_times(call, ANN) == ["07 09:00"]
+    assert get_busy_times(api_request, ANN) == ["07 09:00"]
 
 
 def test_conflict_names_the_busy_attendees_and_links_to_find_a_time(
@@ -145,7 +147,7 @@ def test_conflict_names_the_busy_attendees_and_links_to_find_a_time(
     assert parse_qs(urlsplit(again.replace("&amp;", "&")).query) == {"attendees": attendees, "duration": ["60"]}
 
 
-def test_unavailable_or_unknown_attendees_cannot_be_booked(organizer: Client, attendees: Any, call: Any) -> None:
+def test_unavailable_or_unknown_attendees_cannot_be_booked(organizer: Client, attendees: Any, api_request: Any) -> None:
     assert submit(organizer, booking_url(attendees, **EARLY)).status_code == 409
     for unusual in ({"if_free": "false"}, {"invite": "eve@example.com"}, {"booking": "interview"}):
         assert organizer.get(booking_url(attendees, **unusual)).status_code == 400
@@ -153,15 +155,15 @@ def test_unavailable_or_unknown_attendees_cannot_be_booked(organizer: Client, at
     assert (unknown.status_code, "eve@example.com" in unknown.text) == (404, True)
     past = {"start": "2020-01-06T10:00:00+01:00", "end": "2020-01-06T11:00:00+01:00"}
     assert "This time has passed." in organizer.get(booking_url(attendees, **past)).text
-    assert get_busy_times(call, ANN) == []
+    assert get_busy_times(api_request, ANN) == []
 
 
-def test_link_reveals_availability_during_the_meeting_only(organizer: Client, attendees: Any, call: Any) -> None:
+def test_link_reveals_availability_during_the_meeting_only(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees).replace("event", "events")
 
     query = {"event": path.rpartition("/")[2], "start": "2030-01-07T00:00:00Z", "end": "2030-01-09T00:00:00Z"}
 
-    response = call("POST", "/events/query", query).json()
+    response = api_request("POST", "/events/query", query).json()
 
     ten = (datetime.fromisoformat(TEN["start"]) - EPOCH) // MINUTE
     assert response["hours"] == [[ten, ten + 60]]
@@ -176,7 +178,7 @@ def decline(browser: Client, path: str, name: str) -> None:
 
 
 def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(
-    organizer: Client, guest: Client, attendees: Any, call: Any
+    organizer: Client, guest: Client, attendees: Any, api_request: Any
 ) -> None:
     path = book(organizer, attendees)
     assert "Tell the organizer" in guest.get(path).text
@@ -185,7 +187,7 @@ def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(
 
     decline(guest, path, "Ben")
 
-    assert (get_busy_times(call, BEN), get_busy_times(call, ANN)) == ([], ["07 09:00"])
+    assert (get_busy_times(api_request, BEN), get_busy_times(api_request, ANN)) == ([], ["07 09:00"])
     assert re.search(r"Can’t come any more:</b>\s*Ben", organizer.get(path).text)
     assert "The organizer sees that you can’t come." in guest.get(path).text
 
@@ -200,34 +202,36 @@ def test_visitor_cookie_does_not_identify_participants_of_polls(
     assert "(you)" not in guest.get(path).text
 
 
-def test_organizer_reschedules_only_to_a_time_without_conflicts(organizer: Client, attendees: Any, call: Any) -> None:
+def test_organizer_reschedules_only_to_a_time_without_conflicts(
+    organizer: Client, attendees: Any, api_request: Any
+) -> None:
     path = book(organizer, attendees)
 
     late = reschedule(organizer, path, "2030-01-08T20:00")
     assert (late.status_code, "can’t come then" in late.text, "anyway" in late.text) == (409, True, False)
-    assert get_busy_times(call, BEN) == ["07 09:00"]
+    assert get_busy_times(api_request, BEN) == ["07 09:00"]
 
     assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
-    assert get_busy_times(call, BEN) == ["08 13:30"]
-    shown = call("GET", path.replace("event", "events")).json()
+    assert get_busy_times(api_request, BEN) == ["08 13:30"]
+    shown = api_request("GET", path.replace("event", "events")).json()
     assert (shown["dates"], shown["start"], shown["end"]) == (["2030-01-08"], "14:30", "15:30")
     assert reschedule(organizer, path, "2030-01-08T15:00").status_code == 302, "it does not conflict with itself"
 
 
-def test_api_applies_the_same_rules_to_a_page_booking(organizer: Client, attendees: Any, call: Any) -> None:
+def test_api_applies_the_same_rules_to_a_page_booking(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees).replace("event", "events")
     key = organizer.cookies["w2meet_event"].value
 
-    assert call("PUT", f"{path}/slot", EARLY, key).status_code == 409
-    assert call("DELETE", f"{path}/slot", key=key).status_code == 409
-    wider = call("PATCH", path, {"title": "Plans", "dates": ["2030-01-08"], "start": "00:00"}, key)
+    assert api_request("PUT", f"{path}/slot", EARLY, key).status_code == 409
+    assert api_request("DELETE", f"{path}/slot", key=key).status_code == 409
+    wider = api_request("PATCH", path, {"title": "Plans", "dates": ["2030-01-08"], "start": "00:00"}, key)
     assert [error["field"] for error in wider.json()["errors"]] == ["dates", "start"]
     everywhere = {"intervals": [{"date": "2030-01-07", "start": "00:00", "end": "24:00"}]}
-    assert call("PUT", f"{path}/people/Eve", everywhere, key).status_code == 409
-    assert call("PATCH", path, {"title": "Plans", "place": "Room 5"}, key).json()["title"] == "Plans"
+    assert api_request("PUT", f"{path}/people/Eve", everywhere, key).status_code == 409
+    assert api_request("PATCH", path, {"title": "Plans", "place": "Room 5"}, key).json()["title"] == "Plans"
 
 
-def test_organizer_can_rename_invite_and_cancel(organizer: Client, attendees: Any, call: Any) -> None:
+def test_organizer_can_rename_invite_and_cancel(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, [ANN, BEN])
 
     assert submit(organizer, f"{path}/change", title="Plans", place="Room 5").status_code == 302
@@ -236,15 +240,17 @@ def test_organizer_can_rename_invite_and_cancel(organizer: Client, attendees: An
     form = read_form(organizer.get(path))
     for _ in range(2):
         assert organizer.post(f"{path}/invite", form | {"email": CLEO}).status_code == 302
-    assert get_busy_times(call, CLEO) == ["07 09:00"]
+    assert get_busy_times(api_request, CLEO) == ["07 09:00"]
 
     confirmation = organizer.post(f"{path}/change", read_form(organizer.get(path)) | {"delete": "1"})
-    assert get_busy_times(call, CLEO) == ["07 09:00"]
+    assert get_busy_times(api_request, CLEO) == ["07 09:00"]
     assert organizer.post(f"{path}/change", read_form(confirmation)).status_code == 302
-    assert [get_busy_times(call, email) for email in attendees] == [[], [], []]
+    assert [get_busy_times(api_request, email) for email in attendees] == [[], [], []]
 
 
-def test_only_the_organizer_can_change_a_booking(organizer: Client, guest: Client, attendees: Any, call: Any) -> None:
+def test_only_the_organizer_can_change_a_booking(
+    organizer: Client, guest: Client, attendees: Any, api_request: Any
+) -> None:
     path = book(organizer, [ANN, BEN])
     guest.cookies["w2meet_email"] = BEN
     form = read_form(guest.get(path))
@@ -253,7 +259,7 @@ def test_only_the_organizer_can_change_a_booking(organizer: Client, guest: Clien
     assert guest.post(f"{path}/change", form | {"delete": "1", "sure": "delete"}).status_code == 403
     assert guest.post(f"{path}/people", form | {"remove": "Ann", "sure": "remove"}).status_code == 403
     assert reschedule(guest, path, "2030-01-08T14:30").status_code == 403
-    assert (get_busy_times(call, ANN), get_busy_times(call, CLEO)) == (["07 09:00"], [])
+    assert (get_busy_times(api_request, ANN), get_busy_times(api_request, CLEO)) == (["07 09:00"], [])
 
 
 def test_busy_or_unknown_users_cannot_be_invited(organizer: Client, guest: Client, attendees: Any) -> None:
@@ -271,40 +277,40 @@ def test_busy_or_unknown_users_cannot_be_invited(organizer: Client, guest: Clien
 
 
 def test_series_requires_each_attendee_to_be_free_at_least_once(
-    organizer: Client, guest: Client, attendees: Any, call: Any
+    organizer: Client, guest: Client, attendees: Any, api_request: Any
 ) -> None:
     book(guest, [BEN])
     path = book(organizer, attendees, **MONDAYS)
 
-    assert get_busy_times(call, ANN) == ["07 09:00", "14 09:00", "21 09:00", "28 09:00"]
+    assert get_busy_times(api_request, ANN) == ["07 09:00", "14 09:00", "21 09:00", "28 09:00"]
     assert submit(organizer, booking_url(attendees, **EARLY, **MONDAYS)).status_code == 409
     assert "then every week until Mon 28 Jan" in organizer.get(path).text
 
 
-def test_series_can_skip_a_date_and_be_rescheduled(organizer: Client, attendees: Any, call: Any) -> None:
+def test_series_can_skip_a_date_and_be_rescheduled(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees, **MONDAYS, skipped=["2030-01-14"])
 
     form = read_form(organizer.get(path))
     assert organizer.post(f"{path}/slot", form | {"skip": "2030-01-07"}).status_code == 302
-    assert get_busy_times(call, ANN) == ["21 09:00", "28 09:00"]
+    assert get_busy_times(api_request, ANN) == ["21 09:00", "28 09:00"]
     assert reschedule(organizer, path, "2030-01-22T12:00").status_code == 302
-    assert get_busy_times(call, ANN) == ["22 11:00"]
+    assert get_busy_times(api_request, ANN) == ["22 11:00"]
     late = reschedule(organizer, path, "2030-02-05T12:00")
-    assert (late.status_code, get_busy_times(call, ANN)) == (400, ["22 11:00"])
+    assert (late.status_code, get_busy_times(api_request, ANN)) == (400, ["22 11:00"])
 
 
-def test_participants_get_unique_names(organizer: Client, create_user: Any, call: Any) -> None:
+def test_participants_get_unique_names(organizer: Client, create_user: Any, api_request: Any) -> None:
     named = {"jo@example.org": "Jo", "jo2@example.org": "JO", "a/b@example.org": "R&D/Sales", "dots@example.org": ".."}
     for email, name in named.items():
         create_user(email, name=name, availability=hours("00:00", "24:00"))
 
     path = book(organizer, list(named)).replace("event", "events")
 
-    names = {participant["name"] for participant in call("GET", path).json()["people"]}
+    names = {participant["name"] for participant in api_request("GET", path).json()["people"]}
     assert names == {"JO", "jo@example.org", "R&D Sales", "dots@example.org"}
 
 
-def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, create_user: Any, call: Any) -> None:
+def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, create_user: Any, api_request: Any) -> None:
     always = [{"day": day, "start": "00:00", "end": "24:00"} for day in ("monday", "tuesday")]
     for email in (ANN, BEN):
         create_user(email, timezone="America/New_York", availability={"intervals": always})
@@ -312,31 +318,33 @@ def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, create_user
     for start, length in (("2030-01-07T23:00:00+01:00", 2), ("2030-01-08T06:00:00+01:00", 24)):
         end = datetime.fromisoformat(start) + timedelta(hours=length)
         path = book(organizer, [ANN, BEN], start=start, end=end.isoformat())
-        shown = call("GET", path.replace("event", "events")).json()
+        shown = api_request("GET", path.replace("event", "events")).json()
         assert shown["slot"] == {"start": start, "end": end.isoformat()}
-    assert get_busy_times(call, ANN) == ["07 22:00", "08 05:00"]
+    assert get_busy_times(api_request, ANN) == ["07 22:00", "08 05:00"]
 
 
-def test_deleted_user_leaves_the_meeting(organizer: Client, attendees: Any, call: Any) -> None:
+def test_deleted_user_leaves_the_meeting(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees)
 
-    assert call("DELETE", f"/users/{BEN}").status_code == 204
+    assert api_request("DELETE", f"/users/{BEN}").status_code == 204
 
     assert "Ben</bdi>" not in organizer.get(path).text
     assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
 
 
-def test_page_booking_is_in_the_feed_but_not_in_the_api_list(organizer: Client, attendees: Any, call: Any) -> None:
+def test_page_booking_is_in_the_feed_but_not_in_the_api_list(
+    organizer: Client, attendees: Any, api_request: Any
+) -> None:
     from user_service.contrib.bookings.services import renew_feed_secret  # noqa: PLC0415  needs the settings
     from user_service.store import users  # noqa: PLC0415
 
     book(organizer, attendees)
     renew_feed_secret(BEN, "")
 
-    feed = call("GET", f"/users/{BEN}/bookings/{users.get(BEN).feed}").content.decode()
+    feed = api_request("GET", f"/users/{BEN}/bookings/{users.get(BEN).feed}").content.decode()
 
     assert "SUMMARY:Ann\\, Ben and Cleo" in feed
-    assert call("GET", f"/bookings?attendees={BEN}&start=2030-01-01&end=2030-02-01").json()["results"] == []
+    assert api_request("GET", f"/bookings?attendees={BEN}&start=2030-01-01&end=2030-02-01").json()["results"] == []
 
 
 def test_bookings_are_limited_to_ten_per_user_and_minute(organizer: Client, attendees: Any) -> None:
@@ -354,41 +362,43 @@ def extract_decline_path(text: str) -> str:
 
 
 def test_attendees_get_an_invitation_with_a_link_to_decline(
-    organizer: Client, guest: Client, attendees: Any, take: Any, call: Any
+    organizer: Client, guest: Client, attendees: Any, receive_emails: Any, api_request: Any
 ) -> None:
     organizer.cookies["w2meet_email"] = ANN
     path = book(organizer, attendees)
 
-    messages = {message["To"]: text for message, text in take()}
+    messages = {message["To"]: text for message, text in receive_emails()}
     assert sorted(messages) == attendees
     assert all("Mon 7 Jan, 10:00 to 11:00 (Europe/Berlin)" in text for text in messages.values())
     for _ in range(2):
         assert "I can’t come" in guest.get(extract_decline_path(messages[BEN])).text
-    assert get_busy_times(call, BEN) == ["07 09:00"], "scanners open links"
+    assert get_busy_times(api_request, BEN) == ["07 09:00"], "scanners open links"
     assert "can’t come" in guest.post(extract_decline_path(messages[BEN]), {"remove": "Ben"}).text
 
-    assert get_busy_times(call, BEN) == []
-    notifications = {(message["To"], "METHOD:CANCEL" in message.as_string()): text for message, text in take()}
+    assert get_busy_times(api_request, BEN) == []
+    notifications = {
+        (message["To"], "METHOD:CANCEL" in message.as_string()): text for message, text in receive_emails()
+    }
     assert notifications.keys() == {(BEN, True), (ANN, False)}
     assert "Can’t come any more: Ben" in notifications[ANN, False]
     assert "Ben</bdi>" not in organizer.get(path).text
 
 
-def test_unsubscribing_keeps_the_meeting(organizer: Client, guest: Client, attendees: Any, take: Any) -> None:
+def test_unsubscribing_keeps_the_meeting(organizer: Client, guest: Client, attendees: Any, receive_emails: Any) -> None:
     path = book(organizer, attendees)
-    [text] = [text for message, text in take() if message["To"] == BEN]
+    [text] = [text for message, text in receive_emails() if message["To"] == BEN]
 
     assert guest.post(extract_decline_path(text)).status_code == 200
 
-    assert take() == []
+    assert receive_emails() == []
     assert "Ben</bdi>" in organizer.get(path).text
 
 
 def test_unsubscribe_link_is_resent_to_invited_addresses_only(
-    organizer: Client, guest: Client, attendees: Any, take: Any
+    organizer: Client, guest: Client, attendees: Any, receive_emails: Any
 ) -> None:
     path = book(organizer, [ANN, BEN])
-    take()
+    receive_emails()
 
     responses = [
         guest.post(f"{path}/mail", read_form(guest.get(path)) | {"email": email}).text.replace(email, "")
@@ -396,17 +406,21 @@ def test_unsubscribe_link_is_resent_to_invited_addresses_only(
     ]
 
     assert responses[0].partition("<main")[2] == responses[1].partition("<main")[2], "nobody learns who is invited"
-    [(mail, text)] = take()
+    [(mail, text)] = receive_emails()
     assert mail["To"] == BEN
     assert "I can’t come" in guest.get(extract_decline_path(text)).text
 
 
-def test_attendees_are_notified_of_rescheduling_and_cancellation(organizer: Client, attendees: Any, take: Any) -> None:
+def test_attendees_are_notified_of_rescheduling_and_cancellation(
+    organizer: Client, attendees: Any, receive_emails: Any
+) -> None:
     path = book(organizer, attendees)
-    take()
+    receive_emails()
 
     assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
-    assert {message["To"]: "Tue 8 Jan, 14:30" in text for message, text in take()} == dict.fromkeys(attendees, True)
+    assert {message["To"]: "Tue 8 Jan, 14:30" in text for message, text in receive_emails()} == dict.fromkeys(
+        attendees, True
+    )
     confirmation = organizer.post(f"{path}/change", read_form(organizer.get(path)) | {"delete": "1"})
     organizer.post(f"{path}/change", read_form(confirmation))
-    assert [("METHOD:CANCEL" in message.as_string()) for message, _ in take()] == 3 * [True]
+    assert [("METHOD:CANCEL" in message.as_string()) for message, _ in receive_emails()] == 3 * [True]

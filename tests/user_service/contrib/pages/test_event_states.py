@@ -141,20 +141,20 @@ def test_event_is_over_once_no_meeting_can_begin(organizer: Client, time_machine
 
 @pytest.mark.parametrize("zone", ["Europe/Berlin", "Asia/Kathmandu"])
 def test_saving_again_keeps_selected_past_hours(
-    organizer: Client, guest: Client, call: Any, time_machine: TimeMachineFixture, zone: str
+    organizer: Client, guest: Client, api_request: Any, time_machine: TimeMachineFixture, zone: str
 ) -> None:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=1))])
     save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10/3/12", f"{DAY}.15")
     key = guest.cookies["w2meet_event"].value
     person = path.replace("event", "events") + "/people/Ben"
-    stored = call("GET", person, key=key).json()["intervals"]
+    stored = api_request("GET", person, key=key).json()["intervals"]
     guest.cookies["w2meet_zone"] = zone
     time_machine.move_to(datetime.combine(DAY + timedelta(days=1), time(8), BERLIN))
 
     form = read_form(guest.get(path))
     assert guest.post(path, form | {"name": "Ben"}).status_code == 302
 
-    saved = call("GET", person, key=key).json()
+    saved = api_request("GET", person, key=key).json()
     assert get_response_intervals(saved["intervals"], saved["timezone"]) == get_response_intervals(
         stored, "Europe/Berlin"
     )
@@ -176,7 +176,7 @@ def get_response_intervals(intervals: list[dict[str, Any]], zone: str) -> list[t
     ]
 
 
-def test_all_hours_of_the_longest_event_can_be_saved(organizer: Client, call: Any) -> None:
+def test_all_hours_of_the_longest_event_can_be_saved(organizer: Client, api_request: Any) -> None:
     days = [str(DAY + timedelta(days=number)) for number in range(60)]
     path = create(organizer, dates=days, all_day="on", start="", end="")
 
@@ -225,13 +225,13 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
     assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
 
 
-def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client, call: Any) -> None:
+def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client, api_request: Any) -> None:
     path = create(organizer, title="Lunch")
     old = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", old | {"title": "Dinner", "start": "08:00", "duration": "30"})
     assert organizer.post(f"{path}/change", old | {"place": "Room 4"}).status_code == 302
 
-    event = call("GET", path.replace("event", "events")).json()
+    event = api_request("GET", path.replace("event", "events")).json()
     assert [event[name] for name in ("title", "start", "duration", "place")] == ["Dinner", "08:00", 30, "Room 4"]
 
     save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10")
@@ -242,22 +242,22 @@ def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client, 
     assert read_form(guest.get(path))["free"] == [f"{DAY}.10/0/15", f"{DAY}.11", f"{DAY}.15"]
 
 
-def test_deadline_is_in_the_time_zone_of_the_event(organizer: Client, call: Any) -> None:
+def test_deadline_is_in_the_time_zone_of_the_event(organizer: Client, api_request: Any) -> None:
     eve = DAY - timedelta(days=1)
     path = create(organizer, closes_at=f"{eve}T13:00")
     event, key = path.replace("event", "events"), organizer.cookies["w2meet_event"].value
 
     def change(**fields: str) -> Any:
         assert organizer.post(f"{path}/change", read_form(organizer.get(f"{path}/change")) | fields).status_code == 302
-        return call("GET", event).json()["closes_at"]
+        return api_request("GET", event).json()["closes_at"]
 
-    assert call("GET", event).json()["closes_at"] == datetime.combine(eve, time(13), BERLIN).isoformat()
+    assert api_request("GET", event).json()["closes_at"] == datetime.combine(eve, time(13), BERLIN).isoformat()
     assert change(timezone="Asia/Tokyo") == f"{eve}T13:00:00+09:00"
     assert read_form(organizer.get("/event/new", {"again": path[7:]}))["closes_at"] == [""]
     assert change(closes_at="") is None
     again = "2030-10-27T02:30:00+01:00"  # DST repeats this hour
     later = {"dates": ["2030-10-28"], "timezone": "Europe/Berlin", "closes_at": again}
-    assert call("PATCH", event, later, key).status_code == 200
+    assert api_request("PATCH", event, later, key).status_code == 200
     assert change(title="Dinner") == again
 
 
@@ -293,22 +293,23 @@ def test_pages_are_compressed_but_not_the_api(organizer: Client) -> None:
     assert event["ETag"].startswith('"')
 
 
-def test_deleted_user_is_removed_from_events(organizer: Client, guest: Client, ann: Any, call: Any) -> None:
+def test_deleted_user_is_removed_from_events(organizer: Client, guest: Client, ann: Any, api_request: Any) -> None:
     path = create(organizer)
     guest.get("/week", {"email": ann["email"]})
     save(guest, path, "Ann", week=ann["email"])
     save(organizer, path, "Ben", f"{DAY}.09")
     event = path.replace("event", "events")
     assert (
-        call("PATCH", event, {"required_people": ["Ann"]}, organizer.cookies["w2meet_event"].value).status_code == 200
+        api_request("PATCH", event, {"required_people": ["Ann"]}, organizer.cookies["w2meet_event"].value).status_code
+        == 200
     )
 
-    assert call("DELETE", f"/users/{ann['email']}").status_code == 204
+    assert api_request("DELETE", f"/users/{ann['email']}").status_code == 204
 
-    assert [(participant["name"], participant["required"]) for participant in call("GET", event).json()["people"]] == [
-        ("Ben", True)
-    ]
-    assert call("POST", "/events/query", {"event": path[7:]}).json()["event"]["attendees"] == ["Ben"]
+    assert [
+        (participant["name"], participant["required"]) for participant in api_request("GET", event).json()["people"]
+    ] == [("Ben", True)]
+    assert api_request("POST", "/events/query", {"event": path[7:]}).json()["event"]["attendees"] == ["Ben"]
     assert "Ann" not in read(organizer, path)
     save(organizer, path, "Ben", f"{DAY}.10")
     assert list(event_store.get(path[7:]).answers) == ["ben"]
@@ -327,17 +328,17 @@ def test_date_picker_covers_more_than_a_year(organizer: Client) -> None:
     assert f'value="{DAY}" aria' in change
 
 
-def test_update_form_shows_all_dates_of_the_event(organizer: Client, call: Any) -> None:
+def test_update_form_shows_all_dates_of_the_event(organizer: Client, api_request: Any) -> None:
     dates = [str(DAY + timedelta(days=number)) for number in (520, 600)]
     path = create(organizer)
     key = organizer.cookies["w2meet_event"].value
     event = path.replace("event", "events")
-    assert call("PATCH", event, {"dates": dates}, key).status_code == 200
+    assert api_request("PATCH", event, {"dates": dates}, key).status_code == 200
 
     form = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", form | {"title": "Reunion"})
 
-    changed = call("GET", event).json()
+    changed = api_request("GET", event).json()
     assert (changed["title"], changed["dates"]) == ("Reunion", dates)
 
 
@@ -366,58 +367,58 @@ def test_query_prefills_the_event_form(organizer: Client) -> None:
     } == {200}
 
 
-def test_update_form_can_page_to_later_dates(organizer: Client, call: Any) -> None:
+def test_update_form_can_page_to_later_dates(organizer: Client, api_request: Any) -> None:
     path = create(organizer)
     form = read_form(organizer.get(f"{path}/change"))
 
     later = read_form(organizer.post(f"{path}/change", form | {"title": "Jubilee", "month": "2060-01-01"}))
     organizer.post(f"{path}/change", later | {"dates": ["2060-01-05"]})
 
-    changed = call("GET", path.replace("event", "events")).json()
+    changed = api_request("GET", path.replace("event", "events")).json()
     assert (changed["title"], changed["dates"]) == ("Jubilee", ["2060-01-05"])
 
 
-def test_weekends_may_have_hours_of_their_own(organizer: Client, call: Any) -> None:
+def test_weekends_may_have_hours_of_their_own(organizer: Client, api_request: Any) -> None:
     monday = DAY + timedelta(days=7 - DAY.weekday())
     friday, saturday, sunday = (str(monday + timedelta(days=number)) for number in (4, 5, 6))
     weekend = {"weekend_start": "10:00", "weekend_end": "00:00"}
     path = create(organizer, dates=[friday, saturday], start="18:00", end="21:30", **weekend)
     event = path.replace("event", "events")
-    assert call("GET", event).json()["other_hours"] == [{"date": saturday, "start": "10:00", "end": "24:00"}]
+    assert api_request("GET", event).json()["other_hours"] == [{"date": saturday, "start": "10:00", "end": "24:00"}]
 
     form = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", form | {"dates": [friday, saturday, sunday]})
-    assert [hours["date"] for hours in call("GET", event).json()["other_hours"]] == [saturday, sunday]
+    assert [hours["date"] for hours in api_request("GET", event).json()["other_hours"]] == [saturday, sunday]
 
     form = read_form(organizer.get(f"{path}/change"))
     assert "Choose a time." in organizer.post(f"{path}/change", form | {"weekend_end": ""}).content.decode()
     organizer.post(f"{path}/change", form | {"weekend_start": "", "weekend_end": ""})
-    assert "other_hours" not in call("GET", event).json()
+    assert "other_hours" not in api_request("GET", event).json()
 
 
-def test_weekends_of_a_weekly_event_may_have_hours_of_their_own(organizer: Client, call: Any) -> None:
+def test_weekends_of_a_weekly_event_may_have_hours_of_their_own(organizer: Client, api_request: Any) -> None:
     weekend = {"weekend_start": "10:00", "weekend_end": "12:00"}
     path = create(organizer, kind="weekdays", weekdays=["friday", "sunday"], **weekend)
 
-    assert call("GET", path.replace("event", "events")).json()["other_hours"] == [
+    assert api_request("GET", path.replace("event", "events")).json()["other_hours"] == [
         {"day": "sunday", "start": "10:00", "end": "12:00"}
     ]
 
 
-def test_form_keeps_other_hours_that_it_does_not_show(organizer: Client, call: Any) -> None:
+def test_form_keeps_other_hours_that_it_does_not_show(organizer: Client, api_request: Any) -> None:
     monday = DAY + timedelta(days=7 - DAY.weekday())
     days = [str(monday + timedelta(days=number)) for number in (1, 5, 6)]
     path = create(organizer, dates=days)
     event, key = path.replace("event", "events"), organizer.cookies["w2meet_event"].value
     hours = [{"date": day, "start": f"1{place}:00", "end": "20:00"} for place, day in enumerate(days)]
-    assert call("PATCH", event, {"other_hours": hours}, key).status_code == 200
+    assert api_request("PATCH", event, {"other_hours": hours}, key).status_code == 200
 
     form = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", form | {"dates": [*days, str(monday)]})
-    assert call("GET", event).json()["other_hours"] == hours
+    assert api_request("GET", event).json()["other_hours"] == hours
     organizer.post(f"{path}/change", form | {"weekend_start": "09:00", "weekend_end": "10:00"})
 
-    assert [hours["start"] for hours in call("GET", event).json()["other_hours"]] == ["10:00", "09:00", "09:00"]
+    assert [hours["start"] for hours in api_request("GET", event).json()["other_hours"]] == ["10:00", "09:00", "09:00"]
 
 
 def test_date_errors_are_shown(organizer: Client) -> None:

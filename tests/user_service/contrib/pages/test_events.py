@@ -66,12 +66,12 @@ def test_event_with_invalid_times_is_rejected(organizer: Client, times: dict[str
     assert message in rejected.content.decode()
 
 
-def test_event_can_be_later_than_the_calendar_shows(organizer: Client, call: Any) -> None:
+def test_event_can_be_later_than_the_calendar_shows(organizer: Client, api_request: Any) -> None:
     days = ["2061-01-03", "2061-01-04"]
 
     path = create(organizer, dates=days)
 
-    assert call("GET", path.replace("event/", "events/")).json()["dates"] == days
+    assert api_request("GET", path.replace("event/", "events/")).json()["dates"] == days
 
 
 @pytest.mark.parametrize("day", ["2061-02-30", "9999-12-31", "1999-01-01", "soon", "2061-W01-1"])
@@ -96,16 +96,16 @@ def test_thousands_of_dates_are_rejected_without_rendering_their_weeks(organizer
     assert [page.content.count(b'name="dates"') < 1_500 for page in (rejected, filled_in)] == [True, True]
 
 
-def test_event_can_last_all_day(organizer: Client, call: Any) -> None:
+def test_event_can_last_all_day(organizer: Client, api_request: Any) -> None:
     path = create(organizer, all_day="on", start="", end="", timezone="UTC")  # each day has 24 hours there
 
-    event = call("GET", path.replace("event", "events")).json()
+    event = api_request("GET", path.replace("event", "events")).json()
 
     assert (event["start"], event["end"]) == ("00:00", "24:00")
     assert organizer.get(path).content.decode().count('name="free"') == 24
 
 
-def test_update_keeps_past_dates(organizer: Client, call: Any, time_machine: TimeMachineFixture) -> None:
+def test_update_keeps_past_dates(organizer: Client, api_request: Any, time_machine: TimeMachineFixture) -> None:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=3))])
     time_machine.move_to(datetime.combine(DAY + timedelta(days=1), time(12), UTC))
 
@@ -114,7 +114,7 @@ def test_update_keeps_past_dates(organizer: Client, call: Any, time_machine: Tim
     changed = organizer.post(f"{path}/change", form | changes)
 
     assert changed.status_code == 302
-    event = call("GET", path.replace("event", "events")).json()
+    event = api_request("GET", path.replace("event", "events")).json()
     assert (event["title"], event["dates"]) == ("Late lunch", [str(DAY), str(DAY + timedelta(days=4))])
 
     time_machine.shift(timedelta(days=30))  # after the last date
@@ -155,10 +155,10 @@ def test_calendar_download_is_named_after_the_event(organizer: Client, guest: Cl
     assert b"X-WR-CALNAME" not in file.content
 
 
-def test_event_can_have_weekdays_instead_of_dates(organizer: Client, call: Any) -> None:
+def test_event_can_have_weekdays_instead_of_dates(organizer: Client, api_request: Any) -> None:
     path = create(organizer, kind="weekdays", weekdays=["monday", "friday"], start="20:00", end="00:00")
 
-    event = call("GET", path.replace("event", "events")).json()
+    event = api_request("GET", path.replace("event", "events")).json()
 
     assert (event["weekdays"], event["end"]) == (["monday", "friday"], "24:00")
     assert 'aria-label="Friday 23:00"' in organizer.get(path).content.decode()
@@ -196,7 +196,7 @@ def test_taken_name_is_rejected_and_input_is_kept(organizer: Client, guest: Clie
     assert read_form(organizer.get(path))["free"] == [f"{DAY}.09"]
 
 
-def test_name_can_be_corrected(organizer: Client, guest: Client, call: Any) -> None:
+def test_name_can_be_corrected(organizer: Client, guest: Client, api_request: Any) -> None:
     path = create(organizer)
     save(guest, path, "Bne", f"{DAY}.09")
 
@@ -205,7 +205,9 @@ def test_name_can_be_corrected(organizer: Client, guest: Client, call: Any) -> N
     assert confirmation.status_code == 409
     assert "Is Bne now called Ben?" in confirmation.content.decode()
     assert guest.post(path, read_form(confirmation) | {"sure": "renamed"}).status_code == 302
-    assert [person["name"] for person in call("GET", path.replace("event", "events")).json()["people"]] == ["Ben"]
+    assert [person["name"] for person in api_request("GET", path.replace("event", "events")).json()["people"]] == [
+        "Ben"
+    ]
 
 
 def test_personal_link_opens_the_response_in_another_browser(organizer: Client, guest: Client) -> None:
@@ -265,7 +267,7 @@ def test_guest_cannot_use_the_actions_of_the_organizer(organizer: Client, guest:
     assert "Ann" in guest.get(path).content.decode()
 
 
-def test_organizer_schedules_and_reschedules(organizer: Client, guest: Client, call: Any) -> None:
+def test_organizer_schedules_and_reschedules(organizer: Client, guest: Client, api_request: Any) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
 
@@ -275,7 +277,7 @@ def test_organizer_schedules_and_reschedules(organizer: Client, guest: Client, c
     page = guest.get(path).content.decode()
     assert f"{DAY:%a %-d %b}, 12:30 to 13:30" in page
     assert 'name="free"' not in page
-    assert call("GET", path.replace("event", "events")).json()["slot"]["start"].startswith(f"{DAY}T12:30:00+")
+    assert api_request("GET", path.replace("event", "events")).json()["slot"]["start"].startswith(f"{DAY}T12:30:00+")
     assert confirm(organizer, f"{path}/slot", drop="1").status_code == 302
     assert read_form(guest.get(path))["name"] == [""]
 
@@ -296,7 +298,7 @@ def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, 
     assert read_form(guest.get(f"{path}?clock=event"))["free"] == [f"{DAY}.12/7", f"{DAY}.13/8"]
 
 
-def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann: Any, call: Any) -> None:
+def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann: Any, api_request: Any) -> None:
     path = create(organizer, dates=[str(DAY + timedelta(days=after)) for after in range(7)])
     organizer.cookies["w2meet_email"] = ann["email"]
     assert f'<button class="quiet" name="week" value="{ann["email"]}">' in organizer.get(path).content.decode()
@@ -304,7 +306,7 @@ def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann:
     assert save(organizer, path, "", week=ann["email"]).status_code == 302
 
     def is_by_week() -> bool:
-        return bool(call("GET", path.replace("event", "events")).json()["people"][0]["is_user"])
+        return bool(api_request("GET", path.replace("event", "events")).json()["people"][0]["is_user"])
 
     assert "Your week answers for you" in organizer.get(path).content.decode()
     form = read_form(organizer.get(path))

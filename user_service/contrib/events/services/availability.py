@@ -412,7 +412,7 @@ def _compute_week_start(event: Event, now: datetime) -> datetime:
 
 def _too_many_intervals_error(window_minutes: int, allowed_share: float) -> ValidationError:
     weeks = max(1, int(window_minutes * MINUTE / timedelta(weeks=1) * allowed_share))
-    message = f"The participants are free at too many separate times. Query a window of {weeks} weeks at most."
+    message = f"These people are free at too many separate times. Ask about a window of {weeks} weeks at most."
     return _window_error("end", message)
 
 

@@ -118,14 +118,13 @@ def participants_to_check(old: EventAggregate, new: EventAggregate) -> Participa
     }
 
 
-def update_if_free(  # noqa: PLR0913, PLR0917
+def update_if_free(
     event_id: str,
     edit: Callable[[EventAggregate], EventAggregate],
     select_participants: Callable[[EventAggregate, EventAggregate], ParticipantsByName] = participants_to_check,
     buffer: int = 0,
     default: EventAggregate | None = None,
     moved: EventAggregate | None = None,
-    new: EventAggregate | None = None,  # BRIDGE: default
 ) -> EventAggregate:
     """Like `store.update`, but only if the selected participants are free at all meetings of the edited event.
 
@@ -137,7 +136,6 @@ def update_if_free(  # noqa: PLR0913, PLR0917
         TooManyEventChanges: Every attempt conflicted with another request.
 
     """
-    default = default or new
 
     def edit_as_checked(meetings: list[Slot], selected: ParticipantsByName, old: EventAggregate) -> EventAggregate:
         """Repeat the edit on the latest revision, and make sure that the conflict check still applies to it."""

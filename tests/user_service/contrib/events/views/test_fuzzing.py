@@ -1,4 +1,4 @@
-"""Whatever people and programs send to the routes of events, none answers with a 500."""
+"""No input to the endpoints and pages of events causes a 500."""
 
 import json
 from typing import Any
@@ -23,12 +23,12 @@ def some(*words: str) -> Values:
 
 
 EXTREME_DATES = some("0001-01-01 1969-12-31 2030-02-30 2101-01-01 9999-12-31 10000-01-01")
-CLOCKS = some("T00:00:00Z T12:30:00+14:00 T23:59:59.999-23:59 T24:00:00Z T02:30+01:00 T00:00:60Z T12:00")
+TIMES_OF_DAY = some("T00:00:00Z T12:30:00+14:00 T23:59:59.999-23:59 T24:00:00Z T02:30+01:00 T00:00:60Z T12:00")
 ODD = st.one_of(
     st.sampled_from([None, "", 0, -1, 1e300, True, [], {}, "\ud800", "\x00", "x" * 300, "٢", ["a"], {"a": 1}]),
     EXTREME_DATES,
     st.lists(EXTREME_DATES, max_size=2),
-    st.builds(str.__add__, EXTREME_DATES, CLOCKS),
+    st.builds(str.__add__, EXTREME_DATES, TIMES_OF_DAY),
 )
 TIMES = some("00:00 00:15 02:00 03:00 09:00 17:30 23:45 24:00")
 ZONES = some(
@@ -36,17 +36,17 @@ ZONES = some(
     "Australia/Lord_Howe Asia/Kathmandu Africa/Monrovia America/Sao_Paulo",
 )
 NAMES = st.sampled_from(["Ann", "ann", "Ben", "..", ".", "a/b", "100%", "key", "An\u200bn", "李", " ", "x" * 101])
-# Some weekdays, dates on which clocks and years change, and the last date of all.
+# Some weekdays, dates on which DST or the year changes, and the last date of all.
 EVENT_DAYS = [
     *(["monday"], ["sunday", "monday"], ["2030-01-08"], ["2030-03-30", "2030-03-31"], ["2030-10-27"]),
     *(["2030-12-31", "2031-01-01"], ["2100-12-31"]),
 ]
 
 
-def almost(fields: dict[str, Values], **more: Values) -> Values:
+def almost(fields: dict[str, Values], **optional: Values) -> Values:
     """Return an object with these fields, and some of the optional ones. One field may be nonsense."""
-    odd = st.one_of(st.just({}), st.dictionaries(st.sampled_from([*fields, *more]), ODD, max_size=1))
-    return st.builds(lambda valid, mistake: valid | mistake, st.fixed_dictionaries(fields, optional=more), odd)
+    odd = st.one_of(st.just({}), st.dictionaries(st.sampled_from([*fields, *optional]), ODD, max_size=1))
+    return st.builds(lambda valid, mistake: valid | mistake, st.fixed_dictionaries(fields, optional=optional), odd)
 
 
 NEW_EVENT = ("title", "kind", "dates", "weekdays", "start", "end", "timezone", "duration", "min_attendees")
@@ -59,9 +59,9 @@ class Inputs:
         kind = "weekdays" if days[0] in DAYS else "dates"
         day = st.sampled_from(days)
         hours = {"start": TIMES, "end": TIMES, kind[:-1].removeprefix("week"): day}
-        moments = st.builds(str.__add__, day if kind == "dates" else st.just("2030-01-07"), CLOCKS)
+        moments = st.builds(str.__add__, day if kind == "dates" else st.just("2030-01-07"), TIMES_OF_DAY)
         fields = {"title": st.just("Lunch"), "timezone": ZONES, "start": TIMES, "end": TIMES}
-        more = {
+        optional = {
             "duration": st.sampled_from([1, 60, 1440]),
             "min_attendees": st.sampled_from([1, 250]),
             "closes_at": moments,
@@ -69,8 +69,8 @@ class Inputs:
         }
         others = {"dates": st.lists(EXTREME_DATES, max_size=2), "weekdays": st.lists(some(*DAYS), min_size=1)}
         required = st.lists(NAMES, max_size=2)
-        self.event = almost(fields | {kind: st.just(days)}, **more)
-        self.changes = almost({}, **fields, **more, **others, required_people=required)
+        self.event = almost(fields | {kind: st.just(days)}, **optional)
+        self.changes = almost({}, **fields, **optional, **others, required_people=required)
         self.answer = st.one_of(
             almost(
                 {"intervals": st.lists(almost(hours, if_needed=st.booleans()), max_size=3)}, timezone=ZONES, name=NAMES
@@ -91,13 +91,13 @@ class Inputs:
 
 
 class Visitor:
-    """Sends requests, and fails if one is answered with a 500."""
+    """Sends requests, and fails if a response is a 500."""
 
     def __init__(self, client: APIClient) -> None:
         self.client = client
 
-    def call(self, method: str, path: str, body: Any = None, key: str = "") -> Any:
-        """Call the API."""
+    def request_api(self, method: str, path: str, body: Any = None, key: str = "") -> Any:
+        """Send an API request."""
         text = json.dumps(body) if body is not None else ""
         headers = {"Authorization": f"Bearer {key}"} if key else {}
         return self.check(self.client.generic(method, path, text, "application/json", headers=headers), body)
@@ -110,11 +110,11 @@ class Visitor:
         self.check(sent, form)
         self.client.cookies.clear()
 
-    def check(self, answer: Any, sent: Any) -> Any:
-        """Fail if the answer is a 500."""
-        request = answer.request
-        assert answer.status_code < 500, (request["REQUEST_METHOD"], request["PATH_INFO"], sent, answer.content)
-        return answer
+    def check(self, respond: Any, sent: Any) -> Any:
+        """Fail if the response is a 500."""
+        request = respond.request
+        assert respond.status_code < 500, (request["REQUEST_METHOD"], request["PATH_INFO"], sent, respond.content)
+        return respond
 
 
 @pytest.fixture(scope="module")
@@ -126,38 +126,38 @@ def visitor() -> Visitor:
 # Each example is 25 requests, so looking for a smaller one would take minutes.
 @settings(phases=[Phase.explicit, Phase.reuse, Phase.generate])
 @given(st.sampled_from(EVENT_DAYS), st.data())
-def test_no_input_is_answered_with_a_500(visitor: Visitor, days: list[str], data: st.DataObject) -> None:
+def test_no_input_causes_a_500(visitor: Visitor, days: list[str], data: st.DataObject) -> None:
     inputs = Inputs(days)
-    visitor.call("POST", "/users", {"email": "ann@example.org", "name": "Ann", "timezone": "Pacific/Apia"})
-    created = visitor.call("POST", "/events", data.draw(inputs.event))
+    visitor.request_api("POST", "/users", {"email": "ann@example.org", "name": "Ann", "timezone": "Pacific/Apia"})
+    created = visitor.request_api("POST", "/events", data.draw(inputs.event))
     if created.status_code != 201:
         return
     path, key = created["Location"], created.json()["key"]
     page = path.replace("events", "event")
     for _ in range(2):
-        name, zone = quote(data.draw(NAMES), safe=""), data.draw(ZONES)
-        visitor.call("PUT", f"{path}/people/{name}", data.draw(inputs.answer), key)
-        visitor.open(page, key, zone, data.draw(inputs.answer_form))
-        visitor.call("PATCH", path, data.draw(inputs.changes), key)
-        visitor.call("PUT", f"{path}/slot", data.draw(inputs.slot), key)
-        visitor.open(f"{page}/slot", key, zone, data.draw(inputs.slot_form))
-        visitor.call("POST", "/events/query", data.draw(inputs.question) | {"event": path[8:]})
-        visitor.open(page, key, zone)
-        for each in (f"{path}?format=ics", path, f"{path}/people/{name}"):
-            visitor.call("GET", each, key=key)
-        visitor.call("DELETE", f"{path}/slot", key=key)
-    visitor.call("DELETE", f"{path}/people/{name}", key=key)
-    visitor.call("DELETE", path, key=key)
+        name, tz = quote(data.draw(NAMES), safe=""), data.draw(ZONES)
+        visitor.request_api("PUT", f"{path}/people/{name}", data.draw(inputs.answer), key)
+        visitor.open(page, key, tz, data.draw(inputs.answer_form))
+        visitor.request_api("PATCH", path, data.draw(inputs.changes), key)
+        visitor.request_api("PUT", f"{path}/slot", data.draw(inputs.slot), key)
+        visitor.open(f"{page}/slot", key, tz, data.draw(inputs.slot_form))
+        visitor.request_api("POST", "/events/query", data.draw(inputs.question) | {"event": path[8:]})
+        visitor.open(page, key, tz)
+        for url in (f"{path}?format=ics", path, f"{path}/people/{name}"):
+            visitor.request_api("GET", url, key=key)
+        visitor.request_api("DELETE", f"{path}/slot", key=key)
+    visitor.request_api("DELETE", f"{path}/people/{name}", key=key)
+    visitor.request_api("DELETE", path, key=key)
 
 
 @pytest.mark.long
 @given(st.fixed_dictionaries({}, optional=dict.fromkeys(NEW_EVENT, st.one_of(TIMES, EXTREME_DATES, ZONES, NAMES))))
-def test_no_form_of_a_new_event_is_answered_with_a_500(visitor: Visitor, form: Any) -> None:
+def test_no_new_event_form_causes_a_500(visitor: Visitor, form: Any) -> None:
     visitor.open("/event/new", "", "", form)
 
 
 @pytest.mark.parametrize("event", ["x", "{07}", "%00", "%F0%9F%8D%95", "a%0Ab", "..0", "x" * 10_000])
-def test_odd_id_is_an_unknown_event(visitor: Visitor, event: str) -> None:
+def test_malformed_id_is_an_unknown_event(visitor: Visitor, event: str) -> None:
     for path in (f"/events/{event}", f"/events/{event}/slot", f"/events/{event}/people/Ann", f"/event/{event}"):
         for method in ("GET", "PUT", "DELETE"):
-            assert visitor.call(method, path, {}).status_code in {400, 401, 403, 404, 405}
+            assert visitor.request_api(method, path, {}).status_code in {400, 401, 403, 404, 405}

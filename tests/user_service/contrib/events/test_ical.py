@@ -12,46 +12,46 @@ from common.contrib.people.links import build_google_calendar_url
 from user_service.contrib.events.authentication import get_client_address
 
 
-def _read(call: Any, event: Any) -> Any:
-    answer = call("GET", f"{event.path}?format=ics")
-    assert answer["Content-Type"] == "text/calendar; charset=utf-8"
-    return icalendar.Calendar.from_ical(answer.content)
+def _read(api_request: Any, event: Any) -> Any:
+    response = api_request("GET", f"{event.path}?format=ics")
+    assert response["Content-Type"] == "text/calendar; charset=utf-8"
+    return icalendar.Calendar.from_ical(response.content)
 
 
-def test_agreed_time_is_in_utc(call: Any, lunch: Any, answer: Any) -> None:
-    answer(lunch, "Ben")
+def test_scheduled_time_is_in_utc(api_request: Any, lunch: Any, respond: Any) -> None:
+    respond(lunch, "Ben")
     slot = {"start": "2030-01-08T12:00:00+01:00", "end": "2030-01-08T13:00:00+01:00"}
-    call("PUT", f"{lunch.path}/slot", slot, lunch.key)
+    api_request("PUT", f"{lunch.path}/slot", slot, lunch.key)
 
-    (event,) = _read(call, lunch).walk("VEVENT")
+    (event,) = _read(api_request, lunch).walk("VEVENT")
 
     assert event["DTSTART"].dt == datetime(2030, 1, 8, 11, tzinfo=UTC)
     assert event["DTEND"].dt == datetime(2030, 1, 8, 12, tzinfo=UTC)
     assert event["SUMMARY"] == "Team lunch"
 
 
-def test_event_without_a_time_lists_who_has_answered(call: Any, lunch: Any, answer: Any) -> None:
-    answer(lunch, "Ben")
-    answer(lunch, "Cleo")
+def test_unscheduled_event_lists_its_participants(api_request: Any, lunch: Any, respond: Any) -> None:
+    respond(lunch, "Ben")
+    respond(lunch, "Cleo")
 
-    calendar = _read(call, lunch)
+    calendar = _read(api_request, lunch)
 
     (event,) = calendar.walk("VEVENT")
     assert event["DTSTART"].dt == date(2030, 1, 8)
     assert event["SUMMARY"] == "Team lunch: 2 answered, no time yet"
-    assert "SUMMARY:Team lunch: noch keine Zeit" in call("GET", f"{lunch.path}?format=ics&language=de").text
+    assert "SUMMARY:Team lunch: noch keine Zeit" in api_request("GET", f"{lunch.path}?format=ics&language=de").text
     assert event["DESCRIPTION"].startswith("Ben, Cleo\n")
     assert event["TRANSP"] == "TRANSPARENT"
     assert b"REFRESH-INTERVAL;VALUE=DURATION:PT1H" in calendar.to_ical()
     assert b"X-PUBLISHED-TTL:PT1H" in calendar.to_ical()
 
 
-def test_place_is_the_location_until_it_is_removed(call: Any, make: Any) -> None:
-    event = make(place="Room 5, main building; ask at the desk")
-    assert _read(call, event).walk("VEVENT")[0]["LOCATION"] == "Room 5, main building; ask at the desk"
+def test_place_is_the_location_until_it_is_removed(api_request: Any, create_event: Any) -> None:
+    event = create_event(place="Room 5, main building; ask at the desk")
+    assert _read(api_request, event).walk("VEVENT")[0]["LOCATION"] == "Room 5, main building; ask at the desk"
 
-    assert call("PATCH", event.path, {"place": None}, event.key).json()["place"] is None
-    assert "LOCATION" not in _read(call, event).walk("VEVENT")[0]
+    assert api_request("PATCH", event.path, {"place": None}, event.key).json()["place"] is None
+    assert "LOCATION" not in _read(api_request, event).walk("VEVENT")[0]
 
 
 def test_link_to_google_has_a_whole_day_as_dates() -> None:
@@ -84,11 +84,11 @@ def test_proxies_may_be_trusted_as_a_network(settings: Any, trusted: list[str], 
     assert get_client_address(RequestFactory().get("/", REMOTE_ADDR=peer, HTTP_X_FORWARDED_FOR="203.0.113.7")) == client
 
 
-def test_names_and_titles_are_escaped(call: Any, make: Any, answer: Any) -> None:
-    event = make(title="Lunch; BEGIN:VEVENT, \\n")
-    answer(event, "Ben; DTSTART:20300101")
+def test_names_and_titles_are_escaped(api_request: Any, create_event: Any, respond: Any) -> None:
+    event = create_event(title="Lunch; BEGIN:VEVENT, \\n")
+    respond(event, "Ben; DTSTART:20300101")
 
-    (component,) = _read(call, event).walk("VEVENT")
+    (component,) = _read(api_request, event).walk("VEVENT")
 
     assert component["SUMMARY"].startswith("Lunch; BEGIN:VEVENT, \\n:")
     assert component["DESCRIPTION"].startswith("Ben; DTSTART:20300101\n")

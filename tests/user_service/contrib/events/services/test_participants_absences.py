@@ -1,4 +1,4 @@
-"""People of a series who cannot come on one of its dates."""
+"""Participants who decline single dates of a series."""
 
 import re
 from datetime import date
@@ -8,27 +8,27 @@ import recurring_ical_events
 from django.test import Client
 from icalendar import Calendar
 
+from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
 from tests.support.pages import read_form
-from tests.user_service.contrib.events.test_series import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
 from user_service.contrib.events.models import Participant
 
 SECOND, THIRD = "Tue 19 Mar", "Tue 2 Apr"
 
 
 @pytest.fixture
-def choir(make, call, create_user, answer):
-    """A choir that meets on four Tuesdays, with Ann, who has a week, and Ben, a guest."""
-    event = make(**CHOIR)
+def choir(create_event, api_request, create_user, respond):
+    """A choir that meets on four Tuesdays, with Ann, a user, and Ben, a guest."""
+    event = create_event(**CHOIR)
     create_user("ann@example.org", availability=ALWAYS)
-    keys = {"Ben": answer(event, "Ben", {"day": "tuesday", "start": "18:00", "end": "22:00"})}
-    saved = call("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"})
-    assert call("PUT", f"{event.path}/slot", SERIES, event.key).status_code == 200
+    keys = {"Ben": respond(event, "Ben", {"day": "tuesday", "start": "18:00", "end": "22:00"})}
+    saved = api_request("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"})
+    assert api_request("PUT", f"{event.path}/slot", SERIES, event.key).status_code == 200
     return event.path.replace("events", "event"), event.key, keys | {"Ann": saved.json().get("key")}
 
 
 @pytest.fixture
 def visit(choir):
-    """Return a function that opens the page in a browser of a person."""
+    """Return a function that opens the page in a participant's browser."""
 
     def visit(key):
         browser = Client(HTTP_HOST="localhost")
@@ -39,7 +39,7 @@ def visit(choir):
 
 
 def press(browser, path, text):
-    """Press the button of a date on which somebody cannot come, or can again."""
+    """Press the button that declines a date, or accepts it again."""
     page = browser.get(path)
     button = re.search(rf'name="(come|miss)" [^>]*value="([^"]+)">{text}</button>', page.content.decode())
     assert button, text
@@ -48,27 +48,29 @@ def press(browser, path, text):
 
 
 def starts(calendar):
-    found = recurring_ical_events.of(Calendar.from_ical(calendar.content)).between(date(2030, 1, 1), date(2031, 1, 1))
-    return [each.start for each in found]
+    occurrences = recurring_ical_events.of(Calendar.from_ical(calendar.content)).between(
+        date(2030, 1, 1), date(2031, 1, 1)
+    )
+    return [occurrence.start for occurrence in occurrences]
 
 
-def test_user_is_free_again_on_that_date_and_the_organizer_sees_it(choir, visit, call):
+def test_declining_a_date_frees_the_user_and_is_shown_to_the_organizer(choir, visit, api_request):
     path, key, keys = choir
     ann, organizer = visit(keys["Ann"]), visit(key)
 
     press(ann, path, SECOND)
 
-    assert busy_starts(call) == [MEETINGS[0], *MEETINGS[2:]]
+    assert busy_starts(api_request) == [MEETINGS[0], *MEETINGS[2:]]
     assert f"Without Ann: {SECOND}" in organizer.get(path).content.decode()
     assert starts(ann.get(f"{path}/calendar")) == [MEETINGS[0], *MEETINGS[2:]]
     assert starts(organizer.get(f"{path}/calendar")) == MEETINGS
 
     press(ann, path, SECOND)
-    assert busy_starts(call) == MEETINGS
+    assert busy_starts(api_request) == MEETINGS
     assert "Without Ann" not in organizer.get(path).content.decode()
 
 
-def test_guests_say_it_too_and_only_the_organizer_reads_who(choir, visit):
+def test_guests_can_decline_a_date_and_only_the_organizer_sees_who_did(choir, visit):
     path, key, keys = choir
     ben, ann, organizer = visit(keys["Ben"]), visit(keys["Ann"]), visit(key)
 
@@ -82,44 +84,44 @@ def test_guests_say_it_too_and_only_the_organizer_reads_who(choir, visit):
     assert "Without Ann" not in ann.get(path).content.decode()
 
 
-def test_who_misses_the_first_or_every_date_is_free_then(choir, visit, call):
+def test_declining_the_first_or_every_date_releases_those_reservations(choir, visit, api_request):
     path, _, keys = choir
     ann = visit(keys["Ann"])
 
     press(ann, path, "Tue 12 Mar")
-    assert busy_starts(call) == MEETINGS[1:]
+    assert busy_starts(api_request) == MEETINGS[1:]
     assert starts(ann.get(f"{path}/calendar")) == MEETINGS[1:]
 
     for day in (SECOND, THIRD, "Tue 9 Apr"):
         press(ann, path, day)
-    assert busy_starts(call) == []
+    assert busy_starts(api_request) == []
     assert ann.get(f"{path}/calendar").status_code == 409
     assert ann.get(path).status_code == 200
 
 
 @pytest.mark.parametrize("day", ["2030-03-13", "2030-13-13", "x" * 10_000, "2030-03-19\n"])
-def test_other_dates_change_nothing(choir, visit, call, day):
+def test_declining_a_date_outside_the_series_changes_nothing(choir, visit, api_request, day):
     path, _, keys = choir
     ann = visit(keys["Ann"])
 
     assert ann.post(f"{path}/absences", {"person": "Ann", "miss": day}).status_code == 302
 
-    assert busy_starts(call) == MEETINGS
+    assert busy_starts(api_request) == MEETINGS
 
 
-def test_others_cannot_say_it(choir, visit, call):
+def test_others_cannot_decline_for_a_participant(choir, visit, api_request):
     path, _, keys = choir
 
     visit(keys["Ben"]).post(f"{path}/absences", {"person": "Ann", "miss": "2030-03-19"})
 
-    assert busy_starts(call) == MEETINGS
+    assert busy_starts(api_request) == MEETINGS
 
 
-def test_answer_keeps_its_dates_when_it_is_stored():
+def test_absences_survive_encoding_and_decoding():
     stored = b'{"name":"Ben","key":"1","answered_at":"2029-12-20T09:45:00Z","absences":["2030-03-19"],"new":1}'
 
-    answer = Participant.decode(stored)
+    participant = Participant.decode(stored)
 
-    assert answer.absences == (date(2030, 3, 19),)
-    assert Participant.decode(answer.encode()) == answer
-    assert answer.unknown == {"new": 1}
+    assert participant.absences == (date(2030, 3, 19),)
+    assert Participant.decode(participant.encode()) == participant
+    assert participant.unknown_fields == {"new": 1}

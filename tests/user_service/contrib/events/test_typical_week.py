@@ -1,4 +1,4 @@
-"""The week that an event on weekdays shows: one like the others, also between the clock changes of two countries."""
+"""The week that an event on weekdays shows: a typical one, even between the DST changes of two countries."""
 
 import re
 from datetime import date, datetime, time, timedelta
@@ -15,11 +15,11 @@ from tests.support.pages import read_form
 from user_service.contrib.pages.grid import find_typical_week
 
 WEEK = timedelta(weeks=1)
-# The event, the visitor, a day between two clock changes, and the visitor's hour when the event begins at 15:00.
+# The event, the visitor, a day between two DST changes, and the visitor's hour when the event begins at 15:00.
 GAPS = [
     ("Europe/Berlin", "America/New_York", "2027-03-10", "09"),
     ("Europe/Berlin", "America/New_York", "2027-10-27", "09"),
-    ("Europe/Berlin", "Asia/Kolkata", "2027-03-10", "18"),  # 18:30, once Berlin has changed its clocks
+    ("Europe/Berlin", "Asia/Kolkata", "2027-03-10", "18"),  # 18:30, after Berlin's DST change
     ("Europe/Berlin", "Australia/Sydney", "2027-03-20", "23"),
     ("Australia/Sydney", "Europe/Berlin", "2027-09-29", "05"),
     ("America/Santiago", "America/New_York", "2027-03-20", "15"),
@@ -28,7 +28,7 @@ GAPS = [
 
 
 def differ(one: ZoneInfo, other: ZoneInfo, monday: date) -> timedelta:
-    """Return by how much two clocks differ at noon of a Monday."""
+    """Return the difference between the UTC offsets of two time zones at noon on a Monday."""
     noon = datetime.combine(monday, time(12))
     return noon.replace(tzinfo=one).utcoffset() - noon.replace(tzinfo=other).utcoffset()
 
@@ -36,7 +36,7 @@ def differ(one: ZoneInfo, other: ZoneInfo, monday: date) -> timedelta:
 @pytest.mark.parametrize(
     "other", ["America/New_York", "Asia/Kolkata", "Australia/Sydney", "America/Santiago", "Africa/Cairo"]
 )
-def test_each_day_of_a_year_leads_to_a_usual_week(other: str) -> None:
+def test_each_day_of_a_year_leads_to_a_typical_week(other: str) -> None:
     one, two = ZoneInfo("Europe/Berlin"), ZoneInfo(other)
     for number in range(366):
         today = date(2027, 1, 1) + timedelta(days=number)
@@ -49,31 +49,31 @@ def test_each_day_of_a_year_leads_to_a_usual_week(other: str) -> None:
 
 
 @pytest.mark.parametrize("gap", GAPS)
-def test_people_are_asked_about_a_usual_week(call, make, settings, gap) -> None:
-    home, zone, today, hour = gap
+def test_participants_are_shown_a_typical_week(api_request, create_event, settings, gap) -> None:
+    home, tz, today, hour = gap
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"availability-service": "https://free.example"}
     with time_machine.travel(f"{today}T12:00:00Z", tick=False):
-        event = make(timezone=home, dates=None, weekdays=["tuesday"], start="15:00", end="16:00")
+        event = create_event(timezone=home, dates=None, weekdays=["tuesday"], start="15:00", end="16:00")
         page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
-        browser.cookies[TIMEZONE_COOKIE] = zone
+        browser.cookies[TIMEZONE_COOKIE] = tz
 
         form = read_form(browser.get(page))
         shown = re.findall(r'name="free" value="tuesday.(\d\d)', browser.get(page).content.decode())
-        browser.post(page, form | {"name": "Nia", "free": [f"tuesday.{each}" for each in shown]})
+        browser.post(page, form | {"name": "Nia", "free": [f"tuesday.{cell}" for cell in shown]})
         after = browser.get(page).content.decode()
 
         assert shown[0] == hour
         source = parse_qs(urlsplit(unescape(re.search(r'id="heatmap" data-source="([^"]+)"', after)[1])).query)
-        assert find_typical_week({ZoneInfo(home), ZoneInfo(zone)}, date.fromisoformat(today)) == date.fromisoformat(
+        assert find_typical_week({ZoneInfo(home), ZoneInfo(tz)}, date.fromisoformat(today)) == date.fromisoformat(
             source["start"][0][:10]
         )
 
 
-def test_organizer_sees_what_a_guest_abroad_has_marked(call, make, answer) -> None:
+def test_organizer_sees_what_a_guest_abroad_has_marked(api_request, create_event, respond) -> None:
     """Saving it again must not move it by an hour."""
     with time_machine.travel("2027-03-10T12:00:00Z", tick=False):
-        event = make(dates=None, weekdays=["tuesday"], start="14:00", end="20:00")
-        answer(event, "Nia", {"day": "tuesday", "start": "09:00", "end": "10:00"}, timezone="America/New_York")
+        event = create_event(dates=None, weekdays=["tuesday"], start="14:00", end="20:00")
+        respond(event, "Nia", {"day": "tuesday", "start": "09:00", "end": "10:00"}, timezone="America/New_York")
         page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
         browser.post(f"{page}/key", {"key": event.key})
 

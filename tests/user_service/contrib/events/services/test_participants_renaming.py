@@ -1,0 +1,133 @@
+"""Renamed participants and namesakes. No response is lost, or attributed to someone else."""
+
+from typing import Any
+
+import pytest
+
+from common.domain.week import DAYS
+from tests.support.events import TUESDAY_NOON
+from tests.support.problems import assert_problem
+from user_service.contrib.events.exceptions import NameTaken
+from user_service.contrib.events.models import ResponseInput
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.participants import add_participant, save_own_response
+
+MARKS = ResponseInput(hours={"2030-01-08": 0xF << 48}, timezone="Europe/Berlin")
+
+
+@pytest.fixture
+def people(api_request: Any) -> Any:
+    """Return a function that lists the names of an event's participants, with a star for required ones."""
+
+    def people(event: Any) -> list[str]:
+        participants = api_request("GET", event.path).json()["people"]
+        return [participant["name"] + "*" * participant["required"] for participant in participants]
+
+    return people
+
+
+def save(event: Any, key: str, name: str, previous_name: str | None, response: ResponseInput | None = MARKS) -> str:
+    """Save a response as the page does, and return the participant's name. Without `previous_name`, add someone."""
+    event_id = event.path.removeprefix("/events/")
+    if previous_name is None:
+        return add_participant(event_id, name, response, Credentials(key)).participant.name
+    return save_own_response(event_id, name, response, Credentials(key), previous_name).participant.name
+
+
+def test_renamed_participant_stays_the_same_participant(
+    api_request: Any, lunch: Any, respond: Any, people: Any
+) -> None:
+    key = respond(lunch, "An")
+    path = f"{lunch.path}/people"
+
+    for _ in range(2):
+        renamed = api_request("PUT", f"{path}/An", {"name": "Ann"}, key)
+        assert (renamed.status_code, renamed.json()["name"]) == (200, "Ann")
+        assert renamed.json()["intervals"] == [TUESDAY_NOON | {"if_needed": False}]
+    again = api_request("PUT", f"{path}/Ann", {"name": "Anna", "intervals": []}, key)
+
+    assert again.json()["intervals"] == []
+    assert people(lunch) == ["Anna*"]
+    assert_problem(api_request("PUT", f"{path}/Ben", {"name": "Benny"}), 404, code="unknown-person")
+
+
+def test_form_can_be_sent_again_from_another_tab(lunch: Any, respond: Any, people: Any) -> None:
+    key = respond(lunch, "An")
+
+    for name, previous_name in (("Ann", "An"), ("Ann", "An"), ("Anna", "An"), ("Annie", "")):
+        assert save(lunch, key, name, previous_name) == name
+        assert people(lunch) == [f"{name}*"]
+
+
+@pytest.mark.long
+def test_name_can_be_corrected_in_a_full_event(api_request: Any, lunch: Any, respond: Any, people: Any) -> None:
+    key = respond(lunch, "An")
+    for number in range(249):
+        respond(lunch, f"p{number}")
+
+    assert save(lunch, key, "Ann", "An") == "Ann"
+    assert len(people(lunch)) == 250
+    assert_problem(api_request("PUT", f"{lunch.path}/people/Late", {"intervals": []}), 409, code="too-many-people")
+
+
+def test_nobody_can_overwrite_the_response_of_a_namesake(lunch: Any, respond: Any, people: Any) -> None:
+    anna, ben = respond(lunch, "Anna"), respond(lunch, "Ben")
+
+    for key, name, previous_name in ((lunch.key, "Anna", ""), (ben, "Anna", "Ben"), (lunch.key, "anna", "Ben")):
+        with pytest.raises(NameTaken):
+            save(lunch, key, name, previous_name)
+
+    assert people(lunch) == ["Anna*", "Ben*"]
+    assert save(lunch, anna, "Anna", "Anna") == "Anna"
+
+
+def test_organizer_adds_and_edits_other_participants(lunch: Any, respond: Any, people: Any) -> None:
+    respond(lunch, "Ben")
+    for _ in range(2):
+        assert save(lunch, lunch.key, "Cleo", None) == "Cleo"
+        assert save(lunch, lunch.key, "Benny", "Ben") == "Benny"
+    # The organizer's own response is none of these.
+    assert save(lunch, lunch.key, "Max", "") == "Max"
+
+    assert people(lunch) == ["Benny*", "Cleo*", "Max*"]
+
+
+def test_required_status_follows_the_participant(api_request: Any, lunch: Any, respond: Any, people: Any) -> None:
+    key = respond(lunch, "An")
+    for name in ("Ben", "Cleo"):
+        respond(lunch, name)
+    api_request("PATCH", lunch.path, {"required_people": ["An", "Ben"]}, lunch.key)
+
+    save(lunch, key, "Ann", "An")
+    respond(lunch, "An")
+    assert people(lunch) == ["An", "Ann*", "Ben*", "Cleo"]
+
+    api_request("DELETE", f"{lunch.path}/people/Ben", key=lunch.key)
+    respond(lunch, "Ben")
+    assert people(lunch) == ["An", "Ann*", "Ben", "Cleo"]
+
+
+def test_user_availability_is_the_response_until_hours_are_marked(
+    api_request: Any, lunch: Any, create_user: Any
+) -> None:
+    week = {"intervals": [{"day": day, "start": "09:00", "end": "17:00"} for day in DAYS]}
+    email = create_user("ann@example.org", availability=week)["email"]
+    key = api_request("PUT", f"{lunch.path}/people/Ann", {"email": email}).json()["key"]
+
+    for name in ("Ann", "Anna"):
+        save(lunch, key, name, "Ann", None)
+        assert api_request("GET", f"{lunch.path}/people/{name}", key=key).json()["email"] == email
+    save(lunch, key, "Anna", "Anna")
+
+    assert api_request("GET", f"{lunch.path}/people/Anna", key=key).json()["intervals"]
+
+
+def test_error_for_a_late_response_has_the_scheduled_time(api_request: Any, lunch: Any, respond: Any) -> None:
+    key = respond(lunch, "Ann")
+    slot = {"start": "2030-01-08T12:00:00+01:00", "end": "2030-01-08T13:00:00+01:00"}
+    api_request("PUT", f"{lunch.path}/slot", slot, lunch.key)
+
+    rejected = api_request("PUT", f"{lunch.path}/people/Ann", {"intervals": []}, key)
+
+    assert_problem(rejected, 409, "A time was agreed meanwhile. Your answer was not saved.", code="event-closed")
+    assert rejected.json()["slot"] == slot

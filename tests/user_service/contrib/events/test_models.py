@@ -1,0 +1,114 @@
+"""The stored form of events, and the conversion of local hours to UTC."""
+
+from dataclasses import replace
+from datetime import timedelta
+from itertools import pairwise
+from zoneinfo import ZoneInfo
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from common.domain import week
+from tests.support.reference_model import DAY, Attendee, dst_transitions, free_minutes, overrides, weeks
+from user_service.contrib.events.models import (
+    Event,
+    EventKind,
+    Participant,
+    ParticipantKind,
+    Reservation,
+    ReservationState,
+    decode_reservations,
+    encode_reservations,
+    hours_to_intervals,
+)
+
+
+@given(dst_transitions(), weeks(), st.data())
+def test_hours_to_intervals_matches_the_reference_model(
+    clock: tuple[ZoneInfo, int], free: int, data: st.DataObject
+) -> None:
+    tz, change = clock
+    start = change - data.draw(st.integers(0, 2 * DAY))
+    end = start + data.draw(st.integers(1, 4 * DAY))
+    dates = data.draw(overrides(start, end - start))
+    hours = dict(zip(week.DAYS, week.to_days(free), strict=True)) | {str(day): bits for day, bits in dates.items()}
+
+    intervals = hours_to_intervals(hours, tz.key, start, end)
+
+    participant = Attendee("a", tz, free, 672, dates, [])
+    expected = {start + place for place, is_free in enumerate(free_minutes(participant, start, end)) if is_free}
+    assert {minute for since, until in intervals for minute in range(since, until)} == expected
+    assert all(before[1] < after[0] for before, after in pairwise(intervals))
+
+
+def test_weekdays_can_cover_a_year() -> None:
+    days = hours_to_intervals({"monday": 1}, "Europe/Berlin", 0, timedelta(days=364) // timedelta(minutes=1))
+
+    assert len(days) == 52
+    assert {end - start for start, end in days} == {15}
+
+
+STORED_EVENT = (
+    b'{"title":"Choir","timezone":"UTC","start":72,"end":88,"created_at":"2029-12-20T09:30:00+00:00","key":"digest",'
+    b'"place":"Hall","dates":["2030-03-12"],"weekdays":[1],"other_hours":{"tuesday":[70,80]},"duration":90,'
+    b'"min_attendees":2,"required":["ann"],"closes_at":100,"slot":[200,290],'
+    b'"series":["weekly","2030-04-09",["2030-03-26"]],"members":["u1"],"buffer":0,"uid":"uid","booking":"one",'
+    b'"invited":{"ann@example.org":"de"},"waiting":{"ann@example.org":3},"creator":"u2","left":["Ben"],'
+    b'"earlier":[[50,["u1"],[[110,200]]]]}'
+)
+STORED_PARTICIPANT = (
+    b'{"name":"Ann","key":"digest","answered_at":"2029-12-20T09:45:00+00:00","timezone":"UTC",'
+    b'"hours":{"monday":"00ff00"},"if_needed":{"monday":"000f00"},"asked":{"monday":"0ffff0"},"asked_in":"Asia/Tokyo",'
+    b'"email":"ann@example.org","user_id":"u1","former_name":"an","mailbox":"a@example.org","language":"de",'
+    b'"absences":["2030-03-19"]}'
+)
+
+
+def test_stored_form_of_an_event_is_stable() -> None:
+    event = Event.decode("id", STORED_EVENT)
+
+    assert event.unknown_fields == {}
+    assert event.encode() == STORED_EVENT
+
+
+def test_stored_form_of_a_participant_is_stable() -> None:
+    participant = Participant.decode(STORED_PARTICIPANT)
+
+    assert participant.unknown_fields == {}
+    assert participant.encode() == STORED_PARTICIPANT
+
+
+def test_stored_form_of_reservations_is_stable() -> None:
+    event_id = "7k3m9q2x4p8r5t6w"
+    stored = {event_id: (1, 2), f"{event_id}1": (3, 4), f"{event_id}!3": (3, 4), f"{event_id}?": (5, 6)}
+
+    reservations = decode_reservations(stored)
+
+    assert reservations == [
+        Reservation(event_id, (1, 2), ReservationState.CONFIRMED),
+        Reservation(event_id, (3, 4), ReservationState.CONFIRMED, "1"),
+        Reservation(event_id, (3, 4), ReservationState.PRIOR_CONFLICT, "3"),
+        Reservation(event_id, (5, 6), ReservationState.HELD),
+    ]
+    assert encode_reservations(reservations) == stored
+
+
+@pytest.mark.parametrize(
+    ("buffer", "uid", "kind"),
+    [(None, None, EventKind.POLL), (0, None, EventKind.PAGE_BOOKING), (0, "uid", EventKind.API_BOOKING)],
+)
+def test_kind_of_an_event_is_derived_from_its_fields(buffer: int | None, uid: str | None, kind: EventKind) -> None:
+    assert replace(Event.decode("id", STORED_EVENT), buffer=buffer, uid=uid).kind is kind
+
+
+def test_seen_hours_depend_on_the_kind_of_participant() -> None:
+    user = Participant.decode(STORED_PARTICIPANT)
+    guest = replace(user, email="", user_id="")
+
+    assert (user.kind, user.seen_hours, user.seen_timezone) == (ParticipantKind.USER, user.hours, "UTC")
+    assert (guest.kind, guest.seen_hours, guest.seen_timezone) == (
+        ParticipantKind.GUEST,
+        guest.shown_hours,
+        "Asia/Tokyo",
+    )
