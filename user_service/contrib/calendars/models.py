@@ -52,11 +52,6 @@ OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
 # Accounts contain several calendars, and the user can select which of them to sync.
 ACCOUNT_KINDS = (*OAUTH_KINDS, CalendarKind.CALDAV)
 
-# BRIDGE: CalendarKind.*, SyncStatus.*, TentativePolicy.*
-ALL_KINDS = BUSY, UPLOAD, FEED, CALDAV, GOOGLE, MICROSOFT = "busy", "upload", "feed", "caldav", "google", "microsoft"
-STATES = WAITING, OK, FAILING, REFUSED = "waiting", "ok", "failing", "refused"
-FREE = "free"
-
 
 class CalendarCredentials(TypedDict, total=False):
     """The decrypted content of `Calendar.secret`."""
@@ -241,10 +236,6 @@ class Calendar:
     @property
     def tentative_is_busy(self) -> bool:
         return self.tentative != TentativePolicy.FREE
-
-    @property
-    def next_read(self) -> int | None:  # BRIDGE: next_sync
-        return self.next_sync
 
     def get_file(self, max_bytes: int) -> bytes:
         """Return the start of the uploaded file. After the first sync, it holds only event times and rules."""

@@ -60,8 +60,7 @@ class Worker:
         for signum in (signal.SIGTERM, signal.SIGINT):
             # The interrupted main thread may hold the event's lock, so setting the event there could deadlock.
             signal.signal(signum, lambda *_: threading.Thread(target=self._stop.set).start())
-        # BRIDGE: receivers take `run_once` instead of `is_short`
-        worker_started.send(Worker, stop=self._stop, run_once=self._run_once, is_short=self._run_once)
+        worker_started.send(Worker, stop=self._stop, run_once=self._run_once)
         started_at = time.monotonic()
         self._next_periodic_run = started_at
         self._repair_times = [started_at, started_at + REPAIR_SECONDS]

@@ -11,7 +11,7 @@ from common.api import authentication
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.oauth_calendars import CLIENT, Google
 from user_service.contrib.calendars import store as calendars
-from user_service.contrib.calendars.models import FEED, Calendar, MissingCalendar
+from user_service.contrib.calendars.models import Calendar, CalendarKind, MissingCalendar
 
 CALENDAR = f"/users/{ANN}/calendars/google"
 
@@ -107,7 +107,7 @@ def test_api_clients_cannot_select_calendars_of_an_account(api_request: APIReque
 
 
 def test_only_the_owner_sees_the_calendar_names_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
-    private = Calendar(name="home", kind=FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
+    private = Calendar(name="home", kind=CalendarKind.FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
     calendars.change_calendar(ANN, "home", lambda *_: private)
 
     def read(token: str) -> str:

@@ -174,6 +174,19 @@ def test_user_has_at_most_twenty_calendars(client: APIClient, ann: dict[str, Any
     assert put(client, f"{CALENDARS}/c7", body).status_code == 200
 
 
+def test_user_above_the_limit_can_still_replace_and_delete_calendars(
+    client: APIClient, ann: dict[str, Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    body = {"kind": "busy", "intervals": []}
+    for number in range(4):
+        assert put(client, f"{CALENDARS}/c{number}", body).status_code == 201
+    monkeypatch.setattr(store, "MAX_CALENDARS", 2)
+
+    assert put(client, f"{CALENDARS}/c0", body).status_code == 200
+    assert_problem(put(client, WORK, body), 409, code="too-many-calendars")
+    assert client.delete(f"{CALENDARS}/c0").status_code == 204
+
+
 def test_busy_time_does_not_change_the_etag_of_a_user(client: APIClient, ann: dict[str, Any]) -> None:
     tag = client.get("/users/ann@example.org")["ETag"]
     put(client, WORK, {"kind": "busy", "intervals": [interval(0, 1)]})
@@ -223,6 +236,15 @@ def test_broken_calendar_file_is_rejected_with_a_reason(client: APIClient, ann: 
     work = client.get(WORK).json()
     assert (work["state"], work["next_read"]) == ("refused", None)
     assert work["reason"]
+
+
+def test_refresh_does_not_queue_a_discarded_file(client: APIClient, ann: dict[str, Any]) -> None:
+    put(client, WORK, b"BEGIN:VCALENDAR\r\nEND:VEVENT\r\n")
+    sync_due()
+
+    work = client.post(f"{WORK}/refresh").json()
+
+    assert (work["state"], work["next_read"]) == ("refused", None)
 
 
 @pytest.mark.usefixtures("calendar_keys")

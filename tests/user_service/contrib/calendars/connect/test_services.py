@@ -296,6 +296,18 @@ def test_busy_time_of_several_google_calendars_and_of_400_days(client: APIClient
     assert busy(client) == [interval(0, 2), interval(390 * 24, 390 * 24 + 1)]
 
 
+def test_newly_selected_google_calendar_is_synced_for_the_whole_window(client: APIClient, google: Google) -> None:
+    """Otherwise its later weeks would be missing until the daily full sync."""
+    far = NINE + timedelta(days=390)
+    google.busy["team@group.example"] = [(far, far + HOUR)]
+    connect(client, google)
+
+    client.put(WORK, {"kind": "google", "calendars": ["primary", "team@group.example"]}, format="json")
+    sync_due()
+
+    assert busy(client) == [interval(0, 1), interval(390 * 24, 390 * 24 + 1)]
+
+
 def test_show_as_decides_whether_microsoft_events_are_busy(client: APIClient, microsoft: Microsoft) -> None:
     for number, show_as in enumerate(["free", "tentative", "oof", "workingElsewhere", "unknown"], 2):
         microsoft.add(NINE + number * HOUR, NINE + (number + 0.5) * HOUR, show_as)
