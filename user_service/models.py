@@ -37,10 +37,6 @@ class SharingRule(StrEnum):
     NOBODY = "nobody"
 
 
-EVERYONE, LIST, NOBODY = "everyone", "list", "nobody"  # BRIDGE: SharingRule.EVERYONE, .LIST, .NOBODY
-RULES = (EVERYONE, LIST, NOBODY)  # BRIDGE: SharingRule
-
-
 class Sharing(NamedTuple):
     """A user's sharing settings.
 

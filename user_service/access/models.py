@@ -17,12 +17,6 @@ class Scope(StrEnum):
     WRITE_USERS = "users:write"
 
 
-SELF = Scope.SELF.value  # BRIDGE: Scope.SELF
-FREEBUSY = Scope.FREEBUSY.value  # BRIDGE: Scope.FREEBUSY
-FREEBUSY_ALL = Scope.FREEBUSY_ALL.value  # BRIDGE: Scope.FREEBUSY_ALL
-READ_USERS = Scope.READ_USERS.value  # BRIDGE: Scope.READ_USERS
-WRITE_USERS = Scope.WRITE_USERS.value  # BRIDGE: Scope.WRITE_USERS
-
 ALL_SCOPES = tuple(scope.value for scope in Scope)
 DEFAULT_SCOPES = (Scope.SELF.value, Scope.FREEBUSY.value)
 

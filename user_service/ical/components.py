@@ -127,7 +127,7 @@ def _parse_line(line: str) -> tuple[str, Property]:
 def parse_duration(text: str) -> timedelta:
     """Parse a duration such as PT1H30M. Raise ValueError or OverflowError."""
     repaired = re.sub(r"PT(?=\d+[WD])", "P", text.upper())  # some programs write a week as PT1W
-    duration: timedelta = vDuration.from_ical(repaired)
+    duration: timedelta = vDuration.from_ical(repaired)  # type: ignore[no-untyped-call]
     return duration
 
 

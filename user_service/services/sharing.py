@@ -1,7 +1,6 @@
 """Sharing settings, which decide who may see a user's availability."""
 
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Sequence
 
 from django.conf import settings
 
@@ -13,11 +12,6 @@ from user_service.store import users
 def build_sharing(rule: str, emails: Sequence[str]) -> Sharing:
     """Return settings to store. They grant access to the users who have these emails now."""
     return Sharing(rule, tuple(emails), users.get_ids(emails))
-
-
-# BRIDGE: use build_sharing with the rule and the emails
-def sharing_of(values: Mapping[str, Any]) -> Sharing:
-    return build_sharing(values["rule"], values["people"])
 
 
 def get_effective_sharing(user: User | Availability) -> Sharing:

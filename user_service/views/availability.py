@@ -156,10 +156,4 @@ class AvailabilityBatchView(ServiceView):
 
     def get_availabilities(self, query: Mapping[str, Any]) -> tuple[list[Availability], list[str]]:
         """Return the availability of the users, and the unknown emails. A subclass can handle further fields here."""
-        if type(self).fetch is not AvailabilityBatchView.fetch:  # BRIDGE: override get_availabilities
-            return self.fetch(**{name: value for name, value in query.items() if name != "encoding"})
         return get_visible_availability(get_caller(self.request), query["emails"], query["start"], query["end"])
-
-    # BRIDGE: override get_availabilities
-    def fetch(self, **body: Any) -> tuple[list[Availability], list[str]]:
-        return get_visible_availability(get_caller(self.request), **body)
