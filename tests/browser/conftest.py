@@ -65,4 +65,4 @@ def open_page(browser: Browser, system: System) -> Iterator[OpenPage]:
     yield open_page
     for context in contexts:
         context.close()
-    assert [error for collector in collectors for error in collector.faults] == []
+    assert [error for collector in collectors for error in collector.errors] == []

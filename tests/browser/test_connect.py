@@ -33,4 +33,4 @@ def test_google_calendar_is_connected_with_two_clicks(browser: Browser, tmp_path
             expect(page.get_by_role("status")).to_contain_text("It takes a few seconds to read a calendar.")
             expect(page.get_by_text(f"Google Calendar {ACCOUNT}")).to_be_visible()
             context.close()
-    assert watch.faults == []
+    assert watch.errors == []

@@ -65,7 +65,7 @@ class CalDAVProvider(StubServer):
         self.routes: dict[str, Behavior] = {}
 
     @property
-    def asked(self) -> list[str]:
+    def requested(self) -> list[str]:
         """Methods and paths of all requests."""
         return [received.line.removesuffix(" HTTP/1.1") for received in self.received]
 
@@ -74,7 +74,7 @@ class CalDAVProvider(StubServer):
         if self.received[-1].headers.get("Authorization") != f"Basic {password}":
             challenge = f'WWW-Authenticate: Basic realm="{self.realm}"'
             return respond_with(b"", "401 Unauthorized", "text/html", challenge)(connection)
-        return self.routes.get(unquote(self.asked[-1]), NOT_FOUND)(connection)
+        return self.routes.get(unquote(self.requested[-1]), NOT_FOUND)(connection)
 
 
 class ICloud(CalDAVProvider):

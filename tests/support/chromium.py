@@ -94,18 +94,18 @@ class ErrorCollector:
 
     def __init__(self, context: BrowserContext, hosts: tuple[str, ...]) -> None:
         self.hosts = hosts
-        self.faults: list[str] = []
+        self.errors: list[str] = []
         context.on("page", self._page)
 
     def _page(self, page: Page) -> None:
         page.on("console", self._console)
-        page.on("pageerror", lambda error: self.faults.append(f"{page.url}: {error}"))
+        page.on("pageerror", lambda error: self.errors.append(f"{page.url}: {error}"))
         page.on("request", self._request)
 
     def _console(self, message: ConsoleMessage) -> None:
         if message.type in {"error", "warning"} and not message.text.startswith(_EXPECTED):
-            self.faults.append(f"{message.page.url if message.page else ''}: {message.text}")
+            self.errors.append(f"{message.page.url if message.page else ''}: {message.text}")
 
     def _request(self, request: Request) -> None:
         if not request.url.startswith((*self.hosts, "data:")):
-            self.faults.append(f"{request.frame.url} loads {request.url}")
+            self.errors.append(f"{request.frame.url} loads {request.url}")

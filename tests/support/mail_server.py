@@ -21,7 +21,7 @@ class MailServer(socketserver.ThreadingTCPServer):
     def __init__(self) -> None:
         super().__init__((HOST, 0), _SMTPHandler)
         self.mails: list[EmailMessage] = []
-        self.answers: dict[str, str] = {}
+        self.replies: dict[str, str] = {}
         self.is_responsive = threading.Event()
         self.is_responsive.set()
         self.url = f"smtp://{HOST}:{self.server_address[1]}"
@@ -60,7 +60,7 @@ class _SMTPHandler(socketserver.StreamRequestHandler):
     def _reply(self, line: str, usual: str) -> str:
         """Send a reply and return it. Return "" if the session is over."""
         reply = next(
-            (reply for start, reply in self.server.answers.items() if line.lower().startswith(start.lower())), usual
+            (reply for start, reply in self.server.replies.items() if line.lower().startswith(start.lower())), usual
         )
         if line == ".":
             self.server.is_responsive.wait(60)

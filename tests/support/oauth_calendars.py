@@ -45,7 +45,7 @@ class OAuthCalendars(StubServer):
     def __init__(self) -> None:
         super().__init__()
         self.behave = self._behave
-        self.refusal = ""  # the error with which the browser is sent back
+        self.authorization_error = ""  # the error with which the browser is sent back
         self.deselected = ""  # a scope that the user does not allow
         self.grants: dict[str, Grant] = {}  # by code, and by refresh token
         self.api_behavior: Behavior | None = None
@@ -80,8 +80,8 @@ class OAuthCalendars(StubServer):
         back = {"state": params["state"]}
         if params["client_id"] != CLIENT["client_id"] or params["code_challenge_method"] != "S256":
             return respond_with(b"Error 400: invalid_request", "400 Bad Request", "text/html")
-        if self.refusal:
-            back["error"] = self.refusal
+        if self.authorization_error:
+            back["error"] = self.authorization_error
         else:
             back["code"] = secrets.token_hex(8)
             scope = " ".join(future for future in params["scope"].split() if future != self.deselected)

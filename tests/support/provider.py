@@ -113,7 +113,7 @@ class Provider(StubServer):
         self.userinfo: dict[str, Any] = {}
 
     @property
-    def asked(self) -> list[str]:
+    def requested(self) -> list[str]:
         """The paths of all requests, in order."""
         return [urlsplit(received.line.split()[1]).path for received in self.received]
 
@@ -124,7 +124,7 @@ class Provider(StubServer):
 
     def _route(self, connection: Any) -> None:
         """Handle the latest request according to its path."""
-        path = self.asked[-1]
+        path = self.requested[-1]
         behaviors: dict[str, Callable[[], Behavior]] = {
             DISCOVERY: lambda: respond_with(self.description),
             KEYS: lambda: respond_with({"keys": [*self.other_keys, *(key.jwk for key in self.keys)]}),

@@ -104,12 +104,12 @@ def test_rejected_address_is_retried_and_does_not_block_others(
     book: Any, mail_server: Any, send_emails: Any, caplog: Any, time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN, BEN])
-    mail_server.answers[f"rcpt TO:<{ANN}>"] = f"550 no {ANN} here"
+    mail_server.replies[f"rcpt TO:<{ANN}>"] = f"550 no {ANN} here"
 
     assert send_emails() == [(BEN, "REQUEST")]
     assert "550" in caplog.text
     assert ANN not in caplog.text
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     book("one", hour(10), buffer=15, invite=[ANN, BEN])
     assert send_emails() == [], "it is not due yet, although the booking has changed"
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61))
@@ -121,14 +121,14 @@ def test_rejected_address_is_given_up_after_four_days(
     api_request: Any, book: Any, mail_server: Any, send_emails: Any, caplog: Any, time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN])
-    mail_server.answers["rcpt"] = "450 full"
+    mail_server.replies["rcpt"] = "450 full"
     time_machine.move_to(datetime.now(UTC))
     for attempt, minutes in enumerate((0, 1, 2, 4, 8, 16, 32, 64, *47 * (120,)), 1):
         time_machine.shift(60 * minutes + 1)
         assert (send_emails(), store.count_queued_events()) == ([], int(attempt < 55))
 
     assert caplog.text.count("rejected message") == 55
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     api_request("DELETE", "/bookings/one")
     assert send_emails() == [], "there is nothing to cancel"
 
@@ -136,10 +136,10 @@ def test_rejected_address_is_given_up_after_four_days(
 def test_booking_that_replaces_an_undelivered_one_is_sent(
     api_request: Any, book: Any, mail_server: Any, send_emails: Any
 ) -> None:
-    mail_server.answers["rcpt"] = "450 full"
+    mail_server.replies["rcpt"] = "450 full"
     book("one", hour(10), invite=[ANN])
     assert send_emails() == []
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     api_request("DELETE", "/bookings/one")
     book("one", hour(12), invite=[ANN])
 
@@ -151,11 +151,11 @@ def test_outage_does_not_count_as_a_rejection(
     book: Any, mail_server: Any, send_emails: Any, replies: dict[str, str], time_machine: Any
 ) -> None:
     book("one", hour(10), invite=[ANN, BEN])
-    mail_server.answers |= replies
+    mail_server.replies |= replies
     with pytest.raises(OSError, match=r"."):
         send_emails()
     first = mail_server.take()
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61 * len(first)))
     tasks.send_due(threading.Event())
     messages = mail_server.take()

@@ -28,15 +28,15 @@ def encode(text: str) -> str:
 def test_password_may_have_any_character(mail_server: Any, has_plain: bool) -> None:
     """The interoperability tests use such a password with Exim. Microsoft 365 has only LOGIN."""
     plain = "235 welcome" if has_plain else "504 unknown"
-    mail_server.answers = {f"AUTH PLAIN {encode(chr(0) + 'jörg' + chr(0) + 'Grüße')}": plain, "AUTH": "535 wrong"}
+    mail_server.replies = {f"AUTH PLAIN {encode(chr(0) + 'jörg' + chr(0) + 'Grüße')}": plain, "AUTH": "535 wrong"}
     if not has_plain:
-        mail_server.answers = {
+        mail_server.replies = {
             f"AUTH LOGIN {encode('jörg')}": "334 now",
             encode("Grüße"): "235 welcome",
-        } | mail_server.answers
+        } | mail_server.replies
     with smtplib.SMTP(*mail_server.server_address) as connection:
         clients.log_in(connection, "jörg", "Grüße")
-        mail_server.answers = {"AUTH": "535 wrong"}
+        mail_server.replies = {"AUTH": "535 wrong"}
         with pytest.raises(smtplib.SMTPAuthenticationError):
             clients.log_in(connection, "jörg", "Gruesse")
 
@@ -78,7 +78,7 @@ def test_no_email_is_lost_if_all_are_rejected_for_a_day(
     book: Any, mail_server: Any, send_emails: Any, time_machine: Any
 ) -> None:
     """Gmail does so above a daily limit. Afterwards each recipient gets one email, within two hours."""
-    mail_server.answers["."] = "550 5.4.5 Daily user sending limit exceeded"
+    mail_server.replies["."] = "550 5.4.5 Daily user sending limit exceeded"
     time_machine.move_to(datetime.now(UTC))
     book("one", hour(10), invite=[ANN, BEN])
     for _ in range(48):
@@ -86,7 +86,7 @@ def test_no_email_is_lost_if_all_are_rejected_for_a_day(
         time_machine.shift(1800)
     assert store.count_queued_events() == 1
 
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     delivered = []
     for _ in range(5):
         delivered += send_emails()
@@ -97,10 +97,10 @@ def test_no_email_is_lost_if_all_are_rejected_for_a_day(
 
 
 def test_message_after_a_rejected_data_command_is_delivered(book: Any, mail_server: Any, time_machine: Any) -> None:
-    mail_server.answers["data"] = "451 later"
+    mail_server.replies["data"] = "451 later"
     book("one", hour(10), invite=[ANN, BEN])
     tasks.send_due(threading.Event())
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61))
     tasks.send_due(threading.Event())
 

@@ -117,10 +117,10 @@ def test_reverted_change_sends_nothing(
     schedule(lunch, ONE)
     schedule(lunch, NOON)
     assert receive_emails() == []
-    mail_server.answers["data"] = "451 later"
+    mail_server.replies["data"] = "451 later"
     schedule(lunch, ONE)
     assert receive_emails() == []
-    mail_server.answers.clear()
+    mail_server.replies.clear()
     schedule(lunch, NOON)
     assert receive_emails(3600) == [], "the email about the other time was rejected"
 

@@ -177,7 +177,7 @@ def test_rejected_opt_in_email_is_dropped(
     organizer: Client, mail_server: Any, receive_emails: Any, time_machine: Any
 ) -> None:
     """A mistyped address must not trigger the alert, which fires after an hour."""
-    mail_server.answers["rcpt"] = "550 nobody"
+    mail_server.replies["rcpt"] = "550 nobody"
     path = create(organizer)
     request_subscription(organizer, path)
     time_machine.move_to(datetime.now(UTC))

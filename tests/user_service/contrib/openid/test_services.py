@@ -167,7 +167,7 @@ def test_callback_works_once(provider: Provider, browser: Client) -> None:
     browser.get(grant(provider, auth_params))
 
     assert get_error_type(browser, grant(provider, auth_params)) is LoginFailed
-    assert provider.asked.count(TOKEN) == 1
+    assert provider.requested.count(TOKEN) == 1
 
 
 def test_parallel_callbacks_succeed_once(provider: Provider, browser: Client) -> None:
@@ -182,7 +182,7 @@ def test_parallel_callbacks_succeed_once(provider: Provider, browser: Client) ->
 
     with ThreadPoolExecutor(8) as pool:
         assert list(pool.map(open_callback, range(16))).count(200) == 1
-    assert provider.asked.count(TOKEN) == 1
+    assert provider.requested.count(TOKEN) == 1
 
 
 def test_failed_callback_cannot_be_repeated(provider: Provider, browser: Client) -> None:
@@ -211,7 +211,7 @@ def test_callback_without_a_login_is_rejected(provider: Provider, browser: Clien
     begin_login(browser)
 
     assert get_error_type(browser, f"/login/callback{query}") is LoginFailed
-    assert TOKEN not in provider.asked
+    assert TOKEN not in provider.requested
 
 
 def test_browser_can_begin_two_logins(provider: Provider, browser: Client) -> None:
@@ -231,7 +231,7 @@ def test_callback_of_another_issuer_is_rejected(provider: Provider, browser: Cli
     callback = grant(provider, begin_login(browser))
 
     assert get_error_type(browser, f"{callback}&iss=https://other.example.org") is LoginFailed
-    assert TOKEN not in provider.asked
+    assert TOKEN not in provider.requested
 
 
 def test_callback_may_name_the_issuer(provider: Provider, browser: Client) -> None:
@@ -440,7 +440,7 @@ def test_errors_of_the_token_endpoint(
     provider.path_behaviors[TOKEN] = behaviour
 
     assert get_error_type(browser, callback) is problem
-    assert "/elsewhere" not in provider.asked
+    assert "/elsewhere" not in provider.requested
 
 
 def test_hanging_provider_is_unavailable(provider: Provider, browser: Client, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -281,7 +281,7 @@ def test_forged_tokens_are_rejected(provider: Provider) -> None:
     accepted = [name for name, forge in FORGED.items() if not is_rejected(forge(provider))]
 
     assert accepted == []
-    assert set(provider.asked) == {DISCOVERY, KEYS}
+    assert set(provider.requested) == {DISCOVERY, KEYS}
 
 
 def is_rejected(token: str) -> bool:
@@ -302,14 +302,14 @@ def test_short_key_is_rejected(provider: Provider) -> None:
 def test_token_of_200_kb_is_rejected_at_once(provider: Provider) -> None:
     assert_rejected(provider.token(more="x" * 150_000))
 
-    assert provider.asked == []
+    assert provider.requested == []
 
 
 def test_invalid_token_causes_no_request_to_the_provider(provider: Provider) -> None:
     assert_rejected(spelled_none("none")(provider))
     assert_rejected(provider.sign(provider.claims(nonce="1"), typ="JWT"))
 
-    assert provider.asked == []
+    assert provider.requested == []
 
 
 @pytest.mark.parametrize("setting", ["OIDC_ISSUER", "OIDC_AUDIENCE"])
@@ -339,7 +339,7 @@ def test_parallel_requests_fetch_the_keys_once(provider: Provider) -> None:
     with ThreadPoolExecutor(16) as pool:
         assert {claims.subject for claims in pool.map(verify_access_token, [token] * 100)} == {"ann"}
 
-    assert provider.asked == [DISCOVERY, KEYS]
+    assert provider.requested == [DISCOVERY, KEYS]
 
 
 @pytest.mark.parametrize("has_old_id", [False, True])
@@ -373,7 +373,7 @@ def test_200_unknown_key_ids_cause_one_fetch(provider: Provider) -> None:
         tokens = [provider.sign(provider.claims(), kid=f"made up {number}") for number in range(200)]
         list(pool.map(assert_rejected, tokens))
 
-    assert provider.asked == [DISCOVERY, KEYS]
+    assert provider.requested == [DISCOVERY, KEYS]
 
 
 def breaks_off(connection: Any) -> None:
@@ -451,7 +451,7 @@ def test_parallel_requests_share_one_wait_for_a_hanging_provider(
 
     with ThreadPoolExecutor(20) as pool:
         list(pool.map(verify_token, range(100)))
-    assert provider.asked == [DISCOVERY]
+    assert provider.requested == [DISCOVERY]
 
 
 def test_token_with_a_known_key_does_not_wait_for_the_provider(provider: Provider) -> None:
@@ -530,7 +530,7 @@ def test_metadata_of_another_issuer_is_rejected(provider: Provider, issuer: obje
 
     with pytest.raises(ServiceUnavailable):
         verify_access_token(provider.token())
-    assert provider.asked == [DISCOVERY]
+    assert provider.requested == [DISCOVERY]
 
 
 @pytest.mark.parametrize("address", ["file:///etc/passwd", "ftp://127.0.0.1/", "http://127.0.0.1/", "", 1, None])
@@ -548,7 +548,7 @@ def test_redirect_to_other_keys_is_not_followed(provider: Provider) -> None:
 
     with pytest.raises(ServiceUnavailable):
         verify_access_token(provider.token())
-    assert provider.asked == [DISCOVERY, KEYS]
+    assert provider.requested == [DISCOVERY, KEYS]
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,7 @@ def test_only_configured_providers_are_offered(google: Google, settings: Any) ->
 
 def test_button_leads_to_the_provider_and_back(google: Google) -> None:
     browser = Client()
-    google.refusal = "access_denied"
+    google.authorization_error = "access_denied"
     sent = browser.post(PAGE, {"add": "google", "name": "Google Calendar"})
     consent = browser.get(sent["Location"])["Location"]
     assert consent.startswith(f"{google.url}/o/oauth2/v2/auth?")
@@ -47,7 +47,7 @@ def test_button_leads_to_the_provider_and_back(google: Google) -> None:
     assert "Not connected. You did not allow W2Meet to read Google Calendar." in page
     assert f'href="{sent["Location"].replace("&", "&amp;")}"' in page
 
-    google.refusal = ""
+    google.authorization_error = ""
     consent = browser.get(sent["Location"])["Location"]
     back = requests.get(consent, allow_redirects=False, timeout=30).headers["Location"]
     assert browser.get(back.removeprefix("http://testserver"))["Location"] == f"{PAGE}#saved"

@@ -88,12 +88,12 @@ def test_tokens_are_stored_encrypted(client: APIClient, provider: OAuthCalendars
 
 
 def test_declined_consent_can_be_given_later(client: APIClient, provider: OAuthCalendars) -> None:
-    provider.refusal = "access_denied"
+    provider.authorization_error = "access_denied"
     work = connect(client, provider)
     assert work["state"] == "refused"
     assert re.fullmatch("You did not allow W2Meet to read .*. Connect it again.", work["reason"])
 
-    provider.refusal = ""
+    provider.authorization_error = ""
     give_consent(work)
     sync_due()
     assert get_work_calendar(client)["state"] == "ok"
@@ -114,17 +114,17 @@ def test_failed_consent_reports_the_error_and_keeps_the_previous_token(
     client: APIClient, provider: OAuthCalendars
 ) -> None:
     work = client.put(WORK, {"kind": kind(provider)}, format="json").json()
-    for provider.refusal, reason in CONSENT_ERRORS.items():
+    for provider.authorization_error, reason in CONSENT_ERRORS.items():
         give_consent(work)
         assert get_work_calendar(client)["state"] == "refused"
         assert reason in get_work_calendar(client)["reason"]
-    provider.refusal = ""
+    provider.authorization_error = ""
     give_consent(work)
     sync_due()
     connected = get_work_calendar(client)
     assert connected["state"] == "ok"
 
-    for provider.refusal, reason in CONSENT_ERRORS.items():
+    for provider.authorization_error, reason in CONSENT_ERRORS.items():
         page = give_consent(connected)
         assert (page.status_code, reason in page.content.decode()) == (409, True)
         assert "work stays as it was." in page.content.decode()

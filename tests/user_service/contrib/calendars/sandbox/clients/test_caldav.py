@@ -194,7 +194,7 @@ class Hostile(StubServer):
         }
 
     def _behave(self, connection: Any) -> None:
-        respond = self.routes.get(self.asked[-1], respond_with(b"", "404 Not Found"))
+        respond = self.routes.get(self.requested[-1], respond_with(b"", "404 Not Found"))
         respond(connection)
 
     @property
@@ -220,7 +220,7 @@ def test_unchanged_account_costs_one_request(hostile: Hostile) -> None:
     hostile.received.clear()
 
     assert is_same(fetch(hostile.url, first.state))
-    assert hostile.asked == ["PROPFIND /dav/"]
+    assert hostile.requested == ["PROPFIND /dav/"]
     assert texts(first) == [b"BEGIN:VCALENDAR 1", b"BEGIN:VCALENDAR 2"]
 
 
@@ -272,7 +272,7 @@ def test_tasks_contacts_and_transparent_calendars_are_not_synced(hostile: Hostil
     )
 
     assert len(texts(fetch(hostile.url))) == 2
-    assert {asked for asked in hostile.asked if asked.startswith("REPORT")} == {"REPORT /dav/team/"}
+    assert {asked for asked in hostile.requested if asked.startswith("REPORT")} == {"REPORT /dav/team/"}
     assert not other.received
 
 
@@ -289,7 +289,7 @@ def test_server_without_caldav_fails(hostile: Hostile) -> None:
 
     with pytest.raises(RetryableSyncError, match="shows no calendars of this user"):
         fetch(f"{hostile.url}/calendars")
-    assert hostile.asked == ["PROPFIND /calendars", "PROPFIND /.well-known/caldav", "PROPFIND /"]
+    assert hostile.requested == ["PROPFIND /calendars", "PROPFIND /.well-known/caldav", "PROPFIND /"]
 
 
 def test_account_with_too_many_calendars_is_rejected(hostile: Hostile) -> None:
@@ -318,7 +318,7 @@ def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, mon
     assert missing == ["b", "c"]
     hostile.received.clear()
     second, missing = read(first)
-    assert (hostile.asked, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c"])
+    assert (hostile.requested, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c"])
     third, missing = read(second)
     assert missing == ["b"]
     assert third["seen"].keys() == {f"{hostile.url}/dav/{name}/" for name in "ac"}
@@ -388,7 +388,7 @@ def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
     hostile.received.clear()
     with pytest.raises(RetryableSyncError, match="cannot be reached"):
         fetch(f"{hostile.url}/dav/")
-    assert hostile.asked == ["PROPFIND /dav/"] * 2
+    assert hostile.requested == ["PROPFIND /dav/"] * 2
 
 
 def owned(home: str, owner: str) -> Behavior:
@@ -424,7 +424,7 @@ def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> 
     assert texts(first) == [SERIES.encode()]
     hostile.received.clear()
     assert is_same(fetch(f"{hostile.url}/dav/", first.state))
-    assert hostile.asked == ["PROPFIND /dav/"]
+    assert hostile.requested == ["PROPFIND /dav/"]
 
 
 FREE_BUSY = b"BEGIN:VCALENDAR\r\nBEGIN:VFREEBUSY\r\nEND:VFREEBUSY\r\nEND:VCALENDAR\r\n"
