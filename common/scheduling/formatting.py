@@ -9,7 +9,7 @@ from django.utils.translation import gettext, gettext_noop
 
 from common.domain import group
 from common.domain.group import EmptyReason
-from common.domain.sync_status import ANONYMOUS_PARTICIPANT
+from common.domain.sync_status import ANONYMOUS_PARTICIPANT, GroupSyncStatus
 from common.domain.timezones import format_rfc3339
 from common.scheduling.models import CommonTime
 from common.web.formatting import format_day, format_time_of_day, join_words
@@ -104,6 +104,11 @@ def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[t
     return blockers
 
 
+def list_partially_synced(calendars: GroupSyncStatus) -> list[str]:
+    """Return the attendees with a partly synced calendar. The participant of an event is not named."""
+    return ["someone" if email == ANONYMOUS_PARTICIPANT else email for email in calendars.partial]
+
+
 def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> list[str]:
     """Return warnings about calendars whose busy time may be missing from the result."""
     calendars = common_time.calendars
@@ -113,7 +118,7 @@ def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> l
     if common_time.query.include_names:
         # A calendar that has never been synced has no time to show. The note about unread calendars covers it.
         stale = [email for email in stale if calendars.readings[email][0] is not None]
-    partial = ["someone" if email == ANONYMOUS_PARTICIPANT else email for email in calendars.partial]
+    partial = list_partially_synced(calendars)
     notes = {_STALE_NOTE: stale, _UNREAD_NOTE: calendars.unread, _BEYOND_NOTE: calendars.beyond, _PARTIAL_NOTE: partial}
 
     tz = common_time.query.window.zone

@@ -28,10 +28,12 @@ from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 from common.api.validators import validate_new_timezone
 from common.domain import group, timezones
 from common.domain.group import EmptyReason
+from common.domain.sync_status import GroupSyncStatus
 from common.domain.timezones import MINUTE, format_rfc3339, weekday_name
 from common.domain.week import DAYS
 from common.domain.window import MAX_WINDOW_DAYS, Window, WindowError, WindowRequest
 from common.scheduling.exceptions import get_window_errors
+from common.scheduling.formatting import list_partially_synced
 from common.scheduling.models import MAX_NAMED_BY_DEFAULT, AvailabilityQuery, CommonTime, Pool, ResolvedQuery
 
 MAX_ATTENDEES = 10_000
@@ -265,12 +267,6 @@ def _get_naive_times(attrs: Mapping[str, Any]) -> list[str]:
     return [name for name in ("start", "end") if isinstance(attrs.get(name), datetime) and not attrs[name].tzinfo]
 
 
-# BRIDGE: use get_local_time_errors and localize_times
-def locate_times(values: dict[str, Any], errors: Errors) -> Errors:
-    values |= localize_times(values)
-    return get_local_time_errors(values, errors)
-
-
 # Output
 
 
@@ -397,5 +393,26 @@ def serialize_diagnostics(common_time: CommonTime, reason: EmptyReason | None) -
         if query.include_names:
             data["blockers"] = common_time.attendee_index.names(reason.blockers)
             data["because"] = dict(sorted(reason.because.items()))
-    data["calendars"] = calendars.represent(query.window.zone, has_names=query.include_names) if calendars else None
+    data["calendars"] = _serialize_calendars(calendars, query) if calendars else None
+    return data
+
+
+def _serialize_calendars(calendars: GroupSyncStatus, query: ResolvedQuery) -> dict[str, Any]:
+    def format_time(minute: int | None) -> str | None:
+        return None if minute is None else format_rfc3339(minute, query.window.zone)
+
+    emails_by_issue = {
+        "stale": calendars.stale,
+        "unread": calendars.unread,
+        "beyond": calendars.beyond,
+        "partial": list_partially_synced(calendars),
+    }
+    data: dict[str, Any] = {"as_of": format_time(calendars.as_of)}
+    for issue, emails in emails_by_issue.items():
+        data[issue] = emails if query.include_names else len(emails)
+    if query.include_names and calendars.readings:
+        data["readings"] = {
+            email: {"as_of": format_time(as_of), "until": format_time(until)}
+            for email, (as_of, until) in calendars.readings.items()
+        }
     return data

@@ -22,12 +22,12 @@ def service_settings() -> Iterator[None]:
 def common(client: APIClient, users: Service) -> Callable[..., Any]:
     """Return a function that sends GET /availability/common and checks the status: 200 by default."""
 
-    def ask(*attendees: str, status: int = 200, **parameters: Any) -> Any:
-        answer = client.get("/availability/common", {"attendees": attendees, **parameters})
-        assert answer.status_code == status, answer.content
-        return answer.json()
+    def send_query(*attendees: str, status: int = 200, **params: Any) -> Any:
+        response = client.get("/availability/common", {"attendees": attendees, **params})
+        assert response.status_code == status, response.content
+        return response.json()
 
-    return ask
+    return send_query
 
 
 @pytest.fixture(scope="package")
@@ -39,6 +39,6 @@ def stub_server() -> Iterator[StubServer]:
 
 @pytest.fixture(scope="package")
 def service(stub_server: StubServer) -> Iterator[Service]:
-    """A running availability-service that calls the neighbour."""
+    """A running availability-service that calls the stub server."""
     with Service("availability-service", USER_SERVICE_URL=stub_server.url) as running:
         yield running

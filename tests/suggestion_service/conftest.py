@@ -30,9 +30,9 @@ def availability(users: Service) -> Iterator[Service]:
 def suggest(client: APIClient, availability: Service) -> Callable[..., Any]:
     """Return a function that sends GET /suggestions and checks the status: 200 by default."""
 
-    def ask(*attendees: str, status: int = 200, **parameters: Any) -> Any:
-        answer = client.get("/suggestions", {"attendees": attendees, **parameters})
-        assert answer.status_code == status, answer.content
-        return answer.json()
+    def send_query(*attendees: str, status: int = 200, **params: Any) -> Any:
+        response = client.get("/suggestions", {"attendees": attendees, **params})
+        assert response.status_code == status, response.content
+        return response.json()
 
-    return ask
+    return send_query

@@ -1,4 +1,4 @@
-"""URLs of the page *Find a time*."""
+"""URLs of the page "Find a time"."""
 
 from django.urls import path
 

@@ -1,1 +1,1 @@
-"""Tests of additions: without the folder of an addition, its folder here can go, too."""
+"""Tests of optional apps. If an app is removed, its folder here can be removed too."""

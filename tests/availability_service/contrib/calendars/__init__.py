@@ -1,1 +1,1 @@
-"""Common time of people with calendars."""
+"""Common time of attendees with calendars."""

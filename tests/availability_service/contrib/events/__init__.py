@@ -1,1 +1,1 @@
-"""Common time of the people of an event."""
+"""Common time of the participants of an event."""

@@ -1,4 +1,4 @@
-"""Time zones without summer time in events."""
+"""Abbreviated time zones, which have no DST, in events."""
 
 import json
 from pathlib import Path
@@ -6,26 +6,26 @@ from pathlib import Path
 import pytest
 from rest_framework.test import APIClient
 
-from tests.availability_service.test_common import Ask
 from tests.support.commands import run
+from tests.support.queries import SendQuery
 from tests.support.servers import Service
 
 
 @pytest.mark.long
-def test_an_abbreviation_is_refused_unless_a_group_has_stored_it(
-    client: APIClient, common: Ask, users: Service, tmp_path: Path
+def test_an_abbreviation_is_rejected_unless_a_group_has_stored_it(
+    client: APIClient, common: SendQuery, users: Service, tmp_path: Path
 ) -> None:
-    """Earlier releases have stored it, and services pass it on."""
+    """Earlier releases have stored it, and services forward it."""
     ann = {"email": "est@example.org", "name": "Ann", "timezone": "EST", "week": "f" * 42}
     file = tmp_path / "users.jsonl"
     file.write_text(json.dumps(ann))
     assert run("user_service", "import_users", str(file), REDIS_URL=users.env["REDIS_URL"]).code == 0
     window = {"start": "2030-07-01", "end": "2030-07-02"}
 
-    [fault] = common(ann["email"], timezone="EST", status=400, **window)["errors"]
-    found = common(ann["email"], **window)
+    [error] = common(ann["email"], timezone="EST", status=400, **window)["errors"]
+    actual = common(ann["email"], **window)
 
-    assert (fault["field"], "'America/New_York'" in fault["message"]) == ("timezone", True)
-    assert (found["timezone"], found["start"]) == ("EST", "2030-07-01T00:00:00-05:00")
+    assert (error["field"], "'America/New_York'" in error["message"]) == ("timezone", True)
+    assert (actual["timezone"], actual["start"]) == ("EST", "2030-07-01T00:00:00-05:00")
     passed_on = window | {"attendees": [ann["email"]], "timezone": "EST"}
     assert client.post("/availability/segments", passed_on, format="json").status_code == 200

@@ -10,8 +10,8 @@ import requests
 from rest_framework.test import APIClient
 
 from availability_service import clients
-from tests.availability_service.test_common import WEEK
 from tests.support.factories import ALWAYS, StoreUser, email
+from tests.support.queries import WEEK
 from tests.support.reference_model import minute
 from tests.support.servers import Service
 from tests.support.stub_server import StubServer, respond_with
@@ -20,43 +20,43 @@ MONDAY, LATER = minute("2026-11-23T14:00Z"), minute("2028-01-05T00:00Z")
 PATH = "/availability/heatmap"
 FREE = "f" * 42
 
-Ask = Callable[..., str]
-Known = dict[str, list[Any]]
+GetText = Callable[..., str]
+SyncStatuses = dict[str, list[Any]]
 
 
 @pytest.fixture
-def ask(stub_server: StubServer, client: APIClient, monkeypatch: pytest.MonkeyPatch) -> Ask:
+def send_query(stub_server: StubServer, client: APIClient, monkeypatch: pytest.MonkeyPatch) -> GetText:
     """Return a function that requests a heat map for calendars in the given state, and returns its text.
 
-    The state comes from a stand-in for user-service: making a real calendar fail after it was read takes long.
+    The state comes from a stub of user-service: making a real calendar fail after it was read takes long.
     """
     monkeypatch.setattr(clients.user_client, "base_url", stub_server.url)
 
-    def read(known: Known, kind: str = "html", partial: Sequence[str] = (), **parameters: Any) -> str:
-        timezones = {"UTC": dict.fromkeys(known, FREE)}
-        answer = {"timezones": timezones, "unknown": [], "calendars": known, "partial": partial}
-        stub_server.behave = respond_with(answer)
-        answer = client.get(PATH, {"attendees": list(known), "format": kind, **WEEK, **parameters})
-        assert answer.status_code == 200, answer.content
-        return " ".join(unescape(re.sub(r"<style>.*?</style>|<[^>]+>", " ", answer.text, flags=re.DOTALL)).split())
+    def read(statuses: SyncStatuses, kind: str = "html", partial: Sequence[str] = (), **params: Any) -> str:
+        timezones = {"UTC": dict.fromkeys(statuses, FREE)}
+        response = {"timezones": timezones, "unknown": [], "calendars": statuses, "partial": partial}
+        stub_server.behave = respond_with(response)
+        response = client.get(PATH, {"attendees": list(statuses), "format": kind, **WEEK, **params})
+        assert response.status_code == 200, response.content
+        return " ".join(unescape(re.sub(r"<style>.*?</style>|<[^>]+>", " ", response.text, flags=re.DOTALL)).split())
 
     return read
 
 
-def test_up_to_date_calendars_have_no_note(ask: Ask) -> None:
+def test_up_to_date_calendars_have_no_note(send_query: GetText) -> None:
     for kind in ("html", "svg"):
-        assert "Some calendars" not in ask({email("ann"): [MONDAY, False, False, LATER]}, kind)
+        assert "Some calendars" not in send_query({email("ann"): [MONDAY, False, False, LATER]}, kind)
 
 
 @pytest.mark.parametrize("kind", ["html", "svg"])
-def test_note_describes_the_problem_of_each_calendar(kind: str, ask: Ask) -> None:
-    known: Known = {
+def test_note_describes_the_problem_of_each_calendar(kind: str, send_query: GetText) -> None:
+    statuses: SyncStatuses = {
         "ann@example.org": [MONDAY, True, False, LATER],
         "bob@example.org": [None, True, True, None],
         "cyd@example.org": [MONDAY, False, False, minute("2026-11-25T00:00Z")],
     }
 
-    shown = ask(known, kind, ["ann@example.org"], timezone="Europe/Berlin")
+    displayed = send_query(statuses, kind, ["ann@example.org"], timezone="Europe/Berlin")
 
     sentences = [
         "A calendar of ann@example.org could not be read lately. It is known as of Mon 23 Nov 2026, 15:00.",
@@ -64,48 +64,48 @@ def test_note_describes_the_problem_of_each_calendar(kind: str, ask: Ask) -> Non
         "A calendar of cyd@example.org is known until Wed 25 Nov 2026, 01:00 only.",
         "A calendar of ann@example.org could be read only in part.",
     ]
-    assert " ".join(sentences) in shown
+    assert " ".join(sentences) in displayed
     note = "Some calendars may be out of date" if kind == "html" else "Some calendars are known only in part"
-    assert shown.count(note) == 1
+    assert displayed.count(note) == 1
 
 
-def test_note_names_five_people_and_counts_the_others(ask: Ask) -> None:
-    shown = ask({email(f"p{number:02}"): [MONDAY, True, False, LATER] for number in range(12)})
+def test_note_names_five_attendees_and_counts_the_others(send_query: GetText) -> None:
+    displayed = send_query({email(f"p{number:02}"): [MONDAY, True, False, LATER] for number in range(12)})
 
-    assert shown.count("could not be read lately. It is known as of") == 5
-    assert "People with a calendar that could not be read lately: 12." in shown
+    assert displayed.count("could not be read lately. It is known as of") == 5
+    assert "People with a calendar that could not be read lately: 12." in displayed
 
 
 @pytest.mark.parametrize("kind", ["html", "svg"])
-def test_note_only_counts_people_if_names_is_false(kind: str, ask: Ask) -> None:
-    known: Known = {email("ann"): [MONDAY, True, False, LATER]} | {
+def test_note_only_counts_attendees_if_names_is_false(kind: str, send_query: GetText) -> None:
+    statuses: SyncStatuses = {email("ann"): [MONDAY, True, False, LATER]} | {
         email(name): [None, False, True, None] for name in ("bob", "cyd")
     }
 
-    shown = ask(known, kind, list(known), names="false")
+    displayed = send_query(statuses, kind, list(statuses), names="false")
 
     assert (
         "People with a calendar that could not be read lately: 1. People with a calendar that has not been read yet: 2."
-        in shown
+        in displayed
     )
-    assert "People with a calendar that could be read only in part: 3." in shown
-    assert "is known as of" not in shown
+    assert "People with a calendar that could be read only in part: 3." in displayed
+    assert "is known as of" not in displayed
 
 
-def test_json_has_as_of_and_until_of_a_stale_calendar(ask: Ask, client: APIClient) -> None:
-    known: Known = {email("ann"): [MONDAY, True, False, LATER], email("bob"): [MONDAY, False, False, LATER]}
-    ask(known, partial=[email("bob")])
+def test_json_has_as_of_and_until_of_a_stale_calendar(send_query: GetText, client: APIClient) -> None:
+    statuses: SyncStatuses = {email("ann"): [MONDAY, True, False, LATER], email("bob"): [MONDAY, False, False, LATER]}
+    send_query(statuses, partial=[email("bob")])
 
-    answer = client.get("/availability/common", {"attendees": list(known), **WEEK}).json()
+    result = client.get("/availability/common", {"attendees": list(statuses), **WEEK}).json()
 
-    assert answer["calendars"]["stale"] == [email("ann")]
-    assert answer["calendars"]["partial"] == [email("bob")]
-    assert answer["calendars"]["readings"] == {
+    assert result["calendars"]["stale"] == [email("ann")]
+    assert result["calendars"]["partial"] == [email("bob")]
+    assert result["calendars"]["readings"] == {
         email("ann"): {"as_of": "2026-11-23T14:00:00+00:00", "until": "2028-01-05T00:00:00+00:00"}
     }
 
 
-def test_real_calendar_that_was_not_read_yet_is_mentioned(
+def test_real_calendar_that_has_not_been_synced_is_mentioned(
     users: Service, store_user: StoreUser, client: APIClient
 ) -> None:
     ann = store_user("ann", *ALWAYS)
@@ -135,7 +135,7 @@ def test_real_calendar_that_was_not_read_yet_is_mentioned(
         ),
     ],
 )
-def test_page_says_why_a_blocker_is_not_free(
+def test_page_shows_why_a_blocker_is_unavailable(
     body: Any, words: str, users: Service, store_user: StoreUser, client: APIClient
 ) -> None:
     ann = store_user("ann", *(["monday 09-12"] if body else []))

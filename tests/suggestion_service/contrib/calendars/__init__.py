@@ -1,1 +1,1 @@
-"""Suggestions for people with calendars."""
+"""Suggestions for attendees with calendars."""

@@ -1,1 +1,1 @@
-"""Suggestions for the people of an event."""
+"""Suggestions for the participants of an event."""

@@ -1,9 +1,9 @@
-"""Alternatives for the people of an event."""
+"""Alternatives for the participants of an event."""
 
 import requests
 from rest_framework.test import APIClient
 
-from tests.suggestion_service.test_alternatives import outline
+from tests.support.queries import summarize_alternatives
 from tests.support.servers import Service
 
 
@@ -14,4 +14,6 @@ def test_an_event_has_alternatives(client: APIClient, users: Service, availabili
         hours = {"intervals": [{"date": "2030-01-07", "start": start, "end": end}]}
         assert requests.put(f"{users.url}/events/{event}/people/{name}", json=hours, timeout=30).status_code == 201
 
-    assert outline(client.get("/suggestions", {"event": event}).json()) == [("monday 12:00-13:00", ["Cleo"])]
+    assert summarize_alternatives(client.get("/suggestions", {"event": event}).json()) == [
+        ("monday 12:00-13:00", ["Cleo"])
+    ]

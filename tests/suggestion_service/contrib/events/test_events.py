@@ -1,4 +1,4 @@
-"""Suggestions for the people who answered an event."""
+"""Suggestions for the participants of an event."""
 
 from typing import Any
 
@@ -20,33 +20,33 @@ LUNCH = {
 }
 
 
-def _hours(date: str, start: str, end: str, **more: Any) -> dict[str, Any]:
-    return {"date": date, "start": start, "end": end, **more}
+def _hours(date: str, start: str, end: str, **extra: Any) -> dict[str, Any]:
+    return {"date": date, "start": start, "end": end, **extra}
 
 
 @pytest.fixture
 def event(availability: Service, users: Service) -> str:
     """Create an event. Ann and Ben are free on Monday from 11 (Ben only if needed) and on Tuesday from 12."""
     created = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()
-    answers = {
+    responses = {
         "Ann": [_hours("2030-01-07", "11:00", "15:00"), _hours("2030-01-08", "11:00", "15:00")],
         "Ben": [_hours("2030-01-07", "11:00", "13:00", if_needed=True), _hours("2030-01-08", "12:00", "15:00")],
     }
-    for name, intervals in answers.items():
-        person = f"{users.url}/events/{created['id']}/people/{name}"
-        assert requests.put(person, json={"intervals": intervals}, timeout=30).status_code == 201
+    for name, intervals in responses.items():
+        participant_url = f"{users.url}/events/{created['id']}/people/{name}"
+        assert requests.put(participant_url, json={"intervals": intervals}, timeout=30).status_code == 201
     return str(created["id"])
 
 
-def _starts(answer: Any) -> list[str]:
-    return [suggestion["start"][8:16] for suggestion in answer.json()["suggestions"]]
+def _starts(response: Any) -> list[str]:
+    return [suggestion["start"][8:16] for suggestion in response.json()["suggestions"]]
 
 
 def test_duration_defaults_to_that_of_the_event(client: APIClient, event: str) -> None:
-    answer = client.get("/suggestions", {"event": event})
+    response = client.get("/suggestions", {"event": event})
 
-    assert answer.json()["duration"] == 90
-    assert _starts(answer) == ["07T11:00"]
+    assert response.json()["duration"] == 90
+    assert _starts(response) == ["07T11:00"]
     assert _starts(client.get("/suggestions", {"event": event, "duration": 180})) == ["08T12:00"]
 
 
@@ -65,9 +65,9 @@ def test_meeting_ends_within_the_hours_of_the_event(client: APIClient, event: st
 
 
 def test_calendar_file_has_the_title_of_the_event(client: APIClient, event: str) -> None:
-    answer = client.get("/suggestions", {"event": event, "format": "ics"})
+    response = client.get("/suggestions", {"event": event, "format": "ics"})
 
-    (meeting,) = icalendar.Calendar.from_ical(answer.content).walk("VEVENT")
+    (meeting,) = icalendar.Calendar.from_ical(response.content).walk("VEVENT")
     assert meeting["SUMMARY"] == "Team lunch"
 
 
@@ -86,24 +86,24 @@ def test_event_accepts_no_organizer(client: APIClient, event: str) -> None:
         ("Africa/Cairo", "2030-04-26T01:00:00+03:00", "2030-04-27T00:00:00+03:00"),  # has no midnight
     ],
 )
-def test_whole_day_on_which_the_clocks_change_is_found(
+def test_all_day_meeting_is_found_on_the_day_of_a_dst_change(
     client: APIClient, availability: Service, users: Service, zone: str, day: str, end: str
 ) -> None:
     whole = {"start": "00:00", "end": "24:00"}
     fields = {"title": "Hike", "timezone": zone, "duration": 1440, **whole}
     weekday = icalendar.prop.vDDDTypes.from_ical(day[:10].replace("-", "")).strftime("%A").lower()
-    for days, answer in (({"dates": [day[:10]]}, {"date": day[:10]}), ({"weekdays": [weekday]}, {"day": weekday})):
+    for days, interval in (({"dates": [day[:10]]}, {"date": day[:10]}), ({"weekdays": [weekday]}, {"day": weekday})):
         event = requests.post(f"{users.url}/events", json=fields | days, timeout=30).json()["id"]
-        person = f"{users.url}/events/{event}/people/Ann"
-        assert requests.put(person, json={"intervals": [answer | whole]}, timeout=30).status_code == 201
+        participant_url = f"{users.url}/events/{event}/people/Ann"
+        assert requests.put(participant_url, json={"intervals": [interval | whole]}, timeout=30).status_code == 201
         window = {"start": day[:10], "end": end[:10]}
-        for more in ({}, {"stretches": "true", "prefer": "best", "align": 15, "step": 15}, {"repeat": "weekly"}):
-            if "repeat" in more and "dates" in days:
+        for extra in ({}, {"stretches": "true", "prefer": "best", "align": 15, "step": 15}, {"repeat": "weekly"}):
+            if "repeat" in extra and "dates" in days:
                 continue
-            # Who asks from another time zone gets the same date.
-            query = {"event": event, "timezone": "Pacific/Auckland", **window, **more}
-            (found,) = client.get("/suggestions", query).json()["suggestions"]
-            assert (found["start"], found["end"], found["available"]) == (day, end, ["Ann"])
+            # A query in another time zone gets the same date.
+            query = {"event": event, "timezone": "Pacific/Auckland", **window, **extra}
+            (actual,) = client.get("/suggestions", query).json()["suggestions"]
+            assert (actual["start"], actual["end"], actual["available"]) == (day, end, ["Ann"])
 
             calendar = icalendar.Calendar.from_ical(client.get("/suggestions", query | {"format": "ics"}).content)
             assert [f"{calendar.events[0][side].dt}" for side in ("DTSTART", "DTEND")] == [day[:10], end[:10]]

@@ -6,38 +6,42 @@ import pytest
 from django.test import Client
 
 from suggestion_service import clients
-from tests.suggestion_service.contrib.find.test_find import WEEK, words
 from tests.support.factories import email
+from tests.support.find_page import WEEK, page_text
 from tests.support.reference_model import minute
 from tests.support.stub_server import StubServer, respond_with
 
 ANN, BOB = email("ann"), email("bob")
 NINE, ELEVEN = minute("2030-01-07T09:00Z"), minute("2030-01-07T11:00Z")
 MONDAY, TUESDAY = minute("2030-01-07T14:00Z"), minute("2030-01-08T00:00Z")
-FINE = {"people": [ANN, BOB], "names": {BOB: "Bob"}, "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None}
+VALID_BODY = {"people": [ANN, BOB], "names": {BOB: "Bob"}, "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None}
 
 
 def find(**fields: Any) -> Any:
     """Send the form, and return the page that it leads to."""
-    answer = Client().get("/find", fields | WEEK, follow=True)
-    assert answer.status_code == 200, answer.content
-    return answer
+    response = Client().get("/find", fields | WEEK, follow=True)
+    assert response.status_code == 200, response.content
+    return response
 
 
 @pytest.mark.parametrize(
-    "answer",
-    [FINE, FINE | {"segments": [], "empty_reason": {"code": "no_overlap", "blockers": "1", "because": {BOB: "week"}}}],
+    "result",
+    [
+        VALID_BODY,
+        VALID_BODY
+        | {"segments": [], "empty_reason": {"code": "no_overlap", "blockers": "1", "because": {BOB: "week"}}},
+    ],
 )
 def test_the_page_lists_calendars_that_may_be_out_of_date(
-    answer: dict[str, Any], monkeypatch: pytest.MonkeyPatch
+    result: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     readings = {ANN: [MONDAY, TUESDAY], BOB: [None, None]}
     with StubServer() as neighbour:
         monkeypatch.setattr(clients.availability_client, "base_url", neighbour.url)
-        neighbour.behave = respond_with(answer | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
-        outdated = words(find(attendees=[ANN, BOB]))
-        neighbour.behave = respond_with(answer | {"calendars": [MONDAY, [], [], [], {}]})
-        up_to_date = words(find(attendees=[ANN, BOB]))
+        neighbour.behave = respond_with(result | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
+        outdated = page_text(find(attendees=[ANN, BOB]))
+        neighbour.behave = respond_with(result | {"calendars": [MONDAY, [], [], [], {}]})
+        up_to_date = page_text(find(attendees=[ANN, BOB]))
 
     assert (
         f"A calendar of {ANN} could not be read lately. It is known as of Mon 7 Jan 2030, 15:00. "

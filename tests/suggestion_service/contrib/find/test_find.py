@@ -17,12 +17,11 @@ from pytest_django import Settings
 from suggestion_service import clients
 from tests.support import ical_parsers
 from tests.support.factories import ALWAYS, StoreUser, email, emails
+from tests.support.find_page import WEEK, page_text
 from tests.support.pages import find_loaded_urls, read_markup
 from tests.support.servers import HOST, Service, free_port
 
 ANN, BOB, CYD = email("ann"), email("bob"), email("cyd")
-# Monday to Sunday.
-WEEK = {"start": "2030-01-07", "last_day": "2030-01-13", "timezone": "Europe/Berlin"}
 PUBLIC = {
     "user-service": "https://users.example.org",
     "availability-service": "https://map.example.org",
@@ -37,9 +36,9 @@ def find() -> Find:
     """Return a function that submits the form, follows the redirect and checks the status: 200 by default."""
 
     def send(status: int = 200, **fields: Any) -> Any:
-        answer = Client().get("/find", fields, follow=True)
-        assert answer.status_code == status, answer.content
-        return answer
+        response = Client().get("/find", fields, follow=True)
+        assert response.status_code == status, response.content
+        return response
 
     return send
 
@@ -50,35 +49,25 @@ def two(store_user: StoreUser, availability: Service) -> list[str]:
     return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")]
 
 
-def words(answer: Any) -> str:
-    """Return the text of a page."""
-    return (
-        " ".join(unescape(re.sub(r"<[^>]+>", " ", answer.text)).split())
-        .replace(" ,", ",")
-        .replace(" .", ".")
-        .replace(" :", ":")
-    )
-
-
-def question_of(answer: Any) -> str:
+def query_string_of(result: Any) -> str:
     """Return the query string of a page."""
-    return unquote(answer.request["QUERY_STRING"])
+    return unquote(result.request["QUERY_STRING"])
 
 
-def rows(answer: Any) -> list[list[str]]:
+def rows(response: Any) -> list[list[str]]:
     """Return when each suggested meeting is, and who can come."""
     return [
         [
             " ".join(unescape(re.sub(r"<[^>]+>", "", text)).split())
             for text in re.findall("<(?:h2|p class).*?</(?:h2|p)>", item)[:2]
         ]
-        for item in re.findall("<li>(.*?)</li>", answer.text.partition('<ol class="meetings"')[2], re.DOTALL)
+        for item in re.findall("<li>(.*?)</li>", response.text.partition('<ol class="meetings"')[2], re.DOTALL)
     ]
 
 
-def links(answer: Any, text: str) -> list[str]:
+def links(response: Any, text: str) -> list[str]:
     """Return the targets of the links with this text."""
-    return [unescape(link) for link in re.findall(rf'href="([^"]*)"[^>]*>{re.escape(text)}<', answer.text)]
+    return [unescape(link) for link in re.findall(rf'href="([^"]*)"[^>]*>{re.escape(text)}<', response.text)]
 
 
 def test_a_first_visit_shows_the_form_without_errors() -> None:
@@ -88,7 +77,7 @@ def test_a_first_visit_shows_the_form_without_errors() -> None:
     markup = read_markup(page)
     assert 'name="attendees"' in markup
     assert "data-own-zone" in markup
-    assert not [each for each in ("data-asked", 'role="alert"', "errorlist") if each in markup]
+    assert not [item for item in ("data-asked", 'role="alert"', "errorlist") if item in markup]
 
 
 def test_the_best_times_are_shown_in_the_chosen_time_zone(two: list[str], find: Find) -> None:
@@ -96,12 +85,10 @@ def test_the_best_times_are_shown_in_the_chosen_time_zone(two: list[str], find: 
 
     assert rows(page) == [["Mon 7 Jan, 10:00 to 12:00", "Both can come"]]
     assert re.findall(r"<option value=.2030.*?>(.*?)<", page.text) == ["10:00", "10:15", "10:30", "10:45", "11:00"]
-    assert "60 minutes · Mon 7 Jan 2030 – Sun 13 Jan 2030 · Europe/Berlin" in words(page)
+    assert "60 minutes · Mon 7 Jan 2030 – Sun 13 Jan 2030 · Europe/Berlin" in page_text(page)
 
 
-def test_times_near_a_clock_change_include_their_offset(
-    store_user: StoreUser, availability: Service, find: Find
-) -> None:
+def test_times_near_a_dst_change_include_their_offset(store_user: StoreUser, availability: Service, find: Find) -> None:
     store_user("ann", "sunday 00-06", timezone="Europe/Berlin")
     night = {"start": "2030-10-27", "last_day": "2030-10-27", "timezone": "Europe/Berlin"}
     page = find(attendees=ANN, duration=60, align=60, prefer="first", limit=8, **night)
@@ -120,15 +107,15 @@ def test_times_near_a_clock_change_include_their_offset(
 
 def test_the_form_redirects_to_a_url_with_the_parameters_of_the_api(two: list[str]) -> None:
     sent = {"attendees": f"{BOB}, {ANN}\n{BOB}", "min_attendees": "", "optional_attendees": "", "duration": "30"}
-    answer = Client().get("/find", sent | WEEK)
+    response = Client().get("/find", sent | WEEK)
 
-    assert answer.status_code == 302
-    assert answer["Location"] == (
+    assert response.status_code == 302
+    assert response["Location"] == (
         f"/find?attendees={ANN}&attendees={BOB}&start=2030-01-07&end=2030-01-14&timezone=Europe/Berlin"
         "&duration=30&prefer=best&align=15&limit=5"
     )
-    page = Client().get(answer["Location"])
-    programs = Client().get(answer["Location"].replace("/find", "/suggestions") + "&stretches=true").json()
+    page = Client().get(response["Location"])
+    programs = Client().get(response["Location"].replace("/find", "/suggestions") + "&stretches=true").json()
     assert len(rows(page)) == len(programs["suggestions"]) == 1
     assert f">\n{ANN}\n{BOB}</textarea>" in page.text
     assert 'value="2030-01-13"' in page.text
@@ -141,7 +128,7 @@ def test_buffer_of_a_link_counts(two: list[str], users: Service, find: Find) -> 
     page = find(attendees=two, duration=60, buffer=30, **WEEK)
 
     assert rows(page) == [["Mon 7 Jan, 10:30 to 12:00", "Both can come"]]
-    assert "buffer=30" in question_of(page)
+    assert "buffer=30" in query_string_of(page)
 
 
 @pytest.mark.parametrize(
@@ -162,30 +149,32 @@ def test_meetings_start_at_quarters_of_an_hour_by_default(two: list[str], align:
 def test_the_url_keeps_the_choice_of_any_minute(two: list[str], find: Find) -> None:
     page = find(attendees=two, align="", **WEEK)
 
-    assert question_of(page).endswith("&align=")
-    assert Client().get(f"/find?{question_of(page)}").text == page.text
+    assert query_string_of(page).endswith("&align=")
+    assert Client().get(f"/find?{query_string_of(page)}").text == page.text
 
 
 def test_the_longest_meeting_begins_at_an_aligned_start(two: list[str], find: Find) -> None:
     page = find(attendees=two, align=60, duration=120, **WEEK | {"timezone": "Asia/Kathmandu"})
 
-    assert "counted from a start on a multiple of 60 minutes, the longest common time, 105 minutes, is" in words(page)
+    assert "counted from a start on a multiple of 60 minutes, the longest common time, 105 minutes, is" in page_text(
+        page
+    )
     (link,) = links(page, "For 105 minutes: Mon 7 Jan, 15:00")
     assert [row[0] for row in rows(Client().get(f"/find{link}"))] == ["Mon 7 Jan, 15:00 to 16:45"]
 
 
-def test_meetings_with_the_fewest_missing_people_come_first(two: list[str], store_user: StoreUser, find: Find) -> None:
+def test_meetings_with_the_most_attendees_come_first(two: list[str], store_user: StoreUser, find: Find) -> None:
     cyd = store_user("cyd", "monday 10-13")
 
     page = find(attendees=" ".join(two), optional_attendees=cyd, min_attendees=1, **WEEK | {"timezone": "UTC"})
 
-    found = rows(page)
-    assert found[0] == ["Mon 7 Jan, 10:00 to 11:00", "All 3 can come"]
-    assert found[1:3] == [
+    actual = rows(page)
+    assert actual[0] == ["Mon 7 Jan, 10:00 to 11:00", "All 3 can come"]
+    assert actual[1:3] == [
         ["Mon 7 Jan, 09:00 to 10:00", "2 of 3 can come. Missing: Cyd (optional)"],
         ["Mon 7 Jan, 11:00 to 12:00", "2 of 3 can come. Missing: Bob"],
     ]
-    assert "60 minutes, with at least 1 of them, optional: Cyd" in words(page)
+    assert "60 minutes, with at least 1 of them, optional: Cyd" in page_text(page)
 
 
 def test_each_suggestion_has_a_calendar_file_of_its_own(two: list[str], find: Find) -> None:
@@ -194,9 +183,9 @@ def test_each_suggestion_has_a_calendar_file_of_its_own(two: list[str], find: Fi
     calendars = links(page, "Add to my calendar")
     assert len(calendars) == 3
     for row, link in zip(rows(page), calendars, strict=True):
-        answer = Client().get(link)
-        assert answer["Content-Type"] == "text/calendar; charset=utf-8"
-        (event,) = ical_parsers.parse_calendar(answer.text).vevent_list
+        response = Client().get(link)
+        assert response["Content-Type"] == "text/calendar; charset=utf-8"
+        (event,) = ical_parsers.parse_calendar(response.text).vevent_list
         start = event.dtstart.value.astimezone(ZoneInfo(WEEK["timezone"]))
         assert row[0].startswith(f"{start:%a} 7 Jan, {start:%H:%M} to ")
         assert event.dtend.value - event.dtstart.value == timedelta(hours=1)
@@ -220,7 +209,7 @@ def test_the_calendar_file_is_empty_if_the_time_is_no_longer_free(two: list[str]
     assert "BEGIN:VEVENT" not in Client().get(link).text
 
 
-def test_unknown_people_get_a_link_that_leads_back_to_the_question(
+def test_unknown_attendees_get_a_link_that_leads_back_to_the_query(
     two: list[str], find: Find, settings: Settings
 ) -> None:
     settings.PUBLIC_URLS = PUBLIC
@@ -228,12 +217,12 @@ def test_unknown_people_get_a_link_that_leads_back_to_the_question(
 
     page = find(404, attendees=f"{ANN}, nobody@example.org, {odd}", **WEEK)
 
-    assert "These people haven’t joined yet:" in words(page)
-    assert f"nobody@example.org {odd}" in words(page)
+    assert "These people haven’t joined yet:" in page_text(page)
+    assert f"nobody@example.org {odd}" in page_text(page)
     invitation = urlsplit(unescape(re.findall(r'<input readonly value="([^"]+)"', page.text)[0]))
     assert f"{invitation.scheme}://{invitation.netloc}{invitation.path}" == "https://users.example.org/week"
     assert dict(parse_qsl(invitation.query)) == {
-        "next": f"http://testserver/find?{question_of(page)}".replace("'", "%27").replace("+", "%2B")
+        "next": f"http://testserver/find?{query_string_of(page)}".replace("'", "%27").replace("+", "%2B")
     }
     assert "autofocus" in page.text
     assert f"{ANN}\n" in page.text
@@ -247,17 +236,17 @@ def test_one_of_six_has_not_joined_and_one_is_never_free(
 
     page = find(attendees=[*four, fay, syd], **WEEK)
 
-    assert "syd@example.org hasn’t joined yet. This answer is about the others." in words(page)
-    assert "No common time: 5 people" in words(page)
+    assert "syd@example.org hasn’t joined yet. This answer is about the others." in page_text(page)
+    assert "No common time: 5 people" in page_text(page)
     (without_syd,) = links(page, "Search without them")
-    assert "hasn’t joined" not in words(Client().get(f"/find{without_syd}"))
+    assert "hasn’t joined" not in page_text(Client().get(f"/find{without_syd}"))
     (without_fay,) = links(page, "Without Fay: Mon 7 Jan, 10:00")
-    found = Client().get(f"/find{without_fay}")
-    assert rows(found)[:2] == [
+    actual = Client().get(f"/find{without_fay}")
+    assert rows(actual)[:2] == [
         ["Mon 7 Jan, 10:00 to 13:00", "4 of 5 can come. Missing: Fay (optional)"],
         ["Tue 8 Jan, 10:00 to 13:00", "4 of 5 can come. Missing: Fay (optional)"],
     ]
-    assert "BEGIN:VEVENT" in Client().get(links(found, "Add to my calendar")[0]).text
+    assert "BEGIN:VEVENT" in Client().get(links(actual, "Add to my calendar")[0]).text
 
 
 @pytest.mark.parametrize(
@@ -276,29 +265,29 @@ def test_times_follow_the_language_of_the_visitor(two: list[str], language: str,
     assert rows(page)[0][0] == when
 
 
-def test_chats_show_a_link_without_names(two: list[str], find: Find) -> None:
+def test_link_previews_have_no_names(two: list[str], find: Find) -> None:
     page = find(attendees=two, **WEEK)
 
-    shown = dict(re.findall(r'<meta property="og:(\w+)" content="(.*?)">', page.text))
-    assert shown["title"] == "Find a time that suits everyone"
-    assert shown["image"].startswith("http://testserver/static/")
+    displayed = dict(re.findall(r'<meta property="og:(\w+)" content="(.*?)">', page.text))
+    assert displayed["title"] == "Find a time that suits everyone"
+    assert displayed["image"].startswith("http://testserver/static/")
     assert "Ann" in page.text
-    assert not {"Ann", "Bob", "example.org"} & set(re.split(r"[^\w.]", " ".join(shown.values())))
+    assert not {"Ann", "Bob", "example.org"} & set(re.split(r"[^\w.]", " ".join(displayed.values())))
 
 
-def test_only_some_of_many_unknown_people_are_listed(two: list[str], find: Find) -> None:
+def test_only_some_of_many_unknown_attendees_are_listed(two: list[str], find: Find) -> None:
     page = find(404, attendees=" ".join(emails(500)), **WEEK)
 
-    assert "and 480 more" in words(page)
+    assert "and 480 more" in page_text(page)
 
 
-def test_links_to_other_pages_carry_the_question(two: list[str], find: Find, settings: Settings) -> None:
+def test_links_to_other_pages_carry_the_query(two: list[str], find: Find, settings: Settings) -> None:
     settings.PUBLIC_URLS = PUBLIC
 
     page = find(attendees=" ".join(two), **WEEK)
 
     (link,) = links(page, "Heat map")
-    assert link == f"https://map.example.org/heatmap?{question_of(page)}"
+    assert link == f"https://map.example.org/heatmap?{query_string_of(page)}"
     assert links(page, "My week") == ["https://users.example.org/week"]
 
 
@@ -308,7 +297,7 @@ def test_pages_without_a_public_url_are_not_linked(two: list[str], find: Find) -
     assert not links(page, "Heat map") + links(page, "My week")
 
 
-def test_the_page_says_who_is_not_free_and_why(
+def test_the_page_lists_blockers_with_their_reasons(
     two: list[str], store_user: StoreUser, find: Find, settings: Settings
 ) -> None:
     settings.PUBLIC_URLS = PUBLIC
@@ -316,15 +305,15 @@ def test_the_page_says_who_is_not_free_and_why(
 
     page = find(attendees=[*two, cyd], **WEEK)
 
-    assert "No common time: Ann, Bob and Cyd" in words(page)
-    assert "Cyd: usually not free then" in words(page)
+    assert "No common time: Ann, Bob and Cyd" in page_text(page)
+    assert "Cyd: usually not free then" in page_text(page)
     assert not links(page, "Add to my calendar")
 
 
 def test_a_shorter_meeting_is_offered(two: list[str], find: Find) -> None:
     page = find(attendees=two, duration=180, **WEEK)
 
-    assert "the longest common time, 120 minutes, is too short" in words(page)
+    assert "the longest common time, 120 minutes, is too short" in page_text(page)
     (link,) = links(page, "For 120 minutes: Mon 7 Jan, 10:00")
     assert [row[0] for row in rows(Client().get(f"/find{link}"))] == ["Mon 7 Jan, 10:00 to 12:00"]
 
@@ -334,17 +323,17 @@ def test_random_suggestions_stay_the_same_at_their_url(
 ) -> None:
     page = find(attendees=store_user("ann", *ALWAYS), prefer="random", **WEEK)
 
-    again = Client().get(f"/find?{question_of(page)}")
+    again = Client().get(f"/find?{query_string_of(page)}")
     assert rows(again) == rows(page)
-    assert "&seed=" in question_of(page)
+    assert "&seed=" in query_string_of(page)
     assert 'name="seed"' not in page.text
 
 
-def test_times_in_the_past_are_left_out(two: list[str], find: Find) -> None:
+def test_times_in_the_past_are_omitted(two: list[str], find: Find) -> None:
     with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
         page = find(attendees=two, **WEEK)
         assert [row[0] for row in rows(page)] == ["Mon 7 Jan, 11:00 to 12:00"]
-        assert "Mon 7 Jan 2030 – Sun 13 Jan 2030" in words(page)
+        assert "Mon 7 Jan 2030 – Sun 13 Jan 2030" in page_text(page)
 
         over = find(400, attendees=two, **WEEK | {"start": "2030-01-01", "last_day": "2030-01-06"})
         assert "That day is over. Choose another one." in over.text
@@ -361,35 +350,35 @@ def test_errors_are_shown_at_their_fields_and_input_is_kept() -> None:
     page = Client().get("/find", typed)
 
     assert page.status_code == 400
-    assert "“bobexample.org” is not an email address." in words(page)
-    assert "Ensure this value is less than or equal to 1440." in words(page)
-    assert "One of 5, 10, 15, 20, 30, 45, 60." in words(page)
-    assert "One of 5, 10, 15, 30, 60." in words(page)
+    assert "“bobexample.org” is not an email address." in page_text(page)
+    assert "Ensure this value is less than or equal to 1440." in page_text(page)
+    assert "One of 5, 10, 15, 20, 30, 45, 60." in page_text(page)
+    assert "One of 5, 10, 15, 30, 60." in page_text(page)
     assert f"{ANN}, bobexample.org</textarea>" in page.text
     assert 'value="1441"' in page.text
     assert page.text.count("autofocus") == 1
 
 
 @pytest.mark.parametrize("days", [{}, {"start": "2030-01-07", "end": "2030-01-14"}])
-def test_a_question_without_a_time_zone_is_marked_for_the_script(two: list[str], days: dict[str, str]) -> None:
+def test_a_query_without_a_time_zone_is_marked_for_the_script(two: list[str], days: dict[str, str]) -> None:
     page = Client().get("/find", {"attendees": two, **days})
 
     assert page.status_code == 200
     assert "data-own-zone" in read_markup(page)
     assert "data-asked" in read_markup(page)
-    assert "· UTC" in words(page)
+    assert "· UTC" in page_text(page)
 
 
-def test_the_question_is_kept_while_availability_service_is_down(find: Find, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_query_is_kept_while_availability_service_is_down(find: Find, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(clients.availability_client, "base_url", f"http://{HOST}:{free_port()}")
 
     page = find(503, attendees=f"{ANN}, {BOB}", duration=45, **WEEK)
 
     assert page["Retry-After"]
-    assert "We can’t look up who’s free at the moment." in words(page)
+    assert "We can’t look up who’s free at the moment." in page_text(page)
     assert f"{ANN}\n{BOB}</textarea>" in page.text
     assert 'value="45"' in page.text
-    assert links(page, "Try again") == [f"?{question_of(page)}"]
+    assert links(page, "Try again") == [f"?{query_string_of(page)}"]
 
 
 def test_long_lists_are_bounded(store_user: StoreUser, availability: Service, find: Find) -> None:
@@ -397,7 +386,7 @@ def test_long_lists_are_bounded(store_user: StoreUser, availability: Service, fi
 
     page = find(attendees=crowd, min_attendees=1, **WEEK)
 
-    assert "When 60 people can meet" in words(page)
+    assert "When 60 people can meet" in page_text(page)
     assert rows(page)[0][1].startswith("2 of 60 can come. Missing: ")
     assert rows(page)[0][1].endswith("P11 and 48 more")
     assert not links(page, "Add to my calendar")
@@ -417,7 +406,7 @@ def test_the_page_loads_only_own_files() -> None:
 def test_one_attendee_only_fills_in_the_form(two: list[str]) -> None:
     page = Client().get("/find", {"attendees": ANN})
 
-    assert "Who else is coming?" in words(page)
+    assert "Who else is coming?" in page_text(page)
     assert f"{ANN}\n</textarea>" in page.text
     assert rows(page) == []
 
@@ -446,24 +435,24 @@ def test_a_suggestion_can_be_booked_for_those_who_can_come(two: list[str], find:
     assert parse_qs(urlsplit(alone).query)["attendees"] == [BOB]
 
 
-@pytest.mark.parametrize("more", [{}, {"repeat": "weekly"}])
+@pytest.mark.parametrize("extra", [{}, {"repeat": "weekly"}])
 def test_title_in_a_link_names_the_booking_and_the_calendar_file(
-    two: list[str], find: Find, settings: Settings, more: dict[str, str]
+    two: list[str], find: Find, settings: Settings, extra: dict[str, str]
 ) -> None:
     settings.PUBLIC_URLS = PUBLIC
 
-    page = find(attendees=two, title="Lunch & more", **WEEK, **more)
+    page = find(attendees=two, title="Lunch & more", **WEEK, **extra)
 
     for name in ("Book", "Add to my calendar"):
         assert parse_qs(urlsplit(links(page, name)[0]).query)["title"] == ["Lunch & more"]
 
 
-def test_answer_speaks_the_language_of_the_browser(store_user: StoreUser, availability: Service) -> None:
+def test_result_uses_the_language_of_the_browser(store_user: StoreUser, availability: Service) -> None:
     query = {"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-12")], **WEEK}
 
     single, weekly = (
-        words(Client().get("/find", query | more, headers={"Accept-Language": "de"}, follow=True))
-        for more in ({}, {"repeat": "weekly"})
+        page_text(Client().get("/find", query | extra, headers={"Accept-Language": "de"}, follow=True))
+        for extra in ({}, {"repeat": "weekly"})
     )
 
     assert "Gemeinsame Zeiten: Ann und Bob" in single
@@ -476,12 +465,12 @@ def test_names_are_in_alphabetical_order(
 ) -> None:
     """Whatever the order of the emails is, and with accents and small letters."""
     group = [store_user(name, "monday 09-12") for name in ("a", "b", "c", "d")]
-    for each, name in zip(group, ("Zoe", "Élodie", "anna", "Ben"), strict=True):
-        assert requests.patch(f"{users.url}/users/{each}", json={"name": name}, timeout=30).status_code == 200
+    for item, name in zip(group, ("Zoe", "Élodie", "anna", "Ben"), strict=True):
+        assert requests.patch(f"{users.url}/users/{item}", json={"name": name}, timeout=30).status_code == 200
     optional = [store_user(name, "tuesday 09-12") for name in ("e", "f")]
     assert requests.patch(f"{users.url}/users/{optional[0]}", json={"name": "Yves"}, timeout=30).status_code == 200
 
-    page = words(find(attendees=group, optional_attendees=optional, duration=60, **WEEK))
+    page = page_text(find(attendees=group, optional_attendees=optional, duration=60, **WEEK))
 
     assert "When anna, Ben, Élodie and Zoe can meet" in page
     assert "optional: F and Yves" in page

@@ -18,23 +18,27 @@ WINTER = {"start": "2030-01-07", "last_day": "2030-03-03", "timezone": "Europe/B
 @pytest.fixture
 def team(store_user, availability, users):
     """Ann and Bob can meet on Tuesdays. Ann has a day off, and Eva is free on Sundays only."""
-    people = [store_user("ann", "tuesday 15-16"), store_user("bob", "tuesday 15-17"), store_user("eva", "sunday 10-12")]
-    day_off = f"{users.url}/users/{people[0]}/overrides/2030-02-05"
+    attendees = [
+        store_user("ann", "tuesday 15-16"),
+        store_user("bob", "tuesday 15-17"),
+        store_user("eva", "sunday 10-12"),
+    ]
+    day_off = f"{users.url}/users/{attendees[0]}/overrides/2030-02-05"
     assert requests.put(day_off, json={"intervals": []}, timeout=30).status_code == 201
-    return people
+    return attendees
 
 
 def find(**fields):
-    answer = Client().get("/find", fields, follow=True)
-    assert answer.status_code == 200, answer.content
-    return answer.text
+    response = Client().get("/find", fields, follow=True)
+    assert response.status_code == 200, response.content
+    return response.text
 
 
 def links(page, text):
     return [unescape(link) for link in re.findall(rf'href="([^"]*)"[^>]*>{re.escape(text)}<', page)]
 
 
-def test_page_names_dates_that_people_miss_and_finds_others_for_them(team):
+def test_page_names_dates_that_attendees_miss_and_finds_others_for_them(team):
     page = find(attendees=team[:2], repeat="weekly", **WINTER)
 
     assert "Tuesdays, 16:00 to 17:00" in page
@@ -45,7 +49,7 @@ def test_page_names_dates_that_people_miss_and_finds_others_for_them(team):
     assert Client().get(f"/find{another}").status_code == 200
 
 
-def test_somebody_who_can_never_come_gets_a_second_time(team):
+def test_someone_who_can_never_come_gets_a_second_time(team):
     page = find(attendees=team, repeat="weekly", **WINTER)
 
     assert "Someone is missing each time." in page
@@ -90,7 +94,7 @@ def test_series_is_booked_for_those_who_can_come_at_all(team, store_user, settin
     assert (booked["start"], booked["until"][0] > "2030-02") == (["2030-01-08T16:00:00+01:00"], True)
 
 
-def test_calendar_of_a_series_starts_when_the_page_says(store_user, availability, users):
+def test_calendar_of_a_series_starts_at_the_time_on_the_page(store_user, availability, users):
     ann = store_user("ann", "tuesday 10-12")
     days = [date(2030, 1, 8) + timedelta(weeks=week) for week in range(8)]
     calls = [{"start": f"{day}T10:00:00Z", "end": f"{day}T10:05:00Z"} for day in days]
@@ -106,11 +110,11 @@ def test_calendar_of_a_series_starts_when_the_page_says(store_user, availability
 
 @pytest.mark.parametrize("repeat", ["weekly", "fortnightly", "monthly"])
 def test_series_may_begin_on_the_last_days_of_a_month(store_user, availability, repeat):
-    question = {"start": "2032-02-28", "timezone": "Europe/Berlin", "limit": 20}
+    query = {"start": "2032-02-28", "timezone": "Europe/Berlin", "limit": 20}
     ann = store_user("ann", *ALWAYS)
 
-    page = find(attendees=ann, repeat=repeat, duration=60, **question)
-    printed = call("suggest", ann, "--repeat", repeat, *(f"--{name}={value}" for name, value in question.items())).out
+    page = find(attendees=ann, repeat=repeat, duration=60, **query)
+    printed = call("suggest", ann, "--repeat", repeat, *(f"--{name}={value}" for name, value in query.items())).out
 
     named = [line.removesuffix(" (Europe/Berlin)") for line in printed.splitlines() if line.endswith("(Europe/Berlin)")]
     assert len(named) == {"weekly": 7, "fortnightly": 14, "monthly": 20}[repeat]

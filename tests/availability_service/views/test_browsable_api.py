@@ -1,0 +1,26 @@
+"""Pages of availability-service in a browser."""
+
+from rest_framework.test import APIClient
+
+from tests.support.factories import StoreUser
+from tests.support.pages import BROWSER
+from tests.support.queries import WEEK
+
+
+def test_a_browser_gets_the_browsable_api(store_user: StoreUser, client: APIClient) -> None:
+    query = {"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")], **WEEK}
+
+    response = client.get("/availability/common", query, headers={"Accept": BROWSER})
+
+    assert response.status_code == 200
+    assert response["Content-Type"] == "text/html; charset=utf-8"
+    assert "2026-11-23T09:00:00+00:00" in response.text
+    assert "Find the times at which a group can meet." in response.text
+
+
+def test_the_root_links_to_all_endpoints(client: APIClient) -> None:
+    links = client.get("/").json()
+
+    assert links.pop("service") == "availability-service"
+    assert links["common"] == "http://testserver/availability/common"
+    assert all(client.get(link).status_code != 404 for link in links.values())

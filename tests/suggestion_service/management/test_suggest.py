@@ -1,0 +1,105 @@
+"""The commands suggest and check_health."""
+
+import json
+import re
+from typing import Any
+
+import pytest
+
+from tests.support.commands import call, run, run_on_terminal
+from tests.support.factories import StoreUser, email
+from tests.support.servers import Service
+
+ANN, BOB = map(email, ("ann", "bob"))
+WINDOW = ["--start", "2026-11-23", "--end", "2026-11-24"]
+
+
+@pytest.fixture(autouse=True)
+def _attendees(store_user: StoreUser, availability: Service) -> None:
+    """Store Ann and Bob, who share a morning hour on Mondays."""
+    store_user("ann", "monday 09-11")
+    store_user("bob", "monday 10-12")
+
+
+def suggest(*arguments: str) -> Any:
+    return call("suggest", *arguments, *WINDOW)
+
+
+def test_pipes_get_lines_with_tabs() -> None:
+    output = suggest(ANN, BOB)
+
+    assert (output.code, output.err) == (0, "")
+    assert output.out == (
+        "day\tstart\tend\tfree\tmissing\nmonday\t2026-11-23T10:00+00:00\t2026-11-23T11:00+00:00\t2\t\n"
+    )
+
+
+@pytest.mark.long
+def test_a_terminal_gets_a_table() -> None:
+    options = ["--min-attendees", "1", "--prefer", "best", "--limit", "3", "--duration", "30", "--step", "30"]
+    output = run_on_terminal("suggestion_service", "suggest", ANN, BOB, *options, *WINDOW)
+
+    assert output.code == 0
+    assert [line.split()[2] for line in output.out.splitlines() if "monday" in line] == ["10:00", "10:30", "09:00"]
+
+
+def test_a_seed_repeats_the_json() -> None:
+    first, second = (suggest(ANN, "--prefer", "random", "--seed", "7", "--step", "5", "--json").out for _ in range(2))
+
+    assert first == second
+    result = json.loads(first)
+    assert (result["seed"], len(result["suggestions"])) == (7, 1)
+
+
+def test_a_random_suggestion_prints_its_seed() -> None:
+    output = suggest(ANN, "--prefer", "random", "--step", "5")
+
+    assert re.fullmatch(r"To get the same again: --seed \d+\n", output.err)
+    assert suggest(ANN, "--prefer", "random", "--step", "5", *output.err.split()[-2:]).out == output.out
+
+
+@pytest.mark.long
+def test_help_shows_the_range_of_each_option() -> None:
+    displayed = " ".join(run("suggestion_service", "suggest", "--help").out.split())
+
+    assert "--duration N Minutes. 1 to 1440. Default: 60." in displayed
+    assert "another attendee becomes available. One of 5, 10, 15, 20, 30, 45, 60. Default: 60." in displayed
+    assert "--limit N The maximum number of suggestions. 1 to 500. Default: 1." in displayed
+
+
+def test_the_longest_common_time_is_printed_if_it_is_too_short() -> None:
+    output = suggest(ANN, BOB, "--duration", "61")
+
+    assert output.code == 0
+    assert output.out.splitlines() == [
+        "Nothing found: the longest common time, 60 minutes, is too short.",
+        "For 60 minutes: Monday, 2026-11-23T10:00+00:00",
+    ]
+
+
+def test_align_uses_the_time_zone() -> None:
+    aligned = ["--align", "60", "--timezone", "Asia/Kathmandu"]
+
+    assert "\t2026-11-23T15:00+05:45\t" in suggest(ANN, *aligned).out
+    assert suggest(ANN, *aligned, "--duration", "120").out == (
+        "Nothing found: counted from a start on a multiple of 60 minutes, the longest common time, 105 minutes, "
+        "is too short.\nFor 105 minutes: Monday, 2026-11-23T15:00+05:45\n"
+    )
+
+
+def test_errors_are_printed() -> None:
+    assert suggest(ANN, "--step", "7") == (1, "", "CommandError: step: One of 5, 10, 15, 20, 30, 45, 60.\n")
+    assert suggest(ANN, "--align", "7") == (1, "", "CommandError: align: One of 5, 10, 15, 30, 60.\n")
+    assert suggest("x@example.org").err.endswith("\nunknown_attendees: x@example.org\n")
+
+
+def test_check_health_lists_all_dependencies() -> None:
+    checked = call("check_health")
+
+    assert (checked.code, checked.err) == (0, "")
+    assert [line.split("\t")[:2] for line in checked.out.splitlines()[1:]] == [
+        ["suggestion-service", "healthy"],
+        ["  availability-service", "healthy"],
+        ["    user-service", "healthy"],
+        ["      redis", "healthy"],
+    ]

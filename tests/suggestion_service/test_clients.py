@@ -1,0 +1,125 @@
+"""The requests to availability-service, and the handling of its responses."""
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+import requests
+
+from tests.support.factories import email
+from tests.support.problems import assert_problem
+from tests.support.queries import DAY
+from tests.support.reference_model import minute
+from tests.support.servers import Service
+from tests.support.stub_server import StubServer, close_connection, in_sequence, respond_with, respond_with_problem
+
+ANN, BOB, FAY = email("ann"), email("bob"), email("fay")
+NINE, ELEVEN = minute("2026-11-23T09:00Z"), minute("2026-11-23T11:00Z")
+VALID_BODY = {"people": [ANN, BOB], "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None}
+EMPTY = {"people": [ANN, BOB], "segments": [], "empty_reason": {"code": "no_overlap", "blockers": "2"}}
+
+
+@pytest.fixture(scope="module")
+def service(stub_server: StubServer) -> Iterator[Service]:
+    """Start suggestion-service with the stub server as availability-service."""
+    with Service("suggestion-service", AVAILABILITY_SERVICE_URL=stub_server.url) as service:
+        yield service
+
+
+def send_query(service: Service, *attendees: str) -> requests.Response:
+    query = {"attendees": attendees or (ANN, BOB), **DAY}
+    return requests.get(f"{service.url}/suggestions", query, timeout=30)
+
+
+def test_common_time_takes_one_request(service: Service, stub_server: StubServer) -> None:
+    stub_server.behave = respond_with(VALID_BODY)
+    stub_server.received.clear()
+
+    query = {"attendees": [ANN, BOB], **DAY, "timezone": "UTC"}
+    response = requests.get(f"{service.url}/suggestions", query, timeout=30)
+
+    assert response.status_code == 200
+    assert response.json()["suggestions"][0]["start"] == "2026-11-23T09:00:00+00:00"
+    (received,) = stub_server.received
+    assert received.line == "POST /availability/segments HTTP/1.1"
+    assert received.json == {
+        "attendees": [ANN, BOB],
+        "optional_attendees": [],
+        "min_attendees": 2,
+        "start": "2026-11-23T00:00:00+00:00",
+        "end": "2026-11-24T00:00:00+00:00",
+        "timezone": "UTC",
+        "run_over": 0,
+    }
+
+
+@pytest.mark.parametrize(
+    "document",
+    [
+        {},
+        VALID_BODY | {"people": None},
+        VALID_BODY | {"segments": "none"},
+        VALID_BODY | {"segments": [[NINE, ELEVEN]]},
+        VALID_BODY | {"segments": [[NINE, ELEVEN, 3]]},
+        VALID_BODY | {"segments": [[NINE, ELEVEN, "x"]]},
+        VALID_BODY | {"calendars": [NINE, [], [], []]},
+        VALID_BODY | {"calendars": [NINE, [ANN], [], [], {ANN: [NINE]}]},
+        EMPTY | {"empty_reason": "no_overlap"},
+        EMPTY | {"empty_reason": {"code": "no_overlap", "blockers": ["2"]}},
+        {"people": [ANN, BOB], "segments": []},
+    ],
+)
+def test_an_unexpected_document_returns_502(
+    service: Service, stub_server: StubServer, document: dict[str, Any]
+) -> None:
+    stub_server.behave = respond_with(document)
+
+    assert_problem(send_query(service), 502, "availability-service answered ")
+
+
+def test_the_reason_for_no_common_time_takes_one_request(service: Service, stub_server: StubServer) -> None:
+    stub_server.behave = respond_with(EMPTY)
+    stub_server.received.clear()
+
+    query = f"attendees={ANN}&attendees={BOB}&duration=90"
+    result = requests.get(f"{service.url}/suggestions?{query}", timeout=30).json()
+
+    assert (result["suggestions"], result["empty_reason"], result["blockers"]) == ([], "no_overlap", [ANN])
+    (received,) = stub_server.received
+    assert received.json["run_over"] == 90
+
+
+def test_alternatives_take_one_more_request(service: Service, stub_server: StubServer) -> None:
+    three = {"people": [ANN, BOB, FAY]}
+    nearly = {"segments": [[NINE, ELEVEN, "6"]], "empty_reason": None}
+    stub_server.behave = in_sequence(respond_with(EMPTY | three), respond_with(three | nearly))
+    stub_server.received.clear()
+
+    result = send_query(service, ANN, BOB, FAY).json()
+
+    assert [(item["start"][11:16], item["missing"]) for item in result["alternatives"]] == [("09:00", [FAY])]
+    assert [received.json["min_attendees"] for received in stub_server.received] == [3, 2]
+
+
+def test_alternatives_are_omitted_if_they_cannot_be_found(service: Service, stub_server: StubServer) -> None:
+    for error in (close_connection, respond_with({}), respond_with_problem("503 Unavailable", "unavailable")):
+        stub_server.behave = in_sequence(respond_with(EMPTY | {"people": [ANN, BOB, FAY]}), error, error)
+
+        response = send_query(service, ANN, BOB, FAY)
+
+        assert (response.status_code, response.json()["alternatives"]) == (200, [])
+
+
+@pytest.mark.long
+def test_a_hanging_availability_service_is_reported_after_its_timeout(stub_server: StubServer) -> None:
+    limits = {"AVAILABILITY_SERVICE_SECONDS": "1", "HEALTH_SECONDS": "1"}
+    with Service("suggestion-service", AVAILABILITY_SERVICE_URL=stub_server.url, **limits) as service:
+        stub_server.behave = in_sequence(respond_with(EMPTY | {"people": [ANN, BOB, FAY]}), stub_server.hang)
+        without_alternatives = send_query(service, ANN, BOB, FAY)
+        stub_server.behave = stub_server.hang
+        late = send_query(service)
+        health = requests.get(f"{service.url}/health", timeout=30).json()["dependencies"]["availability-service"]
+
+    assert (without_alternatives.status_code, without_alternatives.json()["alternatives"]) == (200, [])
+    assert_problem(late, 504, "availability-service did not answer within 1 s.")
+    assert health["error"] == "availability-service did not answer within 1 s."

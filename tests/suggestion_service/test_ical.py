@@ -1,0 +1,224 @@
+"""GET and POST /suggestions in the format text/calendar."""
+
+import json
+from datetime import UTC, datetime
+from typing import Any
+from urllib.parse import unquote
+
+import pytest
+
+from suggestion_service import formatting
+from tests.support import ical_parsers
+from tests.support.commands import run
+from tests.support.factories import ALWAYS, StoreUser
+from tests.support.problems import CONTENT_TYPE, assert_problem
+from tests.support.queries import WEEK
+from tests.support.servers import Service
+
+ICS = "text/calendar"
+# On the first Sunday, DST in Berlin repeats the hour from 2 to 3.
+AUTUMN = {"start": "2026-10-25", "end": "2026-10-27", "timezone": "Europe/Berlin", "limit": 50}
+
+
+@pytest.fixture
+def two(store_user: StoreUser, availability: Service) -> list[str]:
+    """Return two attendees who can meet on Monday from 9 to 11."""
+    return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")]
+
+
+def events(text: str) -> list[Any]:
+    """Return the events of a calendar file."""
+    actual: list[Any] = ical_parsers.parse_calendar(text).vevent_list
+    return actual
+
+
+def attendee_roles(event: Any) -> dict[str, str]:
+    """Return the role of each attendee."""
+    return {unquote(item.value): item.params["ROLE"][0] for item in getattr(event, "attendee_list", [])}
+
+
+def test_suggestion_is_an_event_that_other_programs_read(two, client):
+    before = datetime.now(UTC).replace(microsecond=0)
+
+    response = client.get("/suggestions", {"attendees": two, "timezone": "Europe/Berlin", "format": "ics", **WEEK})
+
+    assert response.status_code == 200
+    assert response["Content-Type"] == "text/calendar; charset=utf-8"
+    assert response["Content-Disposition"] == 'attachment; filename="meeting-2026-11-23.ics"'
+    assert "Accept" in response["Vary"]
+    (event,) = events(response.text)
+    assert "DTSTART:20261123T090000Z\r\n" in response.text  # calendar apps convert UTC to their user's time zone
+    assert "DTEND:20261123T100000Z\r\n" in response.text
+    assert "VTIMEZONE" not in response.text
+    assert before <= event.dtstamp.value <= datetime.now(UTC)
+    assert event.summary.value == "Meeting with Ann and Bob"
+    # Attendees without an organizer are malformed (RFC 5545, section 3.8.4.3).
+    assert attendee_roles(event) == {}
+    assert not hasattr(event, "organizer")
+
+
+def test_index_picks_one_suggestion(two, client):
+    query: dict[str, Any] = {"attendees": two, "limit": 2, "format": "ics", **WEEK}
+
+    both = events(client.get("/suggestions", query).text)
+    second = events(client.get("/suggestions", {**query, "index": 1}).text)
+    none = client.get("/suggestions", {**query, "index": 2})
+
+    assert [event.uid.value for event in second] == [both[1].uid.value]
+    assert_problem(none, 404, "There is no suggestion 2. There are 2")
+
+
+@pytest.mark.parametrize("method", ["get", "post"])
+def test_organizer_sends_an_invitation(two, client, method):
+    query = {"attendees": two, "title": "Lunch, at noon; \u00fcber\\all", "organizer": two[1].upper(), **WEEK}
+
+    response = getattr(client, method)("/suggestions", query, format="json", headers={"Accept": ICS})
+
+    (event,) = events(response.text)
+    assert "METHOD:REQUEST\r\n" in response.text
+    assert event.summary.value == "Lunch, at noon; \u00fcber\\all"
+    assert event.organizer.value == f"mailto:{two[1]}"
+    assert attendee_roles(event) == {f"mailto:{email}": "REQ-PARTICIPANT" for email in two}
+    params = {item.value: (item.params["PARTSTAT"], item.params.get("RSVP")) for item in event.attendee_list}
+    assert params == {f"mailto:{two[0]}": (["NEEDS-ACTION"], ["TRUE"]), f"mailto:{two[1]}": (["ACCEPTED"], None)}
+
+
+def test_several_suggestions_are_not_an_invitation(two, client):
+    response = client.get("/suggestions", {"attendees": two, "organizer": two[0], "limit": 2, "format": "ics", **WEEK})
+
+    assert response.text.count("BEGIN:VEVENT") == 2
+    assert "METHOD:" not in response.text
+    assert response["Content-Disposition"] == 'attachment; filename="suggestions.ics"'
+
+
+@pytest.mark.parametrize(
+    ("names", "title"),
+    [
+        (["Ben"], "Meeting with Ben"),
+        (["Ben", "Cleo", "Dan"], "Meeting with Ben, Cleo and Dan"),
+        (["Ben", "Cleo", "Dan", "Eve", "Finn", "Gus"], "Meeting with Ben, Cleo, Dan and 3 others"),
+        (["B" * 100, "C" * 100, "Dan"], f"Meeting with {'B' * 100}, …"),
+    ],
+)
+def test_title_names_up_to_four_attendees(names, title):
+    assert formatting.format_title(names) == title
+
+
+@pytest.mark.parametrize(
+    ("extra", "errors"),
+    [
+        ({"organizer": "eve@example.org"}, [("organizer", "no_attendee")]),
+        ({"organizer": "eve"}, [("organizer", "invalid")]),
+        ({"attendees": ["ann"], "organizer": "eve@example.org"}, [("attendees[0]", "invalid")]),
+        ({"title": ""}, [("title", "blank")]),
+        ({"title": "x" * 201}, [("title", "max_length")]),
+        ({"title": "a\r\nATTENDEE:mailto:eve@example.org"}, [("title", "unprintable")]),
+    ],
+)
+def test_bad_title_or_organizer_returns_400(client, extra, errors):
+    response = client.post("/suggestions", {"attendees": ["ann@example.org"], **extra}, format="json")
+
+    assert response.status_code == 400
+    assert [(error["field"], error["code"]) for error in response.json()["errors"]] == errors
+
+
+def test_post_returns_an_event_for_each_suggestion(two, client):
+    query = {"attendees": two, "limit": 5, "step": 30, **WEEK}
+
+    response = client.post("/suggestions", query, format="json", headers={"Accept": ICS})
+
+    expected = client.post("/suggestions", query, format="json").json()["suggestions"]
+    assert len(expected) == 3
+    assert [(item.dtstart.value.isoformat(), item.dtend.value.isoformat()) for item in events(response.text)] == [
+        (item["start"], item["end"]) for item in expected
+    ]
+    assert "TZID=" not in response.text
+
+
+def test_uid_depends_on_the_attendees_and_the_time(two, client):
+    def uids(**params: Any) -> list[str]:
+        response = client.get("/suggestions", {"attendees": two, "format": "ics", **WEEK, **params})
+        return [event.uid.value for event in events(response.text)]
+
+    first, second = uids(limit=2)
+    assert first != second
+    assert uids() == uids(timezone="Asia/Kathmandu") == uids(names="false") == [first]
+    assert uids(prefer="last") == [second]
+    assert uids(duration=30) != [first]
+    assert uids(attendees=two[:1], start="2026-11-23T09:00:00Z") != [first]
+
+
+def test_event_names_optional_and_missing_attendees(two, store_user, client):
+    guest = store_user("o'neil+a/b%", "monday 11-12")
+    query: dict[str, Any] = {
+        "attendees": two,
+        "optional_attendees": guest,
+        "organizer": guest,
+        "min_attendees": 1,
+        "prefer": "last",
+        **WEEK,
+    }
+
+    (event,) = events(client.get("/suggestions", {**query, "format": "ics"}).text)
+
+    assert attendee_roles(event) == {f"mailto:{email}": "REQ-PARTICIPANT" for email in two} | {
+        f"mailto:{guest}": "OPT-PARTICIPANT"
+    }
+    assert event.summary.value == "Meeting with Ann"
+    assert event.description.value == "Not free: bob@example.org"
+
+
+def test_names_false_omits_all_attendees(two, client):
+    response = client.get(
+        "/suggestions", {"attendees": two, "organizer": two[0], "names": "false", "format": "ics", **WEEK}
+    )
+
+    assert attendee_roles(*events(response.text)) == {}
+    assert "@" not in response.text
+
+
+def test_calendar_without_suggestions_gives_the_reason(two, store_user, client):
+    query: dict[str, Any] = {"attendees": [*two, store_user("cyd", "monday 20-21")], "format": "ics", **WEEK}
+
+    apart = ical_parsers.parse_calendar(client.get("/suggestions", query).text)
+    short = ical_parsers.parse_calendar(client.get("/suggestions", {**query, "attendees": two, "duration": 600}).text)
+
+    assert not hasattr(apart, "vevent")
+    assert apart.x_w2meet_empty_reason.value == "no_overlap"
+    assert short.x_w2meet_empty_reason.value == "too_short"
+
+
+def test_times_are_right_in_an_hour_that_dst_repeats(store_user, availability, client):
+    query: dict[str, Any] = {"attendees": store_user("ann", *ALWAYS), **AUTUMN}
+    expected = client.get("/suggestions", query).json()["suggestions"]
+
+    text = client.get("/suggestions", {**query, "format": "ics"}).text
+
+    for event, suggestion in zip(events(text), expected, strict=True):
+        for side, name in ((event.dtstart, "start"), (event.dtend, "end")):
+            assert side.value == datetime.fromisoformat(suggestion[name])
+
+
+@pytest.mark.long
+def test_calendar_with_too_many_names_returns_400(store_user, availability, client):
+    many = [f"user{number}@example.org" for number in range(201)]
+    lines = [json.dumps({"email": email, "name": "Somebody", "week": "f" * 42}) for email in many]
+    assert run("user_service", "import_users", "-", stdin="\n".join(lines)).code == 0
+    query = {"attendees": many, "organizer": many[0], "names": True, "limit": 50, **WEEK}
+
+    rejected = client.post("/suggestions?format=ics", query, format="json")
+    subset = client.post("/suggestions?format=ics", query | {"limit": 49}, format="json")
+
+    assert (rejected.status_code, rejected["Content-Type"]) == (400, CONTENT_TYPE)
+    assert rejected.json()["type"].endswith("too-many-names")
+    assert subset.text.count("ROLE=REQ-PARTICIPANT") == 201 * 49
+    del query["organizer"]
+    assert client.post("/suggestions?format=ics", query, format="json").text.count("BEGIN:VEVENT") == 50
+
+
+@pytest.mark.parametrize("params", [{"format": "ics"}, {}])
+def test_errors_stay_json_when_a_calendar_was_requested(client, params):
+    response = client.get("/suggestions", {"attendees": "ann", **params}, headers={"Accept": ICS})
+
+    assert (response.status_code, response["Content-Type"]) == (400, CONTENT_TYPE)
+    assert response.json()["errors"][0]["field"] == "attendees[0]"
