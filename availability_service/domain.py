@@ -28,7 +28,7 @@ from common.domain.group import (
 )
 from common.domain.intervals import Interval, Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
 from common.domain.timezones import EPOCH
-from common.domain.week import ALL_DAY, DAYS, SLOTS
+from common.domain.week import ALL_DAY, DAYS, HOURS_PER_WEEK
 
 _WEEK_SECONDS = 7 * 24 * 3600
 _EPOCH_WEEKDAY = DAYS.index("thursday")
@@ -93,7 +93,7 @@ def _collect_weekly_toggles(cohorts: Mapping[tuple[UtcOffsets, int], Sequence[At
     return toggles
 
 
-def iter_cell_starts(utc_offsets: Sequence[UtcOffset], cells: int = SLOTS) -> Iterator[tuple[int, int]]:
+def iter_cell_starts(utc_offsets: Sequence[UtcOffset], cells: int = HOURS_PER_WEEK) -> Iterator[tuple[int, int]]:
     """Yield (minute, cell) whenever local time enters another cell of the week, and at each change of the offset."""
     cell_seconds = _WEEK_SECONDS // cells
     epoch_cell = _EPOCH_WEEKDAY * cells // len(DAYS)

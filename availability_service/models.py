@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 from common.domain.group import AttendeeIndex, Segment
 from common.domain.intervals import CompactIntervals, Interval, Intervals
 from common.domain.sync_status import CalendarSyncStatus
-from common.domain.week import SLOTS
+from common.domain.week import HOURS_PER_WEEK
 
 NO_OVERRIDES: Mapping[date, int] = MappingProxyType({})
 
@@ -29,7 +29,7 @@ class Attendee(NamedTuple):
     email: str
     tz: ZoneInfo
     week: int
-    cells: int = SLOTS
+    cells: int = HOURS_PER_WEEK
     overrides: Mapping[date, int] = NO_OVERRIDES
     busy: CompactIntervals | Intervals = ()
 

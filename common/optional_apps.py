@@ -1,4 +1,4 @@
-"""Optional apps: the Django apps in module service's `contrib/` folder. ADDITIONS=none disables them."""
+"""Optional apps: the Django apps in each service's `contrib/` folder. ADDITIONS=none disables them."""
 
 from functools import cache
 from importlib import import_module

@@ -25,7 +25,7 @@ MAX_OVERRIDES = 1000  # per user
 # For each date, a bitmask of the quarters of an hour in which the user is available.
 Overrides = Mapping[date, int]
 
-_LEGACY_WEEK_BYTES = week.SLOTS // 8
+_LEGACY_WEEK_BYTES = week.HOURS_PER_WEEK // 8
 _EMPTY: dict[str, Any] = {}  # shared by all records, and never changed
 
 
@@ -102,7 +102,7 @@ class User:
         if self.has_week:
             digits = week.to_hex(self.week)
             # In an export, 42 digits mean one bit per hour. Any other week needs the long form.
-            data["week"] = digits if len(digits) == week.SLOTS // 4 else week.to_digits(self.week)
+            data["week"] = digits if len(digits) == week.HOURS_PER_WEEK // 4 else week.to_digits(self.week)
         if self.sharing:
             data["sharing"] = self.sharing.to_json()
         if self.overrides:

@@ -1,4 +1,4 @@
-"""The log of the service under test, and a stand-in for the service that it calls."""
+"""The log of the service under test, and a stub of its downstream service."""
 
 import logging
 from collections.abc import Callable, Iterator
@@ -35,6 +35,6 @@ def log(monkeypatch: pytest.MonkeyPatch) -> Callable[[], str]:
 
 @pytest.fixture
 def stub_server() -> Iterator[StubServer]:
-    """Stand in for the service that is called. Each test gets a new one."""
+    """Start a stub of the downstream service. Each test gets a new one."""
     with StubServer() as started:
         yield started

@@ -20,7 +20,7 @@ def set_variable(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], None]:
     return lambda value: monkeypatch.setenv(NAME, value)
 
 
-def test_a_variable_is_read(set_variable: Callable[[str], None]) -> None:
+def test_variable_is_read(set_variable: Callable[[str], None]) -> None:
     set_variable(" eleven ")
 
     assert env.string(NAME, "ten") == "eleven"
@@ -41,19 +41,19 @@ def test_unset_or_empty_variable_has_the_default(set_variable: Callable[[str], N
     assert env.choice(NAME, "INFO", choices=("INFO", "DEBUG")) == "INFO"
 
 
-def test_words_are_separated_by_commas(set_variable: Callable[[str], None]) -> None:
+def test_list_items_are_separated_by_commas(set_variable: Callable[[str], None]) -> None:
     set_variable(" one, two,,three,")
 
     assert env.string_list(NAME, "") == ["one", "two", "three"]
 
 
 @pytest.mark.parametrize(
-    ("word", "truth"), [("1", True), ("True", True), ("on", True), ("YES", True), ("0", False), ("No", False)]
+    ("word", "expected"), [("1", True), ("True", True), ("on", True), ("YES", True), ("0", False), ("No", False)]
 )
-def test_booleans_have_several_spellings(set_variable: Callable[[str], None], word: str, truth: bool) -> None:
+def test_booleans_have_several_spellings(set_variable: Callable[[str], None], word: str, expected: bool) -> None:
     set_variable(word)
 
-    assert env.boolean(NAME, default=not truth) is truth
+    assert env.boolean(NAME, default=not expected) is expected
 
 
 @pytest.mark.parametrize("value", ["http://user-service:8001/", "https://[::1]:8001", "http://host/below/"])
@@ -129,32 +129,32 @@ def test_error_about_seconds_names_both_limits(set_variable: Callable[[str], Non
         env.seconds(NAME, 1)
 
 
-def test_networks_are_read(set_variable: Callable[[str], None]) -> None:
+def test_networks_are_parsed(set_variable: Callable[[str], None]) -> None:
     assert env.networks(NAME) == []
 
     set_variable("127.0.0.1, fd00::/8")
     assert env.networks(NAME) == [ip_network("127.0.0.1/32"), ip_network("fd00::/8")]
 
 
-def test_secret_keys_are_read_and_an_invalid_one_is_not_shown(set_variable: Callable[[str], None]) -> None:
+def test_secret_keys_are_parsed_and_an_invalid_one_is_not_shown(set_variable: Callable[[str], None]) -> None:
     assert env.secret_keys(NAME) == []
 
     set_variable(f"{'A' * 43}=,{'b-_' * 14}8=")
     assert env.secret_keys(NAME) == [f"{'A' * 43}=", f"{'b-_' * 14}8="]
     set_variable("hunter2")
-    with pytest.raises(ImproperlyConfigured) as refused:
+    with pytest.raises(ImproperlyConfigured) as exc_info:
         env.secret_keys(NAME)
-    assert "hunter2" not in str(refused.value)
-    assert env.KEYGEN_COMMAND in str(refused.value)
+    assert "hunter2" not in str(exc_info.value)
+    assert env.KEYGEN_COMMAND in str(exc_info.value)
 
 
 def test_error_about_an_invalid_url_hides_the_password(set_variable: Callable[[str], None]) -> None:
     set_variable("ftp://:secret@host:6379")
 
-    with pytest.raises(ImproperlyConfigured) as refused:
+    with pytest.raises(ImproperlyConfigured) as exc_info:
         env.url(NAME)
 
-    assert "secret" not in str(refused.value)
+    assert "secret" not in str(exc_info.value)
 
 
 @pytest.mark.parametrize(
@@ -176,7 +176,7 @@ def test_url_of_another_service_defaults_to_this_machine(
 
 
 @pytest.mark.parametrize("port", ["0", "65536", "x", "tcp://10.0.0.1:6379"])
-def test_invalid_port_of_another_service_is_refused(monkeypatch: pytest.MonkeyPatch, port: str) -> None:
+def test_invalid_port_of_another_service_is_rejected(monkeypatch: pytest.MonkeyPatch, port: str) -> None:
     monkeypatch.setenv("A_SERVICE_PORT", port)
 
     with pytest.raises(ImproperlyConfigured, match=r"^A_SERVICE_PORT must be a port number, not '"):
@@ -203,21 +203,28 @@ def test_service_does_not_start_with_an_invalid_url(service: str, variable: str)
 
 @pytest.mark.long
 def test_each_service_waits_longer_than_the_one_below_it() -> None:
-    """Otherwise an error would say that a service is late, and not what it waits for."""
+    """Otherwise an error would blame the service itself instead of the dependency that it waits for."""
     limits = {
         "user": "HEALTH_SECONDS REDIS_SECONDS",
         "availability": "HEALTH_SECONDS USER_SERVICE_SECONDS",
         "suggestion": "HEALTH_SECONDS AVAILABILITY_SERVICE_SECONDS",
     }
     lines = [f"from {name}_service.settings import {names.replace(' ', ', ')}" for name, names in limits.items()]
-    shown = [f"print({names.replace(' ', ', ')})" for names in limits.values()]
-    program = "\n".join(line for pair in zip(lines, shown, strict=True) for line in pair)
+    message = [f"print({names.replace(' ', ', ')})" for names in limits.values()]
+    program = "\n".join(line for pair in zip(lines, message, strict=True) for line in pair)
     defaults = {name: value for name, value in os.environ.items() if not name.endswith("_SECONDS")}
 
-    printed = subprocess.run(
+    output = subprocess.run(
         [sys.executable, "-c", program], env=defaults, cwd=ROOT, capture_output=True, text=True, check=True
     ).stdout
 
-    health, answers = zip(*([float(word) for word in line.split()] for line in printed.splitlines()), strict=True)
+    health, outputs = zip(*([float(word) for word in line.split()] for line in output.splitlines()), strict=True)
     assert health[0] < health[1] < health[2] < 3  # the timeout of containers and of the gateway
-    assert answers[0] < answers[1] < answers[2]
+    assert outputs[0] < outputs[1] < outputs[2]
+
+
+@pytest.mark.parametrize("seconds", [0.001, 3600])
+def test_seconds_may_be_at_their_limits(set_variable: Callable[[str], None], seconds: float) -> None:
+    set_variable(str(seconds))
+
+    assert env.seconds(NAME, 1) == seconds

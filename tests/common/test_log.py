@@ -14,10 +14,10 @@ def line(message: str, *arguments: object, exc_info: bool = False) -> str:
 
 
 def test_message_includes_its_arguments() -> None:
-    found = json.loads(line("%s is %d", "one", 1))
+    entry = json.loads(line("%s is %d", "one", 1))
 
-    assert found["message"] == "one is 1"
-    assert (found["level"], found["service"], found["logger"]) == ("ERROR", "a-service", "somewhere")
+    assert entry["message"] == "one is 1"
+    assert (entry["level"], entry["service"], entry["logger"]) == ("ERROR", "a-service", "somewhere")
 
 
 def test_traceback_is_on_the_same_line() -> None:

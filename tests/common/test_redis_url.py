@@ -39,9 +39,9 @@ TWO_NODES = (("one", 6379), ("::1", 7000))
     ],
 )
 def test_redis_url_is_parsed(address: str, parts: dict[str, Any]) -> None:
-    found = parse_redis_url(address)._asdict()
+    parsed = parse_redis_url(address)._asdict()
 
-    assert {name: found[name] for name in parts} == parts
+    assert {name: parsed[name] for name in parts} == parts
 
 
 @pytest.mark.parametrize("address", EXAMPLES)
@@ -95,13 +95,13 @@ def test_every_example_is_valid(address: str) -> None:
         ("unix://one/run/redis.sock", "a socket must be like"),
     ],
 )
-def test_an_error_is_one_line_without_the_password(address: str, message: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_error_is_one_line_without_the_password(address: str, message: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("REDIS_URL", address)
 
-    with pytest.raises(ImproperlyConfigured) as refused:
+    with pytest.raises(ImproperlyConfigured) as exc_info:
         env.redis_url("REDIS_URL", 6379)
 
-    line = str(refused.value)
+    line = str(exc_info.value)
     assert line.startswith("REDIS_URL is not a valid Redis URL: ")
     assert message in line
     assert SECRET not in line

@@ -1,4 +1,4 @@
-"""Emails are validated and normalized, so that each person has one spelling."""
+"""Emails are validated and normalized, so that each address has one canonical form."""
 
 import time
 import unicodedata
@@ -14,12 +14,12 @@ from common.api.exceptions import flatten_errors
 from common.api.fields import EmailListField
 
 
-def refuse(text: str) -> tuple[str, str]:
-    """Check that a text is refused, and return the code and the message of the error."""
-    with pytest.raises(ValidationError) as caught:
+def get_rejection(text: str) -> tuple[str, str]:
+    """Check that a text is rejected, and return the code and the message of the error."""
+    with pytest.raises(ValidationError) as exc_info:
         parse_email(text)
-    [fault] = flatten_errors(caught.value.detail)
-    return fault["code"], fault["message"]
+    [exc] = flatten_errors(exc_info.value.detail)
+    return exc["code"], exc["message"]
 
 
 @pytest.mark.parametrize(
@@ -57,7 +57,7 @@ def test_all_spellings_of_an_email_are_normalized(text: str) -> None:
 )
 def test_domain_may_be_ascii_or_idna_2008(text: str, email: str | None) -> None:
     if email is None:
-        refuse(text)
+        get_rejection(text)
     else:
         assert parse_email(text) == email
 
@@ -67,7 +67,7 @@ def test_domain_may_be_ascii_or_idna_2008(text: str, email: str | None) -> None:
     ["ſue", "ı", "\u212aay", "ａ", "ä", "аnn", "a\u200b", "\u202ea", "\u00ada", "a\ufeff", '"a\u0007"', "a\x7f"],
 )
 def test_local_part_must_be_visible_ascii(local: str) -> None:
-    assert refuse(f"{local}@example.org") == (
+    assert get_rejection(f"{local}@example.org") == (
         "invalid",
         "Use only ASCII letters, digits and signs before the @.",
     )
@@ -96,8 +96,8 @@ def test_local_part_must_be_visible_ascii(local: str) -> None:
         "exam_plé.org",
     ],
 )
-def test_invalid_domain_is_refused_with_the_reason(domain: str) -> None:
-    code, message = refuse(f"a@{domain}")
+def test_invalid_domain_is_rejected_with_the_reason(domain: str) -> None:
+    code, message = get_rejection(f"a@{domain}")
 
     assert code == "invalid"
     assert message.startswith("Invalid domain after the @ (IDNA 2008): ")
@@ -107,24 +107,24 @@ def test_invalid_domain_is_refused_with_the_reason(domain: str) -> None:
 @pytest.mark.parametrize(
     "text", ["", "a", "@", "a@", "@example.org", "a@ü", "a@ü.de.", "a@ü..de", "a@-ü.de", "a@example.1"]
 )
-def test_malformed_email_is_refused(text: str) -> None:
-    assert refuse(text)[0] == "invalid"
+def test_malformed_email_is_rejected(text: str) -> None:
+    assert get_rejection(text)[0] == "invalid"
 
 
 def test_length_limit_applies_to_the_longest_spelling() -> None:
     longest = f"{'a' * 64}@{'b' * 60}.{'c' * 60}.{'d' * 59}.example"
     assert parse_email(longest) == longest
-    assert refuse(longest + "s")[0] == "max_length"
-    assert refuse("a" * 65 + "@example.org") == ("invalid", "Use at most 64 characters before the @.")
+    assert get_rejection(longest + "s")[0] == "max_length"
+    assert get_rejection("a" * 65 + "@example.org") == ("invalid", "Use at most 64 characters before the @.")
     domain = ".".join(["ü" * 55] * 4) + ".de"
     ascii_domain = idna.encode(domain).decode()
-    assert refuse(f"{'a' * 10}@{ascii_domain}") == refuse(f"{'a' * 10}@{domain}")
-    assert refuse(f"a@{'﷽' * 250}.de")[0] == "max_length"
+    assert get_rejection(f"{'a' * 10}@{ascii_domain}") == get_rejection(f"{'a' * 10}@{domain}")
+    assert get_rejection(f"a@{'﷽' * 250}.de")[0] == "max_length"
 
 
 @pytest.mark.parametrize("email", ["ann@i♥u.example", "ann@☃.example", "ann@xn--a.example", f"{'a' * 70}@example.org"])
 def test_addresses_of_earlier_versions_are_looked_up_but_not_stored_again(email: str) -> None:
-    refuse(email)
+    get_rejection(email)
 
     assert parse_stored_email(f" {email.upper()}") == normalize_email(email) == email
     assert EmailListField().run_validation(["ann@example.org", email]) == sorted(["ann@example.org", email])
@@ -138,7 +138,7 @@ def test_text_that_is_not_an_email_cannot_be_looked_up(text: str) -> None:
     assert normalize_email(text) == text
 
 
-_PIECES = st.sampled_from(
+_FRAGMENTS = st.sampled_from(
     [
         "a",
         "B",
@@ -190,7 +190,10 @@ _DOMAINS = st.lists(_LETTERS | _LETTERS.map(a_label) | _LETTERS.map(str.upper), 
 
 
 @given(
-    _DOMAINS | st.lists(_PIECES, max_size=20).map("".join) | _PIECES.map(lambda piece: f"a@b{piece}.org") | st.text()
+    _DOMAINS
+    | st.lists(_FRAGMENTS, max_size=20).map("".join)
+    | _FRAGMENTS.map(lambda fragment: f"a@b{fragment}.org")
+    | st.text()
 )
 @example('"a@b"﹫example.org')
 def test_any_text_is_normalized_or_raises_a_validation_error(text: str) -> None:
@@ -211,10 +214,10 @@ def test_any_text_is_normalized_or_raises_a_validation_error(text: str) -> None:
         assert parse_email(f"{local}@{ascii_domain}") == parse_email(f"{local}@{ascii_domain.upper()}") == email
 
 
-@pytest.mark.parametrize("piece", ["\u0300\u0316", "ﷺ", "ü.", "xn--tda.", "@", "a"])
-def test_a_text_of_two_megabytes_is_refused_at_once(piece: str) -> None:
-    text = "a@" + piece * (2_000_000 // len(piece))
+@pytest.mark.parametrize("fragment", ["\u0300\u0316", "ﷺ", "ü.", "xn--tda.", "@", "a"])
+def test_text_of_two_megabytes_is_rejected_quickly(fragment: str) -> None:
+    text = "a@" + fragment * (2_000_000 // len(fragment))
 
-    began = time.process_time()
-    assert refuse(text)[0] == "max_length"
-    assert time.process_time() - began < 10
+    started_at = time.process_time()
+    assert get_rejection(text)[0] == "max_length"
+    assert time.process_time() - started_at < 10

@@ -15,11 +15,11 @@ from tests.support.problems import REQUIRED_MEMBERS
 
 
 def test_unknown_path_returns_404(client: APIClient) -> None:
-    answer = client.get("/nöwhere", headers={"X-Request-ID": "the-id"})
+    response = client.get("/nöwhere", headers={"X-Request-ID": "the-id"})
 
-    assert answer.status_code == 404
-    assert answer["Content-Type"] == "application/problem+json"
-    assert answer.json() == {
+    assert response.status_code == 404
+    assert response["Content-Type"] == "application/problem+json"
+    assert response.json() == {
         "type": "urn:w2meet:problem:not-found",
         "title": "Not Found",
         "status": 404,
@@ -31,82 +31,82 @@ def test_unknown_path_returns_404(client: APIClient) -> None:
 
 @pytest.mark.parametrize("method", ["post", "put", "patch", "delete", "options"])
 def test_unknown_path_returns_404_for_every_method(client: APIClient, method: str) -> None:
-    answer = getattr(client, method)("/nowhere")
+    response = getattr(client, method)("/nowhere")
 
-    assert (answer.status_code, answer["Allow"]) == (404, "OPTIONS")
+    assert (response.status_code, response["Allow"]) == (404, "OPTIONS")
 
 
 @pytest.mark.parametrize("path", ["/nowhere/", "/%00", "/a%0d%0aX: y", "/health/live/more", "/ünknown", "/%ff"])
 def test_unknown_path_with_unusual_characters_returns_404(client: APIClient, path: str) -> None:
-    answer = client.get(path)
+    response = client.get(path)
 
-    assert answer.status_code == 404
-    assert answer.json()["title"] == "Not Found"
+    assert response.status_code == 404
+    assert response.json()["title"] == "Not Found"
 
 
 def test_unsupported_method_returns_405(client: APIClient) -> None:
-    answer = client.delete("/echo")
+    response = client.delete("/echo")
 
-    assert answer.status_code == 405
-    assert answer["Allow"] == "GET, POST, HEAD, OPTIONS"
-    assert answer.json().keys() == REQUIRED_MEMBERS
-    assert answer.json()["type"] == "urn:w2meet:problem:method-not-allowed"
+    assert response.status_code == 405
+    assert response["Allow"] == "GET, POST, HEAD, OPTIONS"
+    assert response.json().keys() == REQUIRED_MEMBERS
+    assert response.json()["type"] == "urn:w2meet:problem:method-not-allowed"
 
 
 @pytest.mark.parametrize("content_type", ["text/plain", "application/x-www-form-urlencoded", "nonsense", "a/" * 200])
 def test_content_type_other_than_json_returns_415(client: APIClient, content_type: str) -> None:
-    answer = client.post("/echo", b'{"text": "a"}', content_type=content_type)
+    response = client.post("/echo", b'{"text": "a"}', content_type=content_type)
 
-    assert answer.status_code == 415
-    assert answer.json().keys() == REQUIRED_MEMBERS
-    assert answer.json()["type"] == "urn:w2meet:problem:unsupported-media-type"
-    assert answer.json()["detail"] == "Send the body with the header Content-Type: application/json."
+    assert response.status_code == 415
+    assert response.json().keys() == REQUIRED_MEMBERS
+    assert response.json()["type"] == "urn:w2meet:problem:unsupported-media-type"
+    assert response.json()["detail"] == "Send the body with the header Content-Type: application/json."
 
 
 def test_invalid_input_returns_each_error_with_its_field(client: APIClient) -> None:
-    answer = client.post("/echo", {"number": 0, "emails": ["a@b.cd", "a"], "txet": "a"}, format="json")
+    response = client.post("/echo", {"number": 0, "emails": ["a@b.cd", "a"], "txet": "a"}, format="json")
 
-    assert answer.status_code == 400
-    assert answer.json().keys() == REQUIRED_MEMBERS | {"errors"}
-    assert answer.json()["type"] == "urn:w2meet:problem:invalid"
-    assert answer.json()["errors"] == [
+    assert response.status_code == 400
+    assert response.json().keys() == REQUIRED_MEMBERS | {"errors"}
+    assert response.json()["type"] == "urn:w2meet:problem:invalid"
+    assert response.json()["errors"] == [
         {"field": "text", "message": "This field is required.", "code": "required"},
         {"field": "number", "message": "Ensure this value is greater than or equal to 1.", "code": "min_value"},
         {"field": "emails[1]", "message": "Enter a valid email address.", "code": "invalid"},
         {"field": "txet", "message": "Unknown field. Allowed: emails, number, text, truth.", "code": "unknown"},
     ]
-    assert answer.json()["detail"].startswith("text: This field is required.; number: ")
+    assert response.json()["detail"].startswith("text: This field is required.; number: ")
 
 
 @pytest.mark.parametrize(
     "body", [{"text": "a", "emails": [1] * MAX_EMAILS}, {str(number): 1 for number in range(100_000)}]
 )
 def test_number_of_returned_errors_is_limited(client: APIClient, body: dict[str, object]) -> None:
-    answer = client.post("/echo", body, format="json")
+    response = client.post("/echo", body, format="json")
 
-    assert answer.status_code == 400
-    assert len(answer.json()["errors"]) == MAX_ERRORS
-    assert len(answer.content) < 30_000
+    assert response.status_code == 400
+    assert len(response.json()["errors"]) == MAX_ERRORS
+    assert len(response.content) < 30_000
 
 
 @pytest.mark.parametrize(
     "body", [{"text": "a", "x" * 2_000_000: 1}, '{"text": "a", "%s": 1, "%s": 2}' % (2 * ("x" * 999_999,))]
 )
 def test_long_field_name_is_truncated_in_the_error(client: APIClient, body: object) -> None:
-    answer = client.generic("POST", "/echo", body if isinstance(body, str) else json.dumps(body), "application/json")
+    response = client.generic("POST", "/echo", body if isinstance(body, str) else json.dumps(body), "application/json")
 
-    assert answer.status_code == 400
-    assert "x" * 64 in answer.json()["detail"]
-    assert len(answer.content) < 1_000
+    assert response.status_code == 400
+    assert "x" * 64 in response.json()["detail"]
+    assert len(response.content) < 1_000
 
 
 def test_long_parameter_name_is_truncated_in_the_error(client: APIClient) -> None:
     for query in ("x" * 60_000, "&".join([f"{'x' * 30_000}=1"] * 2)):
-        answer = client.get(f"/echo?{query}")
+        response = client.get(f"/echo?{query}")
 
-        assert answer.status_code == 400
-        assert answer.json()["errors"][-1]["field"] == "x" * 64
-        assert len(answer.content) < 1_000
+        assert response.status_code == 400
+        assert response.json()["errors"][-1]["field"] == "x" * 64
+        assert len(response.content) < 1_000
 
 
 @pytest.mark.parametrize(
@@ -121,36 +121,36 @@ def test_long_parameter_name_is_truncated_in_the_error(client: APIClient) -> Non
     ],
 )
 def test_nested_field_is_named_by_its_path(detail: object, expected: list[tuple[str, str]]) -> None:
-    actual = [(fault["field"], fault["message"]) for fault in flatten_errors(ValidationError(detail).detail)]  # type: ignore[arg-type]
+    actual = [(error["field"], error["message"]) for error in flatten_errors(ValidationError(detail).detail)]  # type: ignore[arg-type]
 
     assert actual == expected
 
 
 def test_error_keeps_its_code() -> None:
-    (fault,) = flatten_errors({"a": [ErrorDetail("b", code="c")]})
+    (error,) = flatten_errors({"a": [ErrorDetail("b", code="c")]})
 
-    assert fault == {"field": "a", "message": "b", "code": "c"}
+    assert error == {"field": "a", "message": "b", "code": "c"}
 
 
 def test_expected_error_has_retry_after_and_its_extra_members(client: APIClient) -> None:
-    answer = client.get("/down")
+    response = client.get("/down")
 
-    assert answer.status_code == 503
-    assert answer["Retry-After"] == "1"
-    assert answer.json()["detail"] == "Redis cannot be reached."
-    assert answer.json()["service"] == "redis"
+    assert response.status_code == 503
+    assert response["Retry-After"] == "1"
+    assert response.json()["detail"] == "Redis cannot be reached."
+    assert response.json()["service"] == "redis"
 
 
 @pytest.mark.parametrize("path", ["/bug", "/broken"])
 def test_unexpected_exception_returns_500_with_details_only_in_the_log(
     client: APIClient, log: Callable[[], str], path: str
 ) -> None:
-    answer = client.get(path, headers={"X-Request-ID": "the-id"})
+    response = client.get(path, headers={"X-Request-ID": "the-id"})
 
-    assert answer.status_code == 500
-    assert answer["Content-Type"] == "application/problem+json"
-    assert answer["X-Request-ID"] == "the-id"
-    assert answer.json() == {
+    assert response.status_code == 500
+    assert response["Content-Type"] == "application/problem+json"
+    assert response["X-Request-ID"] == "the-id"
+    assert response.json() == {
         "type": "urn:w2meet:problem:error",
         "title": "Internal Server Error",
         "status": 500,
@@ -164,25 +164,25 @@ def test_unexpected_exception_returns_500_with_details_only_in_the_log(
 
 @pytest.mark.parametrize("path", ["/bug", "/broken"])
 def test_browser_gets_a_page_for_an_unexpected_exception(client: APIClient, log: Callable[[], str], path: str) -> None:
-    answer = client.get(path, headers={"X-Request-ID": "the-id", "Accept": BROWSER})
+    response = client.get(path, headers={"X-Request-ID": "the-id", "Accept": BROWSER})
 
-    assert answer.status_code == 500
-    assert answer["Content-Type"] == "text/html; charset=utf-8"
-    assert "Something went wrong on our side." in answer.text
-    assert "the-id" in answer.text
-    assert "the secret of the bug" not in answer.text
+    assert response.status_code == 500
+    assert response["Content-Type"] == "text/html; charset=utf-8"
+    assert "Something went wrong on our side." in response.text
+    assert "the-id" in response.text
+    assert "the secret of the bug" not in response.text
     assert "the secret of the bug" in log()
 
 
 @pytest.mark.parametrize("host", ["elsewhere.example", "bad host", "localhost:port", "a_b"])
 def test_unknown_host_returns_400(client: APIClient, host: str) -> None:
-    answer = client.get("/health/live", HTTP_HOST=host)
+    response = client.get("/health/live", HTTP_HOST=host)
 
-    assert answer.status_code == 400
-    assert answer["Content-Type"] == "application/problem+json"
-    assert answer.json().keys() == REQUIRED_MEMBERS
-    assert "ALLOWED_HOSTS" in answer.json()["detail"]
-    assert answer["X-Request-ID"] == answer.json()["request_id"]
+    assert response.status_code == 400
+    assert response["Content-Type"] == "application/problem+json"
+    assert response.json().keys() == REQUIRED_MEMBERS
+    assert "ALLOWED_HOSTS" in response.json()["detail"]
+    assert response["X-Request-ID"] == response.json()["request_id"]
 
 
 def test_browser_gets_an_error_page_with_the_same_status(client: APIClient) -> None:
@@ -191,7 +191,7 @@ def test_browser_gets_an_error_page_with_the_same_status(client: APIClient) -> N
         ("/echo?unknown=1", 400, "urn:w2meet:problem:"),
         ("/down", 503, "urn:w2meet:problem:"),
     ):
-        answer = client.get(path, headers={"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"})
-        assert answer.status_code == status
-        assert answer["Content-Type"] == "text/html; charset=utf-8"
-        assert text in answer.text
+        response = client.get(path, headers={"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"})
+        assert response.status_code == status
+        assert response["Content-Type"] == "text/html; charset=utf-8"
+        assert text in response.text

@@ -25,29 +25,29 @@ JSON, PAGE = "application/json", "text/html; charset=utf-8"
         ("?format=json", "nonsense", JSON),
     ],
 )
-def test_format_wins_over_accept(client: APIClient, query: str, accept: str | None, content_type: str) -> None:
-    answer = client.get(f"/{query}", headers={"Accept": accept} if accept else {})
+def test_format_overrides_accept(client: APIClient, query: str, accept: str | None, content_type: str) -> None:
+    response = client.get(f"/{query}", headers={"Accept": accept} if accept else {})
 
-    assert answer.status_code == 200
-    assert answer["Content-Type"] == content_type
-    assert "Accept" in answer["Vary"]
+    assert response.status_code == 200
+    assert response["Content-Type"] == content_type
+    assert "Accept" in response["Vary"]
 
 
 @pytest.mark.parametrize("path", ["/", "/echo", "/health", "/health/live", "/nowhere"])
 @pytest.mark.parametrize("name", ["xml", "JSON", "json ", ""])
 def test_unknown_format_returns_404_and_lists_the_known_ones(client: APIClient, path: str, name: str) -> None:
-    answer = client.get(path, {"format": name})
+    response = client.get(path, {"format": name})
 
-    assert answer.status_code == 404
-    assert answer["Content-Type"] == "application/problem+json"
-    assert answer.json()["detail"] == "Unknown format. Known formats: api, json."
+    assert response.status_code == 404
+    assert response["Content-Type"] == "application/problem+json"
+    assert response.json()["detail"] == "Unknown format. Known formats: api, json."
 
 
 @pytest.mark.parametrize("path", ["/", "/echo?text=a", "/health", "/nowhere"])
 @pytest.mark.parametrize("accept", ["application/xml", "image/png, text/csv", "nonsense", ",", "a" * 10_000])
 def test_unacceptable_accept_header_returns_406(client: APIClient, path: str, accept: str) -> None:
-    answer = client.get(path, headers={"Accept": accept})
+    response = client.get(path, headers={"Accept": accept})
 
-    assert answer.status_code == 406
-    assert answer["Content-Type"] == "application/problem+json"
-    assert answer.json()["type"] == "urn:w2meet:problem:not-acceptable"
+    assert response.status_code == 406
+    assert response["Content-Type"] == "application/problem+json"
+    assert response.json()["type"] == "urn:w2meet:problem:not-acceptable"

@@ -8,16 +8,17 @@ from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS, normalize_email
 from common.api.limits import MAX_BODY_BYTES
+from common.api.parsers import MAX_DEPTH
 from tests.support.problems import assert_problem, get_field_errors
 
 
-def test_body_and_query_are_read_alike(client: APIClient) -> None:
+def test_body_and_query_are_parsed_alike(client: APIClient) -> None:
     body = {"text": " a ", "number": 7, "truth": True, "emails": ["B@b.cd", " a@b.cd ", "b@B.cd"]}
     query = "text=+a+&number=7&truth=true&emails=B@b.cd&emails=+a@b.cd+&emails=b@B.cd"
-    understood = {"text": "a", "number": 7, "truth": True, "emails": ["a@b.cd", "b@b.cd"]}
+    expected_data = {"text": "a", "number": 7, "truth": True, "emails": ["a@b.cd", "b@b.cd"]}
 
-    assert client.post("/echo", body, format="json").json() == understood
-    assert client.get(f"/echo?{query}").json() == understood
+    assert client.post("/echo", body, format="json").json() == expected_data
+    assert client.get(f"/echo?{query}").json() == expected_data
 
 
 @pytest.mark.parametrize(
@@ -53,10 +54,10 @@ def test_body_and_query_are_read_alike(client: APIClient) -> None:
     ],
 )
 def test_invalid_value_returns_400(client: APIClient, field: str, value: object, code: str) -> None:
-    answer = client.post("/echo", {"text": "a"} | {field: value}, format="json")
+    response = client.post("/echo", {"text": "a"} | {field: value}, format="json")
 
-    assert answer.status_code == 400
-    assert (field, code) in get_field_errors(answer)
+    assert response.status_code == 400
+    assert (field, code) in get_field_errors(response)
 
 
 @pytest.mark.parametrize(
@@ -76,31 +77,31 @@ def test_invalid_value_returns_400(client: APIClient, field: str, value: object,
     ],
 )
 def test_invalid_email_is_reported_with_its_position(client: APIClient, email: object) -> None:
-    answer = client.post("/echo", {"text": "a", "emails": ["a@b.cd", email]}, format="json")
+    response = client.post("/echo", {"text": "a", "emails": ["a@b.cd", email]}, format="json")
 
-    assert get_field_errors(answer) == [("emails[1]", "invalid")]
+    assert get_field_errors(response) == [("emails[1]", "invalid")]
 
 
 COMBINING = "a" + "\u0300\u0316" * 100_000 + "@b.org"  # normalizing this takes 20 s: the time grows quadratically
 
 
-def test_too_long_text_is_refused_before_it_is_normalized(client: APIClient) -> None:
-    began = time.process_time()
-    answer = client.post("/echo", {"text": COMBINING, "emails": [COMBINING, "a" * 250 + "@b.cd"]}, format="json")
+def test_too_long_text_is_rejected_before_it_is_normalized(client: APIClient) -> None:
+    started_at = time.process_time()
+    response = client.post("/echo", {"text": COMBINING, "emails": [COMBINING, "a" * 250 + "@b.cd"]}, format="json")
 
-    assert get_field_errors(answer) == [
+    assert get_field_errors(response) == [
         ("emails[0]", "max_length"),
         ("emails[1]", "max_length"),
         ("text", "max_length"),
     ]
     assert normalize_email(COMBINING) == COMBINING
-    assert time.process_time() - began < 10
+    assert time.process_time() - started_at < 10
 
 
-def test_too_long_list_is_refused_even_if_its_items_repeat(client: APIClient) -> None:
-    answer = client.post("/echo", {"text": "a", "emails": ["a@b.cd"] * (MAX_EMAILS + 1)}, format="json")
+def test_too_long_list_is_rejected_even_if_its_items_repeat(client: APIClient) -> None:
+    response = client.post("/echo", {"text": "a", "emails": ["a@b.cd"] * (MAX_EMAILS + 1)}, format="json")
 
-    assert get_field_errors(answer) == [("emails", "max_length")]
+    assert get_field_errors(response) == [("emails", "max_length")]
 
 
 def test_integer_may_have_a_zero_fraction(client: APIClient) -> None:
@@ -115,9 +116,9 @@ def test_text_may_contain_any_language_and_emoji(client: APIClient, text: str) -
 
 
 def test_error_about_an_unencoded_plus_explains_the_encoding(client: APIClient) -> None:
-    (fault,) = client.get("/echo?text=a&emails=a+b@c.de").json()["errors"]
+    (error,) = client.get("/echo?text=a&emails=a+b@c.de").json()["errors"]
 
-    assert (fault["field"], fault["message"]) == (
+    assert (error["field"], error["message"]) == (
         "emails[0]",
         "Enter a valid email address. In a URL, write a + as %2B.",
     )
@@ -150,13 +151,13 @@ def test_emails_may_contain_special_characters(client: APIClient, email: str) ->
         ),
     ],
 )
-def test_all_errors_of_a_query_are_returned_at_once(
+def test_all_errors_of_a_query_are_returned_together(
     client: APIClient, query: str, expected: list[tuple[str, str]]
 ) -> None:
-    answer = client.get(f"/echo?{query}")
+    response = client.get(f"/echo?{query}")
 
-    assert answer.status_code == 400
-    assert get_field_errors(answer) == sorted(expected)
+    assert response.status_code == 400
+    assert get_field_errors(response) == sorted(expected)
 
 
 @pytest.mark.parametrize(("word", "truth"), [("true", True), ("1", True), ("False", False), ("0", False)])
@@ -166,9 +167,9 @@ def test_booleans_in_a_query_have_two_spellings(client: APIClient, word: str, tr
 
 @pytest.mark.parametrize("body", [[], "text", 1, None, True, [{"text": "a"}]])
 def test_body_that_is_not_an_object_returns_400(client: APIClient, body: object) -> None:
-    answer = client.post("/echo", body, format="json")
+    response = client.post("/echo", body, format="json")
 
-    assert answer.status_code == 400
+    assert response.status_code == 400
 
 
 @pytest.mark.parametrize(
@@ -205,10 +206,10 @@ def test_body_that_is_not_json_returns_400(client: APIClient, body: bytes) -> No
     ],
 )
 def test_duplicate_name_in_an_object_is_reported(client: APIClient, body: bytes, name: str) -> None:
-    answer = client.post("/echo", body, content_type="application/json")
+    response = client.post("/echo", body, content_type="application/json")
 
-    assert answer.status_code == 400
-    assert answer.json()["detail"] == f"The name {name} occurs twice in one object."
+    assert response.status_code == 400
+    assert response.json()["detail"] == f"The name {name} occurs twice in one object."
 
 
 def test_too_large_body_returns_413(client: APIClient) -> None:
@@ -223,9 +224,9 @@ def test_too_large_body_returns_413(client: APIClient) -> None:
 
 
 def test_post_accepts_no_query_parameters(client: APIClient) -> None:
-    answer = client.post("/echo?text=a", {"text": "a"}, format="json")
+    response = client.post("/echo?text=a", {"text": "a"}, format="json")
 
-    assert get_field_errors(answer) == [("text", "unknown")]
+    assert get_field_errors(response) == [("text", "unknown")]
 
 
 @pytest.mark.parametrize("text", ["\u202aAnn\u202c", "\u2068 Ann\u2069", "A\u202enn"])
@@ -233,17 +234,24 @@ def test_direction_characters_are_removed_from_text(client: APIClient, text: str
     assert client.post("/echo", {"text": text}, format="json").json()["text"] == "Ann"
 
 
-def test_text_of_direction_characters_alone_is_refused(client: APIClient) -> None:
+def test_text_of_direction_characters_alone_is_rejected(client: APIClient) -> None:
     assert get_field_errors(client.post("/echo", {"text": "\u202a\u202c"}, format="json")) == [("text", "invisible")]
 
 
-def test_a_query_may_separate_emails_by_commas(client: APIClient) -> None:
+def test_query_may_separate_emails_by_commas(client: APIClient) -> None:
     query = 'text=a&emails=a@b.cd,c@b.cd,&emails="x,y"@b.cd'
 
     assert client.get(f"/echo?{query}").json()["emails"] == ['"x,y"@b.cd', "a@b.cd", "c@b.cd"]
 
 
 def test_error_about_brackets_names_the_parameter_to_use(client: APIClient) -> None:
-    answer = client.get("/echo?text[]=a")
+    response = client.get("/echo?text[]=a")
 
-    assert answer.json()["errors"] == [{"field": "text[]", "message": "Write text, without [].", "code": "unknown"}]
+    assert response.json()["errors"] == [{"field": "text[]", "message": "Write text, without [].", "code": "unknown"}]
+
+
+@pytest.mark.parametrize(("depth", "code"), [(MAX_DEPTH, "invalid"), (MAX_DEPTH + 1, "parse-error")])
+def test_json_may_be_nested_up_to_the_limit(client: APIClient, depth: int, code: str) -> None:
+    body = b'{"text":' * depth + b"1" + b"}" * depth
+
+    assert_problem(client.post("/echo", body, content_type="application/json"), 400, code=code)

@@ -17,7 +17,7 @@ DAY_SECONDS = 24 * 3600
 RULE = re.compile(r"[^,]+,M(\d+)\.[1-5]\.[0-6][^,]*,M(\d+)\.[1-5]\.[0-6][^,]*")
 
 
-class Change(NamedTuple):
+class Transition(NamedTuple):
     """At the Unix time `at`, the offset from UTC changes from `before` to `after` seconds."""
 
     at: int
@@ -28,7 +28,7 @@ class Change(NamedTuple):
 class Zone(NamedTuple):
     """A file of the time zone database: single changes until `last`, then a rule for all later years."""
 
-    changes: list[Change]
+    transitions: list[Transition]
     last: int
     rule: str
 
@@ -41,15 +41,17 @@ def database(name: str) -> Zone:
     block = 44 + 5 * times + 6 * types + letters + 8 * leaps + walls + utcs
     utcs, walls, leaps, times, types, letters = struct.unpack_from(">6l", data, block + 20)
     at = block + 44
-    moments = struct.unpack_from(f">{times}q", data, at)
+    instants = struct.unpack_from(f">{times}q", data, at)
     kinds = data[at + 8 * times : at + 9 * times]
     offsets = [struct.unpack_from(">l", data, at + 9 * times + 6 * kind)[0] for kind in range(types)]
     rule = data[at + 9 * times + 6 * types + letters + 12 * leaps + walls + utcs :].decode().strip()
     steps = pairwise([offsets[0], *(offsets[kind] for kind in kinds)])
-    found = [
-        Change(moment, before, after) for moment, (before, after) in zip(moments, steps, strict=True) if before != after
+    transitions = [
+        Transition(instant, before, after)
+        for instant, (before, after) in zip(instants, steps, strict=True)
+        if before != after
     ]
-    return Zone(found, moments[-1] if moments else 0, rule)
+    return Zone(transitions, instants[-1] if instants else 0, rule)
 
 
 def offset(name: str, second: int) -> float:
@@ -58,7 +60,7 @@ def offset(name: str, second: int) -> float:
     return shift.total_seconds()
 
 
-def test_a_zone_is_found_by_its_iana_name() -> None:
+def test_zone_is_found_by_its_iana_name() -> None:
     kathmandu = timezones.get_timezone("Asia/Kathmandu")
 
     assert kathmandu.key == "Asia/Kathmandu"
@@ -76,7 +78,7 @@ def test_names_are_those_of_the_tzdata_package_except_factory() -> None:
     assert len(listed) > 500
 
 
-def test_the_database_of_the_operating_system_is_not_read() -> None:
+def test_database_of_the_operating_system_is_not_read() -> None:
     assert zoneinfo.TZPATH == ()
 
 
@@ -111,13 +113,13 @@ def test_the_database_of_the_operating_system_is_not_read() -> None:
         "\ud800",
     ],
 )
-def test_unknown_name_is_refused(name: str) -> None:
+def test_unknown_name_is_rejected(name: str) -> None:
     with pytest.raises(ValueError, match="is not an IANA time zone"):
         timezones.get_timezone(name)
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
+    ("typed", "suggestion"),
     [
         ("Berlin", "Europe/Berlin"),
         ("New York", "America/New_York"),
@@ -139,11 +141,11 @@ def test_unknown_name_is_refused(name: str) -> None:
         ("utc", "UTC"),
     ],
 )
-def test_error_about_a_city_or_a_typo_suggests_the_iana_name(typed: str, meant: str) -> None:
-    with pytest.raises(ValueError, match=re.escape(f"'{typed}'")) as caught:
+def test_error_about_a_city_or_a_typo_suggests_the_iana_name(typed: str, suggestion: str) -> None:
+    with pytest.raises(ValueError, match=re.escape(f"'{typed}'")) as exc_info:
         timezones.get_timezone(typed)
 
-    assert str(caught.value).endswith(f" Did you mean '{meant}'?")
+    assert str(exc_info.value).endswith(f" Did you mean '{suggestion}'?")
 
 
 ABBREVIATIONS = {
@@ -167,28 +169,31 @@ def test_abbreviations_offsets_and_nonsense_get_no_suggestion() -> None:
 
 
 def test_long_name_is_truncated_in_the_error() -> None:
-    with pytest.raises(ValueError, match="is not an IANA time zone") as caught:
+    with pytest.raises(ValueError, match="is not an IANA time zone") as exc_info:
         timezones.get_timezone("x" * 1_000_000)
 
-    assert len(str(caught.value)) < 200
+    assert len(str(exc_info.value)) < 200
 
 
 def test_parsed_database_matches_zoneinfo() -> None:
-    assert Change(323830800, 3600, 7200) in database("Europe/Berlin").changes
-    assert Change(1325239200, -36000, 50400) in database("Pacific/Apia").changes
+    assert Transition(323830800, 3600, 7200) in database("Europe/Berlin").transitions
+    assert Transition(1325239200, -36000, 50400) in database("Pacific/Apia").transitions
     assert database("Australia/Lord_Howe").rule == "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0"
     for name in timezones.get_timezone_names():
-        for change in database(name).changes:
-            if change.at >= 0:
-                assert (offset(name, change.at - 1), offset(name, change.at)) == (change.before, change.after)
+        for transition in database(name).transitions:
+            if transition.at >= 0:
+                assert (offset(name, transition.at - 1), offset(name, transition.at)) == (
+                    transition.before,
+                    transition.after,
+                )
 
 
 def test_no_zone_changes_its_offset_twice_within_a_day_since_1970() -> None:
-    """offsets() checks each day once, so it would miss a change that is undone before the next check."""
+    """get_utc_offsets() checks each day once, so it would miss a change that is undone before the next check."""
     too_close = [
         (name, first, second)
         for name in timezones.get_timezone_names()
-        for first, second in pairwise(database(name).changes)
+        for first, second in pairwise(database(name).transitions)
         if second.at >= 0 and second.at - first.at < DAY_SECONDS
     ]
 
@@ -200,9 +205,9 @@ def test_rules_have_two_changes_a_year_that_are_months_apart() -> None:
 
     assert len(rules) > 20
     for rule in rules:
-        found = RULE.fullmatch(rule)
-        assert found, rule
-        one, other = map(int, found.groups())
+        match = RULE.fullmatch(rule)
+        assert match, rule
+        one, other = map(int, match.groups())
         assert (one - other) % 12 not in (0, 1, 11), rule
 
 

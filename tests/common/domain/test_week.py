@@ -29,7 +29,7 @@ NOT_A_ROW = [
 ]
 
 grids = st.lists(st.lists(st.sampled_from([0, 1]), min_size=24, max_size=24), min_size=7, max_size=7)
-places = st.tuples(st.integers(0, 6), st.integers(0, 23))
+positions = st.tuples(st.integers(0, 6), st.integers(0, 23))
 
 
 def is_grid(rows: object) -> bool:
@@ -80,10 +80,10 @@ def test_never_and_always_are_the_empty_and_the_full_grid() -> None:
 
 @given(grids)
 def test_grid_survives_a_round_trip(grid: week.Grid) -> None:
-    back = week.to_grid(week.from_grid(grid))
+    restored = week.to_grid(week.from_grid(grid))
 
-    assert back == grid
-    assert is_grid(back)
+    assert restored == grid
+    assert is_grid(restored)
     assert week.to_digits(week.from_grid(grid)) == "".join(4 * str(slot) for row in grid for slot in row)
 
 
@@ -124,7 +124,7 @@ def test_overlapping_and_touching_intervals_are_merged(spans: list[tuple[int, in
 
     digits = week.to_digits(week.from_intervals(intervals))
 
-    assert {divmod(place, 96) for place, digit in enumerate(digits) if digit == "1"} == free
+    assert {divmod(position, 96) for position, digit in enumerate(digits) if digit == "1"} == free
 
 
 @pytest.mark.parametrize("slot", NOT_A_SLOT)
@@ -158,23 +158,25 @@ def test_row_must_be_a_list_of_24_slots(row: object) -> None:
     ],
 )
 def test_grid_must_be_a_list_of_7_rows(rows: object) -> None:
-    assert [place for place, _ in week.get_grid_errors(rows)] == [""]
+    assert [position for position, _ in week.get_grid_errors(rows)] == [""]
 
 
-@given(grids, st.dictionaries(places, st.sampled_from(NOT_A_SLOT), max_size=5))
+@given(grids, st.dictionaries(positions, st.sampled_from(NOT_A_SLOT), max_size=5))
 def test_every_invalid_slot_is_reported_once_in_order(
-    grid: list[list[object]], faults: dict[tuple[int, int], object]
+    grid: list[list[object]], errors: dict[tuple[int, int], object]
 ) -> None:
-    for (day, hour), slot in faults.items():
+    for (day, hour), slot in errors.items():
         grid[day][hour] = slot
 
-    assert [place for place, _ in week.get_grid_errors(grid)] == [f"[{day}][{hour}]" for day, hour in sorted(faults)]
+    assert [position for position, _ in week.get_grid_errors(grid)] == [
+        f"[{day}][{hour}]" for day, hour in sorted(errors)
+    ]
 
 
 @given(
     grids,
     st.dictionaries(st.integers(0, 6), st.sampled_from(NOT_A_ROW), max_size=2),
-    st.dictionaries(places, st.sampled_from([0, 1, *NOT_A_SLOT]), max_size=3),
+    st.dictionaries(positions, st.sampled_from([0, 1, *NOT_A_SLOT]), max_size=3),
     st.sampled_from([0, 0, 0, 1, -1]),
 )
 def test_only_valid_grids_have_no_errors(
@@ -211,6 +213,6 @@ def test_only_valid_grids_have_no_errors(
         "\N{FULLWIDTH DIGIT ONE}" * 42,
     ],
 )
-def test_from_hex_refuses_anything_but_42_or_168_lower_case_digits(text: str) -> None:
+def test_from_hex_rejects_anything_but_42_or_168_lower_case_digits(text: str) -> None:
     with pytest.raises(ValueError, match="42 or 168 hexadecimal digits"):
         week.from_hex(text)

@@ -35,10 +35,10 @@ MESSAGES = re.compile(
 )
 SUNDAY_1, SUNDAY_2 = 6 * 24 + 1, 6 * 24 + 2
 
-Place = tuple[ZoneInfo, int]
+ZonedMinute = tuple[ZoneInfo, int]
 
 later = st.one_of(st.integers(-70, 70), st.integers(-DAY, DAY))
-moments = st.one_of(
+instants = st.one_of(
     st.builds(lambda change, minutes: (change[0], change[1] + minutes), dst_transitions(), later),
     st.tuples(st.sampled_from(ZONES).map(get_timezone), supported_minutes()),
 )
@@ -48,23 +48,23 @@ def at(seconds: float) -> datetime:
     return datetime.fromtimestamp(seconds, UTC)
 
 
-def read(text: str) -> tuple[date | None, str]:
+def try_parse(text: str) -> tuple[date | None, str]:
     try:
         return parse_date_or_datetime(text), ""
-    except ValueError as fault:
-        return None, str(fault)
+    except ValueError as exc:
+        return None, str(exc)
 
 
-def first_showing(wanted: datetime, where: ZoneInfo, about: int) -> int:
-    """Return the first minute that shows `wanted`, or a later time if clocks skip it. Tries 28 hours around `about`."""
+def brute_force_from_local(target: datetime, tz: ZoneInfo, about: int) -> int:
+    """Return the first minute at `target`, or later if DST skips it. Search 28 hours around `about`."""
     candidates = range(about - 28 * 60, about + 28 * 60)
-    clock = [local_time(at, where) for at in candidates]
-    showing = [time == wanted for time in clock]
-    after = [time > wanted for time in clock]
+    clock = [local_time(at, tz) for at in candidates]
+    showing = [time == target for time in clock]
+    after = [time > target for time in clock]
     return candidates[(showing if any(showing) else after).index(True)]
 
 
-def test_a_week_in_berlin_is_read_and_resolved() -> None:
+def test_week_in_berlin_is_parsed_and_resolved() -> None:
     berlin = get_timezone("Europe/Berlin")
 
     window = resolve(
@@ -77,7 +77,7 @@ def test_a_week_in_berlin_is_read_and_resolved() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "meant"),
+    ("text", "expected"),
     [
         ("2026-11-23", date(2026, 11, 23)),
         ("2024-02-29", date(2024, 2, 29)),
@@ -94,11 +94,11 @@ def test_a_week_in_berlin_is_read_and_resolved() -> None:
         ("2026-11-23T09:00:00.123456789Z", datetime(2026, 11, 23, 9, 0, 0, 123_456, tzinfo=UTC)),
     ],
 )
-def test_dates_and_rfc_3339_times_are_read(text: str, meant: date) -> None:
-    moment = parse_date_or_datetime(text)
+def test_dates_and_rfc_3339_times_are_parsed(text: str, expected: date) -> None:
+    instant = parse_date_or_datetime(text)
 
-    assert moment == meant
-    assert type(moment) is type(meant)
+    assert instant == expected
+    assert type(instant) is type(expected)
 
 
 @pytest.mark.parametrize(
@@ -163,11 +163,11 @@ def test_error_about_other_text_shows_an_example_of_each(text: str) -> None:
         "2026-11-23T09:00:00-01:99",
     ],
 )
-def test_a_day_or_a_time_that_does_not_exist_is_refused(text: str) -> None:
-    with pytest.raises(ValueError, match=MESSAGES) as caught:
+def test_day_or_a_time_that_does_not_exist_is_rejected(text: str) -> None:
+    with pytest.raises(ValueError, match=MESSAGES) as exc_info:
         parse_date_or_datetime(text)
 
-    assert MESSAGES.fullmatch(str(caught.value))
+    assert MESSAGES.fullmatch(str(exc_info.value))
 
 
 @pytest.mark.parametrize(
@@ -181,7 +181,7 @@ def test_a_day_or_a_time_that_does_not_exist_is_refused(text: str) -> None:
         "9999-12-31T23:59:59-23:59",
     ],
 )
-def test_a_year_out_of_bounds_is_refused(text: str) -> None:
+def test_year_out_of_bounds_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="between the years 1970 and 2100"):
         parse_date_or_datetime(text)
 
@@ -192,13 +192,13 @@ def test_error_about_an_unencoded_plus_explains_the_encoding(text: str) -> None:
         parse_date_or_datetime(text)
 
 
-def test_a_huge_text_is_refused_at_once() -> None:
-    began = process_time()
+def test_huge_text_is_rejected_quickly() -> None:
+    started_at = process_time()
 
     with pytest.raises(ValueError, match="Write a date"):
         parse_date_or_datetime("T " * 200_000)
 
-    assert process_time() - began < 10  # a pattern that backtracks takes minutes
+    assert process_time() - started_at < 10  # a pattern that backtracks takes minutes
 
 
 @given(
@@ -208,18 +208,18 @@ def test_a_huge_text_is_refused_at_once() -> None:
         st.from_regex(r"(197|202|210)[0-9]-[01]1-[0-3]1T[012]0:[0-6]0:[0-6]0[+-][012]0:[0-6]0", fullmatch=True),
     )
 )
-def test_any_text_is_parsed_or_refused_with_a_known_message(text: str) -> None:
-    moment, fault = read(text)
+def test_any_text_is_parsed_or_rejected_with_a_known_message(text: str) -> None:
+    instant, exc = try_parse(text)
 
-    if moment is None:
-        assert MESSAGES.fullmatch(fault)
+    if instant is None:
+        assert MESSAGES.fullmatch(exc)
     else:
-        assert 1970 <= moment.year <= 2101
-        assert not isinstance(moment, datetime) or moment.utcoffset() is not None
-        assert moment.isoformat()[:10] == text[:10]
+        assert 1970 <= instant.year <= 2101
+        assert not isinstance(instant, datetime) or instant.utcoffset() is not None
+        assert instant.isoformat()[:10] == text[:10]
 
 
-def test_the_default_window_begins_at_the_next_hour_and_lasts_seven_days() -> None:
+def test_default_window_begins_at_the_next_hour_and_lasts_seven_days() -> None:
     window = resolve(None, None, get_timezone("UTC"), NOW)
 
     assert window == Window(minute("2026-11-23T09:00Z"), minute("2026-11-30T09:00Z"), get_timezone("UTC"))
@@ -251,7 +251,7 @@ def test_end_defaults_to_seven_days_after_the_start() -> None:
         ("Pacific/Apia", "2011-12-28T08:20:00Z", dict.fromkeys(range(4 * 24, 5 * 24), 0)),
     ],
 )
-def test_default_window_has_each_hour_once_except_at_clock_changes(
+def test_default_window_has_each_hour_once_except_at_transitions(
     name: str, now: str, exceptions: dict[int, int]
 ) -> None:
     window = resolve(None, None, get_timezone(name), datetime.fromisoformat(now))
@@ -261,15 +261,15 @@ def test_default_window_has_each_hour_once_except_at_clock_changes(
     assert {slot: minutes[slot] for slot in range(168) if minutes[slot] != 60} == exceptions
 
 
-@given(moments, st.integers(0, 59))
-def test_default_window_lasts_seven_calendar_days(moment: Place, second: int) -> None:
-    where, now = moment
+@given(instants, st.integers(0, 59))
+def test_default_window_lasts_seven_calendar_days(instant: ZonedMinute, second: int) -> None:
+    tz, now = instant
 
-    window = resolve(None, None, where, at(now * 60 + second))
+    window = resolve(None, None, tz, at(now * 60 + second))
 
-    assert window.start == next_full_hour(at(now * 60 + second), where)
-    in_seven_days = local_time(window.start, where) + timedelta(days=7)
-    assert window.end == first_showing(in_seven_days, where, window.start + 7 * DAY)
+    assert window.start == next_full_hour(at(now * 60 + second), tz)
+    in_seven_days = local_time(window.start, tz) + timedelta(days=7)
+    assert window.end == brute_force_from_local(in_seven_days, tz, window.start + 7 * DAY)
 
 
 @pytest.mark.parametrize(
@@ -291,18 +291,18 @@ def test_next_hour_is_a_full_hour_of_local_time(name: str, now: str, hour: str) 
     assert format_rfc3339(next_full_hour(datetime.fromisoformat(now), get_timezone(name)), get_timezone(name)) == hour
 
 
-@given(moments, st.sampled_from([0, 0.000_001, 30, 59.5]))
-def test_next_hour_matches_a_check_of_every_minute(moment: Place, seconds: float) -> None:
-    where, now = moment
+@given(instants, st.sampled_from([0, 0.000_001, 30, 59.5]))
+def test_next_hour_matches_a_check_of_every_minute(instant: ZonedMinute, seconds: float) -> None:
+    tz, now = instant
     expected = now + bool(seconds)
-    while local_time(expected, where).minute:
+    while local_time(expected, tz).minute:
         expected += 1
 
-    assert next_full_hour(at(now * 60) + timedelta(seconds=seconds), where) == expected
+    assert next_full_hour(at(now * 60) + timedelta(seconds=seconds), tz) == expected
 
 
 @pytest.mark.parametrize(
-    ("name", "wanted", "meant"),
+    ("name", "target", "expected"),
     [
         ("Europe/Berlin", "2026-11-23T09:00", "2026-11-23T09:00:00+01:00"),
         ("Europe/Berlin", "2026-03-29T02:30", "2026-03-29T03:00:00+02:00"),
@@ -319,18 +319,20 @@ def test_next_hour_matches_a_check_of_every_minute(moment: Place, seconds: float
         ("Africa/Monrovia", "1972-01-07T00:00", "1972-01-07T00:45:00+00:00"),
     ],
 )
-def test_first_minute_of_skipped_and_repeated_local_times(name: str, wanted: str, meant: str) -> None:
-    assert format_rfc3339(from_local(datetime.fromisoformat(wanted), get_timezone(name)), get_timezone(name)) == meant
+def test_from_local_with_skipped_and_repeated_local_times(name: str, target: str, expected: str) -> None:
+    assert (
+        format_rfc3339(from_local(datetime.fromisoformat(target), get_timezone(name)), get_timezone(name)) == expected
+    )
 
 
-@given(moments, st.integers(-70, 70))
+@given(instants, st.integers(-70, 70))
 @example((get_timezone("Pacific/Apia"), minute("2011-12-30T09:00Z")), 60)
 @example((get_timezone("Africa/Monrovia"), minute("1972-01-07T00:30Z")), 20)
-def test_first_minute_matches_a_check_of_every_minute(moment: Place, moved: int) -> None:
-    where, about = moment
-    wanted = local_time(about, where).replace(second=0) + timedelta(minutes=moved)
+def test_from_local_matches_a_check_of_every_minute(instant: ZonedMinute, moved: int) -> None:
+    tz, about = instant
+    target = local_time(about, tz).replace(second=0) + timedelta(minutes=moved)
 
-    assert from_local(wanted, where) == first_showing(wanted, where, about)
+    assert from_local(target, tz) == brute_force_from_local(target, tz, about)
 
 
 @pytest.mark.parametrize(
@@ -346,17 +348,17 @@ def test_first_minute_matches_a_check_of_every_minute(moment: Place, moved: int)
         ("Pacific/Apia", "2011-12-29", "2011-12-31", 24),
     ],
 )
-def test_clock_changes_shorten_or_lengthen_a_day(name: str, start: str, end: str, hours: float) -> None:
+def test_transitions_shorten_or_lengthen_a_day(name: str, start: str, end: str, hours: float) -> None:
     window = resolve(parse_date_or_datetime(start), parse_date_or_datetime(end), get_timezone(name), NOW)
 
     assert (window.end - window.start) / 60 == hours
 
 
-def test_the_day_that_apia_skipped_is_an_empty_window() -> None:
-    with pytest.raises(WindowError, match="later than start") as caught:
+def test_day_that_apia_skipped_is_an_empty_window() -> None:
+    with pytest.raises(WindowError, match="later than start") as exc_info:
         resolve(date(2011, 12, 30), date(2011, 12, 31), get_timezone("Pacific/Apia"), NOW)
 
-    assert caught.value.field == "end"
+    assert exc_info.value.field == "end"
 
 
 def test_window_is_narrowed_to_full_minutes() -> None:
@@ -376,11 +378,11 @@ def test_window_is_narrowed_to_full_minutes() -> None:
         ("2026-11-23T09:00Z", "2026-11-23T10:00+01:00"),
     ],
 )
-def test_an_empty_window_is_refused(start: str, end: str) -> None:
-    with pytest.raises(WindowError, match=r"^The end must be later than start\.") as caught:
+def test_empty_window_is_rejected(start: str, end: str) -> None:
+    with pytest.raises(WindowError, match=r"^The end must be later than start\.") as exc_info:
         resolve(parse_date_or_datetime(start), parse_date_or_datetime(end), get_timezone("UTC"), NOW)
 
-    assert caught.value.field == "end"
+    assert exc_info.value.field == "end"
 
 
 @pytest.mark.parametrize(
@@ -393,17 +395,17 @@ def test_an_empty_window_is_refused(start: str, end: str) -> None:
     ],
 )
 def test_window_without_a_full_minute_has_its_own_error(start: str | None, end: str) -> None:
-    with pytest.raises(WindowError, match=r"^There must be at least one full minute ") as caught:
+    with pytest.raises(WindowError, match=r"^There must be at least one full minute ") as exc_info:
         resolve(parse_date_or_datetime(start) if start else None, parse_date_or_datetime(end), get_timezone("UTC"), NOW)
 
-    assert caught.value.field == "end"
+    assert exc_info.value.field == "end"
 
 
 def test_error_about_an_end_in_the_past_mentions_the_default_start() -> None:
-    with pytest.raises(WindowError, match=re.escape("now (2026-11-23T10:00:00+01:00)")) as caught:
+    with pytest.raises(WindowError, match=re.escape("now (2026-11-23T10:00:00+01:00)")) as exc_info:
         resolve(None, date(2026, 11, 1), get_timezone("Europe/Berlin"), NOW)
 
-    assert caught.value.field == "end"
+    assert exc_info.value.field == "end"
 
 
 @pytest.mark.parametrize(
@@ -416,16 +418,16 @@ def test_error_about_an_end_in_the_past_mentions_the_default_start() -> None:
         ("Pacific/Chatham", "2026-02-01", "2026-05-04", "2026-05-04T00:01+12:45"),
     ],
 )
-def test_window_of_more_than_92_calendar_days_is_refused(name: str, start: str, last: str, too_late: str) -> None:
+def test_window_of_more_than_92_calendar_days_is_rejected(name: str, start: str, last: str, too_late: str) -> None:
     resolve(parse_date_or_datetime(start), parse_date_or_datetime(last), get_timezone(name), NOW)
 
-    with pytest.raises(WindowError, match="at most 92 days") as caught:
+    with pytest.raises(WindowError, match="at most 92 days") as exc_info:
         resolve(parse_date_or_datetime(start), parse_date_or_datetime(too_late), get_timezone(name), NOW)
 
-    assert caught.value.field == "end"
+    assert exc_info.value.field == "end"
 
 
-def test_92_calendar_days_may_include_a_clock_change() -> None:
+def test_92_calendar_days_may_include_a_transition() -> None:
     window = resolve(date(2026, 3, 1), date(2026, 6, 1), get_timezone("Europe/Berlin"), NOW)
 
     assert window.end - window.start == 92 * DAY - 60
@@ -449,33 +451,33 @@ def test_first_and_last_allowed_day_are_valid_in_every_time_zone(name: str) -> N
         ("UTC", "2101-01-01", "2101-01-02", "start"),
     ],
 )
-def test_window_outside_of_the_allowed_years_is_refused(name: str, start: str, end: str, field: str) -> None:
-    with pytest.raises(WindowError, match="between the years 1970 and 2100") as caught:
+def test_window_outside_of_the_allowed_years_is_rejected(name: str, start: str, end: str, field: str) -> None:
+    with pytest.raises(WindowError, match="between the years 1970 and 2100") as exc_info:
         resolve(parse_date_or_datetime(start), parse_date_or_datetime(end), get_timezone(name), NOW)
 
-    assert caught.value.field == field
+    assert exc_info.value.field == field
 
 
-@given(moments)
+@given(instants)
 @example((get_timezone("Africa/Monrovia"), minute("1971-06-01T00:00Z")))
-def test_formatted_minute_is_parsed_as_the_same_minute(moment: Place) -> None:
-    where, about = moment
-    text = format_rfc3339(about, where)
+def test_formatted_minute_is_parsed_as_the_same_minute(instant: ZonedMinute) -> None:
+    tz, about = instant
+    text = format_rfc3339(about, tz)
 
     assert re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:00[+-]\d\d:\d\d", text)
     assert datetime.fromisoformat(text) == at(about * 60)
     assert parse_date_or_datetime(text) == at(about * 60)
 
 
-@given(moments)
-def test_minute_is_formatted_in_local_time(moment: Place) -> None:
-    where, about = moment
-    time = local_time(about, where)
+@given(instants)
+def test_minute_is_formatted_in_local_time(instant: ZonedMinute) -> None:
+    tz, about = instant
+    time = local_time(about, tz)
     # The offset of Monrovia until 1972 cannot be written in whole minutes.
     assume(time.second == 0)
 
-    assert to_local(about, where) == time
-    assert format_rfc3339(about, where)[:19] == time.isoformat()
+    assert to_local(about, tz) == time
+    assert format_rfc3339(about, tz)[:19] == time.isoformat()
 
 
 def test_time_is_formatted_in_utc_if_its_offset_has_seconds() -> None:
@@ -489,9 +491,9 @@ def test_time_is_formatted_in_utc_if_its_offset_has_seconds() -> None:
     "name", ["Europe/Berlin", "Africa/Cairo", "America/Havana", "Australia/Lord_Howe", "Pacific/Apia", "UTC"]
 )
 def test_days_follow_each_other_also_without_a_midnight(name: str) -> None:
-    """In Cairo and Havana, clocks go forward at midnight; in Havana, they go back to it. Apia has left out a date."""
+    """In Cairo and Havana, clocks go forward at midnight; in Havana, they go back to it. Apia skipped a date."""
     for year in (2011, 2030):
-        start, end = ((datetime(each, 1, 1, 12, tzinfo=UTC) - EPOCH) // MINUTE for each in (year, year + 1))
+        start, end = ((datetime(item, 1, 1, 12, tzinfo=UTC) - EPOCH) // MINUTE for item in (year, year + 1))
         days = dict(iter_whole_days(get_timezone(name), start, end))
 
         assert len(days) >= 363

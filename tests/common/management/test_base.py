@@ -13,7 +13,7 @@ ANN, BOB, CYD, DEE, EVE = (f"{name}@example.org" for name in ("ann", "bob", "cyd
 OPTIONAL = "--optional-attendees"
 
 
-def read(*arguments: str) -> tuple[Any, ...]:
+def parse_attendees(*arguments: str) -> tuple[Any, ...]:
     parser = CommandParser()
     base.add_serializer_arguments(parser, AvailabilityQuerySerializer, "attendees")
     values = base.validate_options(
@@ -35,15 +35,15 @@ def read(*arguments: str) -> tuple[Any, ...]:
 def test_optional_attendees_are_separated_from_positional_ones(
     arguments: tuple[str, ...], attendees: list[str], optional: list[str]
 ) -> None:
-    assert read(*arguments) == (attendees, optional, [])
+    assert parse_attendees(*arguments) == (attendees, optional, [])
 
 
-def test_pools_start_with_the_number_that_is_enough() -> None:
+def test_pools_start_with_their_minimum_size() -> None:
     pools = [{"attendees": [ANN, BOB], "min_attendees": 2}, {"attendees": [CYD], "min_attendees": 1}]
     options = ("--pool", "2", ANN, BOB, "--pool", CYD)
 
-    assert read(DEE, *options) == ([DEE], [], pools)
-    assert read(*options, OPTIONAL, DEE, EVE) == ([], [DEE, EVE], pools)
+    assert parse_attendees(DEE, *options) == ([DEE], [], pools)
+    assert parse_attendees(*options, OPTIONAL, DEE, EVE) == ([], [DEE, EVE], pools)
 
 
 @pytest.mark.parametrize(
@@ -56,11 +56,11 @@ def test_pools_start_with_the_number_that_is_enough() -> None:
 )
 def test_pools_are_checked_as_in_a_request(pool: tuple[str, ...], message: str) -> None:
     with pytest.raises(ValidationError, match=message):
-        read("--pool", *pool)
+        parse_attendees("--pool", *pool)
 
 
 @pytest.mark.parametrize("arguments", [(), (OPTIONAL, ANN)])
 def test_missing_attendees_exit_with_2(arguments: tuple[str, ...]) -> None:
-    with pytest.raises(CommandError, match="Name the attendees") as fault:
-        read(*arguments)
-    assert fault.value.returncode == 2
+    with pytest.raises(CommandError, match="Name the attendees") as exc_info:
+        parse_attendees(*arguments)
+    assert exc_info.value.returncode == 2

@@ -19,28 +19,28 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
         yield user
 
 
-def ask(service: Service, method: str, path: str, origin: str, **headers: str) -> requests.Response:
+def send_request(service: Service, method: str, path: str, origin: str, **headers: str) -> requests.Response:
     return requests.request(method, service.url + path, headers={"Origin": origin, **headers}, timeout=30)
 
 
 def test_listed_origin_may_send_a_token(service: Service) -> None:
-    answer = ask(service, "OPTIONS", "/users/ann@example.org", PAGE, **PREFLIGHT)
+    response = send_request(service, "OPTIONS", "/users/ann@example.org", PAGE, **PREFLIGHT)
 
-    assert answer.status_code == 200
-    assert answer.headers["Access-Control-Allow-Origin"] == PAGE
-    assert "PUT" in answer.headers["Access-Control-Allow-Methods"]
-    assert {"authorization", "if-match"} <= set(answer.headers["Access-Control-Allow-Headers"].split(", "))
-    assert "Access-Control-Allow-Credentials" not in answer.headers
+    assert response.status_code == 200
+    assert response.headers["Access-Control-Allow-Origin"] == PAGE
+    assert "PUT" in response.headers["Access-Control-Allow-Methods"]
+    assert {"authorization", "if-match"} <= set(response.headers["Access-Control-Allow-Headers"].split(", "))
+    assert "Access-Control-Allow-Credentials" not in response.headers
 
 
 @pytest.mark.parametrize(("path", "status"), [("/health", 200), ("/users", 401), ("/nowhere", 401)])
 def test_errors_have_cors_headers_too(service: Service, path: str, status: int) -> None:
-    answer = ask(service, "GET", path, PAGE)
+    response = send_request(service, "GET", path, PAGE)
 
-    assert (answer.status_code, answer.headers["Access-Control-Allow-Origin"]) == (status, PAGE)
-    assert "Retry-After" in answer.headers["Access-Control-Expose-Headers"]
+    assert (response.status_code, response.headers["Access-Control-Allow-Origin"]) == (status, PAGE)
+    assert "Retry-After" in response.headers["Access-Control-Expose-Headers"]
 
 
 def test_other_origins_get_no_cors_headers(service: Service) -> None:
     for method in ("OPTIONS", "GET"):
-        assert "Access-Control-Allow-Origin" not in ask(service, method, "/users", OTHER, **PREFLIGHT).headers
+        assert "Access-Control-Allow-Origin" not in send_request(service, method, "/users", OTHER, **PREFLIGHT).headers

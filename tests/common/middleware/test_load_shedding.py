@@ -1,4 +1,4 @@
-"""Large requests take turns."""
+"""Heavy requests need a permit, and large responses survive the memory limit's bookkeeping."""
 
 import threading
 from collections.abc import Iterator
@@ -17,26 +17,28 @@ LARGE = {"text": "a", "emails": ["ann@example.org"] * (SMALL_BODY_BYTES // 16)}
 
 
 @pytest.fixture
-def busy(monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Event]:
-    """Occupy all turns until the event is set."""
+def permits_exhausted(monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Event]:
+    """Hold all permits until the event is set."""
     monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 0.1)
-    over, taken = threading.Event(), threading.Barrier(MAX_HEAVY_REQUESTS + 1)
+    released, acquired = threading.Event(), threading.Barrier(MAX_HEAVY_REQUESTS + 1)
 
     def hold() -> None:
         acquire_heavy_request_permit()
-        taken.wait(30)
-        over.wait(30)
+        acquired.wait(30)
+        released.wait(30)
         release_permit()
 
     with ThreadPoolExecutor(MAX_HEAVY_REQUESTS) as pool:
         for _ in range(MAX_HEAVY_REQUESTS):
             pool.submit(hold)
-        taken.wait(30)
-        yield over
-        over.set()
+        acquired.wait(30)
+        yield released
+        released.set()
 
 
-def test_large_request_is_refused_if_no_turn_becomes_free(client: APIClient, busy: threading.Event) -> None:
+def test_large_request_is_rejected_if_no_permit_becomes_free(
+    client: APIClient, permits_exhausted: threading.Event
+) -> None:
     large, small = (client.post("/echo", body, format="json") for body in (LARGE, {"text": "a"}))
 
     assert (large.status_code, small.status_code) == (503, 200)
@@ -44,7 +46,7 @@ def test_large_request_is_refused_if_no_turn_becomes_free(client: APIClient, bus
     assert int(large["Retry-After"]) > 0
 
 
-def test_turn_ends_with_its_response(client: APIClient) -> None:
+def test_permit_is_released_with_the_response(client: APIClient) -> None:
     assert [client.post("/echo", LARGE, format="json").status_code for _ in range(2 * MAX_HEAVY_REQUESTS)] == [
         200
     ] * 2 * MAX_HEAVY_REQUESTS

@@ -12,22 +12,22 @@ from common import request_context
 
 def test_valid_id_is_kept(client: APIClient, log: Callable[[], str]) -> None:
     for valid in ("a", "7b3e2c1a-90d4-4e5f-8a6b-1c2d3e4f5a6b", "00-4bf92f3577b34da6-00f0-01", "A" * 128):
-        answer = client.get("/", headers={"X-Request-ID": valid})
-        assert answer["X-Request-ID"] == valid
+        response = client.get("/", headers={"X-Request-ID": valid})
+        assert response["X-Request-ID"] == valid
         assert f"[{valid}] access: GET / 200" in log()
 
 
 @pytest.mark.parametrize("sent", ["", " ", "a b", "a\nb", "a\r\nX: y", "ä", "A" * 129, '"a"', "<b>", "[x] forged"])
 def test_invalid_id_is_replaced(client: APIClient, sent: str) -> None:
-    answer = client.get("/health/live", headers={"X-Request-ID": sent})
+    response = client.get("/health/live", headers={"X-Request-ID": sent})
 
-    assert re.fullmatch("[0-9a-f]{16}", answer["X-Request-ID"])
+    assert re.fullmatch("[0-9a-f]{16}", response["X-Request-ID"])
 
 
 def test_each_request_without_an_id_gets_a_new_one(client: APIClient) -> None:
-    made = {client.get("/health/live")["X-Request-ID"] for _ in range(10)}
+    generated = {client.get("/health/live")["X-Request-ID"] for _ in range(10)}
 
-    assert len(made) == 10
+    assert len(generated) == 10
 
 
 def test_every_log_line_of_a_request_has_its_id(client: APIClient, log: Callable[[], str]) -> None:

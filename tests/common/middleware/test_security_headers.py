@@ -9,7 +9,7 @@ from rest_framework.test import APIClient
 from common.middleware import set_security_headers
 from tests.support.pages import BROWSER
 
-PROTECTING = {"Content-Security-Policy", "X-Content-Type-Options", "X-Frame-Options", "Referrer-Policy"}
+SECURITY_HEADERS = {"Content-Security-Policy", "X-Content-Type-Options", "X-Frame-Options", "Referrer-Policy"}
 
 
 @pytest.mark.parametrize("path", ["/", "/docs", "/health", "/nothing"])
@@ -29,7 +29,7 @@ def test_page_loads_only_from_its_own_host_and_runs_nothing_else(path: str) -> N
 
 @pytest.mark.parametrize("path", ["/", "/health", "/nothing"])
 def test_json_has_no_security_headers(path: str) -> None:
-    assert not PROTECTING & set(APIClient().get(path).headers)
+    assert not SECURITY_HEADERS & set(APIClient().get(path).headers)
 
 
 def test_page_may_allow_further_sources() -> None:

@@ -17,16 +17,16 @@ from rest_framework.test import APIClient
     ],
 )
 def test_get_and_head_are_redirected_with_the_query(client: APIClient, method: str, path: str, location: str) -> None:
-    answer = getattr(client, method)(path)
+    response = getattr(client, method)(path)
 
-    assert (answer.status_code, answer["Location"]) == (301, location)
+    assert (response.status_code, response["Location"]) == (301, location)
 
 
 @pytest.mark.parametrize("method", ["post", "put", "patch", "delete", "options"])
 def test_other_methods_get_a_308_that_keeps_method_and_body(client: APIClient, method: str) -> None:
-    answer = getattr(client, method)("/echo/?a=1", {"text": "a"}, format="json")
+    response = getattr(client, method)("/echo/?a=1", {"text": "a"}, format="json")
 
-    assert (answer.status_code, answer["Location"]) == (308, "/echo?a=1")
+    assert (response.status_code, response["Location"]) == (308, "/echo?a=1")
 
 
 @pytest.mark.parametrize("path", ["/", "/echo?text=a/", "/health/live"])
@@ -37,10 +37,10 @@ def test_path_without_a_trailing_slash_is_not_redirected(client: APIClient, path
 @pytest.mark.parametrize("path", ["/nowhere/", "//", "//evil.example/", "//evil.example/echo/", "//echo/", "/\\echo/"])
 @pytest.mark.parametrize("method", ["get", "post"])
 def test_unknown_path_returns_404_instead_of_a_redirect(client: APIClient, method: str, path: str) -> None:
-    answer = getattr(client, method)("/", PATH_INFO=path)
+    response = getattr(client, method)("/", PATH_INFO=path)
 
-    assert answer.status_code == 404
-    assert "Location" not in answer
+    assert response.status_code == 404
+    assert "Location" not in response
 
 
 def test_unknown_host_returns_400_instead_of_a_redirect(client: APIClient) -> None:
