@@ -102,8 +102,6 @@ class ServiceClient:
                 raise self._build_status_error(response, data)
             return self._require_object(response, data)
 
-    ask = request  # BRIDGE: request
-
     def check_health(self) -> dict[str, Any]:
         """Return the service's version and dependencies. If it is unhealthy, raise APIProblem with these as `extra`."""
         with downstream.measure_downstream(self.name):

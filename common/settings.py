@@ -123,7 +123,6 @@ API_CONVENTIONS = """\
 Errors are `application/problem+json` (RFC 9457). Unknown parameters and fields are errors, so typos never pass
 silently. Every response has an `X-Request-ID`, which is yours if you sent one. All services write it to their logs.
 """
-EVERY_CALL = API_CONVENTIONS  # BRIDGE: API_CONVENTIONS
 SPECTACULAR_SETTINGS = {
     "OAS_VERSION": "3.1.1",
     "VERSION": __version__,

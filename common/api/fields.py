@@ -68,12 +68,6 @@ class ParsedField(serializers.Field[Any, Any, Any, Any]):
             raise ValidationError(self.expected, code="invalid") from None
 
 
-# BRIDGE: a plain subclass with the decorator extend_schema_field
-def described(schema: dict[str, Any], field: type[Any] = serializers.Field) -> type[Any]:
-    """Return a kind of field that the OpenAPI document describes by this schema."""
-    return extend_schema_field(schema)(type("DescribedField", (field,), {}))
-
-
 class TextField(serializers.CharField):
     """Visible text without control characters. Outer whitespace and bidirectional controls are removed."""
 

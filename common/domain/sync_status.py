@@ -6,11 +6,7 @@ or one calendar of its account, could not be read. `as_of` is the time of its la
 
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Self
-from zoneinfo import ZoneInfo
 
-from common.domain.timezones import format_rfc3339
-
-SYNC_ISSUES = ("stale", "unread", "beyond", "partial")
 ANONYMOUS_PARTICIPANT = "/someone"  # stands for an event's participant between services; no name has a slash
 
 
@@ -71,19 +67,6 @@ class GroupSyncStatus(NamedTuple):
         as_of, stale, unread, beyond, readings = data["calendars"]
         readings = {email: (synced_at, until) for email, (synced_at, until) in readings.items()}
         return cls(as_of, stale, unread, beyond, readings, data.get("partial", []))
-
-    # BRIDGE: an output serializer in the package scheduling
-    def represent(self, zone: ZoneInfo, *, has_names: bool) -> dict[str, Any]:
-
-        def write(minute: int | None) -> str | None:
-            return None if minute is None else format_rfc3339(minute, zone)
-
-        people = {name: getattr(self, name) for name in SYNC_ISSUES}
-        people["partial"] = ["someone" if email == ANONYMOUS_PARTICIPANT else email for email in self.partial]
-        if not has_names:
-            return {"as_of": write(self.as_of), **{name: len(emails) for name, emails in people.items()}}
-        readings = {email: {"as_of": write(at), "until": write(end)} for email, (at, end) in self.readings.items()}
-        return {"as_of": write(self.as_of), **people, **({"readings": readings} if readings else {})}
 
 
 def summarize_sync_statuses(statuses: Mapping[str, CalendarSyncStatus], end: int) -> GroupSyncStatus:
