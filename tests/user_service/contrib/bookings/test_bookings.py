@@ -515,7 +515,7 @@ def test_past_booking_can_be_corrected_for_thirty_days(api_request: Any, book: A
 
 
 @pytest.mark.parametrize(
-    ("more", "message"),
+    ("fields", "message"),
     [
         ({"until": "2030-04-15"}, "until: Only a series has this"),
         ({"repeat": "weekly"}, "until: A series needs its last date."),
