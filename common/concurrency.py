@@ -19,10 +19,6 @@ class PermitPool:
     semaphore: BoundedSemaphore
     waiting: int = 0
 
-    @property
-    def places(self) -> BoundedSemaphore:  # BRIDGE: semaphore
-        return self.semaphore
-
 
 permits = PermitPool(BoundedSemaphore(MAX_HEAVY_REQUESTS))
 has_permit: ContextVar[bool] = ContextVar("has_permit", default=False)

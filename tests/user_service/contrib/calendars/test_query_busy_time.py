@@ -80,11 +80,11 @@ def test_queries_with_many_busy_times_need_a_permit(
     monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 0)
 
     for _ in range(concurrency.MAX_HEAVY_REQUESTS):
-        assert concurrency.permits.places.acquire(timeout=0)
+        assert concurrency.permits.semaphore.acquire(timeout=0)
     try:
         half, whole = (query_availability(client, email, start=MONDAY, end=MONDAY + hours * 60) for hours in (12, 24))
     finally:
-        concurrency.permits.places.release(concurrency.MAX_HEAVY_REQUESTS)
+        concurrency.permits.semaphore.release(concurrency.MAX_HEAVY_REQUESTS)
 
     assert (half.status_code, whole.status_code) == (200, 503)
     assert query_availability(client, email, start=MONDAY, end=MONDAY + 24 * 60).status_code == 200
