@@ -5,7 +5,7 @@ Times are minutes since 1970 in UTC. A set of attendees is an integer with one b
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, NamedTuple, Self
+from typing import NamedTuple, Self
 from zoneinfo import ZoneInfo
 
 from common.domain.group import AttendeeIndex, EmptyReason, Quorum, Segment
@@ -52,13 +52,6 @@ class AvailabilityQuery:
     buffer: int = 0
     event_id: str | None = None
     booking_id: str | None = None
-
-    # BRIDGE: serializer.save(), or serializer.create(validated_data)
-    @classmethod
-    def from_validated(cls, values: dict[str, Any]) -> "AvailabilityQuery":
-        from common.scheduling.serializers import AvailabilityQuerySerializer  # noqa: PLC0415
-
-        return AvailabilityQuerySerializer().create(values)
 
     @property
     def pool_attendees(self) -> list[str]:

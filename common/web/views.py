@@ -39,7 +39,6 @@ class PageView(TemplateView):
     """
 
     is_public: ClassVar[bool] = False
-    is_open: ClassVar[bool] = False  # BRIDGE: is_public
     is_translated: ClassVar[bool] = True
 
     def get_back_url(self) -> str:
@@ -61,7 +60,7 @@ class PageView(TemplateView):
 
     def _dispatch_with_error_page(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         try:
-            if not (self.is_public or self.is_open):
+            if not self.is_public:
                 check_access(request)
             response = super().dispatch(request, *args, **kwargs)
         except APIException as exc:

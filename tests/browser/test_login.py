@@ -58,7 +58,7 @@ def system(
         running.users, running.availability, running.suggestions = running.urls.values()
         if provider:
             running.urls["provider"] = provider.issuer
-        people = [
+        users = [
             {
                 "email": item,
                 "name": item[:3].title(),
@@ -66,7 +66,7 @@ def system(
             }
             for item in (ANN, BOB, CYD)
         ]
-        lines = "".join(f"{json.dumps(person)}\n" for person in people)
+        lines = "".join(f"{json.dumps(person)}\n" for person in users)
         stored = commands.run("user_service", "import_users", "-", stdin=lines, REDIS_URL=running.redis_url)
         assert stored.code == 0, stored.err
         yield running

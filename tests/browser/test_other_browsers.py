@@ -80,10 +80,10 @@ def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) ->
     ann.see(text("Both people who answered can come"))
     ann.see(f"//*[@id='heatmap']//table[.//button]//th[contains(., '{DAY:%b %-d}')]")
     ann.click(button("Agree"))
-    agreed = text(f"Agreed: {DAY:%a, %b %-d}, 11:00 AM to 12:00 PM")
-    ann.see(agreed)
+    scheduled = text(f"Agreed: {DAY:%a, %b %-d}, 11:00 AM to 12:00 PM")
+    ann.see(scheduled)
     ben.open(url)
-    ben.see(agreed)
+    ben.see(scheduled)
     ben.open(f"{system.users}/start")
     ben.see(f"//*[@id='events']//a[@href='{url.removeprefix(system.users)}']")
 

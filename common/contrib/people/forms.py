@@ -51,18 +51,13 @@ class SerializerForm(forms.Form):
     confirmation_prompt = ""  # the detail of `ConfirmationRequired`
     status: int = HTTPStatus.OK  # for the response that shows the form
 
-    serializer: ClassVar[type[StrictSerializer] | None] = None  # BRIDGE: serializer_class
-    taken: ClassVar[Mapping[type[APIException], str]] = {}  # BRIDGE: conflict_fields
-    is_taken = property(lambda self: self.has_conflict)  # BRIDGE: has_conflict
-    doubt = property(lambda self: self.confirmation_prompt)  # BRIDGE: confirmation_prompt
-
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         kwargs.setdefault("label_suffix", "")
         super().__init__(*args, **kwargs)
 
     def clean(self) -> None:
-        if self.serializer or self.serializer_class:
-            self.cleaned_data = self.validate_with(self.serializer or self.serializer_class, self.cleaned_data)
+        if self.serializer_class:
+            self.cleaned_data = self.validate_with(self.serializer_class, self.cleaned_data)
 
     def save(self, action: Callable[[], Result]) -> Result | None:
         """Call `action` if the form is valid, and return its result.
@@ -80,7 +75,7 @@ class SerializerForm(forms.Form):
             self.confirmation_prompt = str(exc.detail)
             self.status = exc.status_code
         except (APIProblem, Throttled) as exc:
-            field = (self.taken or self.conflict_fields).get(type(exc))
+            field = self.conflict_fields.get(type(exc))
             self.has_conflict = field is not None
             self.add_error(field, format_exception(exc))
             self.status = exc.status_code
@@ -167,10 +162,6 @@ class AvailabilityQueryForm(SerializerForm):
     timezone = forms.CharField(label=gettext_lazy("Time zone"), required=False, widget=TimeZoneSelect)
     buffer = forms.IntegerField(required=False, widget=forms.HiddenInput)  # can only be set in the URL
 
-    values = property(lambda self: self.validated_data)  # BRIDGE: validated_data
-    sent = property(lambda self: self.api_params)  # BRIDGE: api_params
-    question = property(lambda self: self.query)  # BRIDGE: query
-
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.api_params: dict[str, Any] = {}  # the input of the serializer: the fields that are not empty
@@ -192,7 +183,7 @@ class AvailabilityQueryForm(SerializerForm):
     @property
     def query(self) -> AvailabilityQuery:
         """The query of a valid form."""
-        return AvailabilityQuery.from_validated(self.validated_data)
+        return self.serializer_class().create(self.validated_data)
 
     def to_query_dict(self) -> QueryDict:
         """Return the query of a valid form as parameters for the API and for other pages."""
@@ -217,7 +208,7 @@ class AvailabilityQueryForm(SerializerForm):
                 self.api_params["end"] = self.data["end"]
         # A script selects the browser's time zone. Without JavaScript, times are in UTC.
         data = {"timezone": timezones.DEFAULT_TIMEZONE, **self.api_params}
-        self.validated_data = self.validate_with(self.serializer or self.serializer_class, data)
+        self.validated_data = self.validate_with(self.serializer_class, data)
 
     def get_error_message(self, error: Mapping[str, str]) -> str:
         if error["code"] == "invalid_window":

@@ -46,7 +46,6 @@ class AvailabilityQueryView(PageView):
             "query_string": query_string,
             "share_url": request.build_absolute_uri(f"{request.path}?{query_string}"),
         }
-        context |= {"question": query_string, "address": context["share_url"]}  # BRIDGE: query_string, share_url
         try:
             context.update(self._run_query(form))
         except APIProblem as exc:
@@ -61,9 +60,6 @@ class AvailabilityQueryView(PageView):
 
         `form` is a valid instance of `form_class`. `query` is its query, possibly without some unknown attendees.
         """
-        return self.answer(form, query)  # BRIDGE: raise NotImplementedError
-
-    def answer(self, form: Any, question: AvailabilityQuery) -> dict[str, Any]:  # BRIDGE: get_result_context
         raise NotImplementedError
 
     def _run_query(self, form: AvailabilityQueryForm) -> dict[str, Any]:
@@ -103,7 +99,6 @@ def build_error_context(
         "form": form,
         "problem": problem,
         "query_string": query_string,
-        "question": query_string,  # BRIDGE: query_string
         "invitation_url": build_invitation_url(request, query_string, problem.get("unknown_attendees", [])),
     }
 

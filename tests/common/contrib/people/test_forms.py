@@ -219,6 +219,11 @@ def test_only_some_of_many_invalid_addresses_are_listed() -> None:
     assert get_errors("attendees=a,b,c,d,e,f")["attendees"][-1] == "1 more is not either."
 
 
+@pytest.mark.parametrize(("length", "shown"), [(59, "x" * 59), (60, "x" * 60), (61, f"{'x' * 60}…")])
+def test_invalid_address_is_truncated_only_beyond_60_characters(length: int, shown: str) -> None:
+    assert get_errors(f"attendees={'x' * length}") == {"attendees": [f"“{shown}” is not an email address."]}
+
+
 @pytest.mark.parametrize(
     ("query", "field", "message"),
     [
