@@ -2,6 +2,7 @@
 
 import os
 import re
+from collections.abc import Sequence
 from ipaddress import IPv4Network, IPv6Network, ip_network
 from urllib.parse import SplitResult, urlsplit
 
@@ -135,7 +136,7 @@ def secret_keys(name: str) -> list[str]:
     return keys
 
 
-def choice(name: str, default: str, *, choices: tuple[str, ...]) -> str:
+def choice(name: str, default: str, *, choices: Sequence[str]) -> str:
     value = string(name, default)
     if value not in choices:
         raise ImproperlyConfigured(f"{name} must be one of {', '.join(choices)}, not {value!r}.")
