@@ -6,6 +6,7 @@ an API booking, all of them must be free at that time.
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
+from datetime import datetime
 from itertools import count
 
 from django.utils import timezone
@@ -45,7 +46,7 @@ def build_booking(
     """
     now = timezone.now()
     emails = {*booking.attendees, caller.email} if caller.email else set(booking.attendees)
-    participants = _build_participants(caller, emails, language)
+    participants = _build_participants(caller, emails, language, now)
     for name, participant in participants.items():
         if participant.email == (caller.email or visitor_email):
             participants[name] = replace(participant, key_digest=hash_key(key))
@@ -95,12 +96,13 @@ def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -
         UnknownUser: The user does not exist, or is hidden from the caller.
 
     """
+    now = timezone.now()  # the edit runs several times, and must give the same result
 
     def add_participant(aggregate: EventAggregate) -> EventAggregate:
         participants = aggregate.participants
         if not aggregate.event.is_booking or any(participant.email == email for participant in participants.values()):
             return aggregate
-        added = _build_participants(caller, [email], language, taken_names=participants)
+        added = _build_participants(caller, [email], language, now, taken_names=participants)
         return replace(aggregate, participants={**participants, **added})
 
     update_if_free(event_id, add_participant, buffer=event_store.get(event_id).event.buffer or 0)
@@ -112,13 +114,12 @@ def to_participant_name(user_name: str) -> str:
 
 
 def _build_participants(
-    caller: Caller | None, emails: Collection[str], language: str, taken_names: Collection[str] = ()
+    caller: Caller | None, emails: Collection[str], language: str, now: datetime, taken_names: Collection[str] = ()
 ) -> dict[str, Participant]:
     """Return a participant for each user, by a unique normalized name."""
     bookable_users, unknown_emails = get_bookable_users(caller, emails)
     if unknown_emails:
         raise exceptions.UnknownUser(", ".join(unknown_emails))
-    now = timezone.now()
     participants: dict[str, Participant] = {}
     for user in bookable_users:
         user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without an id

@@ -280,7 +280,7 @@ def test_only_administrators_see_the_weeks_of_others(ann: str, bob: str, root: s
 def test_form_for_a_new_token_lists_the_scopes(ann: str, browser: Browser) -> None:
     page = browser(ann).get("/tokens", headers={"Accept": "text/html"}).content.decode()
 
-    assert "What it allows. Some of self, freebusy:read, " in page
+    assert "What the token allows: any of self, freebusy:read, " in page
     assert "Default: self, freebusy:read." in page
 
 

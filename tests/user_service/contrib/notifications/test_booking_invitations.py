@@ -9,11 +9,8 @@ import pytest
 from icalendar import Calendar
 
 from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
-from tests.user_service.contrib.conftest import book
 from user_service.contrib.events import store as event_store
 from user_service.contrib.notifications import store, tasks
-
-__all__ = ["book"]
 
 EVE = "eve@example.org"  # no user
 
@@ -162,3 +159,15 @@ def test_outage_does_not_count_as_a_rejection(
 
     assert [message["To"] for message in messages] == [ANN, BEN]
     assert all(message["Message-ID"] == messages[0]["Message-ID"] for message in first), "the copy can be recognized"
+
+
+def test_past_meeting_is_sent_only_to_those_who_expect_a_later_one(
+    book: Any, send_emails: Any, time_machine: Any
+) -> None:
+    book("one", hour(14), invite=[ANN])
+    assert send_emails() == [(ANN, "REQUEST")]
+    time_machine.move_to(datetime(2030, 1, 7, 11, tzinfo=UTC))
+
+    book("one", hour(10), invite=[ANN, BEN], if_free=False)
+
+    assert send_emails() == [(ANN, "REQUEST")]

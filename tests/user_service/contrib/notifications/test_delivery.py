@@ -12,12 +12,9 @@ import pytest
 from tests.support.events import ANN, BEN, FIRST, SEMINAR, hour
 from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
-from tests.user_service.contrib.conftest import book
 from user_service.contrib.notifications import clients, store, tasks
 from user_service.store import connection, keys
 from user_service.store.connection import run
-
-__all__ = ["book"]
 
 
 def encode(text: str) -> str:

@@ -447,3 +447,25 @@ def test_required_checkboxes_disable_autocomplete(organizer: Client, guest: Clie
     save(guest, path, "Ben", f"{DAY}.09")
 
     assert re.search(r'<form id="answers"[^>]* autocomplete="off">', organizer.get(path).content.decode())
+
+
+@pytest.mark.parametrize(
+    ("today", "first", "until"),
+    [
+        ("2030-01-31", "2030-02-01", "2030-04-30"),
+        ("2030-08-01", "2030-08-02", "2030-11-30"),
+        ("2030-09-30", "2030-10-01", "2030-12-31"),
+        ("2031-11-15", "2031-11-16", "2032-02-29"),
+    ],
+)
+def test_series_defaults_to_tomorrow_until_the_end_of_the_third_month(
+    organizer: Client, time_machine: TimeMachineFixture, today: str, first: str, until: str
+) -> None:
+    time_machine.move_to(datetime.fromisoformat(f"{today}T12:00Z"))
+    path = create(organizer, kind="weekdays", weekdays=["monday"], dates=[])
+    save(organizer, path, "Ann", "monday.09")
+
+    page = organizer.get(path).content.decode()
+
+    assert f'name="first" value="{first}"' in page
+    assert f'name="until" value="{until}"' in page

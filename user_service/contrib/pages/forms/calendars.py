@@ -1,6 +1,6 @@
 """The forms that add a calendar, one for each kind."""
 
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from django import forms
 from django.conf import settings
@@ -15,6 +15,7 @@ from user_service.contrib.calendars.exceptions import CalendarExists
 from user_service.contrib.calendars.models import (
     OAUTH_KINDS,
     Calendar,
+    CalendarCredentials,
     CalendarKind,
     TentativePolicy,
 )
@@ -130,7 +131,8 @@ class RemoteCalendarForm(CalendarForm):
         self.cleaned_data["owner"] = self.validate_with(NewCalendarSerializer, data).get("owner", "")
 
     def add_calendar(self, email: str) -> None:
-        save_source(email, self.calendar, self.credentials, check=self.precondition)
+        credentials = cast("CalendarCredentials", self.credentials)
+        save_source(email, self.calendar, credentials, check=self.precondition)
 
 
 class FeedForm(RemoteCalendarForm):
