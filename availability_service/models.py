@@ -23,7 +23,6 @@ class Attendee(NamedTuple):
         cells: The number of bits in `week`: one for each hour, or one for each quarter of an hour.
         overrides: Bitmasks of quarters that replace the weekly availability on single dates.
         busy: Sorted intervals from calendars, in which the attendee is not available.
-
     """
 
     email: str
@@ -49,7 +48,6 @@ class EventConstraints:
         hours: The times that the event offers. Nobody is available at other times.
         required: The participants who must attend regardless of the quorum.
         if_needed: By participant, the times that suit them only if needed. These include their busy time.
-
     """
 
     hours: list[Interval]
@@ -66,7 +64,6 @@ class Group:
         calendars: The sync status of attendees who have calendars, by email.
         names: Display names by email, for small groups only.
         event: None unless the attendees are the participants of an event.
-
     """
 
     attendees: list[Attendee]

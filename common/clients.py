@@ -92,7 +92,6 @@ class ServiceClient:
             ServiceUnavailable: The service, or its own dependency, cannot be reached.
             GatewayTimeout: The response did not arrive in time.
             BadGateway: The response is invalid.
-
         """
         content = None if body is None else orjson.dumps(body)
         token = authentication.current_token.get()

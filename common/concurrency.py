@@ -31,7 +31,6 @@ def acquire_heavy_request_permit() -> None:
 
     Raises:
         Overloaded: Too many requests are waiting, or no permit became free in time.
-
     """
     if has_permit.get():
         return

@@ -3,9 +3,10 @@
 import functools
 import os
 
+from django.conf import settings
+from django.utils.module_loading import import_string
 from prometheus_client import CollectorRegistry, Counter, Histogram, Info, generate_latest
 from prometheus_client.multiprocess import MultiProcessCollector
-from prometheus_client.registry import Collector
 
 from common import __version__
 
@@ -36,8 +37,6 @@ downstream_errors = Counter(
 request_duration = functools.cache(_request_seconds.labels)
 downstream_duration = functools.cache(_downstream_seconds.labels)
 
-collectors: list[Collector] = []  # additional collectors of a service
-
 
 def render_metrics() -> bytes:
     """Return the metrics of all workers in the Prometheus text format."""
@@ -47,6 +46,6 @@ def render_metrics() -> bytes:
     else:
         registry.register(_process_registry)
     Info("w2meet", "The version that runs.", registry=registry).info({"version": __version__})
-    for collector in collectors:
-        registry.register(collector)
+    for path in settings.METRICS_COLLECTORS:
+        registry.register(import_string(path)())
     return generate_latest(registry)

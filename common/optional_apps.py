@@ -1,28 +1,101 @@
-"""Optional apps: the Django apps in each service's `contrib/` folder. ADDITIONS=none disables them."""
+"""The optional apps in the `contrib/` folders, and the variable ADDITIONS that selects them.
 
+ADDITIONS is `all` (every app whose folders are present), `none`, or a list of names such as `calendars,bulk`. Each
+service installs its own packages of the enabled apps in its `settings` and `urls`.
+"""
+
+from dataclasses import dataclass
 from functools import cache
-from importlib import import_module
-from importlib.util import find_spec
 from pathlib import Path
-from typing import Any
 
-from django.urls import URLResolver, include, path
+from django.core.exceptions import ImproperlyConfigured
 
 from common import env
 
+_PROJECT_ROOT = Path(__file__).parents[1]
+
+
+@dataclass(frozen=True, slots=True)
+class OptionalApp:
+    """The folders of an optional app, and the names of the apps that it imports."""
+
+    folders: tuple[str, ...]
+    requires: tuple[str, ...] = ()
+
+    @property
+    def is_present(self) -> bool:
+        """Whether no folder has been deleted. A container image has only one service, so the others do not count."""
+        return all(
+            (_PROJECT_ROOT / folder / "__init__.py").exists()
+            for folder in self.folders
+            if (_PROJECT_ROOT / folder.partition("/")[0]).is_dir()
+        )
+
+
+OPTIONAL_APPS = {
+    "openid": OptionalApp(("user_service/contrib/openid",)),
+    "calendars": OptionalApp(("user_service/contrib/calendars",)),
+    "bulk": OptionalApp(("user_service/contrib/bulk",), requires=("calendars",)),
+    "events": OptionalApp(("user_service/contrib/events",), requires=("calendars",)),
+    "bookings": OptionalApp(("user_service/contrib/bookings",), requires=("events",)),
+    "notifications": OptionalApp(("user_service/contrib/notifications",), requires=("events",)),
+    "pages": OptionalApp(
+        (
+            "common/contrib/people",
+            "user_service/contrib/pages",
+            "availability_service/contrib/heatmap",
+            "suggestion_service/contrib/find",
+        ),
+        requires=("bookings", "notifications", "openid"),
+    ),
+}
+
+
+def is_enabled(name: str) -> bool:
+    """Return whether the optional app with this name in OPTIONAL_APPS is enabled."""
+    return name in get_enabled_apps()
+
+
+def is_folder_enabled(folder: str) -> bool:
+    """Return whether a folder, given relative to the project root, belongs to the core or to an enabled app."""
+    return all(
+        is_enabled(name)
+        for name, app in OPTIONAL_APPS.items()
+        if any(Path(folder).is_relative_to(app_folder) for app_folder in app.folders)
+    )
+
 
 @cache
-def get_optional_apps(service: str) -> tuple[str, ...]:
-    """Return the optional apps of a service, for INSTALLED_APPS. Their folders can be deleted."""
-    are_enabled = env.choice("ADDITIONS", "all", choices=("all", "none")) == "all"
-    files = Path(__file__).parents[1].glob(f"{service}/contrib/*/__init__.py") if are_enabled else ()
-    return tuple(sorted(f"{service}.contrib.{file.parent.name}" for file in files))
+def get_enabled_apps() -> frozenset[str]:
+    return parse_app_names(env.string_list("ADDITIONS", "all"))
 
 
-def get_optional_urls(service: str) -> list[URLResolver]:
-    return [path("", include(f"{name}.urls")) for name in get_optional_apps(service) if find_spec(f"{name}.urls")]
+def parse_app_names(names: list[str]) -> frozenset[str]:
+    """Return the apps that a value of ADDITIONS selects.
+
+    Raises:
+        ImproperlyConfigured: An app is unknown, has been deleted, or requires an app that is not selected.
+    """
+    if names == ["none"]:
+        return frozenset()
+    if names == ["all"]:
+        names = [name for name, app in OPTIONAL_APPS.items() if app.is_present]
+    for name in names:
+        if name not in OPTIONAL_APPS:
+            raise ImproperlyConfigured(
+                f"ADDITIONS must be all, none, or a comma-separated list of {', '.join(OPTIONAL_APPS)}, not {name!r}."
+            )
+        if not OPTIONAL_APPS[name].is_present:
+            raise ImproperlyConfigured(f"ADDITIONS lists {name}, but its folder is missing. Restore it, or unlist it.")
+        if missing := [required for required in _get_requirements(name) if required not in names]:
+            raise ImproperlyConfigured(
+                f"The optional app {name} requires {', '.join(missing)}. "
+                "Add what is missing to ADDITIONS, and restore any of these folders that you deleted."
+            )
+    return frozenset(names)
 
 
-def get_optional_settings(service: str) -> dict[str, Any]:
-    modules = [f"{name}.settings" for name in get_optional_apps(service) if find_spec(f"{name}.settings")]
-    return {name: value for module in modules for name, value in vars(import_module(module)).items() if name.isupper()}
+def _get_requirements(name: str) -> list[str]:
+    """Return the direct and indirect requirements of an app, sorted."""
+    direct = OPTIONAL_APPS[name].requires
+    return sorted({*direct, *(indirect for required in direct for indirect in _get_requirements(required))})

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import to_language
 
 from common import __version__, env, log, staticfiles
-from common.optional_apps import get_optional_apps
+from common.optional_apps import is_enabled
 
 # In production, a service refuses to start with development settings (see checks.py).
 PRODUCTION = env.boolean("PRODUCTION", default=False)
@@ -29,7 +29,6 @@ INSTALLED_APPS = [
     "drf_spectacular",
     "drf_spectacular_sidecar",
     "common",
-    *get_optional_apps("common"),
 ]
 APPEND_SLASH = False  # paths end without a slash
 MIDDLEWARE = [
@@ -93,11 +92,17 @@ PUBLIC_URLS = {
     name: env.url(f"{name.replace('-', '_').upper()}_PUBLIC_URL")
     for name in ("user-service", "availability-service", "suggestion-service")
 }
+# The pages that the navigation links to. The core has none.
+PAGES: dict[str, tuple[str, str]] = {}
 # The domain of the session cookie. By default, a session is valid on one host name, on all its ports.
 SESSION_DOMAIN = env.string("SESSION_DOMAIN", "") or None
 # The name of the setting that has the URL of the downstream service or Redis, and the dotted path of its client.
 DOWNSTREAM = ""
 DOWNSTREAM_CLIENT = ""
+# Dotted paths of additional Prometheus collectors.
+METRICS_COLLECTORS: list[str] = []
+# The dotted path of a function that takes the request for a page, and raises an APIException if access is denied.
+PAGE_AUTHENTICATOR = "common.api.authentication.authenticate_page"
 # Requests that a worker handles at once. LoadSheddingMiddleware limits large ones further.
 MAX_IN_FLIGHT = env.integer("MAX_IN_FLIGHT", 128)
 
@@ -145,3 +150,8 @@ SPECTACULAR_SETTINGS = {
         "common.api.schema.add_problem_responses",
     ],
 }
+
+if is_enabled("pages"):
+    from common.contrib.people.settings import *
+
+    INSTALLED_APPS += ["common.contrib.people"]

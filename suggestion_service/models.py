@@ -34,7 +34,6 @@ class RequestedCriteria:
             calls this `stretches`.
         repeat: The recurrence, if a suggestion is a series of meetings.
         first_meeting: Suggest only the series that has a meeting at this time.
-
     """
 
     duration: int | None = DEFAULT_DURATION
@@ -78,7 +77,6 @@ class SeriesSuggestion(NamedTuple):
     Attributes:
         skipped: The occurrences that are left out because too few attendees are available.
         slack: With `as_ranges`, how many minutes later all meetings could start with the same attendees.
-
     """
 
     meetings: list[Segment]
@@ -99,7 +97,6 @@ class SeriesSummary:
         skipped_absences: The same for the skipped dates.
         local_times: By time zone of the attendees, the start of the first meeting, and of each meeting whose local
             time differs from the previous one.
-
     """
 
     first_meeting: Segment

@@ -35,7 +35,6 @@ class RedisStatus(NamedTuple):
         used_memory: In bytes, or None if Redis does not report it.
         max_memory: Likewise. 0 means that there is no limit.
         warnings: Messages by the value of their `RedisWarning`.
-
     """
 
     used_memory: int | None

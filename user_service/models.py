@@ -45,7 +45,6 @@ class Sharing(NamedTuple):
         emails: Who has access under the rule `list`. The other rules keep the list, but ignore it.
         user_ids: The id of each listed user at the time of saving, by email. It denies access to a later owner of the
             same email.
-
     """
 
     rule: str
@@ -71,7 +70,6 @@ class User:
         accounts: The accounts at OpenID providers that can log in as this user.
         feed: The secret in the URL of the user's bookings feed.
         unknown_fields: Fields that a later release has stored. They are written back, but never shown.
-
     """
 
     email: str
@@ -177,7 +175,6 @@ def parse_user_record(record: bytes) -> dict[str, Any]:
 
     Raises:
         ValueError: The record has an unknown format.
-
     """
     if record.startswith(b"{"):
         data: dict[str, Any] = orjson.loads(record)
@@ -225,7 +222,6 @@ class Availability(NamedTuple):
         overrides: Those within the window of the query, in hexadecimal, by ISO date.
         busy: The busy times within the window, in minutes since the Unix epoch.
         calendars: The combined sync status of the user's calendars, or None if there are none.
-
     """
 
     email: str
@@ -282,7 +278,6 @@ class Token:
         hint: The last characters of the secret.
         parent: For a session that was started with a token, the digest of that token. The session ends with it.
         is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
-
     """
 
     id: str

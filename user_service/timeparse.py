@@ -38,7 +38,6 @@ def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
 
     Raises:
         ValueError: With a message for the user.
-
     """
     ranges = []
     current_days = list(days)

@@ -66,7 +66,6 @@ def get_request_token(request: HttpRequest) -> str | None:
     Raises:
         AuthenticationFailed: The header is malformed or repeated.
         PermissionDenied: A cross-origin request with an unsafe method relies on the session cookie.
-
     """
     header: str | None = request.META.get("HTTP_AUTHORIZATION")
     if header is not None:
@@ -114,7 +113,6 @@ def authenticate_page(request: HttpRequest) -> None:
         NotAuthenticated: The request has no token.
         PermissionDenied: The request is a cross-origin change.
         DownstreamClientError: The token is invalid.
-
     """
     if settings.IS_OPEN:
         return

@@ -24,7 +24,6 @@ class ContentNegotiation(DefaultContentNegotiation):
         Raises:
             Http404: The `format` parameter is unknown.
             NotAcceptable: No renderer matches the Accept header.
-
         """
         requested_format = None
         if request.META.get("QUERY_STRING"):

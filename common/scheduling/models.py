@@ -38,7 +38,6 @@ class AvailabilityQuery:
         buffer: Minutes that attendees need between this meeting and their other meetings.
         event_id: An event whose participants are the attendees.
         booking_id: A booking that is being rescheduled, so its own time does not count as busy.
-
     """
 
     attendees: list[str]
@@ -111,7 +110,6 @@ class CommonTime:
         required: For an event, the participants who must attend regardless of the quorum.
         preferred: For an event, the timeline without "if needed" times. None if there are no such times.
         event_hours: For an event, the times that it offers. Not sent to suggestion-service.
-
     """
 
     query: ResolvedQuery

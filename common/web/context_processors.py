@@ -17,8 +17,8 @@ def site_context(request: HttpRequest) -> dict[str, Any]:
     - `preview_image_url`: the Open Graph image that chat apps show next to a link.
     - `language`: selects the formats of dates and times. Scripts read it from the `lang` attribute of the page.
     """
-    pages = {name: links.get_page_url(request, name) for name in links.PAGES}
-    pages["login"] = links.LOGIN_PATH if links.has_pages() and not settings.IS_OPEN else ""
+    pages = {name: links.get_page_url(request, name) for name in settings.PAGES}
+    pages["login"] = links.LOGIN_PATH if settings.PAGES and not settings.IS_OPEN else ""
     return {
         "pages": pages,
         "preview_image_url": request.build_absolute_uri(static("common/preview.png")),

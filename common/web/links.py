@@ -7,36 +7,20 @@ from django.conf import settings
 from django.http import HttpRequest
 from django.utils.http import url_has_allowed_host_and_scheme
 
-from common.optional_apps import get_optional_apps
-
-# The service and path of each page, by its name in templates. Optional apps provide these pages.
-PAGES = {
-    "start": ("user-service", "/start"),
-    "event": ("user-service", "/event/new"),
-    "book": ("user-service", "/event/book"),
-    "week": ("user-service", "/week"),
-    "find": ("suggestion-service", "/find"),
-    "heatmap": ("availability-service", "/heatmap"),
-}
 START_PATH = "/start"
 LOGIN_PATH = "/login"
 NEXT_PARAM = "next"
 _PORT_SUFFIX = re.compile(r":\d*$")
 
 
-def has_pages() -> bool:
-    """Return whether the optional apps that provide the guest pages are enabled."""
-    return bool(get_optional_apps("common"))
-
-
 def get_page_url(request: HttpRequest, name: str) -> str:
-    """Return the URL of one of `PAGES`, which is only a path if this service serves the page.
+    """Return the URL of a page in the setting PAGES, which is only a path if this service serves the page.
 
     Return "" if pages are disabled, or if the public URL of the page's service is not configured.
     """
-    service, path = PAGES[name]
-    if not has_pages():
+    if name not in settings.PAGES:
         return ""
+    service, path = settings.PAGES[name]
     if service == settings.SERVICE_NAME:
         return path
     base_url = get_public_url(request, service)

@@ -12,7 +12,8 @@ from django.conf import settings
 from django.utils.safestring import SafeString, mark_safe
 from rest_framework.exceptions import NotFound
 
-from common.web.links import get_public_url, has_pages
+from common.optional_apps import is_folder_enabled
+from common.web.links import get_public_url
 from common.web.views import PageView
 
 if TYPE_CHECKING:
@@ -60,15 +61,10 @@ def get_readme_titles() -> dict[str, str]:
     for package in (service_package, "common", "compose"):
         for file in sorted(Path(_PROJECT_ROOT, package).rglob(_README)):
             folder = file.parent.relative_to(_PROJECT_ROOT).as_posix()
-            if _is_enabled(folder):
+            if is_folder_enabled(folder):
                 first_line = _read_readme(folder).partition("\n")[0]
                 titles[folder] = first_line.strip("# ")
     return titles
-
-
-def _is_enabled(folder: str) -> bool:
-    """Return whether a folder belongs to the core or to an enabled optional app."""
-    return has_pages() or "/contrib/" not in folder
 
 
 def _read_readme(folder: str) -> str:
@@ -117,6 +113,6 @@ def _resolve_link(href: str, folder: str, other_manuals: dict[str, str]) -> str:
     target = posixpath.normpath(posixpath.join(folder, path)).removesuffix(f"/{_README}")
     service = target.partition("/")[0].replace("_", "-")
     manual_url = MANUAL_PATH if target in get_readme_titles() else other_manuals.get(service)
-    if not manual_url or not _is_enabled(target):
+    if not manual_url or not is_folder_enabled(target):
         return ""
     return f"{manual_url}/{target}{separator}{anchor}"

@@ -1,23 +1,23 @@
 """The base view of the HTML pages, and their error pages."""
 
-from collections.abc import Callable
 from contextlib import nullcontext
 from http import HTTPStatus
 from typing import Any, ClassVar
 from urllib.parse import urlencode
 
+from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect
 from django.middleware.csrf import REASON_NO_CSRF_COOKIE
 from django.shortcuts import render
 from django.template.response import SimpleTemplateResponse
 from django.utils.cache import patch_vary_headers
 from django.utils.decorators import method_decorator
+from django.utils.module_loading import import_string
 from django.utils.translation import gettext, gettext_lazy, ngettext
 from django.views.decorators.gzip import gzip_page
 from django.views.generic import TemplateView
 from rest_framework.exceptions import APIException
 
-from common.api import authentication
 from common.api.exceptions import ServiceUnavailable, flatten_errors, get_retry_after
 from common.web.i18n import activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM
@@ -25,8 +25,6 @@ from common.web.links import LOGIN_PATH, NEXT_PARAM
 CSRF_FAILURE_MESSAGE = gettext_lazy(
     "This form is too old, or did not come from this site. Reload the page, then send it again."
 )
-# Raises an APIException if the visitor is not logged in or lacks a scope. user-service replaces it with its own.
-check_access: Callable[[HttpRequest], None] = authentication.authenticate_page
 
 
 class PageView(TemplateView):
@@ -61,7 +59,7 @@ class PageView(TemplateView):
     def _dispatch_with_error_page(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         try:
             if not self.is_public:
-                check_access(request)
+                import_string(settings.PAGE_AUTHENTICATOR)(request)
             response = super().dispatch(request, *args, **kwargs)
         except APIException as exc:
             if exc.status_code == HTTPStatus.UNAUTHORIZED:

@@ -11,7 +11,7 @@ from http import HTTPStatus
 import requests
 
 from common import env
-from common.optional_apps import get_optional_apps
+from common.optional_apps import is_enabled
 from compose.launcher import config
 from compose.launcher.checks import check_ports, check_redis
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
@@ -40,7 +40,7 @@ def main() -> None:
         else:
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
-        if "user_service.contrib.calendars" in get_optional_apps("user_service"):
+        if is_enabled("calendars"):
             programs.append(_build_worker())
 
         os.chdir(ROOT)  # Python looks for packages in the current directory first
@@ -90,7 +90,7 @@ def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> 
             time.sleep(0.05)
     addresses = " ".join(f"{service} {url}" for service, url in urls.items())
     public_url = os.environ[env_name("user-service", "PUBLIC_URL")]
-    path = "/start" if "user_service.contrib.pages" in get_optional_apps("user_service") else "/docs"
+    path = "/start" if is_enabled("pages") else "/docs"
     supervisor.announce(f"ready: {addresses}", f"Open {public_url}{path}")
 
 

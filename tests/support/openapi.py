@@ -8,7 +8,7 @@ import jsonschema_rs
 import yaml
 from rest_framework.test import APIClient
 
-from common.optional_apps import get_optional_apps
+from common.optional_apps import get_enabled_apps
 
 FOLDER = Path(__file__).parent.parent
 RENEW = "If the change is intended, run `make schemas` and review the diff."
@@ -18,7 +18,7 @@ def check_golden(service: str) -> None:
     """Check that the served document equals the committed one. Without optional apps, it is a part of that."""
     golden = FOLDER / service / "openapi.yml"
     served = APIClient().get("/schema").content.decode()
-    if get_optional_apps(service):
+    if get_enabled_apps():
         assert served == golden.read_text(), f"{golden.relative_to(FOLDER.parent)} is out of date. {RENEW}"
     else:
         assert yaml.safe_load(served)["paths"].keys() <= yaml.safe_load(golden.read_text())["paths"].keys()

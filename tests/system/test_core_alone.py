@@ -122,10 +122,10 @@ def test_manual_has_no_page_about_an_optional_app(core: Core) -> None:
 
 
 @pytest.mark.parametrize("service", [config.package_name(name) for name in config.SERVICES])
-def test_the_core_names_no_addition(service: str) -> None:
+def test_only_settings_and_urls_of_the_core_name_optional_apps(service: str) -> None:
     files = [file for file in (ROOT / service).rglob("*.py") if "contrib" not in file.relative_to(ROOT).parts]
 
-    assert [str(file) for file in files if f"{service}.contrib" in file.read_text()] == []
+    assert {file.name for file in files if f"{service}.contrib" in file.read_text()} == {"settings.py", "urls.py"}
 
 
 @pytest.mark.long

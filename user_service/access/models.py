@@ -32,7 +32,6 @@ class Caller:
         is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
         sees_all: Whether the caller bypasses all sharing settings.
         user_id: Empty if no user has this email.
-
     """
 
     is_authenticated: ClassVar[bool] = True

@@ -76,7 +76,6 @@ def issue_token(email: str, *, name: str, scopes: Collection[str], days: int) ->
     Raises:
         UnknownUser: There is no user with this email.
         TooManyTokens: The user already has the maximum number of tokens and sessions.
-
     """
     user = users.get_with_id(email)
     return _create_token(days=days, email=email, user_id=user.id, name=name, scopes=tuple(scopes))
@@ -120,7 +119,6 @@ def verify_token(secret: str) -> Caller:
     Raises:
         AuthenticationFailed: The token is malformed, unknown, expired or revoked.
         Throttled: The caller has exceeded the rate limit.
-
     """
     lookup = tokens.look_up(hash_secret(secret), settings.RATE_PER_MINUTE) if is_well_formed(secret) else None
     if lookup is None:

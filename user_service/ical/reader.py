@@ -68,7 +68,6 @@ class FreeTime(NamedTuple):
         weekdays: When it repeats; Monday is 0. Empty if it occurs only once.
         bitmasks: The quarters that an occurrence covers on the date of its start, and on each following date.
         timezone: As in `LocalTime`.
-
     """
 
     first: date
@@ -88,7 +87,6 @@ def parse_availability(body: bytes) -> ParsedAvailability:
     Raises:
         ParseError: The body is not an iCalendar file.
         ValidationError: With one error for each invalid component.
-
     """
     try:
         root = components.parse(body)

@@ -19,7 +19,6 @@ class AgendaDay(NamedTuple):
         available: The weekly availability on this date, or its override.
         busy: The busy times from calendars.
         free: `available` minus `busy`.
-
     """
 
     date: date

@@ -21,7 +21,6 @@ def get_visible_user(caller: Caller, email: str) -> User:
     Raises:
         UnknownUser: There is no such user, or the user is hidden from the caller.
         HiddenUsers: The user is hidden, but the caller can list all users, and so knows that they exist.
-
     """
     user = users.get(email)
     if is_visible(caller, user) or caller.has_scope(Scope.WRITE_USERS):
@@ -40,7 +39,6 @@ def get_visible_availability(
 
     Raises:
         HiddenUsers: Some users are hidden, but the caller can list all users, and so knows that they exist.
-
     """
     availabilities, unknown = get_availabilities(emails, start, end)
     if caller.sees_all:
@@ -74,7 +72,6 @@ def replace_availability(
         ValidationError: The new time zone has a deprecated name, such as EST.
         TooManyOverrides: The user would have more than MAX_OVERRIDES.
         TooManyIntervals: `must_fit_ical` is set, and the result could not be exported as an iCalendar file.
-
     """
 
     def get_changes(user: User) -> dict[str, Any]:

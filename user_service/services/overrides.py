@@ -40,7 +40,6 @@ def update_overrides(email: str, edit: OverridesEdit, precondition: Precondition
     Raises:
         UnknownUser: There is no user with this email.
         TooManyOverrides: The user would have more than MAX_OVERRIDES.
-
     """
 
     def get_changes(user: User) -> dict[str, Any]:

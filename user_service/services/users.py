@@ -24,7 +24,6 @@ def create_user(caller: Caller, *, email: str, week: int | None = None, **profil
     Raises:
         PermissionDenied: The caller may not create a user with this email.
         EmailTaken: A user with this email already exists.
-
     """
     is_sign_up = caller.is_provider_verified and caller.email == email
     if not (is_sign_up and settings.SIGN_UP):
@@ -48,7 +47,6 @@ def update_user(email: str, changes: Mapping[str, Any], *, precondition: Precond
     Raises:
         UnknownUser: There is no user with this email.
         ValidationError: The new time zone has a deprecated name, such as EST.
-
     """
 
     def get_changes(user: User) -> dict[str, Any]:

@@ -25,7 +25,6 @@ def build_cache_config(address: RedisURL, *, password: str, sentinel_password: s
 
     Raises:
         ValueError: The address has an invalid option.
-
     """
     timeouts = {"socket_timeout": seconds, "socket_connect_timeout": seconds}
     pool_kwargs: dict[str, Any] = {

@@ -60,7 +60,6 @@ def upgrade() -> bool:
 
     Raises:
         LegacyServiceRunning: A user-service of the first release is connected.
-
     """
     for _ in move_legacy_users():
         pass
@@ -82,7 +81,6 @@ def move_legacy_users(*, force: bool = False) -> Iterator[int]:
 
     Raises:
         LegacyServiceRunning: A user-service of the first release is connected. `force` skips this check.
-
     """
     if not count_legacy_users():
         return

@@ -42,7 +42,6 @@ def begin() -> str:
 
     Raises:
         InvalidTransferTarget: The target is in use, or the source was already transferred.
-
     """
     is_resumed = any(run_all([command("EXISTS", keys.migration_id(tag)) for tag in keys.TAGS], TARGET_ALIAS))
     if is_closed() and not is_resumed:
@@ -62,7 +61,6 @@ def copy_all(migration_id: str) -> Iterator[int]:
 
     Raises:
         InvalidTransferTarget: Another migration has begun, so the target may be in use by now.
-
     """
     for tag in keys.TAGS:
         for emails in _iter_email_batches(tag, DEFAULT_ALIAS):

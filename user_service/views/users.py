@@ -2,6 +2,7 @@
 
 from urllib.parse import quote
 
+from django.conf import settings
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import status
 from rest_framework.request import Request
@@ -70,7 +71,7 @@ class UserDetailView(ServiceView):
 
     name = "User"
     serializer_class = UserUpdateSerializer
-    related = {"Week": "availability", "Overrides": "overrides", "Sharing": "sharing"}
+    related = settings.USER_LINKS
     scopes = {
         "GET": (Scope.SELF, Scope.READ_USERS, Scope.WRITE_USERS),
         "PATCH": (Scope.SELF, Scope.WRITE_USERS),

@@ -34,7 +34,6 @@ class Cell(NamedTuple):
         anchor: The id of the page element that lists the attendees. Hours with the same attendees share one.
         is_best: The hour has the most attendees among those in which the quorum is met for longest.
         lacks_quorum: The hour has as many attendees as the best ones, but not those who are required.
-
     """
 
     hour: Hour

@@ -14,7 +14,6 @@ class Hour(NamedTuple):
         throughout: The set of attendees who are available for the whole hour.
         partly: The set of attendees who are available for only a part of it.
         quorum_minutes: For how many minutes enough attendees are available together.
-
     """
 
     start: int

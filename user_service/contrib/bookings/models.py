@@ -22,7 +22,6 @@ class BookingInput:
         invitees: The emails that get invitations and updates.
         if_free: Whether to reject the booking if an attendee is not free.
         moved_booking_id: Another booking whose reservations are not conflicts.
-
     """
 
     title: str

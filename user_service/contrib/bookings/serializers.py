@@ -23,6 +23,7 @@ from common.api.schema import with_examples
 from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 from common.domain import timezones
 from common.domain.timezones import format_rfc3339
+from common.optional_apps import is_enabled
 from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, get_local_time_errors, localize_times
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking
 from user_service.contrib.events.formatting import format_utc
@@ -52,8 +53,10 @@ _EXAMPLE_PAGE = {"results": [{"id": "interview-4711", **_EXAMPLE_BOOKING, "meeti
 
 def validate_invitees(emails: list[str]) -> None:
     """Reject invitations that could not be sent."""
-    if emails and not settings.MAIL_URL:
-        raise ValidationError("This server sends no email. Its operator has to set MAIL_URL.", code="no_mail")
+    if emails and not (is_enabled("notifications") and settings.MAIL_URL):
+        raise ValidationError(
+            "This server sends no email. It needs MAIL_URL and the app notifications.", code="no_mail"
+        )
     for email in emails:
         parse_email(email)
 

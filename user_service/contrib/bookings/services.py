@@ -80,7 +80,6 @@ def save_booking(
         ValidationError: The time has passed, or the series is not possible.
         NotFree: An attendee is not free.
         PreconditionFailed: From `precondition`.
-
     """
     now = timezone.now()
     attendees = _get_attendees(booking.attendees)
@@ -140,7 +139,6 @@ def resolve_window(booking_filter: BookingFilter) -> Window:
     Raises:
         UnknownAttendees: An attendee is not a user.
         ValidationError: The window is empty.
-
     """
     attendees = _get_attendees(booking_filter.attendees)
     tz = timezones.get_timezone(booking_filter.timezone or _get_shared_timezone(attendees))
@@ -187,7 +185,6 @@ def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
 
     Raises:
         NotFound: There is no such user, or `secret` is not that of their feed.
-
     """
     try:
         user = users.get(email)

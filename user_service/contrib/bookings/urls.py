@@ -2,15 +2,9 @@
 
 from django.urls import path
 
-from user_service.contrib.bookings.views import (
-    BookingBatchQueryView,
-    BookingDetailView,
-    BookingFeedView,
-    BookingListView,
-)
+from user_service.contrib.bookings.views import BookingDetailView, BookingFeedView, BookingListView
 
 urlpatterns = [
-    path("users/availability/query", BookingBatchQueryView.as_view(), name="query"),
     path("users/<path:email>/bookings/<word:secret>", BookingFeedView.as_view(), name="feed"),
     path("bookings", BookingListView.as_view(), name="bookings"),
     path("bookings/<str:booking_id>", BookingDetailView.as_view(), name="booking"),

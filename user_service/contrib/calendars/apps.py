@@ -17,12 +17,10 @@ class CalendarsConfig(AppConfig):
     def ready(self) -> None:
         from user_service import signals  # noqa: PLC0415
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
-        from user_service.views.users import UserDetailView  # noqa: PLC0415
 
         register(check_settings)
         signals.user_deleted.connect(on_user_deleted)
         worker.repair_due.connect(on_repair_due)
-        UserDetailView.related = {**UserDetailView.related, "Calendars": "calendars"}
 
 
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.

@@ -102,7 +102,6 @@ class SyncState:
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The names of all calendars of a CalDAV account.
         full_sync_due: When Google is next queried for the whole window, in seconds since the epoch.
-
     """
 
     remote_calendars: Mapping[str, RemoteBusyTimes] = field(default_factory=dict)
@@ -184,7 +183,6 @@ class Calendar:
         digest: The parameters of a feed's last sync, followed by a hash of its content.
         sync_state_json: Use `sync_state`.
         unknown_fields: Fields of a later release. They are stored again but never shown.
-
     """
 
     name: str

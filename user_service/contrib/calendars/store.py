@@ -109,7 +109,6 @@ def get_calendar(
     Raises:
         UnknownUser: There is no such user.
         UnknownCalendar: There is no such calendar, or it is not of one of the `kinds`.
-
     """
     user, calendars = get_user_calendars(email, name if with_cache else "")
     calendar = calendars.get(name)
@@ -146,7 +145,6 @@ def change_calendar(
         UnknownUser: There is no such user.
         TooManyCalendars: The user would have more than MAX_CALENDARS.
         Conflict: `name` is that of the reservations calendar.
-
     """
 
     def edit_unless_reserved(user: User, calendars: CalendarsByName) -> Calendar | None:

@@ -312,7 +312,6 @@ def _merge_account(
 
     Raises:
         CalendarParseError: There are too many busy times.
-
     """
     start = calendar.covers[0] if calendar.covers else 0
     remote_calendars = {

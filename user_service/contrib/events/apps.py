@@ -1,9 +1,6 @@
 """App configuration."""
 
-from typing import Any
-
 from django.apps import AppConfig
-from django.conf import settings
 from django.urls import register_converter
 from django.urls.converters import StringConverter
 
@@ -21,8 +18,6 @@ class EventsConfig(AppConfig):
 
     def ready(self) -> None:
         register_converter(EventConverter, "event")
-        schema_settings: dict[str, Any] = settings.SPECTACULAR_SETTINGS
-        schema_settings["ENUM_NAME_OVERRIDES"]["EventStateEnum"] = f"{self.name}.models.EVENT_STATES"
         from user_service.contrib.events import tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 

@@ -177,7 +177,6 @@ class Event:
         creator_id: The user whose token created the event.
         withdrawn_names: Participants who removed their response after the event was scheduled.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
-
     """
 
     id: str
@@ -414,7 +413,6 @@ class Participant:
         notification_email: Where the participant gets notifications, in `language`.
         absences: The dates of a series that the participant declined, in the event's time zone.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
-
     """
 
     name: str
@@ -494,7 +492,6 @@ class EventAggregate:
         participants: By normalized name, in alphabetical order.
         revision: Counts the changes of the event and its participants. 0 until it is saved.
         changed_at: The time of the last change, in seconds since the epoch.
-
     """
 
     event: Event
@@ -619,7 +616,6 @@ class Meeting:
         all_day_timezone: If the meeting is a whole day, the time zone of that day.
         sequence: The revision. A calendar replaces its copy only with a higher one.
         changed_at: The time of the last change, in seconds since the epoch.
-
     """
 
     uid: str
@@ -762,7 +758,6 @@ class ResponseInput:
         timezone: The time zone of `intervals` or `hours`. Defaults to that of the event.
         shown_hours: The hours of the event that a form showed, in `shown_timezone`. Defaults to the current ones.
         if_free: Whether to reject the response if the participant is not free at the scheduled time.
-
     """
 
     email: str = ""

@@ -55,7 +55,6 @@ class Credentials:
         visitor_email: The email that the browser remembers if there are no logins. It only identifies participants
             who were booked by someone else.
         notification_email: The recipient of a notification whose link the visitor has opened.
-
     """
 
     key: str | None = None

@@ -54,7 +54,6 @@ def get(event_id: str, default: EventAggregate | None = None) -> EventAggregate:
 
     Raises:
         UnknownEvent: There is no such event, and no default.
-
     """
     [fields] = _fetch_hashes(keys.event(event_id))
     return _without_deleted_users(_decode(event_id, fields, default))
@@ -100,7 +99,6 @@ def update(
         TooManyParticipants: The change would exceed MAX_PARTICIPANTS.
         LeaseLost: `lease_token` is given, and is not the token of the current lease.
         TooManyEventChanges: Every attempt conflicted with another change.
-
     """
     for _ in range(MAX_ATTEMPTS):
         [fields] = _fetch_hashes(keys.event(event_id))
@@ -136,7 +134,6 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
     Raises:
         UnknownEvent: There is no such event.
         TooManyEventChanges: Every attempt conflicted with another change.
-
     """
     for _ in range(MAX_ATTEMPTS):
         aggregate = get(event_id)
@@ -156,7 +153,6 @@ class Lease(NamedTuple):
     Attributes:
         aggregate: The event at `revision`, or None if it was deleted.
         emails: The users whose reservations may be out of date.
-
     """
 
     event_id: str
@@ -174,7 +170,6 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
 
     Raises:
         TooManyEventChanges: Every attempt conflicted with another change.
-
     """
     token = secrets.token_hex(8)
     sync_key = keys.pending_reservations(event_id)
@@ -205,7 +200,6 @@ def release_lease(lease: Lease) -> bool:
 
     Raises:
         LeaseLost: Another process has taken over.
-
     """
     conditions = _if_revision_is(lease.event_id, lease.revision) | _if_lease_is(lease.event_id, lease.token)
     if write(compare_and_set(conditions, _dequeue_sync(lease.event_id))):

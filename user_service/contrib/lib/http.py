@@ -63,7 +63,6 @@ class BoundedAdapter(CachedTLSAdapter):
             requests.Timeout: The response took too long.
             requests.ConnectionError: The connection failed.
             requests.RequestException: The response is too large.
-
         """
         options.update(stream=True, timeout=self.seconds)
         try:

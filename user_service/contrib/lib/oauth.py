@@ -32,7 +32,6 @@ class OAuthCallback:
     Attributes:
         context: The value that was passed to `start_oauth_flow`.
         token_params: Keyword arguments for Authlib's `fetch_token`. `code` is empty if the provider sent an error.
-
     """
 
     context: Any

@@ -43,7 +43,6 @@ class Worker:
         claim_job: Claims the next job that is due, or returns None.
         threads: The maximum number of concurrent jobs.
         run_once: Exit when no job is due, and raise instead of waiting while Redis is down.
-
     """
 
     def __init__(self, claim_job: Callable[[], Job | None], *, threads: int, run_once: bool = False) -> None:

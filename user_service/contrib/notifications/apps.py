@@ -4,7 +4,6 @@ from django.apps import AppConfig
 from django.conf import settings
 from django.core.checks import register
 
-from common.metrics import collectors
 from user_service.contrib.notifications.checks import check_sender
 
 
@@ -19,7 +18,6 @@ class NotificationsConfig(AppConfig):
             return
 
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the app registry
-        from user_service.contrib.notifications import metrics, tasks  # noqa: PLC0415  needs the app registry
+        from user_service.contrib.notifications import tasks  # noqa: PLC0415  needs the app registry
 
-        collectors.append(metrics.OutboxCollector())
         worker.worker_started.connect(tasks.start_sender)

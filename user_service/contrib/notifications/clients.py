@@ -36,7 +36,6 @@ def connect() -> Iterator[smtplib.SMTP]:
 
     Raises:
         OSError: The connection or the login failed. This includes all errors of smtplib.
-
     """
     url = settings.MAIL_URL
     assert url, "email is only sent if MAIL_URL is set"
@@ -89,7 +88,6 @@ def log_in(smtp: smtplib.SMTP, username: str, password: str) -> None:
 
     Raises:
         SMTPAuthenticationError: The server rejected the credentials.
-
     """
     if username.isascii() and password.isascii():
         smtp.login(username, password)

@@ -32,7 +32,6 @@ class NotificationKey:
         recipient: The email address. For `OPT_IN` it is a token that contains the address, so that Redis holds no
             readable address of somebody who has not consented.
         detail: The count for `RESPONSE_COUNT`, and the participant's name for `WITHDRAWAL` and `NEW_DATES`.
-
     """
 
     kind: NotificationKind
@@ -133,7 +132,6 @@ class Notification:
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, one change per line.
         is_accepted: The recipient has said that they are available.
-
     """
 
     uid: str

@@ -115,7 +115,6 @@ def save_attempt(lease: Lease, key: NotificationKey, notification: Notification)
 
     Raises:
         LeaseLost: Another process holds the lease, or the event has changed so that the notification may be outdated.
-
     """
     _save(lease, key.encode(), notification, is_new=True)
 
@@ -125,7 +124,6 @@ def save_delivery_state(lease: Lease, key: NotificationKey, notification: Notifi
 
     Raises:
         LeaseLost: Another process holds the lease.
-
     """
     is_finished = notification.is_canceled and notification.is_sent
     _save(lease, key.encode(), notification, delete=is_finished)

@@ -70,7 +70,6 @@ def send_due(stop: threading.Event) -> None:
     Raises:
         OSError: The SMTP server is down.
         Unavailable: Redis is down.
-
     """
     for event_id in store.get_due_event_ids():
         if stop.is_set():

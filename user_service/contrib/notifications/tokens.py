@@ -18,7 +18,6 @@ class Subscription:
         participant_digest: The digest of the participant's key, or "" for the organizer.
         response_count: The organizer gets an email once this many participants have responded; 0 for no such email.
         participant_key: Lets the browser that confirms the subscription act as the participant.
-
     """
 
     email: str

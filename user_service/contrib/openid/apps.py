@@ -3,6 +3,8 @@
 from django.apps import AppConfig
 from django.core.checks import register
 
+from user_service import signals
+
 
 class OpenIDConfig(AppConfig):
     """Adds logins and access tokens from an OpenID provider."""
@@ -10,11 +12,8 @@ class OpenIDConfig(AppConfig):
     name = "user_service.contrib.openid"
 
     def ready(self) -> None:
-        from user_service import signals  # noqa: PLC0415
-        from user_service.access import authentication  # noqa: PLC0415  needs the settings
-        from user_service.contrib.openid import backends, checks, receivers  # noqa: PLC0415
+        from user_service.contrib.openid import checks, receivers  # noqa: PLC0415  needs the settings
 
         register(checks.check_settings)
-        authentication.identify_other = backends.authenticate_token
         signals.user_signed_up.connect(receivers.link_account_on_sign_up)
         signals.user_deleted.connect(receivers.unlink_accounts_on_delete)

@@ -77,7 +77,6 @@ class Grid:
         first_hour: The hour of the first row. Earlier hours belong to the column of the previous day.
         hidden_values: Selected hours that have no cell, such as past ones. The form submits them too, so that saving
             again does not drop them.
-
     """
 
     columns: list[Column]

@@ -42,7 +42,6 @@ def build_booking(
         ValidationError: The time has passed, or the series is invalid.
         PermissionDenied: The caller may not book these users.
         UnknownUser: An attendee does not exist, or is hidden from the caller.
-
     """
     now = timezone.now()
     emails = {*booking.attendees, caller.email} if caller.email else set(booking.attendees)
@@ -77,7 +76,6 @@ def save_booking(booking: EventAggregate) -> None:
 
     Raises:
         NotFree: A participant is not free at that time.
-
     """
     update_if_free(
         booking.event.id,
@@ -94,7 +92,6 @@ def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -
         NotFree: The user is not free at that time.
         PermissionDenied: The caller may not book the user.
         UnknownUser: The user does not exist, or is hidden from the caller.
-
     """
     now = timezone.now()  # the edit runs several times, and must give the same result
 

@@ -27,7 +27,6 @@ class SyncError(Exception):
         reason: The message for the calendar's owner.
         retry_after: The minimum number of seconds until the next attempt.
         calendar: Changes that must be stored although the sync failed, such as refreshed tokens.
-
     """
 
     calendar: Calendar | None = None

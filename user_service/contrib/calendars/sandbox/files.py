@@ -234,7 +234,6 @@ def extract_calendars(content: bytes, emails: Iterable[str], start: int) -> list
 
     Raises:
         CalendarError: The file is not a calendar, or has too many events.
-
     """
     text = unfold(content)
     owner_emails = {spelling for email in emails for spelling in _get_spellings(email)}

@@ -52,7 +52,6 @@ class VEvent:
             at `start`.
         is_this_and_future: Whether an override also applies to all later occurrences.
         rdates: Additional occurrences. A period has its own duration.
-
     """
 
     start: DateOrTime

@@ -47,7 +47,6 @@ def run_in_sandbox(
 
     Raises:
         SyncError: The error that the task raised, or `error_class` if it exceeded a limit or failed otherwise.
-
     """
     receiver, sender = _CONTEXT.Pipe(duplex=False)
     process = _CONTEXT.Process(target=_run_task, args=(timeout, error_class, sender, task, args), daemon=True)

@@ -273,7 +273,6 @@ def parse_rrule(
 
     Raises:
         ValueError: The occurrences cannot be determined at all.
-
     """
     parts = _split_rule(_convert_vcalendar_rule(text.upper().strip()))
     if parts.get("FREQ") not in _FREQUENCIES:

@@ -54,7 +54,6 @@ class EventQuery:
     Attributes:
         repeat: The frequency, if the query is for a series.
         run_over: Minutes after `end` that the result covers as well.
-
     """
 
     event_id: str
@@ -87,7 +86,6 @@ class EventAvailability:
         busy: When each participant is unavailable in those hours, by name.
         not_preferred: For guests with hours that are only possible if needed: those hours and their `busy` time.
         has_incomplete_calendars: Whether the busy time of some user is not fully known.
-
     """
 
     event: Event
@@ -106,7 +104,6 @@ def query_availability(query: EventQuery) -> EventAvailability:
         UnknownEvent: There is no such event.
         NoResponses: The event has no participants.
         ValidationError: The window is invalid, has none of the event's hours, or has too many intervals.
-
     """
     aggregate = store.get(query.event_id)
     event, participants = aggregate.event, aggregate.participants

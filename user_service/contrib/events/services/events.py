@@ -51,7 +51,6 @@ def update_event(event_id: str, changes: EventChanges, credentials: Credentials)
         UnknownEvent: There is no such event.
         KeyRequired, PermissionDenied, PreconditionFailed: See `Credentials.check_can_change`.
         ValidationError: The changes do not fit the stored event.
-
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
@@ -82,7 +81,6 @@ def delete_event(event_id: str, credentials: Credentials) -> None:
     Raises:
         UnknownEvent: There is no such event.
         KeyRequired, PermissionDenied, PreconditionFailed: See `Credentials.check_can_change`.
-
     """
     store.delete(event_id, credentials.check_can_change)
     sync_reservations(event_id)

@@ -55,7 +55,6 @@ def save_response(event_id: str, name: str, response: ResponseInput, credentials
         UnknownUser, PermissionDenied: See `get_responding_user`.
         NotFree: The response has `if_free`, and the participant is not free at the scheduled time.
         PreconditionFailed, Throttled: See `Credentials`.
-
     """
 
     def get_existing(aggregate: EventAggregate) -> Participant | None:
@@ -112,7 +111,6 @@ def get_participant(event_id: str, name: str, credentials: Credentials) -> tuple
     Raises:
         UnknownEvent, UnknownParticipant: There is no such event or participant.
         KeyRequired, PermissionDenied: The credentials are neither the participant's nor the organizer's.
-
     """
     aggregate = store.get(event_id)
     return aggregate.event, _get_permitted_participant(aggregate, name, credentials)
@@ -172,7 +170,6 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
     Raises:
         PermissionDenied: The caller may not respond for this user. An event key does not permit that.
         UnknownUser: There is no such user.
-
     """
     caller = credentials.caller
     if caller is None or not (caller.has_scope(Scope.WRITE_USERS) or caller.is_self(email)):

@@ -71,7 +71,6 @@ def hold_reservations(
     Raises:
         ReservationConflict: Someone is not free, or a competing request has priority.
         LeaseLost: Another process has taken over the event.
-
     """
     lease = store.acquire_lease(event_id, emails)
     try:

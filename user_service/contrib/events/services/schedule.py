@@ -72,7 +72,6 @@ def schedule_event(
         ValidationError: The event cannot have this series.
         OutsideHours: `if_free` is given, and the slot is not within the hours of the event.
         NotFree: A participant who has to be free is not.
-
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
@@ -134,7 +133,6 @@ def update_if_free(
     Raises:
         NotFree: A selected participant is not free.
         TooManyEventChanges: Every attempt conflicted with another request.
-
     """
 
     def edit_as_checked(meetings: list[Slot], selected: ParticipantsByName, old: EventAggregate) -> EventAggregate:
@@ -190,7 +188,6 @@ def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[
     Raises:
         KeyRequired: There is no caller.
         PermissionDenied: The caller lacks a scope.
-
     """
     if caller is None:
         raise KeyRequired("Log in to book people.")

@@ -40,7 +40,6 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
     Raises:
         RefusedRequest: The form has no time.
         ValidationError: The time or the series is invalid.
-
     """
     event = aggregate.event
     if "drop" in data:

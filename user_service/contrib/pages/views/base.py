@@ -58,7 +58,6 @@ class Confirmation:
         cancel_label: Replaces "Cancel".
         cancel_url: Replaces the link back to the event.
         alternative_slot: A value for `slot` that the page offers as a third button.
-
     """
 
     action: str

@@ -91,7 +91,6 @@ class Location:
         urls: The user's calendar homes or, if `is_calendar`, the URL of a single calendar.
         emails: The user's addresses at the server.
         shared_urls: Other people's calendar homes. Their calendars are synced only if the user selects them.
-
     """
 
     urls: list[str]
@@ -109,7 +108,6 @@ class AccountState:
         versions: The version of each calendar that was fetched, by URL.
         resume_url: The first calendar for which the sync ran out of time, or "".
         expands_recurrences: Whether the server is known to match a series by its later occurrences.
-
     """
 
     account_hash: str
@@ -173,7 +171,6 @@ def fetch_account(
 
     Raises:
         SyncError: Discovery failed, or no calendar is selected.
-
     """
     url, _ = normalize_url(url)
     fetcher = Fetcher(policy, url, credentials, time.monotonic() + REQUEST_SECONDS)

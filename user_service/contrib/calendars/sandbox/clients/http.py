@@ -116,7 +116,6 @@ def resolve_public_address(host: str, port: int, networks: tuple[Network, ...]) 
     Raises:
         UserActionRequired: The address is not allowed.
         socket.gaierror: The host is unknown.
-
     """
     try:
         address, _ = get_ip_address(host, port, allow_loopback=False)

@@ -68,7 +68,6 @@ class OAuthApp:
         required_scope: The scope without which busy times cannot be fetched.
         list_url: The endpoint that lists an account's calendars.
         list_scope: The additional scope that Google requires for `list_url`.
-
     """
 
     kind: str
@@ -152,7 +151,6 @@ class AccountClient(OAuthClient):
         Raises:
             AccountAccessError: The account's tokens do not work.
             SyncError: Any other error.
-
         """
         if time.monotonic() > self._deadline:
             raise TransientSyncError(f"{self.provider} does not answer in time.")

@@ -1,0 +1,120 @@
+"""Each optional app works with only the apps that it requires, in a copy of the project that lacks the others."""
+
+import json
+import os
+import shutil
+import subprocess
+from contextlib import contextmanager
+
+import pytest
+import redis
+import requests
+
+from common.optional_apps import OPTIONAL_APPS
+from tests.support.commands import command, run
+from tests.support.servers import ROOT, Service
+
+pytestmark = pytest.mark.long
+
+ANN = "ann@example.org"
+MEETING = {"start": "2030-01-07T10:00:00Z", "end": "2030-01-07T11:00:00Z"}
+BOOKING = {"title": "Interview", "attendees": [ANN], **MEETING}
+EVENT = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-08"], "start": "11:00", "end": "15:00"}
+
+
+@pytest.fixture
+def serve(tmp_path):
+    """Return a context manager that runs user-service with these apps and one user, and yields its URL."""
+
+    @contextmanager
+    def serve(apps, **env):
+        for package in ("common", "compose", "user_service"):
+            shutil.copytree(ROOT / package, tmp_path / package, ignore=shutil.ignore_patterns("__pycache__"))
+        for name in OPTIONAL_APPS.keys() - apps.split(","):
+            for folder in OPTIONAL_APPS[name].folders:
+                shutil.rmtree(tmp_path / folder, ignore_errors=True)
+        with redis.Redis.from_url(os.environ["REDIS_URL"]) as connection:
+            connection.flushdb()
+        service = Service("user-service", ADDITIONS=apps, WEB_CONCURRENCY="1", **env)
+        service.code = tmp_path
+        with service:
+            week = {"grid": [[1] * 24] * 7}
+            send("POST", f"{service.url}/users", {"email": ANN, "name": "Ann", "availability": week}, status=201)
+            yield service.url
+
+    return serve
+
+
+def send(method, url, body=None, *, status=200):
+    response = requests.request(method, url, json=body, timeout=30)
+    assert response.status_code == status, response.text
+    return response
+
+
+def run_command(code, *arguments, stdin=""):
+    result = subprocess.run(
+        command("user_service", *arguments),
+        cwd=code,
+        env=os.environ | {"DJANGO_SETTINGS_MODULE": "user_service.settings"},
+        input=stdin,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert result.returncode == 0, result.stderr
+    return result.stdout
+
+
+def test_openid_alone(serve, tmp_path):
+    account = f"{'a' * 8}-{'b' * 24}"
+    with serve("openid") as url:
+        assert json.loads(run_command(tmp_path, "allow_account", ANN, account, "--json")) == {"allowed": account}
+        send("GET", f"{url}/users/{ANN}/calendars", status=404)
+
+
+def test_calendars_alone(serve, tmp_path):
+    with serve("calendars") as url:
+        send("PUT", f"{url}/users/{ANN}/calendars/work", {"kind": "busy", "intervals": [MEETING]}, status=201)
+        run_command(tmp_path, "read_calendars", "--once")
+        send("POST", f"{url}/events", EVENT, status=404)
+
+
+def test_bulk_with_calendars(serve, tmp_path):
+    with serve("calendars,bulk") as url:
+        run_command(tmp_path, "import_users", "-", stdin="email,name\nbob@example.org,Bob\n")
+        assert send("GET", f"{url}/users/bob@example.org").json()["name"] == "Bob"
+
+
+def test_events_with_calendars(serve):
+    with serve("calendars,events") as url:
+        event_id = send("POST", f"{url}/events", EVENT, status=201).json()["id"]
+        assert send("GET", f"{url}/events/{event_id}").json()["title"] == "Lunch"
+        send("PUT", f"{url}/bookings/1", BOOKING, status=404)
+
+
+def test_bookings_without_notifications(serve):
+    with serve("calendars,events,bookings") as url:
+        send("PUT", f"{url}/bookings/1", BOOKING, status=201)
+        rejected = send("PUT", f"{url}/bookings/2", BOOKING | {"invite": ["guest@example.org"]}, status=400)
+        assert [error["code"] for error in rejected.json()["errors"]] == ["no_mail"]
+
+
+def test_notifications_without_bookings(serve):
+    with serve("calendars,events,notifications", MAIL_URL="smtp://127.0.0.1:1", MAIL_FROM="meet@example.org") as url:
+        assert "w2meet_mail_waiting 0" in send("GET", f"{url}/metrics").text
+
+
+def test_pages_without_bulk(serve):
+    with serve("openid,calendars,events,bookings,notifications,pages") as url:
+        assert "Ann" in send("GET", f"{url}/week/{ANN}").text
+        send("GET", f"{url}/manual/user_service/contrib/events")
+        send("GET", f"{url}/manual/user_service/contrib/bulk", status=404)
+
+
+@pytest.mark.parametrize("service", ["user_service", "availability_service", "suggestion_service"])
+def test_missing_requirement_stops_every_service(service):
+    result = run(service, "check_health", ADDITIONS="bulk")
+
+    assert result.code != 0
+    assert "bulk requires calendars" in result.err
+    assert "Traceback" not in result.err
