@@ -1,6 +1,6 @@
 """Versioned URLs for static files, and template tags that link or inline them.
 
-The version in a URL such as /static/1a2b3c4d5e6f/common/people.css lets browsers cache the file forever. Two releases
+The version in a URL such as /static/1a2b3c4d5e6f/common/base.css lets browsers cache the file forever. Two releases
 may run side by side, so each serves its files under any version, but marks only its own version as immutable.
 """
 

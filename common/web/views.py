@@ -101,7 +101,7 @@ def render_exception(request: HttpRequest, exc: APIException, back_url: str = ""
 
 
 def render_error_page(request: HttpRequest, detail: str, *, status: int, back_url: str = "") -> HttpResponse:
-    return render(request, "common/people_fault.html", {"detail": detail, "back_url": back_url}, status=status)
+    return render(request, "common/error.html", {"detail": detail, "back_url": back_url}, status=status)
 
 
 def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:

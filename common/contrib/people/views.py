@@ -56,7 +56,7 @@ class AvailabilityQueryView(PageView):
         return self.form_class.from_query(request.GET)
 
     def get_result_context(self, form: Any, query: AvailabilityQuery) -> dict[str, Any]:
-        """Run a query, and return the template context for its result. May raise `Problem`.
+        """Run a query, and return the template context for its result. May raise `APIProblem`.
 
         `form` is a valid instance of `form_class`. `query` is its query, possibly without some unknown attendees.
         """

@@ -83,4 +83,4 @@ class ConfirmView(EventPageView):
             "cancel_url": confirmation.cancel_url or event_path(self.kwargs["event_id"]),
             "submitted_fields": self.request.POST.lists(),
         }
-        return render(self.request, "user_service/event_question.html", context)
+        return render(self.request, "user_service/event_confirm.html", context)

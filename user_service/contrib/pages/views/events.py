@@ -162,7 +162,7 @@ class EventDetailView(EventPageView):
     def _save(
         self, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState
     ) -> SavedResponse:
-        """Save the response. Raises Unsure for a changed name, which may mean that somebody else is responding."""
+        """Save the response. Raises ConfirmationRequired for a changed name: somebody else may be responding."""
         data = form_state.form.cleaned_data
         name = data["name"]
         participant = form_state.participant

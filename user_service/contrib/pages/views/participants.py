@@ -121,7 +121,7 @@ class SwitchParticipantView(EventPageView):
 
 
 def _validate_personal_link(aggregate: EventAggregate, link: str) -> str:
-    """Return the key in the link. Raises RefusedRequest if it has none that is valid for the event."""
+    """Return the key in the link. Raises InvalidRequest if it has none that is valid for the event."""
     key = authentication.parse_personal_link(link)
     if not key and aggregate.event.id in link.lower():
         message = gettext(

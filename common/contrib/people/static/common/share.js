@@ -27,7 +27,7 @@ function showShareButtons() {
 }
 
 showShareButtons();
-document.addEventListener("parts", showShareButtons); // dispatched by event.js after it has replaced parts of the page
+document.addEventListener("sectionsreplaced", showShareButtons); // dispatched by event.js after it has replaced parts of the page
 document.addEventListener("focusin", ({ target }) => { if (target.matches("[data-share] input")) target.select(); });
 document.addEventListener("click", (event) => {
   const { target } = event;

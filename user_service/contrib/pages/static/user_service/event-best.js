@@ -51,7 +51,7 @@ function renderStartChoices({ start, end, available, skipped }, legend, minutes,
   return createElement(
     "fieldset",
     { className: "choices" },
-    createElement("legend", { className: "unseen", textContent: legend }),
+    createElement("legend", { className: "visually-hidden", textContent: legend }),
     ...visibleChoices,
     createElement("details", { hidden: !collapsedChoices.length }, summary, ...collapsedChoices),
   );
@@ -149,7 +149,7 @@ export async function renderSuggestions(result, groupData, formatters) {
     if (canSchedule) item.append(renderStartChoices(suggestion, title, isAllDay ? 0 : duration, getTimeFormatter));
     return item;
   });
-  const list = createElement("ol", { className: "things" }, ...items);
+  const list = createElement("ol", { className: "rows" }, ...items);
   if (!canSchedule) return [list];
   addScheduleButton(list, isAlone);
   return [list, createElement("input", { type: "hidden", name: "known", value: participants.join("/") })];

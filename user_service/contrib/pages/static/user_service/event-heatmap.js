@@ -1,7 +1,7 @@
 // The event's heat map: how many participants are available in each hour, and who.
 
 import { DAY_MILLISECONDS, createElement, sortNames, toIsoDate } from "../common/elements.js";
-import { showOthersCounts } from "./event-answer.js";
+import { showOthersCounts } from "./event-response.js";
 import { addIfNeededNames, renderParticipantTable, toEpochMinutes } from "./event-table.js";
 
 const COLOR_LEVELS = 9; // as in heat.css

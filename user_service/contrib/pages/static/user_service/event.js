@@ -1,6 +1,6 @@
 // The entry point of the event page. Polls for changes, and keeps the page up to date.
 
-import { enableAutosave } from "./event-answer.js";
+import { enableAutosave } from "./event-response.js";
 import { renderGroup } from "./event-group.js";
 // Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
 import "../common/elements.js";
@@ -73,7 +73,7 @@ async function refresh() {
   }
   updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
   scrollBy(0, getGridTop() - previousGridTop); // keep the grid under the pointer
-  document.dispatchEvent(new Event("parts"));
+  document.dispatchEvent(new Event("sectionsreplaced"));
   if (idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
