@@ -38,7 +38,7 @@ _JSON_MEDIA_TYPE = "application/json"
 # Our caller can fix these errors, so they are passed on unchanged.
 _RELAYED_STATUSES = (400, 401, 403, 404, 413, 429)
 _RELAYED_HEADERS = ("WWW-Authenticate", "Retry-After")
-# The exception is this 404: requesting an unknown path is our mistake, not the caller's.
+# A 404 of this type is not passed on: requesting an unknown path is our mistake, not the caller's.
 _UNKNOWN_PATH_TYPE = f"{PROBLEM_TYPE_PREFIX}not-found"
 # The server closed the connection. http.client raises a subclass of ConnectionResetError.
 _CONNECTION_CLOSED_ERRORS = (ConnectionResetError, BrokenPipeError)

@@ -13,14 +13,8 @@ from django.conf import settings
 from django.utils.module_loading import import_string
 from rest_framework.exceptions import APIException
 
-from common.metrics import (
-    downstream_duration,
-    downstream_errors,
-)
-from common.request_context import (
-    downstream_seconds,
-    problem_code,
-)
+from common.metrics import downstream_duration, downstream_errors
+from common.request_context import downstream_seconds, problem_code
 
 # An outage ends this long after the last failure, because failures and successes alternate under overload.
 RECOVERY_SECONDS = 2.0

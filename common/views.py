@@ -132,7 +132,7 @@ class LoginRedirectView(View):
 
 
 class NotFoundView(ServiceView):
-    """There is nothing at this address."""
+    """The 404 response for an unknown path."""
 
     http_method_names = ["options"]
 

@@ -23,7 +23,7 @@ from common.api.parsers import clean_form_data
 from common.api.serializers import StrictSerializer
 
 HTML_MEDIA_TYPE = "text/html"
-MAX_CONTENT = 30_000  # characters that the browsable API displays
+MAX_DISPLAYED_CHARACTERS = 30_000  # of a body in the browsable API
 MAX_BREADCRUMB_PATH_LENGTH = 500  # longer than any valid path
 
 RendererContext = Mapping[str, Any]
@@ -119,8 +119,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         """Return the response body, with each list of numbers on one line. Truncate it to keep the browser fast."""
         content = super().get_content(renderer, data, accepted_media_type, renderer_context)
         content = _NUMBER_LIST.sub(lambda match: f"[{' '.join(match[1].split())}]", content)
-        if len(content) > MAX_CONTENT:
-            return f"{content[:MAX_CONTENT]} ... Programs get all of it."
+        if len(content) > MAX_DISPLAYED_CHARACTERS:
+            return f"{content[:MAX_DISPLAYED_CHARACTERS]} ... Programs get all of it."
         return content
 
     def get_rendered_html_form(self, data: Any, view: Any, method: str, request: Request) -> Any:
@@ -142,7 +142,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if body is None or isinstance(body, QueryDict):
             body = _build_initial_body(view, request, method, data)
         content: bytes = JSONRenderer().render(body)
-        if len(content) <= MAX_CONTENT:  # indentation makes nested lists up to sixty times longer
+        if len(content) <= MAX_DISPLAYED_CHARACTERS:  # indentation makes nested lists up to sixty times longer
             content = JSONRenderer().render(body, renderer_context={"indent": 4})
         form.initial["_content"] = content.decode()
         return form

@@ -1,7 +1,8 @@
 """The sync status of calendars, which tells whether the busy time of a user or a group may be incomplete.
 
 A calendar is *stale* if its recent syncs failed, *unread* if it was never synced, and *partial* if one of its events,
-or one calendar of its account, could not be read. `as_of` is the time of its last sync, `until` its coverage's end.
+or one calendar of its account, could not be read. `as_of` is when it was last synced, and `until` is the end of the
+period for which its busy times are known.
 """
 
 from collections.abc import Mapping

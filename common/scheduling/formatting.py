@@ -99,7 +99,7 @@ def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[t
         return []
     blockers = []
     for email, name in get_display_names(common_time.attendee_index.names(reason.blockers), names).items():
-        cause = reason.because.get(email)
+        cause = reason.blocker_reasons.get(email)
         blockers.append((name, gettext(_BLOCKER_REASONS[cause]) if cause else ""))
     return blockers
 

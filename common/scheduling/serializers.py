@@ -392,7 +392,7 @@ def serialize_diagnostics(common_time: CommonTime, reason: EmptyReason | None) -
         data["blockers_count"] = reason.blockers.bit_count()
         if query.include_names:
             data["blockers"] = common_time.attendee_index.names(reason.blockers)
-            data["because"] = dict(sorted(reason.because.items()))
+            data["because"] = dict(sorted(reason.blocker_reasons.items()))
     data["calendars"] = _serialize_calendars(calendars, query) if calendars else None
     return data
 

@@ -105,11 +105,11 @@ def _decode_window(window: EncodedWindow) -> Window:
 
 
 def _encode_empty_reason(reason: EmptyReason) -> dict[str, Any]:
-    return {"code": reason.code, "blockers": format(reason.blockers, "x"), "because": reason.because}
+    return {"code": reason.code, "blockers": format(reason.blockers, "x"), "because": reason.blocker_reasons}
 
 
 def _decode_empty_reason(reason: Mapping[str, Any]) -> EmptyReason:
-    return EmptyReason(reason["code"], int(reason["blockers"], 16), because=reason.get("because", {}))
+    return EmptyReason(reason["code"], int(reason["blockers"], 16), blocker_reasons=reason.get("because", {}))
 
 
 def _encode_event(query: ResolvedQuery, event: EventDetails) -> dict[str, Any]:

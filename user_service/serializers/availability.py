@@ -97,7 +97,7 @@ class AvailabilitySerializer(ServiceSerializer):
     intervals = IntervalSerializer(many=True)
 
     def to_representation(self, instance: User | Availability) -> dict[str, Any]:
-        """The lists in the result are cached, and must not be changed."""
+        """Render a week. The lists in the result are cached, so callers must not mutate them."""
         bitmask = instance.week if isinstance(instance, User) else week.from_hex(instance.week)
         return {"email": instance.email, "timezone": instance.timezone, **_serialize_week(bitmask)}
 

@@ -71,7 +71,7 @@ class UserDetailView(ServiceView):
 
     name = "User"
     serializer_class = UserUpdateSerializer
-    related = settings.USER_LINKS
+    related_links = settings.USER_LINKS
     scopes = {
         "GET": (Scope.SELF, Scope.READ_USERS, Scope.WRITE_USERS),
         "PATCH": (Scope.SELF, Scope.WRITE_USERS),

@@ -106,7 +106,10 @@ def situations(draw: st.DrawFn) -> tuple[list[int], list[Quorum]]:
 def is_possible(free: list[int], quorums: list[Quorum]) -> bool:
     """Try every choice of attendees: each must be free in every minute."""
     choices = [
-        [set(chosen) for chosen in combinations([at for at in range(6) if quorum.members >> at & 1], quorum.fewest)]
+        [
+            set(chosen)
+            for chosen in combinations([at for at in range(6) if quorum.members >> at & 1], quorum.min_present)
+        ]
         for quorum in quorums
     ]
     return any(
