@@ -1,6 +1,7 @@
 """The `w2meet` command: runs the whole system, or a management command of one service."""
 
 import os
+import signal
 import sys
 from argparse import ArgumentParser, RawDescriptionHelpFormatter
 from urllib.request import getproxies
@@ -35,8 +36,8 @@ def main() -> None:
             run.main()
     except ImproperlyConfigured as exc:
         sys.exit(str(exc))
-    except KeyboardInterrupt:  # before the supervisor handles it
-        sys.exit(130)
+    except KeyboardInterrupt:  # Ctrl-C before the supervisor has installed its signal handlers
+        sys.exit(128 + signal.SIGINT)
 
 
 def _export_proxies() -> None:

@@ -45,7 +45,7 @@ def find_redis_server(data_dir: Path) -> str:
             if server.product in min_versions and server.version >= min_versions[server.product]:
                 return executable
     try:
-        return conda_forge.find_valkey()
+        return conda_forge.get_or_install_valkey()
     except OSError as exc:
         required = " or ".join(f"{product} {major}.{minor}" for product, (major, minor) in min_versions.items())
         remedy = f"install {required} or newer yourself, on a Mac with `brew install valkey`"

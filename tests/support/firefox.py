@@ -20,8 +20,8 @@ def open_browser(timezone: str) -> Iterator[Remote]:
     options.add_argument("-headless")
     options.set_preference("intl.accept_languages", "en-US")
     try:
-        options.binary_location = conda_forge.find("FirefoxApp/firefox", "firefox")
-        driver = conda_forge.find("geckodriver", "geckodriver")
+        options.binary_location = conda_forge.get_or_install("FirefoxApp/firefox", "firefox")
+        driver = conda_forge.get_or_install("geckodriver", "geckodriver")
     except OSError as exc:
         pytest.skip(f"Firefox cannot be installed: {exc}")
     with Driver([driver, f"--websocket-port={free_port()}"], timezone) as server:

@@ -42,7 +42,8 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
     """
     if not scopes:
         return
-    if Scope.SELF in scopes and caller.is_self((caller.email or "") if owner is None else owner):
+    is_about_caller = Scope.SELF in scopes if owner is None else owner == caller.email
+    if is_about_caller and Scope.SELF in scopes and caller.is_self(caller.email or ""):
         return
 
     granted = [scope for scope in scopes if scope != Scope.SELF and caller.has_scope(scope)]
@@ -50,8 +51,7 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
         names = [f"{scope} (for your own record)" if scope == Scope.SELF else scope for scope in scopes]
         raise PermissionDenied(f"This needs a token with the scope {' or '.join(names)}.")
 
-    is_about_others = Scope.SELF not in scopes if owner is None else owner != caller.email
-    if is_about_others and any(scope in _ADMIN_SCOPES for scope in granted):
+    if not is_about_caller and any(scope in _ADMIN_SCOPES for scope in granted):
         authentication.acts_on_other_user.set(True)
 
 

@@ -95,7 +95,7 @@ def parse_availability(body: bytes) -> ParsedAvailability:
     for calendar in root.components:
         normalize_timezones(calendar)
     vavailabilities = _get_vavailabilities(root)
-    return _Reader(root.components[0], vavailabilities).read()
+    return _AvailabilityParser(root.components[0], vavailabilities).parse()
 
 
 def _get_vavailabilities(root: Component) -> list[Component]:
@@ -115,8 +115,8 @@ def _get_vavailabilities(root: Component) -> list[Component]:
     return children
 
 
-class _Reader:
-    """Reads one VCALENDAR. It collects the errors of all components, and the time zones that their times use."""
+class _AvailabilityParser:
+    """Parses one VCALENDAR. It collects the errors of all components, and the time zones that their times use."""
 
     def __init__(self, calendar: Component, vavailabilities: list[Component]) -> None:
         self.calendar = calendar
@@ -127,10 +127,10 @@ class _Reader:
         availables = [available for vavailability in vavailabilities for available in vavailability.components]
         self.paths = {id(available): f"AVAILABLE[{index}]" for index, available in enumerate(availables)}
 
-    def read(self) -> ParsedAvailability:
+    def parse(self) -> ParsedAvailability:
         weekly, dated = self._select_by_priority()
-        bitmask = self._read_week(weekly)
-        overrides = self._read_overrides(dated)
+        bitmask = self._parse_week(weekly)
+        overrides = self._parse_overrides(dated)
         return ParsedAvailability(bitmask, self._resolve_timezone(weekly), overrides)
 
     @contextmanager
@@ -171,7 +171,7 @@ class _Reader:
             sorted((item for item in dated if item.priority < week_priority), key=lambda item: item.priority),
         )
 
-    def _read_week(self, weekly: list[Component]) -> int:
+    def _parse_week(self, weekly: list[Component]) -> int:
         bitmask = week.NEVER
         for vavailability in weekly:
             for available in vavailability.components:
@@ -181,7 +181,7 @@ class _Reader:
                     self.used_timezones.add(timezone)
         return bitmask
 
-    def _read_overrides(self, dated: list[_Prioritized]) -> dict[date, int]:
+    def _parse_overrides(self, dated: list[_Prioritized]) -> dict[date, int]:
         """Return the overrides, or raise all errors so far. On each date, only the highest priority counts."""
         parsed: list[tuple[int, Period, list[FreeTime]]] = []
         for priority, vavailability in dated:
@@ -216,12 +216,12 @@ class _Reader:
             raise _build_error("AVAILABLE", f"All times must be in one time zone, not in {listing}.")
         if used - {UTC_SUFFIX}:
             return names[0]
-        default = self._read_default_timezone(weekly)
+        default = self._parse_default_timezone(weekly)
         if UTC_SUFFIX in used and default != timezones.DEFAULT_TIMEZONE:
             raise _build_error("AVAILABLE", _UNEXPECTED_UTC)
         return default
 
-    def _read_default_timezone(self, weekly: list[Component]) -> str | None:
+    def _parse_default_timezone(self, weekly: list[Component]) -> str | None:
         """Return the time zone of the first weekly VAVAILABILITY that has one, or else that of the calendar."""
         default = None
         for vavailability in weekly:

@@ -111,7 +111,7 @@ def test_clients_that_manage_users_can_respond_for_them(
 ) -> None:
     caplog.set_level("INFO", "audit")
     assert api_request("PUT", f"{lunch}/people/Bob", root, {"email": BOB}).status_code == 201
-    assert [aggregate.args["outcome"] for aggregate in caplog.records if aggregate.name == "audit"] == [201]
+    assert [record.args["outcome"] for record in caplog.records if record.name == "audit"] == [201]
     assert api_request("DELETE", f"{lunch}/people/Bob", bob).status_code == 204
 
     api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
