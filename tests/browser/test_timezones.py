@@ -74,7 +74,7 @@ def test_query_without_a_time_zone_uses_the_browsers(system: System, open_page: 
     page, arrive = open_with_delayed_scripts(
         open_page, f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60"
     )
-    expect(page.locator(".answered")).to_contain_text(f"{ELSEWHERE}")
+    expect(page.locator(".with-result")).to_contain_text(f"{ELSEWHERE}")
     page.get_by_label("Who must come?").fill("ben@example.org")
     arrive()
     expect(page.get_by_label("Who must come?")).to_have_value("ben@example.org")

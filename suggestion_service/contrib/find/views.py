@@ -16,7 +16,7 @@ from suggestion_service.contrib.find.forms import FindForm
 from suggestion_service.services import suggest_meetings
 
 # These differ from the API's defaults: visitors expect several meetings, the best first, on quarter hours.
-DEFAULTS = {"duration": "60", "prefer": "best", "limit": "5"}
+DEFAULT_PARAMS = {"duration": "60", "prefer": "best", "limit": "5"}
 DEFAULT_ALIGN = "15"
 
 
@@ -54,7 +54,7 @@ class FindView(AvailabilityQueryView):
 
 def _apply_defaults(params: QueryDict) -> QueryDict:
     params = params.copy()
-    for name, default in DEFAULTS.items():
+    for name, default in DEFAULT_PARAMS.items():
         params[name] = params.get(name) or default
     params.setdefault("align", DEFAULT_ALIGN)  # an empty value means "at any minute"
     return params

@@ -17,7 +17,7 @@ from common.domain.timezones import EPOCH, MINUTE
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.fields import ParticipantSelectionField
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Series, Slot, to_epoch_minutes
-from user_service.contrib.events.services.schedule import NO_CHECK_FOR_SERIES
+from user_service.contrib.events.services.schedule import SERIES_NOT_CHECKED_MESSAGE
 from user_service.fields import DateField
 
 _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
@@ -79,7 +79,7 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         if attrs["buffer"]:
             check_fields.append("buffer")
         if check_fields and "repeat" in attrs:
-            raise ValidationError(dict.fromkeys(check_fields, NO_CHECK_FOR_SERIES), code="one_of")
+            raise ValidationError(dict.fromkeys(check_fields, SERIES_NOT_CHECKED_MESSAGE), code="one_of")
         if check_fields == ["buffer"]:
             raise ValidationError({"buffer": "A buffer needs a check: send if_free as well."}, code="one_of")
         return attrs

@@ -173,10 +173,10 @@ def get_conflicts(
             return [event.localize_slot(slot, user.timezone) for slot in meetings]
         if event.is_booking:
             return buffered
-        return _get_seen_intervals(event, by_email[user.email], *_bounds(buffered), now)
+        return _get_seen_intervals(event, by_email[user.email], *_get_span(buffered), now)
 
     ignored_events = [aggregate, moved] if moved else [aggregate]
-    availabilities = get_user_availability(event, list(by_email), *_bounds(meetings))
+    availabilities = get_user_availability(event, list(by_email), *_get_span(meetings))
     users = {
         user.email: user
         for user in exclude_reservations(ignored_events, availabilities, get_visible_slots, meetings, buffer)
@@ -206,7 +206,7 @@ def get_unavailable_intervals(
     """
     if not hours or (participant.is_user and user is None):
         return hours
-    start, end = _bounds(hours)
+    start, end = _get_span(hours)
     lookup_range = _get_lookup_range(event, start, end)
     if user:
         timezone_name = user.timezone
@@ -288,7 +288,7 @@ def compute_earliest_start(event: Event, tz: ZoneInfo, now: datetime) -> int:
     return quarters_rounded_up * week.QUARTER_MINUTES
 
 
-def _bounds(intervals: Sequence[Slot]) -> tuple[int, int]:
+def _get_span(intervals: Sequence[Slot]) -> tuple[int, int]:
     """Return the start of the first interval and the end of the last one."""
     return intervals[0][0], intervals[-1][1]
 
@@ -324,8 +324,9 @@ def _get_free_days(
     local_days = dict(iter_whole_days(participant_tz, *lookup_range))
     free_days = []
     for day, (start, end) in iter_whole_days(timezones.get_timezone(event.timezone), *lookup_range):
-        # The first and last dates may be missing. They are outside the window, so any slot that is not free will do.
-        local_start, local_end = local_days.get(day, (0, 1))
+        if day not in local_days:  # the first or last date, which is outside the window
+            continue
+        local_start, local_end = local_days[day]
         overlap_start, overlap_end = max(local_start, start), min(local_end, end)
         if needs_whole_day or overlap_start >= overlap_end:
             needed = (local_start, local_end)

@@ -45,7 +45,7 @@ from user_service.services.availability import get_visible_availability
 
 MAX_ATTEMPTS = 20
 MAX_BACKOFF_SECONDS = 0.2
-NO_CHECK_FOR_SERIES = "Leave this out: participants may miss dates of a series."
+SERIES_NOT_CHECKED_MESSAGE = "Leave this out: participants may miss dates of a series."
 
 # The names of participants, or True for all required participants.
 ParticipantSelection = Sequence[str] | Literal[True]
@@ -106,7 +106,7 @@ def schedule_event(
 def participants_to_check(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
     """Return the participants whom an update adds to a meeting: new and changed ones, or all if a meeting is new."""
     if new.event.series and not new.event.is_booking:
-        raise _validation_error("if_free", NO_CHECK_FOR_SERIES, "one_of")
+        raise _validation_error("if_free", SERIES_NOT_CHECKED_MESSAGE, "one_of")
     if not new.event.slot:
         return {}
     already_checked = {} if _has_new_meetings(old.event, new.event) else old.participants
@@ -147,13 +147,13 @@ def update_if_free(
         new = edit(old)
         meetings = new.event.meetings
         selected = select_participants(old, new)
-        check_conflicts = partial(_get_blocking_conflicts, old, new.event, selected, buffer, moved)
-        if conflicts := check_conflicts():
+        find_conflicts = partial(_get_blocking_conflicts, old, new.event, selected, buffer, moved)
+        if conflicts := find_conflicts():
             raise _not_free_error(new.event, conflicts)
         emails = [participant.email for participant in selected.values() if participant and participant.is_user]
         commit = partial(store.update, event_id, partial(edit_as_checked, meetings, selected), default=default)
         try:
-            return hold_reservations(event_id, meetings, emails, check_conflicts, commit)
+            return hold_reservations(event_id, meetings, emails, find_conflicts, commit)
         except (LeaseLost, ReservationConflict):
             time.sleep(random.uniform(0, MAX_BACKOFF_SECONDS))  # noqa: S311
     raise TooManyEventChanges

@@ -38,7 +38,7 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
     - `begin` is a local time in `timezone` that the organizer typed.
 
     Raises:
-        RefusedRequest: The form has no time.
+        InvalidRequest: The form has no time.
         ValidationError: The time or the series is invalid.
     """
     event = aggregate.event
