@@ -51,7 +51,7 @@ class QueryCommand(ServiceCommand):
         starts = [to_datetime(interval.start, tz) for interval in intervals]
         ends = [to_datetime(interval.end, tz) for interval in intervals]
         # On a terminal, print the time zone once instead of the same offset in each cell.
-        omit_offset = self.screen.is_terminal and len({time.utcoffset() for time in starts + ends}) == 1
+        omit_offset = self.console.is_terminal and len({time.utcoffset() for time in starts + ends}) == 1
         if omit_offset:
             self.write(f"Times in {tz.key}:")
 

@@ -9,7 +9,7 @@ the previous one, whose process may have died. The same write adds the event to 
 
 import secrets
 import time
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
@@ -29,7 +29,7 @@ from user_service.contrib.events.models import (
     compute_expiry,
 )
 from user_service.store import keys, users
-from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, run_all, write
+from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, run_all, scan, write
 from user_service.store.users import MAX_ATTEMPTS
 
 # A lease that makes no progress for this long is taken over by the worker.
@@ -75,6 +75,15 @@ def get_events(event_ids: Sequence[str]) -> list[Event]:
     """Return the events that still exist, without their participants."""
     replies = run_all([command("HGET", keys.event(event_id), _EVENT) for event_id in event_ids])
     return [Event.decode(event_id, raw) for event_id, raw in zip(event_ids, replies, strict=True) if raw]
+
+
+def iter_id_pages() -> Iterator[list[str]]:
+    """Yield the ids of all events in pages, in no particular order, from all nodes of a cluster.
+
+    An id can be yielded twice, and an event that is created during the scan may be missing.
+    """
+    for page in scan(keys.EVENT_PATTERN):
+        yield [key.rpartition(":")[2] for key in page]
 
 
 def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
