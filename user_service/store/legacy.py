@@ -61,7 +61,7 @@ def upgrade() -> bool:
     Raises:
         LegacyServiceRunning: A user-service of the first release is connected.
     """
-    for _ in move_legacy_users():
+    for _batch_size in move_legacy_users():  # the generator does the work
         pass
     try:
         normalize_emails()

@@ -34,7 +34,7 @@ _SKIPPED_PREFIXES = {"rate", "login", "closed", "mover"}
 _OTHER_PREFIXES = keys.PREFIXES - _USER_PREFIXES - _SKIPPED_PREFIXES  # copied key by key
 _COPIED_TYPES = {"hash", "set", "zset"}
 
-_SUPERSEDED = "Another migrate_store has taken over, and this one has stopped."
+_SUPERSEDED_MESSAGE = "Another migrate_store has taken over, and this one has stopped."
 
 
 def begin() -> str:
@@ -113,13 +113,17 @@ def _copy_changed_users(migration_id: str, emails: Sequence[str]) -> None:
         if record is not None and record != target_record
     }
     calendar_counts = run_all([command("HLEN", keys.calendars(email)) for email in changed])
-    with_calendars = [email for email, count in zip(changed, calendar_counts, strict=True) if count]
+    emails_with_calendars = [email for email, count in zip(changed, calendar_counts, strict=True) if count]
     _replace_users(
         migration_id,
-        {email: _user_commands(email, record) for email, record in changed.items() if email not in with_calendars},
+        {
+            email: _user_commands(email, record)
+            for email, record in changed.items()
+            if email not in emails_with_calendars
+        },
     )
     # One at a time, because the calendars of a single user can have many megabytes.
-    for email in with_calendars:
+    for email in emails_with_calendars:
         _replace_users(migration_id, {email: [*_user_commands(email, changed[email]), *_calendar_commands(email)]})
 
 
@@ -219,13 +223,13 @@ def _write_to_target(migration_id: str, transactions: Iterable[Sequence[Command]
         id_key = keys.migration_id(keys.parse_tag(changes[0].key))
         commands.append(compare_and_set({command("GET", id_key): migration_id}, changes))
     if not all(write_all(commands, TARGET_ALIAS)):
-        raise InvalidTransferTarget(_SUPERSEDED)
+        raise InvalidTransferTarget(_SUPERSEDED_MESSAGE)
 
 
 def _check_not_superseded(migration_id: str) -> None:
     """Make the check of `_write_to_target` separately, for keys that are in no bucket, such as tokens."""
     if not _has_migration_id(TARGET_ALIAS, migration_id):
-        raise InvalidTransferTarget(_SUPERSEDED)
+        raise InvalidTransferTarget(_SUPERSEDED_MESSAGE)
 
 
 def _has_migration_id(alias: str, migration_id: str) -> bool:

@@ -34,8 +34,8 @@ from user_service.store.users import MAX_ATTEMPTS
 
 # A lease that makes no progress for this long is taken over by the worker.
 LEASE_SECONDS = 5
-# The last participants before MAX_PARTICIPANTS are added one at a time, so that concurrent writes cannot exceed it.
-_SERIALIZED_PARTICIPANTS = 50
+# Within this margin of MAX_PARTICIPANTS, participants are added one at a time, so that no race can exceed the limit.
+_NEARLY_FULL_MARGIN = 50
 
 # Fields of the event's hash.
 _EVENT = "event"
@@ -219,7 +219,7 @@ def release_lease(lease: Lease) -> bool:
 
 def get_stalled_event_ids() -> list[str]:
     """Return queued events whose sync makes no progress, at most one per bucket."""
-    return [event_id for _, event_id, _ in get_due_entries(keys.reservation_queue, int(time.time()))]
+    return [entry.member for entry in get_due_entries(keys.reservation_queue, int(time.time()))]
 
 
 def _fetch_hashes(*hash_keys: str) -> list[dict[str, bytes]]:
@@ -283,7 +283,7 @@ def _update_conditions(
     old: EventAggregate, new: EventAggregate, stored_fields: Mapping[str, bytes], changed_fields: Collection[str]
 ) -> Conditions:
     """Return the conditions of an update. They let different participants respond concurrently, where possible."""
-    is_nearly_full = len(new.participants) > max(MAX_PARTICIPANTS - _SERIALIZED_PARTICIPANTS, len(old.participants))
+    is_nearly_full = len(new.participants) > max(MAX_PARTICIPANTS - _NEARLY_FULL_MARGIN, len(old.participants))
     is_exclusive = _EVENT in changed_fields or is_nearly_full
     watched = [_REVISION] if is_exclusive else [_EVENT, *changed_fields]
     key = keys.event(old.event.id)

@@ -23,17 +23,17 @@ def release_orphaned_reservations(page: Sequence[User], **kwargs: Any) -> None:
     """Release reservations that no event accounts for. Releases up to 1.2 leave later meetings of a series behind."""
     now = int(time.time()) // 60
     get_aggregate = cache(store.get_or_none)
-    users = {user.email: user for user in page if user.calendars}
+    users_by_email = {user.email: user for user in page if user.calendars}
     emails_by_event: dict[str, set[str]] = defaultdict(set)
-    for email, calendar in calendar_store.get_reservations_calendars(list(users)).items():
-        user = users[email]
+    for email, calendar in calendar_store.get_reservations_calendars(list(users_by_email)).items():
+        user = users_by_email[email]
         reservations = decode_reservations(calendar.reservations)
         # An event that holds a slot may not be saved yet. If its process has died, the stalled sync releases it.
-        pending_ids = {
+        holding_event_ids = {
             reservation.event_id for reservation in reservations if reservation.state is ReservationState.HELD
         }
         for reservation in reservations:
-            if reservation.end <= now or reservation.event_id in pending_ids:
+            if reservation.end <= now or reservation.event_id in holding_event_ids:
                 continue
             aggregate = get_aggregate(reservation.event_id)
             if aggregate is None or reservation.slot not in aggregate.slots_for_user(email, user.id, user.timezone):

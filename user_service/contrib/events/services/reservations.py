@@ -60,12 +60,12 @@ def hold_reservations(
     event_id: str,
     slots: Sequence[Slot],
     emails: Sequence[str],
-    get_conflicts: Callable[[], object],
+    has_conflicts: Callable[[], object],
     commit: Callable[[str], EventAggregate],
 ) -> EventAggregate:
     """Hold slots for these users while `commit` saves the event, and return its result.
 
-    `get_conflicts` returns a true value if someone is not free. `commit` receives the lease token. If anything
+    `has_conflicts` returns a true value if someone is not free. `commit` receives the lease token. If anything
     raises, the slots are released.
 
     Raises:
@@ -76,7 +76,7 @@ def hold_reservations(
     try:
         if emails:
             _write_reservations(lease, emails, held_slots=slots)
-            _wait_for_competitors(lease, emails, get_conflicts)
+            _wait_for_competitors(lease, emails, has_conflicts)
         aggregate = commit(lease.token if emails else "")
     except LeaseLost:  # the new owner of the lease releases the slots
         raise
@@ -91,9 +91,10 @@ def get_reserved_events(emails: Sequence[str], start: int, end: int) -> dict[str
     """Return the events for which any of these users has a reservation in a window, with the first such start."""
     first_starts: dict[str, int] = {}
     for calendar in calendar_store.get_reservations_calendars(emails).values():
-        for event_id, (slot_start, slot_end), _, _ in decode_reservations(calendar.reservations):
-            if slot_start < end and slot_end > start:
-                first_starts[event_id] = min(slot_start, first_starts.get(event_id, slot_start))
+        for reservation in decode_reservations(calendar.reservations):
+            if reservation.start < end and reservation.end > start:
+                earlier_start = first_starts.get(reservation.event_id, reservation.start)
+                first_starts[reservation.event_id] = min(reservation.start, earlier_start)
     return first_starts
 
 
@@ -140,10 +141,10 @@ def _get_external_busy(calendars: Mapping[str, Calendar], vacated: Sequence[tupl
     return merge(busy)
 
 
-def _wait_for_competitors(lease: Lease, emails: Sequence[str], get_conflicts: Callable[[], object]) -> None:
+def _wait_for_competitors(lease: Lease, emails: Sequence[str], has_conflicts: Callable[[], object]) -> None:
     """Wait until no conflicts remain. Raise ReservationConflict if some do, or if this request has to back off."""
     for _ in range(_MAX_POLLS):
-        if not get_conflicts():
+        if not has_conflicts():
             return
         competitor_ids = {
             reservation.event_id
@@ -164,7 +165,8 @@ def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Sequenc
     oldest_end = now - RETENTION // MINUTE
 
     def edit(user: User, calendars: Mapping[str, Calendar]) -> Calendar | None:
-        own, reservations = _split_reservations(calendars, [lease.event_id])
+        own, others = _split_reservations(calendars, [lease.event_id])
+        reservations = list(others)
         if lease.aggregate:
             reservations += _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
         reservations = [reservation for reservation in reservations if reservation.end > oldest_end]
