@@ -153,6 +153,7 @@ _EVENT_KEYS = {
     "creator": "creator_id",
     "left": "withdrawn_names",
     "earlier": "past_schedules",
+    "declined": "declined_participants",
 }
 
 
@@ -176,6 +177,8 @@ class Event:
         response_thresholds: For each email, the number of responses at which it is notified.
         creator_id: The user whose token created the event.
         withdrawn_names: Participants who removed their response after the event was scheduled.
+        declined_participants: The records of those participants, so that they can return. Earlier releases stored
+            only the names.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -205,6 +208,7 @@ class Event:
     creator_id: str | None = None
     withdrawn_names: tuple[str, ...] = ()
     past_schedules: tuple[PastSchedule, ...] = ()
+    declined_participants: tuple["Participant", ...] = ()
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -213,6 +217,7 @@ class Event:
         # orjson does not serialize named tuples.
         data["series"] = tuple(self.series) if self.series else None
         data["earlier"] = tuple(tuple(schedule) for schedule in self.past_schedules)
+        data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in self.declined_participants)
         non_empty = {key: value for key, value in data.items() if value not in (None, (), {})}
         return orjson.dumps(self.unknown_fields | non_empty)
 
@@ -229,6 +234,9 @@ class Event:
         values["past_schedules"] = tuple(
             PastSchedule(changed_at, tuple(user_ids), tuple((start, end) for start, end in slots))
             for changed_at, user_ids, slots in values.get("past_schedules", ())
+        )
+        values["declined_participants"] = tuple(
+            Participant.decode(orjson.dumps(stored)) for stored in values.get("declined_participants", ())
         )
         if "series" in values:
             repeat, until, skipped = values["series"]
@@ -550,6 +558,22 @@ class EventAggregate:
     def with_participant(self, name: str, participant: Participant) -> Self:
         """Return the aggregate with `participant` in place of the one called `name`."""
         return replace(self, participants={**self.participants, self.resolve_name(name): participant})
+
+    @property
+    def declined_participants(self) -> dict[str, Participant]:
+        """Those who have declined the meeting and have not been added again, by normalized name."""
+        user_ids = {participant.user_id for participant in self.user_participants}
+        return {
+            normalize_name(declined.name): declined
+            for declined in self.event.declined_participants
+            if declined.user_id not in user_ids and self.get_participant(declined.name) is None
+        }
+
+    def with_restored_participant(self, declined: Participant) -> Self:
+        """Return the aggregate in which one of the `declined_participants` attends again."""
+        others = tuple(other for other in self.declined_participants.values() if other != declined)
+        restored = self.with_participant(declined.name, declined)
+        return restored.with_event(replace(self.event, declined_participants=others))
 
     def with_past_schedule(self, previous: Self, now: int) -> Self:
         """Return the aggregate with a record of the meetings that `previous` had, and that it no longer has."""

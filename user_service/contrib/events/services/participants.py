@@ -117,17 +117,22 @@ def get_participant(event_id: str, name: str, credentials: Credentials) -> tuple
 
 
 def remove_participant(event_id: str, name: str, credentials: Credentials) -> None:
-    """Remove a participant. Raises the same errors as `get_participant`, and PreconditionFailed."""
+    """Remove a participant. One who leaves a scheduled meeting has declined it, and can undo that.
+
+    Raises the same errors as `get_participant`, and PreconditionFailed.
+    """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         participant = _get_permitted_participant(aggregate, name, credentials)
         credentials.precondition(participant.etag)
+        declined = tuple(aggregate.declined_participants.values())
         aggregate = _without_participant(aggregate, aggregate.resolve_name(name))
         event = aggregate.event
-        if event.slot is None or credentials.is_organizer(event) or participant.name in event.withdrawn_names:
-            return aggregate
-        # Otherwise the organizer might not notice that someone has left a scheduled meeting.
-        return aggregate.with_event(replace(event, withdrawn_names=(*event.withdrawn_names, participant.name)))
+        withdrawn_names = tuple(other for other in event.withdrawn_names if other != participant.name)
+        if event.slot and not credentials.is_organizer(event):
+            withdrawn_names += (participant.name,)
+            declined = (*declined, participant)[-MAX_PARTICIPANTS:]
+        return aggregate.with_event(replace(event, withdrawn_names=withdrawn_names, declined_participants=declined))
 
     if store.update(event_id, edit).event.slot:
         sync_reservations(event_id)
