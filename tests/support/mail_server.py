@@ -13,7 +13,7 @@ class MailServer(socketserver.ThreadingTCPServer):
     """Stores the emails that it accepts. `replies` overrides the default reply to commands with a given prefix.
 
     An empty reply closes the connection. The "." that ends a message gets its reply only while
-    `is_awake` is set.
+    `is_responsive` is set.
     """
 
     daemon_threads = allow_reuse_address = True

@@ -83,7 +83,7 @@ def save_booking(
     """
     now = timezone.now()
     attendees = _get_attendees(booking.attendees)
-    blank = _build_blank_booking(booking_event_id(booking_id), now)
+    unsaved = _build_unsaved_booking(booking_event_id(booking_id), now)
     moved = get_booking(booking.moved_booking_id) if booking.moved_booking_id else None
     dates = _get_utc_dates(booking.slot)
     created = False
@@ -117,7 +117,9 @@ def save_booking(
         return new.participants if booking.if_free else {}
 
     try:
-        saved = update_if_free(blank.event.id, edit, select_participants, booking.buffer, default=blank, moved=moved)
+        saved = update_if_free(
+            unsaved.event.id, edit, select_participants, booking.buffer, default=unsaved, moved=moved
+        )
     except NotFree as exc:
         if created:
             raise
@@ -240,7 +242,7 @@ def _get_utc_dates(slot: Slot) -> tuple[date, ...]:
     return tuple(sorted({from_epoch_minutes(minute).date() for minute in minutes}))
 
 
-def _build_blank_booking(event_id: str, now: datetime) -> EventAggregate:
+def _build_unsaved_booking(event_id: str, now: datetime) -> EventAggregate:
     """Return the state from which a new booking is edited."""
     event = Event(
         id=event_id,

@@ -39,6 +39,7 @@ def connect() -> Iterator[smtplib.SMTP]:
     """
     url = settings.MAIL_URL
     assert url, "email is only sent if MAIL_URL is set"
+    assert url.hostname, "the setting is validated at startup"
     context = create_ssl_context(verify=bool(url.username))
     # Without a local host name, smtplib looks it up in DNS, which can take half a minute.
     _, _, local_hostname = _get_sender().rpartition("@")

@@ -4,10 +4,10 @@ from django.utils import timezone
 from django.utils.translation import gettext, override
 
 from common.domain import timezones
-from common.domain.timezones import EPOCH, MINUTE, to_local
+from common.domain.timezones import to_local
 from common.web.formatting import format_day, format_slot
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
-from user_service.contrib.events.models import Event, move_slot
+from user_service.contrib.events.models import Event, move_slot, to_epoch_minutes
 from user_service.contrib.notifications.models import MeetingDetails
 
 
@@ -27,7 +27,7 @@ def format_meeting_time(event: Event, timezone_name: str, language: str) -> str:
 def format_changes(old: MeetingDetails, new: MeetingDetails, new_time: str, timezone_name: str, language: str) -> str:
     """Return one line for each change. `new_time` is the result of `format_meeting_time`."""
     tz = timezones.get_timezone(timezone_name)
-    now = (timezone.now() - EPOCH) // MINUTE
+    now = to_epoch_minutes(timezone.now())
     upcoming_old = [start for start in old.starts if start > now]
     upcoming_new = [start for start in new.starts if start > now]
 

@@ -69,7 +69,7 @@ def send_due(stop: threading.Event) -> None:
 
     Raises:
         OSError: The SMTP server is down.
-        Unavailable: Redis is down.
+        ServiceUnavailable: Redis is down.
     """
     for event_id in store.get_due_event_ids():
         if stop.is_set():
@@ -127,9 +127,8 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
 
 def _debounce(lease: Lease, outbox: Outbox, aggregate: EventAggregate | None, now: float) -> int | None:
     """Return until when the event's notifications are held back, or None if they can be sent."""
-    if (
-        aggregate and aggregate.event.kind is not EventKind.API_BOOKING
-    ):  # an API client changes its booking in a single request
+    # An API client changes its booking in a single request.
+    if aggregate and aggregate.event.kind is not EventKind.API_BOOKING:
         since = aggregate.changed_at if outbox.debounce_since is None else outbox.debounce_since
         until = min(aggregate.changed_at + DEBOUNCE_SECONDS, since + MAX_DEBOUNCE_SECONDS)
         if until > now:

@@ -59,7 +59,10 @@ def test_invitation_to_a_whole_day_has_its_date(api_request: Any, create_event: 
     event = create_event(dates=["2030-01-12"], start="00:00", end="24:00", duration=1440)
     day = {"start": "2030-01-12T00:00:00+01:00", "end": "2030-01-13T00:00:00+01:00"}
     api_request("PUT", f"{event.path}/slot", day, event.key)
-    event_store.update(event.path[8:], lambda each: each._replace(event=replace(each.event, invited={ANN: "en-GB"})))
+    event_store.update(
+        event.path.removeprefix("/events/"),
+        lambda aggregate: aggregate.with_event(replace(aggregate.event, subscribers={ANN: "en-GB"})),
+    )
 
     [(message, text)] = receive_emails()
 

@@ -93,15 +93,20 @@ def test_email_uses_the_page_language_and_has_an_unsubscribe_link(
     assert "E-Mails abbestellen?" in text
     [event] = Calendar.from_ical(message.get_body(("calendar",)).get_content()).events
     assert "mail?stop" not in str(event["DESCRIPTION"]), "anyone who sees the calendar could unsubscribe"
-    end = extract_link_path(text)
-    assert message["List-Unsubscribe"] == f"<http://localhost:8001{end}>"
+    unsubscribe_path = extract_link_path(text)
+    assert message["List-Unsubscribe"] == f"<http://localhost:8001{unsubscribe_path}>"
     assert message["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
-    assert Client().get(end).status_code == 200
-    assert Client().post(end.replace("stop=", "token=")).status_code == 404, "this token can only unsubscribe"
+    assert Client().get(unsubscribe_path).status_code == 200
+    assert Client().post(unsubscribe_path.replace("stop=", "token=")).status_code == 404, (
+        "this token can only unsubscribe"
+    )
     schedule(organizer, path, "10:00")
     assert len(receive_emails()) == 1
     for _ in range(2):
-        assert Client(enforce_csrf_checks=True).post(end, {"List-Unsubscribe": "One-Click"}).status_code == 200
+        assert (
+            Client(enforce_csrf_checks=True).post(unsubscribe_path, {"List-Unsubscribe": "One-Click"}).status_code
+            == 200
+        )
     schedule(organizer, path, "11:00")
     confirm(organizer, f"{path}/change", delete="1")
     assert receive_emails() == []

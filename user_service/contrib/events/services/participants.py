@@ -183,9 +183,8 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
         )
     user = users.get_with_id(email)
     if not (caller.sees_all or caller.is_self(email)):
-        if (
-            get_effective_sharing(user).rule == SharingRule.NOBODY
-        ):  # anyone with the link would see when the user is free
+        # Anyone with the link would see when the user is free.
+        if get_effective_sharing(user).rule == SharingRule.NOBODY:
             raise PermissionDenied(
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )

@@ -1,4 +1,4 @@
-"""What the views of events share."""
+"""The base view of the event endpoints, and their 404 handler."""
 
 from typing import Any
 

@@ -156,9 +156,8 @@ class _InvitationBuilder:
         if email in self.user_timezones:
             return self.user_timezones[email]
         candidates = [self.event.timezone]
-        if (
-            self.event.kind is EventKind.API_BOOKING
-        ):  # an API booking may have no time zone: then use that of the first user who has one
+        # An API booking may have no time zone: then use that of the first user who has one.
+        if self.event.kind is EventKind.API_BOOKING:
             candidates += self.user_timezones.values()
         return next((name for name in candidates if name != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)
 

@@ -58,8 +58,8 @@ def subscribe(event_id: str, subscription: Subscription) -> None:
 
     Raises:
         UnknownEvent: The event does not exist.
-        UnknownPerson: The participant was removed, or has a new key.
-        TooManyPeople: The event has too many organizer addresses.
+        UnknownParticipant: The participant was removed, or has a new key.
+        TooManyParticipants: The event has too many organizer addresses.
     """
     add = _subscribe_participant if subscription.participant_digest else _subscribe_organizer
     event_store.update(event_id, lambda aggregate: add(aggregate, subscription))
