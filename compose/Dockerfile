@@ -29,7 +29,7 @@ RUN python -m compileall -q . \
     && find /venv -type d \( -name static -o -name tests \) -prune -exec rm -r {} + \
     && find /venv \( -name '*.po' -or -path '*/contrib/*.mo' \) -delete
 
-# The gateway spreads requests over the replicas of each service.
+# The gateway balances requests across the replicas of each service.
 FROM base AS gateway
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends haproxy \

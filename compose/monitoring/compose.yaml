@@ -1,4 +1,4 @@
-# Prometheus beside the system: docker compose -f compose/compose.yaml -f compose/monitoring/compose.yaml up --wait
+# Adds Prometheus: docker compose -f compose/compose.yaml -f compose/monitoring/compose.yaml up --wait
 services:
   prometheus:
     image: prom/prometheus:v3.13.2

@@ -1,4 +1,4 @@
-# A configuration for Prometheus, for the system in containers. README.md says how to start it, and what the alerts mean.
+# Prometheus configuration for Compose. README.md explains how to start it, and what the alerts mean.
 global: {scrape_interval: 15s}
 rule_files: [alerts.yml]
 scrape_configs:

@@ -25,7 +25,7 @@ spec:
   ports:
     - {name: http, port: 8002, targetPort: http, appProtocol: http}
 ---
-# For the gateway: the name resolves to the address of each pod, so that it avoids one that is lost.
+# Headless: the name resolves to every pod, so that the gateway can skip those that are down.
 apiVersion: v1
 kind: Service
 metadata: {name: availability-service-pods}

@@ -1,4 +1,4 @@
-# The only way in: it stops slow clients, forged headers, large bodies and requests for /metrics.
+# All requests pass the gateway. It blocks slow clients, forged headers, large bodies and requests for /metrics.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -24,7 +24,7 @@ spec:
           env:
             - name: ALLOWED_ORIGINS
               valueFrom: {configMapKeyRef: {name: settings, key: ALLOWED_ORIGINS}}
-            # HAProxy looks up complete names only.
+            # HAProxy resolves only fully qualified names.
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: USER_SERVICE, value: "user-service-pods.$(NAMESPACE).svc.cluster.local:8000"}
@@ -35,8 +35,8 @@ spec:
             - {name: user-service, containerPort: 8001}
             - {name: availability, containerPort: 8002}
             - {name: suggestion, containerPort: 8003}
-          # Ready even if the services are down: it then answers 503. Not at once, because the rules that let a new pod
-          # connect to the services may arrive late.
+          # Ready even if the services are down: it then returns 503. The initial delay allows for network policies,
+          # which may reach a new pod late.
           readinessProbe:
             initialDelaySeconds: 5
             httpGet: {path: /health/live, port: health}
@@ -46,11 +46,11 @@ spec:
             httpGet: {path: /health/live, port: health}
             timeoutSeconds: 3
           lifecycle:
-            # Keep answering until the Ingress controller has noticed, which may take some seconds.
+            # Keep serving until the Ingress controller has removed the pod, which may take some seconds.
             preStop: {sleep: {seconds: 15}}
           resources:
             requests: {cpu: 100m, memory: 64Mi}
-            # 2,048 clients that do not read take up three buffers of 128 kB each.
+            # For 2,048 stalled clients with three buffers of 128 kB each.
             limits: {memory: 1Gi}
 ---
 apiVersion: v1

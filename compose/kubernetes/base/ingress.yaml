@@ -1,8 +1,7 @@
-# Ends TLS, and leads to the port of the gateway that has everything. Change the host (also in settings.env) and the Secret
-# with its certificate. Add `ingressClassName` unless your cluster has a default class: without either, no controller
-# serves this. The controller has to pass bodies of 10 MiB, request lines of 64 kB and headers of 20 kB, and to send the
-# address of the user in X-Forwarded-For. For hosts of their own, the other two services have the ports `availability` and
-# `suggestion`.
+# Terminates TLS, and routes to the gateway port that serves all three services. Change the host (also in settings.env) and
+# the Secret with its certificate. Add `ingressClassName` unless your cluster has a default class.
+# The controller must accept bodies of 10 MiB, request lines of 64 kB and headers of 20 kB, and send the client's address
+# in X-Forwarded-For. To give the other two services their own hosts, route to the ports `availability` and `suggestion`.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: w2meet}

@@ -3,5 +3,5 @@ kind: Namespace
 metadata:
   name: w2meet
   labels:
-    # The cluster refuses pods with more rights than ours need.
+    # Reject pods with more privileges than W2Meet needs.
     pod-security.kubernetes.io/enforce: restricted

@@ -1,4 +1,4 @@
-# Nothing may connect, except as the policies below allow. Probes of the nodes always pass.
+# Deny all traffic that the policies below do not allow. Kubelet probes are always allowed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: deny-all}
@@ -6,7 +6,7 @@ spec:
   podSelector: {}
   policyTypes: [Ingress, Egress]
 ---
-# Name lookups. Add the address of NodeLocal DNSCache, or other labels, if your cluster uses them.
+# DNS. Add the address of NodeLocal DNSCache, or other labels, if your cluster uses them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: names}
@@ -32,7 +32,7 @@ spec:
   podSelector: {matchLabels: {app.kubernetes.io/name: gateway}}
   policyTypes: [Ingress, Egress]
   ingress:
-    - from:  # a controller on the nodes' own network needs an ipBlock with their addresses
+    - from:  # a controller on the host network needs an ipBlock with the nodes' addresses
         - namespaceSelector: {matchLabels: {w2meet-ingress: "true"}}
       ports: [{port: 8001, endPort: 8003}]
   egress:

@@ -1,5 +1,5 @@
-# Connections to the outside, to public addresses only: no name or redirect leads to the metadata of a cloud
-# (169.254.169.254) or to your own network. Add the networks of your pods and nodes if they are not in the lists.
+# Allow egress to public addresses only, so that no host name or redirect can reach a cloud's metadata service
+# (169.254.169.254) or your own network. Add the networks of your pods and nodes if they are not in the lists.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicyList
 items:
@@ -32,7 +32,7 @@ items:
                 cidr: 2000::/3
                 except: ["2001::/23", "2001:db8::/32", "2002::/16", "3fff::/20"]
           ports: [{port: 443}]
-  # For calendars and mail, on any port. Add the address of a mail server in your own network.
+  # For calendars and email, on any port. Add the address of an SMTP server in your own network.
   - apiVersion: networking.k8s.io/v1
     kind: NetworkPolicy
     metadata: {name: calendar-reader-outside}

@@ -1,4 +1,4 @@
-# user-service and the calendar reader may connect to Redis. Redis may connect to nothing.
+# user-service and the worker may connect to Redis. Redis may connect to nothing.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: redis}

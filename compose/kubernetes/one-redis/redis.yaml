@@ -24,7 +24,7 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
-      # Every write is on the disk already: this is time for connections to end.
+      # Every write is already on disk, so this only lets connections close.
       terminationGracePeriodSeconds: 30
       containers:
         - name: main
@@ -38,7 +38,7 @@ spec:
             - {name: REDIS_MAXMEMORY, value: 256mb}
           ports:
             - {name: redis, containerPort: 6379}
-          # redis-cli also succeeds if the answer is LOADING: Redis is then alive, but not ready.
+          # redis-cli also succeeds if the reply is LOADING: Redis is then alive, but not ready.
           startupProbe:
             exec: {command: &answers [redis-cli, ping]}
             periodSeconds: 1
@@ -48,7 +48,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 3
             failureThreshold: 3
-          # A slow disk delays answers. That is no reason for a restart.
+          # A slow disk delays replies, which should not cause a restart.
           livenessProbe:
             exec: {command: *answers}
             periodSeconds: 10
@@ -72,7 +72,7 @@ spec:
     - metadata: {name: data}
       spec:
         accessModes: [ReadWriteOnce]
-        # Room for the file, and for the next one while Redis writes it.
+        # Space for the append-only file, and for its copy during a rewrite.
         resources: {requests: {storage: 2Gi}}
 ---
 apiVersion: v1

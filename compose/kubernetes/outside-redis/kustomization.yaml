@@ -8,10 +8,10 @@ resources:
   - redis-network.yaml
 labels:
   - pairs: {app.kubernetes.io/part-of: w2meet}
-# How many replicas must have a write before it is acknowledged. ../README.md says what that protects.
+# How many replicas must confirm a write before it is acknowledged. See user_service/store/README.md.
 configMapGenerator:
   - {name: user-service, behavior: merge, literals: [REDIS_REPLICAS=1]}
-# REDIS_URL is one address with user and password: redis+sentinel://user:password@host:26379,host2:26379/service or
+# REDIS_URL includes the user and password: redis+sentinel://user:password@host:26379,host2:26379/service or
 # redis+cluster://user:password@host:6379,host2:6379; for TLS, write rediss.
 patches:
   - target: {kind: Deployment, name: user-service|calendar-reader}

@@ -6,12 +6,12 @@ spec:
   template:
     spec:
       automountServiceAccountToken: false
-      # Service links would set USER_SERVICE_PORT and REDIS_PORT, which are names of our settings, to addresses.
+      # Service links would overwrite the settings USER_SERVICE_PORT and REDIS_PORT with URLs.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
-      # A failing name lookup must not take longer than /health may.
+      # A failing DNS lookup must fit within the timeout of /health.
       dnsConfig:
         options:
           - {name: timeout, value: "1"}

@@ -12,14 +12,14 @@ spec:
       containers:
         - name: main
           env:
-            # Users send the names in the settings, Prometheus the address of a pod (IPv6 in brackets), probes localhost,
-            # and the services the names of their Services.
+            # Allow the public host names, the pod's address for Prometheus (IPv6 in brackets), localhost for probes,
+            # and the Service names for calls between the services.
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: HOSTS
               valueFrom: {configMapKeyRef: {name: settings, key: ALLOWED_HOSTS}}
             - {name: ALLOWED_HOSTS, value: "localhost,user-service,availability-service,$(POD_IP),[$(POD_IP)],$(HOSTS)"}
-            # Trust the forwarding headers: the gateway, the only way in, replaces them.
+            # Trust the forwarding headers: all requests pass the gateway, which overwrites them.
             - {name: FORWARDED_ALLOW_IPS, value: "*"}
           ports:
             - {name: http, containerPort: 8000}
@@ -32,7 +32,7 @@ spec:
             periodSeconds: 1
             failureThreshold: 60
           # /health/live, not /health: /health fails while Redis is down, which would take all pods out of their Services
-          # at once. Users would get refused connections instead of a 503 that names the cause. Use /health for alerts.
+          # at once. Clients would get refused connections instead of a 503 that names the cause. Use /health for alerts.
           readinessProbe:
             httpGet: *live
             periodSeconds: 2
@@ -45,9 +45,9 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 3
           lifecycle:
-            # Keep answering until all nodes have removed the pod from the Service.
+            # Keep serving until all nodes have removed the pod from the Service.
             preStop: {sleep: {seconds: 5}}
           resources:
             requests: {cpu: 100m, memory: 160Mi}
-            # As in Compose. No limit for CPU: idle CPU may be used.
+            # As in Compose. No CPU limit, so that pods can use idle CPU.
             limits: {memory: 512Mi}
