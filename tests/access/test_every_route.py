@@ -17,7 +17,7 @@ OPEN = {
     *("/login", "/login/callback", "/login/provider"),
     SECRET,
 }
-PAGES = ("/login/tokens", "/logout", "/week", "/find", "/heatmap", "/connect/")
+PAGES = ("/login/tokens", "/logout", "/week", "/find", "/heatmap", "/connect/", "/contacts")
 INVALID = f"w2m_{'0' * 36}"
 BODIES = ("POST", "PUT", "PATCH")
 

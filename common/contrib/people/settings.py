@@ -5,6 +5,7 @@ PAGES = {
     "start": ("user-service", "/start"),
     "event": ("user-service", "/event/new"),
     "book": ("user-service", "/event/book"),
+    "contacts": ("user-service", "/contacts"),
     "week": ("user-service", "/week"),
     "find": ("suggestion-service", "/find"),
     "heatmap": ("availability-service", "/heatmap"),

@@ -4,13 +4,15 @@ from dataclasses import replace
 from typing import Any
 
 from django.conf import settings
-from django.http import HttpRequest, QueryDict
+from django.http import HttpRequest, HttpResponseBase, QueryDict
 
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.fields import split_addresses
 from common.contrib.people.views import AvailabilityQueryView
+from common.middleware import set_security_headers
 from common.scheduling.models import AvailabilityQuery
 from common.web.i18n import get_page_language
+from common.web.links import get_public_origins
 from suggestion_service.contrib.find.context import Visitor, build_result_context
 from suggestion_service.contrib.find.forms import FindForm
 from suggestion_service.services import suggest_meetings
@@ -25,6 +27,12 @@ class FindView(AvailabilityQueryView):
 
     template_name = "suggestion_service/find.html"
     form_class = FindForm
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        response = super().dispatch(request, *args, **kwargs)
+        if not settings.IS_OPEN:  # a script loads the visitor's contacts from user-service
+            set_security_headers(response, connections=" ".join(get_public_origins(request)))
+        return response
 
     def get_form(self, request: HttpRequest) -> FindForm:
         """Return the form for the URL.

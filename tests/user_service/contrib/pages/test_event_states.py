@@ -312,7 +312,7 @@ def test_deleted_user_is_removed_from_events(organizer: Client, guest: Client, a
     assert api_request("POST", "/events/query", {"event": path[7:]}).json()["event"]["attendees"] == ["Ben"]
     assert "Ann" not in read(organizer, path)
     save(organizer, path, "Ben", f"{DAY}.10")
-    assert list(event_store.get(path[7:]).answers) == ["ben"]
+    assert list(event_store.get(path[7:]).participants) == ["ben"]
 
 
 def test_date_picker_covers_more_than_a_year(organizer: Client) -> None:

@@ -1,12 +1,22 @@
-"""Look up the meetings of a user. The user's reservations are the index: they name each scheduled event."""
+"""Look up the meetings of a user, and the people in them. The user's reservations serve as the index."""
 
+from collections import Counter
 from typing import NamedTuple
 
+from django.utils import timezone
+
 from common.domain.intervals import FOREVER
+from user_service.access.models import Caller, Scope
 from user_service.contrib.events import store
-from user_service.contrib.events.models import EventAggregate, Slot
+from user_service.contrib.events.models import RETENTION, EventAggregate, EventKind, Slot, to_epoch_minutes
 from user_service.contrib.events.services.reservations import get_reserved_events
-from user_service.models import User
+from user_service.exceptions import UnknownUser
+from user_service.models import Availability, User
+from user_service.services.sharing import is_visible
+from user_service.store import availability, users
+
+MAX_CONTACTS = 8
+_MAX_MEETINGS_FOR_CONTACTS = 30
 
 
 class UserMeeting(NamedTuple):
@@ -35,3 +45,40 @@ def get_user_meetings(user: User, start: int, end: int = FOREVER, limit: int | N
             if slots:
                 meetings.append(UserMeeting(aggregate, slots))
     return sorted(meetings, key=lambda meeting: meeting.slots[0])
+
+
+def get_logged_in_user(caller: Caller | None) -> User | None:
+    """Return the caller's own user, if the caller may act as that user. With ACCESS=open, nobody is logged in."""
+    if caller is None or not caller.email or not caller.has_scope(Scope.SELF):
+        return None
+    try:
+        return users.get(caller.email)
+    except UnknownUser:
+        return None
+
+
+def get_contacts(caller: Caller) -> list[Availability]:
+    """Return the users whom the caller meets most often, and whose availability the caller may see.
+
+    Only page bookings and the caller's own polls count. Polls and API bookings do not reveal the email of one
+    participant to another.
+    """
+    user = get_logged_in_user(caller)
+    if user is None or not caller.has_scope(Scope.FREEBUSY):
+        return []
+    now = to_epoch_minutes(timezone.now())
+    first_starts = get_reserved_events([user.email], to_epoch_minutes(timezone.now() - RETENTION), FOREVER)
+    nearest_ids = sorted(first_starts, key=lambda event_id: abs(first_starts[event_id] - now))
+
+    counts: Counter[str] = Counter()
+    for aggregate in store.get_many(nearest_ids[:_MAX_MEETINGS_FOR_CONTACTS]):
+        event = aggregate.event
+        shows_emails = event.kind is EventKind.PAGE_BOOKING or event.creator_id == user.id
+        if shows_emails and aggregate.event_for_user(user.email, user.id):
+            counts.update(other.email for other in aggregate.user_participants if other.email != user.email)
+    if not counts:
+        return []
+    candidates, _ = availability.get_availabilities(list(counts))
+    contacts = [candidate for candidate in candidates if is_visible(caller, candidate)]
+    contacts.sort(key=lambda contact: (-counts[contact.email], contact.name, contact.email))
+    return contacts[:MAX_CONTACTS]

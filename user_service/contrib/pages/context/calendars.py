@@ -11,7 +11,6 @@ from common.domain.timezones import to_local
 from user_service.contrib.calendars.connect.services import build_connect_path
 from user_service.contrib.calendars.models import (
     OAUTH_KINDS,
-    RESERVATIONS_CALENDAR,
     Calendar,
     CalendarKind,
     SyncStatus,
@@ -51,7 +50,6 @@ class CalendarRow:
     next_sync_at: datetime | None
     is_tentative_free: bool
     can_sync: bool
-    can_remove: bool
     connect_url: str
     choose_url: str
 
@@ -60,7 +58,6 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     if not is_owner:
         calendar = calendar.hide_names()
     is_oauth = calendar.kind in OAUTH_KINDS
-    is_reservations = calendar.name == RESERVATIONS_CALENDAR
     was_never_connected = calendar.state == SyncStatus.WAITING and calendar.next_sync is None
     needs_consent = is_oauth and (calendar.state == SyncStatus.REFUSED or was_never_connected)
     # Uploads are parsed again every day too, but that is not shown, because their content does not change.
@@ -71,20 +68,15 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     next_sync_at = None
     if can_sync and calendar.state != SyncStatus.WAITING and calendar.next_sync is not None:
         next_sync_at = to_local(calendar.next_sync, tz)
-    if is_reservations:
-        source_label = gettext("Times on which your events have agreed")
-    else:
-        source_label = f"{_SOURCE_LABELS[calendar.kind]} {calendar.host or calendar.account}".strip()
     return CalendarRow(
         calendar=calendar,
-        source_label=source_label,
+        source_label=f"{_SOURCE_LABELS[calendar.kind]} {calendar.host or calendar.account}".strip(),
         status_label=_get_status_label(calendar, needs_consent=needs_consent, is_owner=is_owner),
         has_error=calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED),
         synced_at=None if calendar.as_of is None else to_local(calendar.as_of, tz),
         next_sync_at=next_sync_at,
         is_tentative_free=calendar.tentative == TentativePolicy.FREE,
         can_sync=can_sync,
-        can_remove=not is_reservations,
         connect_url=build_connect_path(email, calendar) if needs_consent and is_owner else "",
         choose_url=f"?{urlencode({'choose': calendar.name})}" if can_choose else "",
     )

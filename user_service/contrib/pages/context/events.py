@@ -1,4 +1,4 @@
-"""The template context of the event page and of the start page."""
+"""The template context of the event page."""
 
 import json
 from collections.abc import Sequence
@@ -19,10 +19,9 @@ from common.domain.intervals import get_utc_offsets
 from common.domain.recurrence import WEEKLY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, format_rfc3339, from_local, to_local
 from common.domain.window import MAX_SERIES_DAYS
-from common.web.formatting import format_day_and_time, format_slot
+from common.web.formatting import format_day_and_time
 from common.web.i18n import get_page_language
 from common.web.links import get_public_url
-from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import (
     SeriesDate,
     format_absences,
@@ -305,23 +304,6 @@ class EventPageContext:
         if event.weekdays:
             query["repeat"] = WEEKLY
         return f"{base_url}/suggestions?{urlencode(query)}"
-
-
-def get_recent_events(request: HttpRequest) -> list[tuple[Event, str]]:
-    """Return the events that this browser has opened, each with its next meeting or its candidate days."""
-    language = get_page_language(request)
-    now = timezone.now()
-    recent_events = []
-    for event in event_store.get_events(cookies.get_recent_event_ids(request)):
-        if slot := event.next_meeting(now):
-            timezone_name = (
-                event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
-            )
-            when = format_slot(slot, timezones.get_timezone(timezone_name), language)
-        else:
-            when = format_days(event, language)
-        recent_events.append((event, when))
-    return recent_events
 
 
 def _get_utc_offsets(event: Event, timezone_name: str, now: datetime) -> list[UtcOffset]:

@@ -18,7 +18,7 @@ from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.connect import services as connections
 from user_service.contrib.calendars.connect.providers import get_authorization_origins
-from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS
+from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RESERVATIONS_CALENDAR
 from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN
 from user_service.contrib.pages.context.calendars import build_calendar_row
 from user_service.contrib.pages.context.week import build_navigation_context
@@ -91,7 +91,11 @@ class CalendarsPageView(PageView):
             context.update(
                 user=user,
                 timezone=user.timezone,
-                rows=[build_calendar_row(email, calendar, tz, is_owner=is_own_page) for calendar in calendars.values()],
+                rows=[
+                    build_calendar_row(email, calendar, tz, is_owner=is_own_page)
+                    for calendar in calendars.values()
+                    if calendar.name != RESERVATIONS_CALENDAR
+                ],
                 feed_url=build_feed_url(self.request, user),
             )
         response = self.render_to_response(context, status=status)

@@ -1,5 +1,6 @@
 """Create, show, update and delete an event."""
 
+from functools import cached_property
 from http import HTTPStatus
 from typing import Any
 from urllib.parse import urlencode
@@ -17,6 +18,7 @@ from common.web.formatting import format_slot
 from common.web.i18n import get_page_language, week_starts_on_sunday
 from common.web.links import START_PATH
 from common.web.views import PageView
+from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.identifiers import generate_key
@@ -31,7 +33,8 @@ from user_service.contrib.events.services.participants import (
 )
 from user_service.contrib.pages import cookies, grid
 from user_service.contrib.pages.authentication import get_credentials, get_page_caller, get_tab_credentials
-from user_service.contrib.pages.context.events import EventPageContext, get_recent_events
+from user_service.contrib.pages.context.events import EventPageContext
+from user_service.contrib.pages.context.start import build_start_context
 from user_service.contrib.pages.forms.events import EventCreateForm, EventUpdateForm, build_initial_data
 from user_service.contrib.pages.forms.participants import ResponseForm, ResponseFormState
 from user_service.contrib.pages.paths import event_path
@@ -48,19 +51,24 @@ class EventCreateView(PageView):
 
     template_name = "user_service/event_form.html"
     is_public = True
+    lists_meetings = False
+
+    @cached_property
+    def caller(self) -> Caller | None:
+        return get_page_caller(self.request)
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        check_can_create(get_page_caller(request))
+        check_can_create(self.caller)
         form = self._build_form(request.GET if "month" in request.GET else None)
         return self.render_to_response(self.get_context_data(form=form))
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        caller = get_page_caller(request)
-        check_can_create(caller)
+        check_can_create(self.caller)
         form = self._build_form(request.POST)
 
         def create() -> EventWithKey:
-            Credentials(caller=caller, address=get_client_address(request)).check_rate_limit(RateLimit.CREATE)
+            credentials = Credentials(caller=self.caller, address=get_client_address(request))
+            credentials.check_rate_limit(RateLimit.CREATE)
             return create_event(form.event_input)
 
         created = form.save(create)
@@ -72,7 +80,8 @@ class EventCreateView(PageView):
         return response
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        return super().get_context_data(recent_events=get_recent_events(self.request), **kwargs)
+        caller = self.caller if self.lists_meetings else None
+        return super().get_context_data(**build_start_context(self.request, caller), **kwargs)
 
     def _build_form(self, data: QueryDict | None) -> EventCreateForm:
         """Return the form. `?again=ID` fills it in from that event."""
@@ -87,6 +96,8 @@ class EventCreateView(PageView):
 
 class StartView(EventCreateView):
     """The home page. Visitors who may not create an event see it without the form."""
+
+    lists_meetings = True
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         try:

@@ -1,6 +1,6 @@
 "use strict";
 
-// Keeps the list "Your events" up to date.
+// Keeps the lists of meetings and events up to date.
 
 async function refreshEventList() {
   const response = await fetch(location);

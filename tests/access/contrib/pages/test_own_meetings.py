@@ -1,0 +1,152 @@
+"""The start page lists the meetings of a logged-in user, and *Find a time* suggests the people in them."""
+
+import re
+from typing import Any
+from urllib.parse import urlencode
+
+import pytest
+from django.test import Client
+
+from common.api import authentication
+from tests.support.access import ANN, BOB, APIRequest, CreateToken
+from tests.support.pages import read_form
+
+EVE = "eve@example.org"
+
+
+def browse(token: str | None = None) -> Client:
+    """Return a new browser in which the owner of this token is logged in."""
+    browser = Client(headers={"Sec-Fetch-Site": "same-origin", "Accept-Language": "en-GB"})
+    browser.cookies["w2meet_zone"] = "UTC"
+    if token:
+        browser.cookies[authentication.SESSION_COOKIE] = token
+    return browser
+
+
+def get_slot(day: int) -> dict[str, str]:
+    return {"start": f"2030-01-{day:02}T09:00:00Z", "end": f"2030-01-{day:02}T10:00:00Z"}
+
+
+def book(browser: Client, title: str, day: int, **fields: str) -> str:
+    """Book a meeting with Bob on a Monday in January 2030, and return the path of its page."""
+    url = f"/event/book?{urlencode({'attendees': BOB, 'timezone': 'UTC'} | get_slot(day) | fields)}"
+    response = browser.post(url, read_form(browser.get(url)) | {"title": title})
+    assert response.status_code == 302, response.text
+    return str(response["Location"])
+
+
+def list_meetings(browser: Client) -> list[str]:
+    section = browser.get("/start").text.partition('id="upcoming"')[2].partition("</section>")[0]
+    return [re.sub("<.*?>", "", row) for row in re.findall("<li>(.*?)</li>", section)]
+
+
+def list_contacts(token: str) -> list[str]:
+    return [contact["email"] for contact in browse(token).get("/contacts").json()["results"]]
+
+
+def test_another_device_lists_the_next_meeting_first(ann: str, bob: str) -> None:
+    book(browse(ann), "Review", 14)
+    path = book(browse(ann), "Kickoff", 7)
+
+    for token in (ann, bob):
+        assert list_meetings(browse(token)) == [
+            "Kickoff Mon 7 Jan, 09:00 to 10:00",
+            "Review Mon 14 Jan, 09:00 to 10:00",
+        ]
+    assert f'href="{path}"' in browse(bob).get("/start").text
+
+
+def test_meeting_that_this_browser_has_opened_is_listed_once(ann: str, bob: str) -> None:
+    browser = browse(ann)
+    path = book(browser, "Kickoff", 7)
+    browser.get(path)
+
+    assert browser.get("/start").text.count(path) == 1
+
+
+def test_series_is_listed_with_the_next_date_that_the_user_attends(ann: str, bob: str) -> None:
+    path = book(browse(ann), "Weekly", 7, repeat="weekly", until="2030-01-28")
+    assert browse(bob).post(f"{path}/absences", {"person": "Bob", "miss": "2030-01-07"}).status_code == 302
+
+    assert list_meetings(browse(ann)) == ["Weekly Mon 7 Jan, 09:00 to 10:00 · Every week"]
+    assert list_meetings(browse(bob)) == ["Weekly Mon 14 Jan, 09:00 to 10:00 · Every week"]
+
+
+def test_declined_and_canceled_meetings_are_not_listed(ann: str, bob: str) -> None:
+    path = book(browse(ann), "Kickoff", 7)
+
+    browse(bob).post(f"{path}/people", {"remove": "Bob", "sure": "remove"})
+    assert (len(list_meetings(browse(ann))), list_meetings(browse(bob))) == (1, [])
+
+    browse(ann).post(f"{path}/change", {"delete": "1", "sure": "delete"})
+    assert list_meetings(browse(ann)) == []
+
+
+def test_only_attendees_see_a_meeting(ann: str, bob: str, create_user: Any, create_token: CreateToken) -> None:
+    create_user(EVE, name="Eve")
+    book(browse(ann), "Kickoff", 7)
+
+    for token in (None, create_token(EVE), create_token(ANN, "freebusy:read")):
+        assert "Kickoff" not in browse(token).get("/start").text
+
+
+def test_api_booking_has_no_link_and_reveals_no_attendees(
+    ann: str, bob: str, root: str, api_request: APIRequest
+) -> None:
+    booking = {"title": "Course", "attendees": [ANN, BOB]} | get_slot(7)
+    assert api_request("PUT", "/bookings/course", root, booking).status_code == 201
+
+    assert "<li><div><bdi>Course</bdi>" in browse(ann).get("/start").text
+    assert list_contacts(ann) == []
+
+
+def test_contacts_are_the_people_from_own_meetings(
+    ann: str, bob: str, create_user: Any, create_token: CreateToken
+) -> None:
+    create_user(EVE, name="Eve")
+    book(browse(ann), "Kickoff", 7)
+
+    assert browse(ann).get("/contacts").json() == {"results": [{"email": BOB, "name": "Bob"}]}
+    assert list_contacts(bob) == [ANN]
+    assert list_contacts(create_token(EVE)) == []
+    assert list_contacts(create_token(ANN, "self")) == []
+
+
+def test_contacts_omit_a_user_who_has_stopped_sharing(ann: str, bob: str, api_request: APIRequest) -> None:
+    book(browse(ann), "Kickoff", 7)
+    assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
+
+    assert list_contacts(ann) == []
+
+
+def test_poll_reveals_emails_only_to_its_creator(ann: str, bob: str, api_request: APIRequest) -> None:
+    poll = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "11:00"}
+    event = api_request("POST", "/events", ann, poll).json()
+    for name, email, token in (("Ann", ANN, ann), ("Bob", BOB, bob)):
+        assert api_request("PUT", f"/events/{event['id']}/people/{name}", token, {"email": email}).status_code == 201
+    assert api_request("PUT", f"/events/{event['id']}/slot", event["key"], get_slot(7)).status_code == 200
+
+    assert list_meetings(browse(bob)) == ["Lunch Mon 7 Jan, 09:00 to 10:00"]
+    assert (list_contacts(ann), list_contacts(bob)) == ([BOB], [])
+
+
+@pytest.mark.parametrize(("origin", "is_allowed"), [("https://find.example.org", True), ("https://example.net", False)])
+def test_only_our_own_services_can_read_the_contacts(ann: str, settings: Any, origin: str, is_allowed: bool) -> None:
+    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example.org"}
+
+    response = browse(ann).get("/contacts", headers={"Origin": origin})
+
+    assert response.get("Access-Control-Allow-Origin") == (origin if is_allowed else None)
+
+
+def test_calendars_page_does_not_list_the_reservations(ann: str, bob: str, api_request: APIRequest) -> None:
+    book(browse(ann), "Kickoff", 7)
+
+    assert "w2meet-events" in api_request("GET", f"/users/{ANN}/calendars", ann).text
+    assert "w2meet-events" not in browse(ann).get(f"/week/{ANN}/calendars").text
+
+
+@pytest.mark.parametrize("path", ["/?format=api", "/docs"])
+def test_start_page_links_to_the_api(path: str) -> None:
+    assert f'href="{path}"' in browse().get("/start").text
+    assert browse().get(path, headers={"Accept": "text/html"}).status_code == 200

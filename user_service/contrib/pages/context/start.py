@@ -1,0 +1,86 @@
+"""The template context of the start page: the visitor's meetings and events."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from django.http import HttpRequest
+from django.utils import timezone
+from django.utils.translation import gettext_lazy
+
+from common.contrib.people.cookies import get_visitor_timezone
+from common.domain import timezones
+from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
+from common.web.formatting import format_slot
+from common.web.i18n import get_page_language
+from user_service.access.models import Caller
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.formatting import format_days
+from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX
+from user_service.contrib.events.models import Event, to_epoch_minutes
+from user_service.contrib.events.services.meetings import get_logged_in_user, get_user_meetings
+from user_service.contrib.pages import cookies
+from user_service.contrib.pages.paths import event_path
+from user_service.models import User
+
+MAX_UPCOMING_MEETINGS = 50
+_REPEAT_LABELS = {
+    WEEKLY: gettext_lazy("Every week"),
+    FORTNIGHTLY: gettext_lazy("Every two weeks"),
+    MONTHLY: gettext_lazy("Every month"),
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EventRow:
+    """An entry in a list of events. `path` is empty for an API booking, which has no page."""
+
+    title: str
+    when: str
+    path: str
+    repeat_label: str = ""
+
+
+def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str, Any]:
+    """Return the upcoming meetings of a logged-in user, and the other events that this browser has opened."""
+    now = timezone.now()
+    user = get_logged_in_user(caller)
+    meetings = _build_meeting_rows(request, user, now) if user else []
+    listed_paths = {row.path for row in meetings}
+    event_ids = cookies.get_recent_event_ids(request)
+    events = event_store.get_events([event_id for event_id in event_ids if event_path(event_id) not in listed_paths])
+    return {
+        "upcoming_meetings": meetings[:MAX_UPCOMING_MEETINGS],
+        "has_more_meetings": len(meetings) > MAX_UPCOMING_MEETINGS,
+        "recent_events": [_build_recent_row(request, event, now) for event in events],
+    }
+
+
+def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list[EventRow]:
+    language = get_page_language(request)
+    rows = []
+    for aggregate, slots in get_user_meetings(user, to_epoch_minutes(now), limit=MAX_UPCOMING_MEETINGS + 1):
+        event = aggregate.event
+        # A whole day is reserved in the user's stored time zone.
+        is_all_day = event.slot is not None and event.all_day_date(event.slot) is not None
+        timezone_name = user.timezone if is_all_day else get_visitor_timezone(request) or user.timezone
+        rows.append(
+            EventRow(
+                title=event.title,
+                when=format_slot(slots[0], timezones.get_timezone(timezone_name), language),
+                path="" if event.id.startswith(BOOKING_ID_PREFIX) else event_path(event.id),
+                repeat_label=str(_REPEAT_LABELS[event.series.repeat]) if event.series else "",
+            )
+        )
+    return rows
+
+
+def _build_recent_row(request: HttpRequest, event: Event, now: datetime) -> EventRow:
+    """Return the row of an event, with its next meeting or else its candidate days."""
+    language = get_page_language(request)
+    if slot := event.next_meeting(now):
+        timezone_name = event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
+        when = format_slot(slot, timezones.get_timezone(timezone_name), language)
+    else:
+        when = format_days(event, language)
+    return EventRow(title=event.title, when=when, path=event_path(event.id))
