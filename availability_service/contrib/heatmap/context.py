@@ -50,8 +50,6 @@ def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
         "free_until": visible_hours.stop % 24,
         "levels": grid.list_levels(len(common_time.attendee_index.emails)),
         "details": grid.build_details(heatmap, cells),
-        "any_lacks_quorum": any(cell.lacks_quorum for cell in cells),
-        "any_partly_available": any(cell.hour.partly for cell in cells),
         "include_names": query.include_names,
         "best_cells": [cell for cell in cells if cell.is_best],
     }

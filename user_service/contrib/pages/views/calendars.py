@@ -5,6 +5,7 @@ from typing import Any
 from urllib.parse import urlencode
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.shortcuts import render
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import NotFound, ParseError, PermissionDenied
 
@@ -98,7 +99,8 @@ class CalendarsPageView(PageView):
                 ],
                 feed_url=build_feed_url(self.request, user),
             )
-        response = self.render_to_response(context, status=status)
+        # Render before the policy is built, because it lists the inline styles that have been rendered so far.
+        response = render(self.request, self.template_name, context, status=status)
         response.headers["Cache-Control"] = "no-store"  # the form may contain the secret URL of a feed
         set_security_headers(
             response, forms=" ".join([CSP_SELF, *get_authorization_origins()])

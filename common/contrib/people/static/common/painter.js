@@ -36,7 +36,14 @@ function initPainter(root) {
     grid.writeCheckboxes();
     root.toggleAttribute("data-changed", JSON.stringify(grid.states) !== savedStates);
     undoButton.disabled = !undoStack.length;
+    if (root.querySelector("[type=checkbox]:checked")) hideEmptyGridWarnings();
     root.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+
+  function hideEmptyGridWarnings() {
+    const previousTop = root.getBoundingClientRect().top;
+    for (const warning of document.querySelectorAll("[data-until-marked]")) warning.hidden = true;
+    scrollBy(0, root.getBoundingClientRect().top - previousTop); // keep the grid under the pointer
   }
 
   function fill(from, to, state = getToggledState(from, to), includeHidden = false) {
