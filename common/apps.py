@@ -3,7 +3,7 @@
 from django.apps import AppConfig
 from django.core.checks import register
 
-from common.checks import check_production
+from common.checks import check_allowed_hosts, check_production
 
 
 class CommonConfig(AppConfig):
@@ -13,3 +13,4 @@ class CommonConfig(AppConfig):
 
     def ready(self) -> None:
         register(check_production)
+        register(check_allowed_hosts)

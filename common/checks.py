@@ -1,12 +1,18 @@
-"""System checks that reject unsafe settings in production."""
+"""System checks of the settings that all services share."""
 
+import re
+from contextlib import suppress
+from ipaddress import ip_address
 from typing import Any
+from urllib.parse import urlsplit
 
 from django.conf import settings
-from django.core.checks import CheckMessage, Error
+from django.core.checks import ERROR, WARNING, CheckMessage, Error
+from django.http.request import split_domain_port
 
 
 def check_production(**kwargs: Any) -> list[CheckMessage]:
+    """Reject unsafe settings in production."""
     errors: list[CheckMessage] = []
     if not settings.PRODUCTION:
         return errors
@@ -20,3 +26,43 @@ def check_production(**kwargs: Any) -> list[CheckMessage]:
         hint = "Set ACCESS=token, for all three services. See user_service/access/README.md."
         errors.append(Error("Without a token, every caller can read and change all data.", hint=hint, id="common.E003"))
     return errors
+
+
+def check_allowed_hosts(**kwargs: Any) -> list[CheckMessage]:
+    """Warn of each entry that no request can match. These are errors if no entry is valid."""
+    valid_hosts = {entry.lower() for entry in settings.ALLOWED_HOSTS if _is_host_pattern(entry)}
+    level, check_id = (WARNING, "common.W001") if valid_hosts else (ERROR, "common.E004")
+    messages = []
+    for entry in settings.ALLOWED_HOSTS:
+        intended_hosts = _guess_hosts(entry)
+        # On Kubernetes, the pod's address is listed with and without brackets, because it can be IPv4 or IPv6.
+        is_also_listed_correctly = intended_hosts and valid_hosts.issuperset(intended_hosts)
+        if not _is_host_pattern(entry) and not is_also_listed_correctly:
+            example = ",".join(intended_hosts) or "meet.example.org"
+            hint = f"Write host names without a scheme, port or path, and separate them by commas: {example}"
+            messages.append(CheckMessage(level, f"No request can match {entry!r} in ALLOWED_HOSTS.", hint, id=check_id))
+    return messages
+
+
+def _is_host_pattern(entry: str) -> bool:
+    domain, _port = split_domain_port(entry)
+    return entry == "*" or (bool(domain) and domain == entry.lower())
+
+
+def _guess_hosts(entry: str) -> list[str]:
+    """Return the valid entries that a malformed one stands for, or none if that is not clear."""
+    hosts = [_guess_host(word) for word in re.findall(r"[^\s;'\"]+", entry)]
+    return hosts if all(map(_is_host_pattern, hosts)) else []
+
+
+def _guess_host(word: str) -> str:
+    with suppress(ValueError):
+        address = ip_address(word.strip("[]"))
+        return f"[{address}]" if ":" in word else str(address)
+    try:
+        host = urlsplit(word if "//" in word else f"//{word}").hostname or ""
+        host = host.rstrip(".").encode("idna").decode()
+    except ValueError:
+        return ""
+    # Django's wildcard for subdomains is a leading dot.
+    return f"[{host}]" if ":" in host else host.replace("*.", ".", 1)

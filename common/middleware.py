@@ -16,9 +16,10 @@ from django.middleware import common
 from django.middleware.gzip import GZipMiddleware
 from django.urls import resolve
 from django.utils.deprecation import MiddlewareMixin
+from django.utils.module_loading import import_string
 from rest_framework.exceptions import ParseError
 
-from common import metrics, request_context, staticfiles
+from common import audit, metrics, request_context, staticfiles
 from common.api import authentication
 from common.api.exceptions import APIProblem, Overloaded, WrappedAPIError
 from common.api.handlers import problem_response
@@ -27,7 +28,6 @@ from common.concurrency import acquire_heavy_request_permit, has_permit, permits
 GetResponse = Callable[[HttpRequest], HttpResponseBase]
 
 access_logger = logging.getLogger("access")
-audit_logger = logging.getLogger("audit")
 
 YEAR_SECONDS = 365 * 24 * 60 * 60
 _VERSIONED_STATIC_PATH = re.compile(rf"{staticfiles.PREFIX}([0-9a-f]{{12}})/(.+)")
@@ -115,7 +115,7 @@ class AuditMiddleware:
     """Resets the authentication context, marks authenticated responses as private, and writes the audit log.
 
     The log has a line for each denied request and for each action on another user's data. A line contains the token's
-    id and the route, never a token or an email.
+    id, the route and the objects of the request, never a token or an email.
     """
 
     def __init__(self, get_response: GetResponse) -> None:
@@ -123,17 +123,25 @@ class AuditMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         authentication.reset_auth_context()
+        audit.request_objects.set(())
         response = self._get_response(request)
         if authentication.AUTH_HEADER in request.headers or authentication.SESSION_COOKIE in request.COOKIES:
             response.headers.setdefault("Cache-Control", "private")  # a shared cache must not serve it to others
         if response.status_code in _DENIED_STATUSES or authentication.acts_on_other_user.get():
-            fields = {
-                "action": f"{request.method} {request_context.get_route(request)}",
-                "outcome": response.status_code,
-                "token": authentication.audit_token_id.get(),
-            }
-            audit_logger.info("%(action)s %(outcome)d token %(token)s", fields)
+            action = f"{request.method} {request_context.get_route(request)}"
+            token_id = authentication.audit_token_id.get()
+            audit.log_request(action, response.status_code, token_id, _get_audit_objects(request))
         return response
+
+
+def _get_audit_objects(request: HttpRequest) -> list[audit.AuditObject]:
+    """Return the objects that the view has named, and those of other kinds that the path names."""
+    objects = {obj.kind: obj for obj in audit.request_objects.get()}
+    path_parameters = request.resolver_match.kwargs if request.resolver_match else {}
+    for name, (kind, function_path) in settings.AUDIT_PATH_PARAMETERS.items():
+        if name in path_parameters and kind not in objects:
+            objects[kind] = import_string(function_path)(path_parameters[name])
+    return list(objects.values())
 
 
 class CommonMiddleware(common.CommonMiddleware):

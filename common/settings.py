@@ -101,6 +101,9 @@ DOWNSTREAM = ""
 DOWNSTREAM_CLIENT = ""
 # Dotted paths of additional Prometheus collectors.
 METRICS_COLLECTORS: list[str] = []
+# For each path parameter that names an object in the audit log: the object's kind, and the dotted path of a function
+# that takes the parameter and returns an `AuditObject`.
+AUDIT_PATH_PARAMETERS: dict[str, tuple[str, str]] = {}
 # The dotted path of a function that takes the request for a page, and raises an APIException if access is denied.
 PAGE_AUTHENTICATOR = "common.api.authentication.authenticate_page"
 # Requests that a worker handles at once. LoadSheddingMiddleware limits large ones further.

@@ -2,6 +2,7 @@
 
 import gc
 import io
+import logging
 import os
 import sys
 from collections.abc import Callable, Iterable
@@ -21,6 +22,8 @@ from rest_framework.exceptions import APIException, ParseError
 
 from common.api.exceptions import APIProblem, BodyTooLarge, Overloaded, WrappedAPIError
 from common.api.limits import MAX_BODY_BYTES, MAX_CALENDAR_BYTES
+
+logger = logging.getLogger("checks")
 
 Environ = dict[str, Any]
 Application = Callable[..., Iterable[bytes]]
@@ -44,7 +47,7 @@ def load_application(settings_module: str) -> Application:
         sys.exit(str(exc))
     _disconnect_database_signals()
     # The checks import all views. This happens before gunicorn forks, so that the workers share that memory.
-    _exit_if_checks_fail()
+    _run_system_checks()
     gc.set_threshold(GC_THRESHOLD)
     return BodyReader(application)
 
@@ -57,12 +60,17 @@ def _disconnect_database_signals() -> None:
     request_finished.disconnect(close_caches)
 
 
-def _exit_if_checks_fail() -> None:
-    errors = [message for message in run_checks() if message.is_serious()]
+def _run_system_checks() -> None:
+    """Log the warnings, and exit if there are errors."""
+    errors = []
+    for message in sorted(run_checks(), key=lambda message: message.id or ""):  # Django's order is arbitrary
+        text = f"{message.msg} {message.hint or ''}".rstrip()
+        if message.is_serious():
+            errors.append(text)
+        else:
+            logger.log(message.level, text)
     if errors:
-        errors.sort(key=lambda error: error.id or "")  # Django runs the checks in arbitrary order
-        lines = [f"{error.msg} {error.hint or ''}".rstrip() for error in errors]
-        sys.exit("\n".join(["This service does not start:", *lines]))
+        sys.exit("\n".join(["This service does not start:", *errors]))
 
 
 class BodyReader:

@@ -54,10 +54,11 @@ def find_redis_server(data_dir: Path) -> str:
 
 def get_server_info(executable: str) -> ServerInfo:
     output = subprocess.run([executable, "--version"], capture_output=True, text=True, check=False).stdout
-    match = re.search(r"(Redis|Valkey) server v=(\d+)\.(\d+)", output)
+    # Valkey 7.2 does not name itself: its line starts with "Server v=".
+    match = re.search(r"(?:(Redis|Valkey) server|^Server) v=(\d+)\.(\d+)", output, re.MULTILINE)
     if not match:
         return ServerInfo("", (0, 0))
-    return ServerInfo(match[1], (int(match[2]), int(match[3])))
+    return ServerInfo(match[1] or "Valkey", (int(match[2]), int(match[3])))
 
 
 def _get_min_versions(data_dir: Path) -> dict[str, Version]:

@@ -11,6 +11,7 @@ from contextlib import redirect_stderr, redirect_stdout
 from typing import NamedTuple
 from unittest import mock
 
+import pytest
 from django.core.management import CommandError, call_command
 
 from tests.support.servers import ROOT, TIMEOUT_SECONDS
@@ -43,6 +44,13 @@ def call(*arguments: str, stdin: str = "") -> Result:
             code = exc.returncode
             err.write(f"CommandError: {exc}\n")
     return Result(code, out.getvalue(), err.getvalue())
+
+
+def get_audit_lines(caplog: pytest.LogCaptureFixture) -> list[str]:
+    """Return the audit lines that this process has written since the last call."""
+    lines = [record.getMessage() for record in caplog.records if record.name == "audit"]
+    caplog.records.clear()
+    return lines
 
 
 def run(service: str, *arguments: str, stdin: str = "", **env: str) -> Result:

@@ -12,8 +12,10 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from rest_framework.exceptions import AuthenticationFailed, PermissionDenied, Throttled
 
 from common.api import authentication
+from common.audit import add_request_object
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
 from user_service.access.models import Caller, CallerProfile, IssuedToken, Scope
+from user_service.audit import look_up_user
 from user_service.exceptions import UnknownUser
 from user_service.models import Token, User
 from user_service.store import tokens, users
@@ -53,6 +55,8 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
 
     if not is_about_caller and any(scope in _ADMIN_SCOPES for scope in granted):
         authentication.acts_on_other_user.set(True)
+        if owner is not None:
+            add_request_object(look_up_user(owner))  # now, because the request may delete the user
 
 
 def validate_grant(caller: Caller, scopes: Collection[str]) -> None:

@@ -11,6 +11,7 @@ from datetime import date, time
 from types import MappingProxyType
 from typing import NamedTuple
 
+from django.utils.timezone import now
 from rest_framework.exceptions import ErrorDetail, ParseError, ValidationError
 
 from common.api.serializers import Errors
@@ -21,6 +22,7 @@ from user_service.ical import components
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, Component
 from user_service.ical.properties import (
     UTC_SUFFIX,
+    LocalTime,
     PropertyError,
     parse_length,
     parse_priority,
@@ -38,6 +40,11 @@ ERROR_CODE = "invalid_calendar"
 _MAX_DATES_PER_SPAN = len(week.DAYS) + 1  # a span of one week that starts during a day touches eight dates
 _MAX_TIMEZONES_SHOWN = 3
 _YEAR_OUT_OF_RANGE = f"Dates must lie between the years {FIRST_YEAR} and {LAST_YEAR}."
+_EARLIEST_TIMEZONE = "Pacific/Kiritimati"  # UTC+14, where each date begins
+_STARTS_LATER = (
+    "This starts on {date}, but weekly availability applies at once. Upload it on that date, or set an earlier "
+    "DTSTART to apply it now. For a limited period, send a VAVAILABILITY with an end: it becomes overrides."
+)
 _UNEXPECTED_UTC = (
     "Times that end with Z are in UTC. Write local times with their zone, such as TZID=Europe/Berlin. "
     f"If the user's time zone is UTC, add {DEFAULT_TIMEZONE_PROPERTY}:UTC to the VCALENDAR."
@@ -174,6 +181,8 @@ class _AvailabilityParser:
     def _parse_week(self, weekly: list[Component]) -> int:
         bitmask = week.NEVER
         for vavailability in weekly:
+            with self._collect_errors(vavailability):
+                _validate_has_started(vavailability)
             for available in vavailability.components:
                 with self._collect_errors(available):
                     available_bitmask, timezone = _parse_weekly_available(available)
@@ -243,9 +252,27 @@ def _has_end(vavailability: Component) -> bool:
     return "DTEND" in vavailability.properties or "DURATION" in vavailability.properties
 
 
+def _validate_has_started(vavailability: Component) -> None:
+    """Reject weekly availability that starts on a later date: it would replace the current one at once."""
+    try:
+        start = parse_time(vavailability, "DTSTART")
+    except PropertyError:
+        return  # the start is optional, and a malformed one is ignored
+    if _count_days_until(start) > 0:
+        raise PropertyError("DTSTART", _STARTS_LATER.format(date=start.value.date()))
+
+
+def _count_days_until(start: LocalTime) -> int:
+    """Return how many dates a time lies after today. For a floating time, today is the latest date on Earth."""
+    name = timezones.DEFAULT_TIMEZONE if start.timezone == UTC_SUFFIX else start.timezone or _EARLIEST_TIMEZONE
+    return (start.value.date() - now().astimezone(timezones.get_timezone(name)).date()).days
+
+
 def _parse_weekly_available(available: Component) -> tuple[int, str | None]:
     """Return the bitmask of the week that an AVAILABLE covers, and its time zone."""
     span = parse_span(available, "A week has no exceptions. Write them as a VAVAILABILITY with an end.")
+    if _count_days_until(span.start) > len(week.DAYS):  # up to then, it can be the next occurrence
+        raise PropertyError("DTSTART", _STARTS_LATER.format(date=span.start.value.date()))
     quarters = {
         (weekday * week.QUARTERS_PER_DAY + span.first_quarter + offset) % week.QUARTERS_PER_WEEK
         for weekday in parse_weekdays(available, span.start.value)

@@ -6,8 +6,10 @@ from typing import Any
 from django.conf import settings
 
 from common.api.validators import validate_new_timezone
+from common.audit import add_request_object
 from user_service.access.models import Caller, Scope
 from user_service.access.services import require_any_scope
+from user_service.audit import identify_user
 from user_service.models import User
 from user_service.signals import user_signed_up
 from user_service.store import tokens, users
@@ -33,6 +35,7 @@ def create_user(caller: Caller, *, email: str, week: int | None = None, **profil
         user = users.create(email=email, **profile)
     else:
         user = users.create(email=email, week=week, has_week=True, **profile)
+    add_request_object(identify_user(user.id))
 
     if is_sign_up:
         if caller.token:

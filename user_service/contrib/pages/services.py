@@ -13,11 +13,13 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
+from common.audit import add_request_object
 from common.domain.timezones import DEFAULT_TIMEZONE
 from user_service import exceptions
 from user_service.access.models import Caller
 from user_service.contrib.bookings.models import BookingInput
 from user_service.contrib.events import store as event_store
+from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.fields import NAME_MAX_LENGTH
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import ID_LENGTH, NO_KEY, derive_key, hash_key, normalize_name
@@ -77,6 +79,7 @@ def save_booking(booking: EventAggregate) -> None:
     Raises:
         NotFree: A participant is not free at that time.
     """
+    add_request_object(identify_event(booking.event))
     update_if_free(
         booking.event.id,
         lambda stored: stored if stored.is_saved else booking,

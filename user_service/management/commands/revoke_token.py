@@ -5,6 +5,7 @@ from typing import Any
 from django.core.management.base import CommandParser
 
 from common.management.base import ServiceCommand, add_email_argument
+from user_service.audit import identify_token, look_up_user
 from user_service.store import tokens
 
 
@@ -19,7 +20,9 @@ class Command(ServiceCommand):
         parser.add_argument("id", metavar="ID")
 
     def handle(self, *args: Any, **options: Any) -> None:
+        owner = look_up_user(options["email"])
         tokens.revoke(options["email"], options["id"])
+        self.log_change("revoked", owner, identify_token(options["id"]))
         result = {"revoked": options["id"]}
         if options["json"]:
             self.write_json(result)

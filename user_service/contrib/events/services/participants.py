@@ -10,8 +10,10 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, PermissionDenied, ValidationError
 
 from common.api.authentication import acts_on_other_user
+from common.audit import add_request_object
 from common.domain import week
 from user_service.access.models import Scope
+from user_service.audit import identify_user
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import EventClosed, NameTaken, TooManyParticipants, UnknownParticipant
 from user_service.contrib.events.formatting import format_next_meeting
@@ -189,6 +191,7 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )
         acts_on_other_user.set(True)
+        add_request_object(identify_user(user.id))
     return user
 
 

@@ -7,6 +7,7 @@ from django.core.management.base import CommandParser
 from common.api.fields import IntegerField, format_help_text
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
+from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.serializers.events import (
     EventCreateSerializer,
     EventWithKeySerializer,
@@ -43,7 +44,9 @@ class Command(ServiceCommand):
         values = {name: options[name] for name in EventCreateSerializer().get_fields() if options.get(name) is not None}
         serializer = EventCreateSerializer(data=values)
         serializer.is_valid(raise_exception=True)
-        data = EventWithKeySerializer(create_event(serializer.save())).data
+        created = create_event(serializer.save())
+        self.log_change("created", identify_event(created.aggregate.event))
+        data = EventWithKeySerializer(created).data
         if options["json"]:
             self.write_json(data)
         else:

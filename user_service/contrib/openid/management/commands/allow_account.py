@@ -5,6 +5,7 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from common.management.base import ServiceCommand, add_email_argument
+from user_service.audit import identify_user
 from user_service.contrib.openid import store
 from user_service.contrib.openid.models import ACCOUNT_ID_PATTERN
 
@@ -26,7 +27,8 @@ class Command(ServiceCommand):
         account = options["account"]
         if not ACCOUNT_ID_PATTERN.fullmatch(account):
             raise CommandError("ACCOUNT is 8 and 24 characters with a hyphen between them. The login page shows it.")
-        store.link_account(account, options["email"], allow_multiple=True)
+        user = store.link_account(account, options["email"], allow_multiple=True)
+        self.log_change("linked an account", identify_user(user.id))
         if options["json"]:
             self.write_json({"allowed": account})
         else:

@@ -1,0 +1,73 @@
+"""The system check of ALLOWED_HOSTS."""
+
+import os
+import subprocess
+import sys
+from typing import Any
+
+import pytest
+
+from common.checks import check_allowed_hosts
+from tests.support.servers import ROOT, TIMEOUT_SECONDS
+
+
+@pytest.mark.parametrize(
+    ("entry", "right_form"),
+    [
+        ("https://meet.example.com", "meet.example.com"),
+        ("https://Meet.example.com:8443/start", "meet.example.com"),
+        ("meet.example.com:8001", "meet.example.com"),
+        ("meet.example.com/", "meet.example.com"),
+        ("meet.example.com.", "meet.example.com"),
+        ("a.example.com b.example.com", "a.example.com,b.example.com"),
+        ("a.example.com;b.example.com", "a.example.com,b.example.com"),
+        ('"meet.example.com"', "meet.example.com"),
+        ("*.example.com", ".example.com"),
+        ("büro.example.com", "xn--bro-hoa.example.com"),
+        ("fd00::1", "[fd00::1]"),
+        ("[fd00::1]:8001", "[fd00::1]"),
+        ("my_host", "meet.example.org"),
+        ("http://[", "meet.example.org"),
+    ],
+)
+def test_malformed_entry_is_a_warning_with_the_right_form(settings: Any, entry: str, right_form: str) -> None:
+    settings.ALLOWED_HOSTS = ["localhost", entry]
+
+    (message,) = check_allowed_hosts()
+
+    assert not message.is_serious()
+    assert repr(entry) in message.msg
+    assert message.hint.endswith(f": {right_form}")
+
+
+@pytest.mark.parametrize(
+    "hosts",
+    [
+        ["*"],
+        ["Meet.Example.org", ".example.org", "127.0.0.1", "[::1]", "user-service"],
+        ["10.0.0.7", "[10.0.0.7]"],
+        ["fd00::7", "[fd00::7]"],
+    ],
+)
+def test_hosts_that_all_work_get_no_warning(settings: Any, hosts: list[str]) -> None:
+    settings.ALLOWED_HOSTS = hosts
+
+    assert check_allowed_hosts() == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("hosts", "exit_code"), [("localhost,https://a.example.com", 0), ("https://a.example.com", 1)])
+def test_service_reports_the_entry_at_the_start_and_stops_only_if_none_is_valid(hosts: str, exit_code: int) -> None:
+    started = subprocess.run(
+        [sys.executable, "-c", "import suggestion_service.wsgi"],
+        env=os.environ | {"ALLOWED_HOSTS": hosts, "DJANGO_SETTINGS_MODULE": "suggestion_service.settings"},
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=TIMEOUT_SECONDS,
+    )
+
+    assert started.returncode == exit_code
+    assert started.stderr.endswith("separate them by commas: a.example.com\n")
+    assert len(started.stderr.splitlines()) == 1 + exit_code
