@@ -169,7 +169,7 @@ def _get_rejected_body(view: Any, request: Request, method: str, response_data: 
 
 def _build_initial_body(view: Any, request: Request, method: str, response_data: Any) -> Mapping[str, Any]:
     """Return the required fields and, for an update, the current values. If all are empty, use the view's example."""
-    fields = view.serializer_class().fields
+    fields = {name: field for name, field in view.serializer_class().fields.items() if not field.read_only}
     body = {name: field.get_initial() for name, field in fields.items() if field.required}
     if method in ("PUT", "PATCH") and request.method in ("GET", method) and isinstance(response_data, Mapping):
         body.update({name: response_data[name] for name in fields if name in response_data})

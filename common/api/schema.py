@@ -207,6 +207,10 @@ class StrictSerializerExtension(OpenApiSerializerExtension):  # type: ignore[no-
             if default not in (None, []):
                 text = str(default).lower() if isinstance(default, bool) else default
                 field["description"] = f"{field.get('description', '')} Default: {text}.".strip()
+        if "required" in schema:  # drf-spectacular adds the read-only fields, which a request never needs
+            schema["required"] = [name for name in schema["required"] if not self.target.fields[name].read_only]
+            if not schema["required"]:
+                del schema["required"]
         return schema | {"additionalProperties": False}
 
 

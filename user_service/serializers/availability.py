@@ -2,14 +2,15 @@
 
 from collections.abc import Mapping
 from functools import lru_cache
-from typing import Any
+from typing import Any, ClassVar
 
 from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail
 
+from common.api.emails import is_same_email
 from common.api.fields import ChoiceField, EmailListField, IntegerField, ListField
-from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.api.serializers import Errors, ImmutableField, ServiceSerializer, StrictSerializer
 from common.api.validators import get_order_errors
 from common.domain import week
 from common.domain.sync_status import encode_sync_statuses
@@ -59,33 +60,55 @@ class WeekIntervalsField(ListField):
 
 
 class FreeTimeSerializer(StrictSerializer):
-    """Available time in exactly one of the formats in `alternatives`. `validated_data["free"]` is its bitmask."""
+    """Available time as `intervals`, or as whole hours in the field that `hours_field` names.
+
+    A response has both, so both are accepted if the hours are those that the intervals cover. `validated_data["free"]`
+    is the bitmask.
+    """
+
+    hours_field: ClassVar[str]
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
         new_errors = super().validate_partial(attrs, errors)
         submitted = [name for name in self.alternatives if name in attrs or name in errors]
-        if len(submitted) != 1:
-            choices = " or ".join(self.alternatives)
-            message = f"Give either {choices}, not both." if submitted else f"Give either {choices}."
+        choices = " or ".join(self.alternatives)
+        if not submitted:
+            new_errors["non_field_errors"] = [ErrorDetail(f"Give either {choices}.", code="one_of")]
+        elif len(submitted) > 1 and not self._hours_match_intervals(attrs):
+            message = f"Give either {choices}: they differ. Keep the one that you changed, and leave out the other."
             new_errors["non_field_errors"] = [ErrorDetail(message, code="one_of")]
         return new_errors
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        [name] = attrs.keys() & self.alternatives
-        attrs["free"] = attrs[name]
+        attrs["free"] = attrs["intervals"] if "intervals" in attrs else attrs[self.hours_field]
         return attrs
+
+    def _hours_match_intervals(self, attrs: Mapping[str, Any]) -> bool:
+        if "intervals" not in attrs or self.hours_field not in attrs:
+            return False
+        # The bitmask of a day is also that of a week with only a Sunday.
+        return week.to_grid(attrs["intervals"]) == week.to_grid(attrs[self.hours_field])
 
 
 @extend_schema_serializer(component_name="NewAvailability")
 class AvailabilityInputSerializer(FreeTimeSerializer):
-    """Weekly availability, as a grid or as intervals."""
+    """Weekly availability, as a grid or as intervals. Both are accepted if the grid is the one that GET derives."""
 
     alternatives = ("grid", "intervals")
+    hours_field = "grid"
 
     grid = GridField(required=False, help_text=GRID_HELP)
     intervals = WeekIntervalsField(
         required=False, max_length=MAX_WEEK_INTERVALS, help_text="Overlapping and adjacent intervals are merged."
     )
+    email = ImmutableField("The path selects the user.", matches=is_same_email)
+    timezone = ImmutableField("A week is in the user's time zone. Change that with PATCH /users/{email}.")
+
+    def to_internal_value(self, data: Any) -> dict[str, Any]:
+        """Accept a bare two-dimensional array as the grid."""
+        if isinstance(data, list) and data and isinstance(data[0], list):
+            data = {"grid": data}
+        return super().to_internal_value(data)
 
 
 class AvailabilitySerializer(ServiceSerializer):

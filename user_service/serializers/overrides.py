@@ -9,7 +9,7 @@ from rest_framework.exceptions import ErrorDetail
 
 from common.api.fields import ChoiceField, ListField
 from common.api.schema import with_examples
-from common.api.serializers import Errors, ServiceSerializer, StrictSerializer, make_optional
+from common.api.serializers import Errors, ImmutableField, ServiceSerializer, StrictSerializer, make_optional
 from common.domain import week
 from user_service.fields import DateField, RowField
 from user_service.models import Override
@@ -70,14 +70,16 @@ class DayIntervalsField(ListField):
 @extend_schema_serializer(component_name="NewOverride")
 @with_examples({"Mornings only": MORNING_EXAMPLE})
 class OverrideInputSerializer(FreeTimeSerializer):
-    """The availability on one date, as intervals or as a row of hours."""
+    """The availability on one date, as intervals or as a row of hours. Both are accepted if they agree."""
 
     alternatives = ("intervals", "row")
+    hours_field = "row"
 
     intervals = DayIntervalsField(
         required=False, max_length=week.QUARTERS_PER_DAY, help_text="An empty list means unavailable all day."
     )
     row = RowField(required=False, help_text="24 hours: 1 if the whole hour is available, else 0.")
+    date = ImmutableField("The path selects the date.")
 
 
 @extend_schema_serializer(component_name="NewOverrides")
@@ -85,6 +87,7 @@ class OverrideInputSerializer(FreeTimeSerializer):
 class OverrideRangeInputSerializer(OverrideInputSerializer, DateRangeSerializer):
     """The availability on every date in a range, or on some weekdays in it."""
 
+    date = None  # type: ignore[assignment]
     days = ListField(
         child=ChoiceField(choices=week.DAYS),
         required=False,

@@ -6,9 +6,10 @@ from typing import Any
 from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 
+from common.api.emails import is_same_email
 from common.api.fields import ChoiceField, EmailField, EmailListField, TextField, TimeZoneField
 from common.api.schema import with_examples
-from common.api.serializers import ServiceSerializer, StrictSerializer, make_optional
+from common.api.serializers import IgnoredField, ImmutableField, ServiceSerializer, StrictSerializer, make_optional
 from common.domain import timezones
 from user_service.models import Sharing, SharingRule
 from user_service.serializers.availability import WEEK_EXAMPLE, AvailabilityInputSerializer
@@ -37,7 +38,9 @@ class UserCreateSerializer(StrictSerializer):
     email = EmailField(help_text="Stored in lower case. It cannot be changed later.")
     name = TextField(min_length=1, max_length=NAME_MAX_LENGTH)
     timezone = TimeZoneField(default=timezones.DEFAULT_TIMEZONE)
-    availability = AvailabilityInputSerializer(required=False, help_text="By default, the user is never available.")
+    availability = AvailabilityInputSerializer(
+        required=False, help_text="A bare array of 7 rows is taken as `grid`. By default, the user is never available."
+    )
 
 
 @extend_schema_serializer(component_name="UserChanges")
@@ -45,17 +48,21 @@ class UserCreateSerializer(StrictSerializer):
 class UserUpdateSerializer(UserCreateSerializer):
     """The fields of a user to change."""
 
-    email = None  # type: ignore[assignment]  # this is how REST framework removes a field
-    availability = None  # type: ignore[assignment]
+    email = ImmutableField(  # type: ignore[assignment]
+        "An email cannot be changed: create a new user instead.", matches=is_same_email
+    )
+    availability = None  # type: ignore[assignment]  # this is how REST framework removes a field
     # Clients may send back a deprecated name that is already stored. `update_user` rejects it as a new value.
     timezone = TimeZoneField(allow_legacy_names=True)
+    created_at = IgnoredField()
+    updated_at = IgnoredField()
 
     def get_fields(self) -> dict[str, Any]:
         return make_optional(super().get_fields())
 
 
 # The editable fields of a user by name, for forms, tables and CSV files.
-PROFILE_FIELDS = UserUpdateSerializer().get_fields()
+PROFILE_FIELDS = {name: field for name, field in UserUpdateSerializer().get_fields().items() if not field.read_only}
 
 
 @with_examples({"A user": {**USER_EXAMPLE, "created_at": _TIMESTAMP_EXAMPLE, "updated_at": _TIMESTAMP_EXAMPLE}})

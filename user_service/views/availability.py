@@ -1,6 +1,7 @@
 """Endpoints for the weekly availability of one user, and of many."""
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any, ClassVar
 
 from drf_spectacular.utils import OpenApiExample, extend_schema
@@ -29,6 +30,7 @@ from user_service.serializers.availability import (
     BatchQuerySerializer,
 )
 from user_service.services.availability import get_visible_availability, get_visible_user, replace_availability
+from user_service.store import users
 
 _AVAILABILITY_EXAMPLE = {
     "email": "ann@example.org",
@@ -81,22 +83,32 @@ class AvailabilityView(ServiceView):
         zone, that becomes the user's. Further VAVAILABILITY components, with a higher priority and an end, become the
         overrides of their dates. Overrides of other dates do not change.
         """
+        email = normalize_email(email)
         ical.validate_calendar_body(request)
         if isinstance(request.data, ParsedAvailability):
             submitted = request.data
         else:
-            serializer = AvailabilityInputSerializer(data=request.data)
+            context = {"get_current": partial(self._get_current, email)}
+            serializer = AvailabilityInputSerializer(data=request.data, context=context)
             serializer.is_valid(raise_exception=True)
             submitted = ParsedAvailability(week=serializer.validated_data["free"])
         user = replace_availability(
-            normalize_email(email),
+            email,
             week=submitted.week,
             timezone=submitted.timezone,
             overrides=submitted.overrides,
-            precondition=lambda stored: check_preconditions(request, availability_etag(stored), ical_etag(stored)),
+            precondition=self._check_etag,
             must_fit_ical=self._wants_ical(),
         )
         return self._render(user)
+
+    def _get_current(self, email: str) -> dict[str, Any]:
+        user = users.get(email)
+        self._check_etag(user)  # an outdated copy gets a 412 rather than an error about its time zone
+        return {"email": user.email, "timezone": user.timezone}
+
+    def _check_etag(self, user: User) -> None:
+        check_preconditions(self.request, availability_etag(user), ical_etag(user))
 
     def _wants_ical(self) -> bool:
         return self.request.accepted_renderer.format == ical.FORMAT

@@ -106,7 +106,9 @@ class OverrideDetailView(ServiceView):
     def put(self, request: Request, email: str, date: str) -> Response:
         """Set the override of a date."""
         day = validate_path_param("date", DateField(), date)
-        serializer = OverrideInputSerializer(data=request.data)
+        serializer = OverrideInputSerializer(
+            data=request.data, context={"get_current": lambda: {"date": day.isoformat()}}
+        )
         serializer.is_valid(raise_exception=True)
         free = serializer.validated_data["free"]
         user, created = set_override(normalize_email(email), day, free, partial(self._check_etag, day))

@@ -90,10 +90,11 @@ class UserDetailView(ServiceView):
 
         The email cannot be changed.
         """
-        serializer = UserUpdateSerializer(data=request.data)
+        email = normalize_email(email)
+        serializer = UserUpdateSerializer(data=request.data, context={"get_current": lambda: {"email": email}})
         serializer.is_valid(raise_exception=True)
         user = update_user(
-            normalize_email(email),
+            email,
             serializer.validated_data,
             precondition=lambda stored: check_preconditions(request, user_etag(stored)),
         )

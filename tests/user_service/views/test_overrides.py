@@ -106,7 +106,7 @@ def test_invalid_dates_return_400(client: APIClient, ann: dict[str, Any], day: s
 
 BAD_BODIES: list[tuple[Any, tuple[str, str]]] = [
     ({}, ("", "one_of")),
-    (MORNING | {"row": ROW}, ("", "one_of")),
+    (MORNING | {"row": [0] * 24}, ("", "one_of")),
     ({"intervals": [{"start": "12:00", "end": "09:00"}]}, ("intervals[0].end", "invalid_interval")),
     ({"intervals": [{"start": "09:10", "end": "12:00"}]}, ("intervals[0].start", "invalid_time")),
     ({"intervals": [{"start": "09:00", "end": "12:00", "day": "monday"}]}, ("intervals[0].day", "unknown")),
@@ -114,20 +114,20 @@ BAD_BODIES: list[tuple[Any, tuple[str, str]]] = [
     ({"row": ROW[1:]}, ("row", "invalid_row")),
     ({"row": [*ROW[1:], 2]}, ("row[23]", "invalid_row")),
     ({"row": None}, ("row", "invalid_row")),
-    (MORNING | {"date": "2026-12-24"}, ("date", "unknown")),
+    (MORNING | {"date": "2026-12-25"}, ("date", "unknown")),
 ]
 
 
-@pytest.mark.parametrize(("body", "fault"), BAD_BODIES)
+@pytest.mark.parametrize(("body", "error"), BAD_BODIES)
 def test_invalid_input_changes_nothing(
-    client: APIClient, ann: dict[str, Any], body: dict[str, Any], fault: tuple[str, str]
+    client: APIClient, ann: dict[str, Any], body: dict[str, Any], error: tuple[str, str]
 ) -> None:
-    assert get_field_errors(put_json(client, CHRISTMAS_EVE_PATH, body)) == [fault]
+    assert get_field_errors(put_json(client, CHRISTMAS_EVE_PATH, body)) == [error]
     assert dates(client) == []
 
 
 @pytest.mark.parametrize(
-    ("bounds", "fault"),
+    ("bounds", "error"),
     [
         ({"from": "2026-12-24"}, ("to", "required")),
         ({"to": "2026-12-24"}, ("from", "required")),
@@ -136,9 +136,9 @@ def test_invalid_input_changes_nothing(
     ],
 )
 def test_range_needs_both_ends_in_order(
-    client: APIClient, ann: dict[str, Any], bounds: dict[str, str], fault: tuple[str, str]
+    client: APIClient, ann: dict[str, Any], bounds: dict[str, str], error: tuple[str, str]
 ) -> None:
-    assert get_field_errors(client.post(OVERRIDES_PATH, bounds | AWAY, format="json")) == [fault]
+    assert get_field_errors(client.post(OVERRIDES_PATH, bounds | AWAY, format="json")) == [error]
     assert dates(client) == []
 
 

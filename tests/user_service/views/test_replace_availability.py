@@ -146,8 +146,10 @@ def test_validation_stops_after_200_errors(client: APIClient, ann: dict[str, Any
     assert time.process_time() - started_at < 10  # collecting all errors would take longer
 
 
-@pytest.mark.parametrize("body", [{}, {"grid": NEVER, "intervals": []}, {"grid": 5, "intervals": []}])
-def test_grid_and_intervals_exclude_each_other(client: APIClient, ann: dict[str, Any], body: dict[str, Any]) -> None:
+@pytest.mark.parametrize("body", [{}, {"grid": [[1] * 24] * 7, "intervals": []}, {"grid": 5, "intervals": []}])
+def test_missing_or_conflicting_grid_and_intervals_are_rejected(
+    client: APIClient, ann: dict[str, Any], body: dict[str, Any]
+) -> None:
     before = client.get(WEEK).json()
 
     assert ("", "one_of") in get_field_errors(put(client, body))

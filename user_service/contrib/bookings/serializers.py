@@ -20,7 +20,7 @@ from common.api.fields import (
     RFC3339Field,
 )
 from common.api.schema import with_examples
-from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.api.serializers import Errors, IgnoredField, ImmutableField, ServiceSerializer, StrictSerializer
 from common.domain import timezones
 from common.domain.timezones import format_rfc3339
 from common.optional_apps import is_enabled
@@ -93,6 +93,11 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
         required=False,
         help_text="The id of another booking that is not a conflict, such as a series from which one date is moved.",
     )
+    # The items of a list have these. Their id is null if an earlier release stored the booking.
+    id = ImmutableField(
+        "The path selects the booking.", matches=lambda submitted, current: submitted in (None, current)
+    )
+    meetings = IgnoredField()
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
         return get_local_time_errors(attrs, errors)

@@ -5,8 +5,9 @@ from typing import Any
 from django.apps import AppConfig
 from django.core.checks import register
 
+from common.domain.intervals import Intervals
 from user_service.contrib.calendars.checks import check_settings
-from user_service.contrib.calendars.models import Calendar
+from user_service.contrib.calendars.models import Calendar, CalendarKind, TentativePolicy
 
 
 class CalendarsConfig(AppConfig):
@@ -20,6 +21,7 @@ class CalendarsConfig(AppConfig):
 
         register(check_settings)
         signals.user_deleted.connect(on_user_deleted)
+        signals.demo_calendar_requested.connect(on_demo_calendar_requested)
         worker.repair_due.connect(on_repair_due)
 
 
@@ -31,6 +33,19 @@ def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None
     from user_service.contrib.calendars.connect import services  # noqa: PLC0415
 
     services.revoke_access(user=user, calendars=map(Calendar.decode, calendars))
+
+
+def on_demo_calendar_requested(*, email: str, name: str, busy: Intervals, **kwargs: Any) -> bool:
+    """Push the busy times of a demo user, unless they are already stored. Return whether they were pushed."""
+    from user_service.contrib.calendars.services import save_busy_times  # noqa: PLC0415
+    from user_service.contrib.calendars.store import get_user_calendars  # noqa: PLC0415
+
+    _, calendars = get_user_calendars(email)
+    stored = calendars.get(name)
+    if stored and stored.kind == CalendarKind.BUSY and stored.tentative_is_busy and list(stored.busy) == list(busy):
+        return False
+    save_busy_times(email, name, busy, TentativePolicy.BUSY)
+    return True
 
 
 def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:

@@ -21,7 +21,14 @@ from common.api.fields import (
     TimeZoneField,
 )
 from common.api.schema import with_examples
-from common.api.serializers import Errors, ServiceSerializer, StrictSerializer, make_optional
+from common.api.serializers import (
+    Errors,
+    IgnoredField,
+    ImmutableField,
+    ServiceSerializer,
+    StrictSerializer,
+    make_optional,
+)
 from common.domain import timezones, week
 from common.domain.timezones import format_rfc3339
 from user_service.contrib.events.fields import DayStartField, NameField, RevisionsField
@@ -197,6 +204,14 @@ class EventCreateSerializer(EventFieldsSerializer):
         return EventInput(**self.to_model_values(validated_data))
 
 
+def _are_current_participants(submitted: Any, current: list[dict[str, Any]]) -> bool:
+    """Return whether each submitted participant exists, and is as required as before. Others may have joined since."""
+    current_pairs = [(participant["name"], participant["required"]) for participant in current]
+    return isinstance(submitted, list) and all(
+        isinstance(item, dict) and (item.get("name"), item.get("required")) in current_pairs for item in submitted
+    )
+
+
 @with_examples({"One more date": {"dates": ["2030-01-08", "2030-01-10"]}})
 @extend_schema_serializer(component_name="EventChanges")
 class EventUpdateSerializer(EventFieldsSerializer):
@@ -207,6 +222,17 @@ class EventUpdateSerializer(EventFieldsSerializer):
         max_length=MAX_PARTICIPANTS,
         help_text="The names of the required participants. The others are then optional. By default all count equally.",
     )
+    id = ImmutableField("The path selects the event.")
+    state = ImmutableField("It follows from closes_at, the dates and the slot.")
+    slot = ImmutableField("Change it with PUT or DELETE /events/{id}/slot.")
+    series = ImmutableField("Change it with PUT or DELETE /events/{id}/slot.")
+    people = ImmutableField(
+        "Change participants at /events/{id}/people/{name}, and who is required with required_people.",
+        matches=_are_current_participants,
+    )
+    created_at = IgnoredField()
+    expires_at = IgnoredField()
+    url = IgnoredField()
 
     def get_fields(self) -> dict[str, Any]:
         fields = make_optional(super().get_fields())

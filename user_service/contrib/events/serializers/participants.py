@@ -10,7 +10,7 @@ from rest_framework.exceptions import ErrorDetail
 
 from common.api.fields import BooleanField, ChoiceField, EmailField, ListField, TimeZoneField
 from common.api.schema import with_examples
-from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.api.serializers import Errors, IgnoredField, ServiceSerializer, StrictSerializer
 from common.api.validators import get_order_errors
 from common.domain import week
 from user_service.contrib.events.fields import NameField
@@ -63,6 +63,7 @@ class ResponseInputSerializer(StrictSerializer):
     name = NameField(
         required=False, help_text="Renames the participant. If this is the only field, the response is kept."
     )
+    answered_at = IgnoredField()
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
         sent_fields = {*attrs, *errors}
@@ -73,10 +74,13 @@ class ResponseInputSerializer(StrictSerializer):
             return {"non_field_errors": [ErrorDetail("Give either intervals or email, not both.", code="one_of")]}
         if not has_intervals and not has_email:
             return {"non_field_errors": [ErrorDetail("Give either intervals or email.", code="one_of")]}
-        if has_email and "timezone" in attrs:
+        if has_email and "timezone" in attrs and not self._is_current_timezone(attrs["timezone"]):
             message = "Leave this out: a user's availability has its own time zone."
             return {"timezone": [ErrorDetail(message, code="unknown")]}
         return {}
+
+    def _is_current_timezone(self, name: str) -> bool:
+        return "get_current" in self.context and self.context["get_current"]().get("timezone") == name
 
     def create(self, validated_data: dict[str, Any]) -> ResponseInput:
         if_free = validated_data.get("if_free", False)

@@ -55,14 +55,16 @@ def update_event(event_id: str, changes: EventChanges, credentials: Credentials)
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         credentials.check_can_change(aggregate)
+        # A client may send back values that it could not set now, such as past dates.
+        changed_fields = {name for name, value in changes.items() if value != getattr(aggregate.event, name, None)}
         if aggregate.event.is_booking:
-            _validate_booking_changes(changes)
+            _validate_booking_changes(changed_fields)
         validate_new_timezone(changes, aggregate.event.timezone)
         event = apply_changes(aggregate.event, changes)
         if "other_hours" not in changes:
             other_hours = {day: hours for day, hours in event.other_hours.items() if day in event.days}
             event = replace(event, other_hours=other_hours)
-        validate_event(event, changes.keys())
+        validate_event(event, changed_fields)
         if "required_people" in changes:
             event = replace(event, required_names=_resolve_required_names(aggregate, changes["required_people"]))
         if (event.hours, event.timezone) != (aggregate.event.hours, aggregate.event.timezone):
@@ -125,8 +127,8 @@ def get_hours_errors(start: int, end: int) -> dict[str, list[ErrorDetail]]:
     return {"end": [ErrorDetail(message, code="invalid_interval")]}
 
 
-def _validate_booking_changes(changes: EventChanges) -> None:
-    if read_only_fields := changes.keys() - _EDITABLE_BOOKING_FIELDS:
+def _validate_booking_changes(changed_fields: set[str]) -> None:
+    if read_only_fields := changed_fields - _EDITABLE_BOOKING_FIELDS:
         message = "This meeting was booked: only its title and place can change here. PUT .../slot moves it."
         raise ValidationError({name: [ErrorDetail(message, code="booked")] for name in sorted(read_only_fields)})
 

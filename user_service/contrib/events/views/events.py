@@ -2,6 +2,7 @@
 
 import hashlib
 from http import HTTPStatus
+from typing import Any
 
 from django.utils import timezone, translation
 from drf_spectacular.utils import OpenApiParameter, extend_schema
@@ -87,9 +88,16 @@ class EventDetailView(EventBaseView):
 
         Needs the organizer's key. Responses are kept, even if the dates change.
         """
-        serializer = EventUpdateSerializer(data=request.data)
+        credentials = get_credentials(request)
+
+        def get_current() -> dict[str, Any]:
+            stored = store.get(event_id)
+            credentials.check_can_change(stored)  # an outdated copy gets a 412 rather than errors about its fields
+            return EventSerializer(stored, context={"request": request}).data
+
+        serializer = EventUpdateSerializer(data=request.data, context={"get_current": get_current})
         serializer.is_valid(raise_exception=True)
-        aggregate = update_event(event_id, serializer.save(), get_credentials(request))
+        aggregate = update_event(event_id, serializer.save(), credentials)
         return self.render_event(aggregate)
 
     @extend_schema(operation_id="delete_event", responses=no_content("The event is deleted."))

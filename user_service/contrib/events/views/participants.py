@@ -1,6 +1,7 @@
 """Endpoints for the participants of an event."""
 
 from http import HTTPStatus
+from typing import Any
 
 from drf_spectacular.utils import extend_schema
 from rest_framework.request import Request
@@ -9,6 +10,7 @@ from rest_framework.response import Response
 from common.api.schema import no_content, path_parameter, with_etag
 from common.api.validators import validate_path_param
 from user_service.contrib.events.authentication import get_credentials
+from user_service.contrib.events.exceptions import UnknownParticipant
 from user_service.contrib.events.fields import NAME_MAX_LENGTH, NameField, NewNameField
 from user_service.contrib.events.serializers.participants import (
     ParticipantKeySerializer,
@@ -55,7 +57,15 @@ class ParticipantView(EventBaseView):
         safely, generate a key and send it from the start: 24 characters of 0-9 and a-z without i, l, o and u.
         """
         credentials = get_credentials(request)
-        serializer = ResponseInputSerializer(data=request.data)
+
+        def get_current() -> dict[str, Any]:
+            try:
+                _, participant = get_participant(event_id, validate_path_param("name", NameField(), name), credentials)
+            except UnknownParticipant:
+                return {}
+            return {"timezone": participant.timezone} if participant.is_user else {}
+
+        serializer = ResponseInputSerializer(data=request.data, context={"get_current": get_current})
         serializer.is_valid(raise_exception=True)
         name = validate_path_param("name", NewNameField(), name)
         if new_name := serializer.validated_data.get("name"):

@@ -296,6 +296,34 @@ def test_busy_time_of_several_google_calendars_and_of_400_days(client: APIClient
     assert busy(client) == [interval(0, 2), interval(390 * 24, 390 * 24 + 1)]
 
 
+def test_connected_calendar_can_be_sent_back(client: APIClient, provider: OAuthCalendars) -> None:
+    work = connect(client, provider)
+
+    response = client.put(WORK, work, format="json")
+
+    assert (response.status_code, response.json()) == (200, work)
+
+
+def test_calendar_that_is_sent_back_keeps_its_selection(client: APIClient, google: Google) -> None:
+    google.busy["team@group.example"] = [(NINE + HOUR, NINE + 2 * HOUR)]
+    work = connect(client, google, calendars=["primary", "team@group.example"])
+
+    assert client.put(WORK, work, format="json").status_code == 200
+    sync_again(client)
+
+    assert busy(client) == [interval(0, 2)]
+
+
+def test_calendar_that_is_sent_back_with_a_change_stays_connected(client: APIClient, microsoft: Microsoft) -> None:
+    work = connect(client, microsoft)
+
+    assert client.put(WORK, work | {"tentative": "free"}, format="json").status_code == 202
+    sync_due()
+
+    changed = get_work_calendar(client)
+    assert (changed["tentative"], changed["state"], changed["account"]) == ("free", "ok", work["account"])
+
+
 def test_newly_selected_google_calendar_is_synced_for_the_whole_window(client: APIClient, google: Google) -> None:
     """Otherwise its later weeks would be missing until the daily full sync."""
     far = NINE + timedelta(days=390)

@@ -8,7 +8,7 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
+from tests.support.commands import call, run
 
 FIVE = ["ann@example.org", "bob@example.org", "cyd@example.org", "dee@example.org", "eva@example.org"]
 
@@ -49,22 +49,19 @@ def test_users_with_other_names_are_kept(client: APIClient) -> None:
 
     assert [email for email, outcome in seeded.items() if outcome == "kept"] == ["ann@example.org", "hana@example.org"]
     assert [client.get(f"/users/{user['email']}").json() for user in mine] == mine
-    assert client.get("/users/hana@example.org/calendars").json()["calendars"] == []
 
 
-def test_gil_is_away_and_hana_is_busy_in_the_next_weeks() -> None:
+def test_gil_is_away_in_the_next_weeks() -> None:
     call("seed_demo")
 
-    gil, hana = (json.loads(call("show_user", f"{name}@example.org", "--json").out) for name in ("gil", "hana"))
+    gil = json.loads(call("show_user", "gil@example.org", "--json").out)
 
-    assert not any(day["free"] for day in gil["dates"] + hana["dates"])
+    assert not any(day["free"] for day in gil["dates"])
     assert all(day["is_override"] for day in gil["dates"])
-    assert all(day["busy"] and not day["is_override"] for day in hana["dates"])
     assert gil["intervals"]
-    assert hana["intervals"]
 
 
-def test_later_runs_move_the_overrides_and_the_busy_time(client: APIClient) -> None:
+def test_later_runs_move_the_overrides(client: APIClient) -> None:
     call("seed_demo")
     before = client.get("/users/gil@example.org/overrides").json()["overrides"]
 
@@ -72,8 +69,19 @@ def test_later_runs_move_the_overrides_and_the_busy_time(client: APIClient) -> N
         again = json.loads(call("seed_demo", "--json").out)["outcomes"]
         assert set(json.loads(call("seed_demo", "--json").out)["outcomes"].values()) == {"unchanged"}
 
-    updated = {email for email, outcome in again.items() if outcome == "updated"}
-    assert updated == {"gil@example.org", "hana@example.org"}
+    assert (again["gil@example.org"], again["ann@example.org"]) == ("updated", "unchanged")
     after = client.get("/users/gil@example.org/overrides").json()["overrides"]
     assert len(after) == len(before)
     assert after[0]["date"] == "2031-05-04"
+
+
+@pytest.mark.long
+def test_output_is_the_same_without_optional_apps() -> None:
+    seeded = run("user_service", "seed_demo", ADDITIONS="none")
+
+    names = ("ann", "bob", "cyd", "dee", "eva", "fay", "gil", "hana")
+    assert seeded.code == 0
+    assert "created 8" in seeded.err  # the audit line
+    assert seeded.out.splitlines() == ["email\toutcome", *(f"{name}@example.org\tcreated" for name in names)]
+    hana = json.loads(call("show_user", "hana@example.org", "--json").out)
+    assert any(day["free"] for day in hana["dates"])
