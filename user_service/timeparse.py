@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from common.domain import week
 from common.domain.week import DAYS
@@ -17,11 +18,28 @@ _PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})
 # The words are English, German, French and Spanish.
 _DASH = re.compile(r"\s*(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
 _SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
+_UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
+# On a 12-hour clock, hardly anyone means the night with an earlier start.
+_EARLIEST_UNAMBIGUOUS_START = "06:00"
+
+
+class AmbiguousRangeError(ValueError):
+    """A range could be meant on a 12-hour or a 24-hour clock."""
+
+
+class _Range(NamedTuple):
+    """A parsed range, with times as HH:MM. It `is_explicit` if it has am, pm, or an hour such as 09 or 13."""
+
+    text: str
+    start: str
+    end: str
+    is_explicit: bool
+    has_24_hour_time: bool
 
 
 def normalize_time(text: str) -> str:
     """Return `9:00`, `9.00` and `9am` as `09:00`, and any other text unchanged."""
-    match = _TIME.fullmatch(text.strip())
+    match = _TIME.fullmatch(_UNICODE_SPACE.sub(" ", text).strip())
     if match is None:
         return text
     hour, minute, meridiem = match.groups()
@@ -41,6 +59,7 @@ def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
     """
     ranges = []
     current_days = list(days)
+    ranges_by_day_list: list[list[_Range]] = [[]]
     days_lack_times = False
     part = ""
     for part in _split(text):
@@ -51,16 +70,20 @@ def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
         if first_day:
             if not days_lack_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
                 current_days = []
+                ranges_by_day_list.append([])
             current_days += _expand_days(first_day, last_day or first_day)
             days_lack_times = True
         if start_hour:
             if not current_days:
                 raise _syntax_error(part)
-            start, end = _parse_start_and_end(match)
-            ranges += [{"day": day, "start": start, "end": end} for day in current_days]
+            time_range = _parse_range(match)
+            ranges_by_day_list[-1].append(time_range)
+            ranges += [{"day": day, "start": time_range.start, "end": time_range.end} for day in current_days]
             days_lack_times = False
     if days_lack_times:
         raise ValueError(f"{part!r} has no times.")
+    for day_ranges in ranges_by_day_list:
+        _reject_ambiguous_ranges(day_ranges)
     return ranges
 
 
@@ -73,12 +96,12 @@ def parse_times(text: str) -> list[dict[str, str]]:
 
 
 def _split(text: str) -> list[str]:
-    parts = _SEPARATOR.split(_DASH.sub("-", text.lower()))
+    parts = _SEPARATOR.split(_DASH.sub("-", _UNICODE_SPACE.sub(" ", text.lower())))
     return [part.strip() for part in parts if part.strip()]
 
 
-def _parse_start_and_end(match: re.Match[str]) -> tuple[str, str]:
-    """Return the times in a match of `_PART`, as HH:MM."""
+def _parse_range(match: re.Match[str]) -> _Range:
+    """Return the range in a match of `_PART`."""
     part = match[0]
     start_hour, start_minute, start_meridiem, end_hour, end_minute, end_meridiem = match.groups()[2:]
     start = _format_time(start_hour, start_minute, start_meridiem)
@@ -89,8 +112,27 @@ def _parse_start_and_end(match: re.Match[str]) -> tuple[str, str]:
     if end == "00:00":
         end = MIDNIGHT
     if end <= start:  # 9-5 could be a day or a night
-        raise ValueError(f"{part!r} ends before it starts. Write 17:00 or 5pm, and a night as two ranges.")
-    return start, end
+        raise AmbiguousRangeError(f"{part!r} ends before it starts. Write 17:00 or 5pm, and a night as two ranges.")
+    has_24_hour_time = not end_meridiem and end >= "13:00"
+    is_explicit = bool(start_meridiem) or start_hour.startswith("0") or has_24_hour_time
+    return _Range(part, start, end, is_explicit, has_24_hour_time)
+
+
+def _reject_ambiguous_ranges(ranges: Sequence[_Range]) -> None:
+    """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`.
+
+    `ranges` are those of the same days, as typed. If one of them has an hour above 12, all use a 24-hour clock.
+    """
+    if any(time_range.has_24_hour_time for time_range in ranges):
+        return
+    earliest_start = _EARLIEST_UNAMBIGUOUS_START
+    for time_range in ranges:
+        if not time_range.is_explicit and time_range.start < earliest_start:
+            raise AmbiguousRangeError(
+                f"{time_range.text!r} could be before or after noon. Write 13:00-17:00 or 1pm-5pm for the afternoon, "
+                "and 01:00-05:00 for the night."
+            )
+        earliest_start = max(earliest_start, time_range.start)
 
 
 def _syntax_error(part: str) -> ValueError:

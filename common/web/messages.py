@@ -71,6 +71,8 @@ AVAILABILITY_AND_OVERRIDES = (
     gettext_noop("{a} has no times."),
     gettext_noop("These times are for the dates above, so leave out the days of the week."),
     gettext_noop("{a} is no day."),
+    gettext_noop("{a} could be before or after noon."),
+    gettext_noop("Write 13:00-17:00 or 1pm-5pm for the afternoon, and 01:00-05:00 for the night."),
     gettext_noop("{a} ends before it starts."),
     gettext_noop("Write 17:00 or 5pm, and a night as two ranges."),
     gettext_noop("The week applies again."),

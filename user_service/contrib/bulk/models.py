@@ -34,10 +34,22 @@ class ImportRow:
 
 @dataclass(frozen=True, slots=True)
 class ImportFile:
-    """A file that is being imported. `rows` reads it lazily. Only CSV files have `ignored_columns`."""
+    """A file that is being imported. `rows` reads it lazily.
+
+    Only CSV files have `used_columns`, which are headers by field, and `ignored_columns`.
+    """
 
     rows: Iterator[ImportRow]
+    used_columns: dict[str, list[str]] = field(default_factory=dict)
     ignored_columns: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class ColumnOverrides:
+    """The CSV columns that the user has chosen, each by its header or its number. "" means to detect it."""
+
+    email: str = ""
+    name: str = ""
 
 
 @dataclass(slots=True)
@@ -48,11 +60,13 @@ class ImportResult:
         outcomes: "created", "updated" or "unchanged", by email.
         too_many_calendars: The rows that were not imported because they exceed a user's limit of calendars.
         changed_fields: For each field, the number of existing users in which it changed.
+        removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.
     """
 
     outcomes: dict[str, str] = field(default_factory=dict)
     too_many_calendars: list[ImportRow] = field(default_factory=list)
     changed_fields: Counter[str] = field(default_factory=Counter)
+    removed_overrides: int = 0
 
 
 @dataclass(slots=True)

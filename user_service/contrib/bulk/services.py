@@ -70,6 +70,7 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
 
     for email, upsert in upserts.items():
         result.changed_fields.update(upsert.changed_fields)
+        result.removed_overrides += upsert.removed_overrides
         calendars_changed = _import_calendars(upsert.row, old_calendars.get(email, {}), dry_run_state)
         if calendars_changed and result.outcomes[email] != "created":
             result.outcomes[email] = "updated"
@@ -84,16 +85,18 @@ class _UserUpsert:
         self.row = row
         self.now = now
         self.changed_fields: list[str] = []
+        self.removed_overrides = 0
         self.fields: dict[str, Any] = {name: value for name, value in row.values.items() if name != "calendars"}
         if sharing := self.fields.get("sharing"):
             self.fields["sharing"] = build_sharing(sharing["rule"], sharing["people"])
 
     def __call__(self, old_user: User | None) -> User:
         if old_user is None:
-            self.changed_fields = []
+            self.changed_fields, self.removed_overrides = [], 0
             return self._build_new_user()
         new_user = apply_changes(old_user, self.now, **self.fields)
         self.changed_fields = [name for name in _REPORTED_FIELDS if getattr(old_user, name) != getattr(new_user, name)]
+        self.removed_overrides = len(old_user.overrides.keys() - new_user.overrides.keys())
         return new_user
 
     def _build_new_user(self) -> User:

@@ -67,7 +67,8 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
         "Eva,eva@example.org,,,",
     )
 
-    assert result == (0, "created 4, updated 0, unchanged 0, bad 0\n", "Columns left out: shoe size.\n")
+    used = "Columns used: email: email; name: name; timezone: timezone; intervals: intervals; week: week.\n"
+    assert result == (0, "created 4, updated 0, unchanged 0, bad 0\n", f"{used}Columns left out: shoe size.\n")
     bob = client.get("/users/bob@example.org").json()
     assert (bob["name"], bob["timezone"]) == ('Baker, "Bob"', "Asia/Tokyo")
     for name in ("bob", "cyd", "dee"):
@@ -114,7 +115,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
     )
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 5\n")
-    lines = result.err.splitlines()
+    _columns_used, *lines = result.err.splitlines()
     assert lines[0].startswith("line 2: availability.intervals[0].start: Write a quarter of an hour")
     assert lines[1] == (
         "line 3: intervals: 'someday' is no day. Write times such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
@@ -140,7 +141,7 @@ def test_cells_with_line_breaks_count_as_one_record(import_lines: Import, client
     )
 
     assert (result.code, result.out) == (1, "created 2, updated 0, unchanged 0, bad 1\n")
-    assert result.err.splitlines()[0] == "line 7: email: Enter a valid email address."
+    assert result.err.splitlines()[1] == "line 7: email: Enter a valid email address."
     names = {user["email"]: user["name"] for user in client.get("/users").json()["results"]}
     assert names == {"ann@example.org": "Ann mallory@example.org,Eve end", "bob@example.org": "Bob"}
 
@@ -156,13 +157,16 @@ def test_nothing_is_imported_after_unmatched_quotes(import_lines: Import, client
     result = import_lines("email,name", "bob@example.org,Bob", 'ann@example.org,"Ann" A', 'mallory@example.org,Eve"')
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert result.err.startswith("line 3: The quotes of this record do not match")
+    assert result.err.splitlines()[1].startswith("line 3: The quotes of this record do not match")
     assert client.get("/users/mallory@example.org").status_code == 404
 
 
 @pytest.mark.parametrize("lines", [(), ("", ""), ("email,name",), ("email,name", ","), ("[]",)])
 def test_empty_file_is_a_success_with_a_hint(import_lines: Import, lines: tuple[str, ...]) -> None:
-    assert import_lines(*lines) == (0, "created 0, updated 0, unchanged 0, bad 0\n", "The file has no users.\n")
+    result = import_lines(*lines)
+
+    assert (result.code, result.out) == (0, "created 0, updated 0, unchanged 0, bad 0\n")
+    assert result.err.splitlines()[-1] == "The file has no users."
 
 
 def test_file_errors_exit_with_1(tmp_path: Path) -> None:
@@ -226,9 +230,10 @@ def test_siblings_with_the_email_of_their_parents_are_an_error(import_lines: Imp
     result = import_lines(*lines)
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert result.err.startswith("line 3: line 2 has the same email")
+    assert result.err.splitlines()[1].startswith("line 3: line 2 has the same email")
     assert client.get("/users/eva@example.org").json()["name"] == "Mia Albers"
-    assert import_lines(*lines[:2], lines[1]) == (0, "created 0, updated 0, unchanged 2, bad 0\n", "")
+    used = "Columns used: email: Email; name: Name.\n"
+    assert import_lines(*lines[:2], lines[1]) == (0, "created 0, updated 0, unchanged 2, bad 0\n", used)
 
 
 def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
@@ -262,7 +267,11 @@ def test_new_users_without_a_name_get_the_beginning_of_their_email(
 ) -> None:
     result = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
 
-    assert result == (0, "created 1, updated 0, unchanged 1, bad 0\n", "")
+    assert result == (
+        0,
+        "created 1, updated 0, unchanged 1, bad 0\n",
+        "Columns used: email: Email address; name: Nickname.\n",
+    )
     assert client.get("/users/bob.baker@example.org").json()["name"] == "bob.baker"
     assert client.get("/users/ann@example.org").json() == ann
 
@@ -333,3 +342,35 @@ def test_a_terminal_gets_a_progress_bar(tmp_path: Path) -> None:
     assert shown.code == 0
     assert "100%" in shown.out
     assert "created 1, updated 0" in shown.out
+
+
+@pytest.mark.parametrize("options", [(), ("--json",), ("--dry-run",)])
+def test_columns_used_are_printed_and_can_be_overridden(import_lines: Import, options: tuple[str, ...]) -> None:
+    lines = ("Who,Name,Email,Alias", "Bob,Robert,bob@example.org,b@example.org")
+
+    detected = import_lines(*lines, options=options)
+    chosen = import_lines(*lines, options=(*options, "--email-column=Alias", "--name-column=1"))
+
+    assert detected.err.startswith("Columns used: email: Email; name: Name.\n")
+    assert chosen.err.startswith("Columns used: email: Alias; name: Who.\n")
+
+
+def test_number_of_removed_overrides_is_reported(import_lines: Import) -> None:
+    away = "0" * 24
+    import_lines(BOB | {"overrides": dict.fromkeys(["2030-01-07", "2030-01-08", "2030-12-25"], away)})
+    holiday = BOB | {"overrides": {"2030-12-25": away}}
+
+    assert "Overrides that would be removed: 2." in import_lines(holiday, options=("--dry-run",)).err
+    assert json.loads(import_lines(holiday, options=("--dry-run", "--json")).out)["removed_overrides"] == 2
+    assert "Overrides removed: 2." in import_lines(holiday).err
+    assert import_lines(holiday).err == ""
+
+
+def test_import_writes_an_audit_line_unless_it_changes_nothing(import_lines: Import, caplog) -> None:
+    import_lines(BOB, options=("--dry-run",))
+    import_lines(BOB)
+    import_lines(BOB)
+
+    [line] = [record.getMessage() for record in caplog.records if record.name == "audit"]
+    assert "import_users" in line
+    assert "created 1, updated 0" in line

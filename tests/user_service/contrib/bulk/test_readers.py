@@ -8,9 +8,9 @@ import pytest
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ImportRow
-from user_service.contrib.bulk.readers.columns import COLUMN_HEADERS
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
+from user_service.contrib.bulk.readers.headers import COLUMN_HEADERS
 
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}
@@ -219,8 +219,8 @@ def test_a_title_above_the_header_is_skipped(above: str) -> None:
         ("ann@example.org,Ann\nemail,name\nbob@example.org,Bob\n", "The first line must name the columns"),
         ("phone,name\n1,Ann\n", "No column for the email was found."),
         ("Name,Email (mother)\nAnn,x@example.org\n", "No column for the email was found."),
-        ("email\nann@example.org\n", "No column for the name was found. The columns are: email."),
-        ("email,E-Mail,name\n", "The columns 'email' and 'E-Mail' mean the same."),
+        ("email\nann@example.org\n", "No column for the name was found. The columns are: 'email' (1)."),
+        ("email,E-Mail,name\n", "The columns 'email' (1), 'E-Mail' (2) mean the same."),
         ('"email,name\n', "No column for the email was found."),
         ('# the team\n{"email": "ann@example.org", "name": "Ann"}\n', "This looks like JSON below another text."),
         ('```json\n[{"email": "ann@example.org", "name": "Ann"}]\n```\n', "Remove the lines above it: ```json"),

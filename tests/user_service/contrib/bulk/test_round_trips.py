@@ -37,7 +37,7 @@ def test_an_export_brings_an_abbreviated_time_zone_back_but_a_table_does_not(
     table = tmp_path / "users.csv"
     table.write_text("email,name,timezone\nbob@example.org,Bob,EST\n")
     result = call("import_users", str(table))
-    assert (result.code, result.err.splitlines()[0]) == (1, f"line 2: timezone: {EST_ERROR}")
+    assert (result.code, result.err.splitlines()[1]) == (1, f"line 2: timezone: {EST_ERROR}")
 
 
 def test_importing_a_user_keeps_unknown_fields(ann: dict[str, Any], tmp_path: Path) -> None:

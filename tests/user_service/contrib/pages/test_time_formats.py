@@ -30,3 +30,8 @@ def test_empty_text_has_no_intervals(text: str) -> None:
 def test_error_names_the_invalid_interval(text: str) -> None:
     with pytest.raises(ValueError, match=re.escape(repr(text))):
         parse_times(f"8-9, {text}")
+
+
+def test_afternoon_without_pm_is_rejected() -> None:
+    with pytest.raises(ValueError, match="'1-5' could be before or after noon"):
+        parse_times("9-12, 1-5")

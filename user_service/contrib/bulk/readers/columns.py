@@ -1,111 +1,288 @@
-"""Recognize the columns of a CSV file by the headers that other products and spreadsheets use."""
+"""Choose the columns of a CSV file to import, from its headers and its first rows.
+
+1. Email and name must describe the same party. Hosts and third parties are never imported; guests come before staff.
+2. An email column is recognized by its header, or else as the only column that holds emails.
+3. Among several columns of one kind, the best filled one is used. Private emails come last.
+4. If these rules leave a choice between different people, the file is rejected.
+"""
 
 import re
-import unicodedata
 from collections.abc import Sequence
+from dataclasses import dataclass
+from itertools import combinations
 
-from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.serializers.users import PROFILE_FIELDS
+from rest_framework.exceptions import ValidationError
 
-# In Microsoft's exports, user names are email addresses.
-_USERNAME_HEADERS = ["username", "benutzername", "nomdutilisateur", "nombredeusuario"]
-
-# The normalized headers of each column, best match first.
-COLUMN_HEADERS = {field: [field.replace("_", "")] for field in PROFILE_FIELDS} | {
-    "email": [
-        *("email", "emailaddress", "mail", "emailadresse", "mailadresse", "emailvalue", "courriel", "messagerie"),
-        *("electronique", "correo", "correoelectronico", "smtpaddress", "userprincipalname", "benutzerprinzipalname"),
-        *("nomprincipaldelutilisateur", "nombreprincipaldeusuario", "upn", *_USERNAME_HEADERS),
-    ],
-    "name": [
-        *("name", "fullname", "realname", "cn", "nombre", "nomcomplet", "nombrecompleto", "nombreyapellidos"),
-        "vorundnachname",
-    ],
-    "inverted_name": [
-        *("lastnamefirstname", "surnamefirstname", "nachnamevorname", "namevorname", "nomprenom", "apellidosnombre"),
-        "apellidosynombre",
-    ],
-    "first_name": ["firstname", "givenname", "forename", "vorname", "prenom", "nombres"],
-    "last_name": [
-        *("lastname", "surname", "familyname", "nachname", "familienname", "nom", "nomdefamille", "apellidos"),
-        *("apellido", "sn"),
-    ],
-    "display_name": [
-        *("displayname", "anzeigename", "nomdaffichage", "nomaafficher", "nombreparamostrar", "nombreamostrar"),
-        *(*_USERNAME_HEADERS, "nickname"),
-    ],
-    "timezone": ["timezone", "zeitzone", "fuseauhoraire", "zonahoraria"],
-    "intervals": ["intervals"],
-}
-REAL_NAME_COLUMNS = ("name", "inverted_name", "first_name", "last_name")
-NAME_COLUMNS = (*REAL_NAME_COLUMNS, "display_name")
-NAME_HEADERS = {header for column in NAME_COLUMNS for header in COLUMN_HEADERS[column]}
-_KNOWN_HEADERS = {header for headers in COLUMN_HEADERS.values() for header in headers}
-
-# A header with one of these words describes someone other than the user.
-_THIRD_PARTY = re.compile(
-    "parent|guardian|mother|father|eltern|mutter|vater|erziehung|mère|père|madre|padre|tutor|manager"
+from user_service.contrib.bulk.exceptions import AmbiguousColumnsError, FileFormatError, MissingColumnError
+from user_service.contrib.bulk.models import ColumnOverrides
+from user_service.contrib.bulk.readers.headers import (
+    COLUMN_HEADERS,
+    USERNAME_HEADERS,
+    Header,
+    Party,
+    normalize_header,
+    parse_header,
 )
-# These words may precede or follow a known header: "Student name", "Work email".
-_ROLES = "student|pupil|member|participant|schuler(?:in)?|mitglied|teilnehmer(?:in)?|eleve|etudiant|alumno|estudiante"
-_EMAIL_KINDS = (
-    "primar(?:[ey]|i[ao])|main|work|business|private|personal|home|school|user|premiere|principale?|perso(?:nnelle)?|"
-    "pro(?:fessionnelle)?|(?:privat|geschaftlich|dienstlich|schulisch|schul)e?|institucional|adresse(?:de)?|"
-    "direcciondel?|indirizzo|del?"
-)
-_NAME_QUALIFIERS = re.compile(f"^(?:{_ROLES})|(?:{_ROLES})$")
-_EMAIL_QUALIFIERS = re.compile(f"^(?:{_ROLES}|{_EMAIL_KINDS})+|(?:{_ROLES}|{_EMAIL_KINDS})+$")
-_BRACKETED = re.compile(r"\[.*?\]|\(.*?\)")
-_ENTRA_PROPERTY = re.compile(r"\[(\w+)\]")  # the same in every language: Nom [displayName] Obligatoire
+from user_service.contrib.bulk.readers.values import is_email_list
+from user_service.contrib.bulk.serializers import UserImportSerializer
+from user_service.timeparse import AmbiguousRangeError, parse_ranges
+
+REAL_NAME_KINDS = ("name", "inverted_name", "first_name", "last_name")
+NAME_KINDS = (*REAL_NAME_KINDS, "display_name")
+_EXPORT_FIELDS = ("week", "created_at", "updated_at")
+_NEVER_IMPORTED = (Party.HOST, Party.THIRD_PARTY)
 
 
-def normalize_headers(headers: Sequence[str]) -> list[str]:
-    """Return the headers without case, accents, spaces, punctuation and bracketed remarks.
+@dataclass(frozen=True, slots=True)
+class Column:
+    """A column, with its non-empty values in the first rows."""
 
-    An unknown header is replaced by a known one that it contains in brackets or next to a role, such as "Student".
-    """
-    keys = [_fold(header if _THIRD_PARTY.search(header.lower()) else _BRACKETED.sub("", header)) for header in headers]
-    for index, key in enumerate(keys):
-        if key in _KNOWN_HEADERS:
-            continue
-        entra_property = _ENTRA_PROPERTY.search(headers[index])
-        alternatives = (_fold(entra_property[1]) if entra_property else "", _NAME_QUALIFIERS.sub("", key))
-        keys[index] = next((other for other in alternatives if other in _KNOWN_HEADERS and other not in keys), key)
-    return keys
+    index: int
+    header: Header
+    values: list[str]
+
+    @property
+    def holds_emails(self) -> bool:
+        return 2 * sum(map(is_email_list, self.values)) > len(self.values)
 
 
-def _fold(header: str) -> str:
-    return "".join(filter(str.isalnum, unicodedata.normalize("NFKD", header.lower())))
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """All columns of a file, and those to import by kind. Within a kind, a row uses the first one that it fills."""
+
+    columns: list[Column]
+    selected: dict[str, list[Column]]
+
+    @property
+    def used_columns(self) -> dict[str, list[str]]:
+        """The headers by field. All parts of a name count as `name`."""
+        headers: dict[str, list[str]] = {}
+        for kind, columns in self.selected.items():
+            field = "name" if kind in NAME_KINDS else kind
+            headers.setdefault(field, []).extend(column.header.text for column in columns)
+        return headers
+
+    @property
+    def ignored_columns(self) -> list[str]:
+        used = {column.index for columns in self.selected.values() for column in columns}
+        return [column.header.text for column in self.columns if column.header.text and column.index not in used]
+
+    @property
+    def is_address_book(self) -> bool:
+        """Address books number their email columns: "E-mail 1", "E-mail 2"."""
+        return any(re.search(r"\d", column.header.text) for column in self.selected["email"])
 
 
-def find_email_columns(keys: Sequence[str], *, include_usernames: bool) -> list[int]:
-    """Return the indexes of the email columns, best match first. `keys` are normalized headers."""
-    email_headers = COLUMN_HEADERS["email"]
-    ranks: dict[int, tuple[bool, int]] = {}
-    for index, key in enumerate(keys):
-        unqualified = _EMAIL_QUALIFIERS.sub("", re.sub(r"\d", "", key))
-        for candidate in (unqualified, key):
-            if candidate in email_headers and (include_usernames or candidate not in _USERNAME_HEADERS):
-                ranks[index] = (candidate != key, email_headers.index(candidate))
-    return sorted(ranks, key=ranks.__getitem__)
-
-
-def find_columns(headers: Sequence[str], keys: list[str]) -> dict[str, int]:
-    """Return the index of each known column other than the email.
+def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], overrides: ColumnOverrides) -> Layout:
+    """Choose the columns to import. `sample` has the cells of the first rows.
 
     Raises:
-        FileFormatError: Two headers are the same after normalization.
+        MissingColumnError: There is no email column or no name column, so this line may not be the header.
+        AmbiguousColumnsError: The file describes several people per row, or two columns mean the same.
     """
-    columns: dict[str, int] = {}
-    for column, known_headers in COLUMN_HEADERS.items():
-        for known_header in known_headers:
-            indexes = [index for index, key in enumerate(keys) if key == known_header]
-            if len(indexes) > 1:
-                duplicates = " and ".join(repr(headers[index]) for index in indexes)
-                raise FileFormatError(f"The columns {duplicates} mean the same. Remove or rename one of them.")
-            if indexes:
-                columns.setdefault(column, indexes[0])
-    columns.pop("email", None)
-    if "joinhour" in keys:  # in a Google Groups export, the time zone belongs to the join time, not to the member
-        columns.pop("timezone", None)
-    return columns
+    columns = [
+        Column(index, parse_header(header), [row[index] for row in sample if index < len(row) and row[index]])
+        for index, header in enumerate(headers)
+    ]
+    emails = [_get_column(columns, overrides.email)] if overrides.email else _select_emails(columns)
+    if overrides.name:
+        names = {"name": [_get_column(columns, overrides.name)]}
+    else:
+        names = _select_names(columns, emails[0], is_overridden=bool(overrides.email))
+    if not overrides.email:
+        _reject_duplicates(emails, "--email-column")
+        _reject_host_column(columns, emails[0], names)
+    return Layout(columns, {"email": emails, **names, **_select_other_fields(columns, emails[0].header)})
+
+
+def _get_column(columns: list[Column], header_or_number: str) -> Column:
+    matches = [
+        column for column in columns if normalize_header(column.header.text) == normalize_header(header_or_number)
+    ]
+    if len(matches) > 1:
+        raise AmbiguousColumnsError(f"Several columns have this header: {_list(matches)}. Give a number instead.")
+    if matches:
+        return matches[0]
+    if header_or_number.isdecimal() and 1 <= int(header_or_number) <= len(columns):
+        return columns[int(header_or_number) - 1]
+    raise MissingColumnError(f"There is no column {header_or_number!r}. The columns are: {_list(columns)}.")
+
+
+def _select_emails(columns: list[Column]) -> list[Column]:
+    """Return the email columns of the party to import, best first."""
+    candidates = [column for column in columns if _has_email_header(column)]
+    if all(column.header.party in _NEVER_IMPORTED for column in candidates):
+        return [_find_email_column_by_values(columns)]
+
+    subjects, guests, staff = (
+        [column for column in candidates if column.header.party == party]
+        for party in (Party.SUBJECT, Party.GUEST, Party.STAFF)
+    )
+    if guests and subjects:  # the other column could be the host's, or that of someone who brings a guest
+        raise _ambiguous_emails(candidates)
+    if len({column.header.role for column in guests}) > 1:  # "Invitee name", "Invitee email", "Guest emails"
+        named_roles = {column.header.role for column in columns if _is_name(column)}
+        guests = [column for column in guests if column.header.role in named_roles]
+        if len({column.header.role for column in guests}) != 1:
+            raise _ambiguous_emails(candidates)
+    return sorted(guests or subjects or staff, key=lambda column: (column.header.is_private, _rank(column, "email")))
+
+
+def _has_email_header(column: Column) -> bool:
+    if column.header.key in USERNAME_HEADERS:
+        return any("@" in value for value in column.values)
+    return column.header.key in COLUMN_HEADERS["email"]
+
+
+def _find_email_column_by_values(columns: list[Column]) -> Column:
+    with_emails = [column for column in columns if column.holds_emails]
+    # A header such as "Where can we email you?" settles the choice between several columns.
+    labeled = [
+        column for column in with_emails if column.header.mentions_email and column.header.party not in _NEVER_IMPORTED
+    ]
+    candidates = labeled if len(labeled) == 1 else with_emails
+    if len(candidates) == 1 and candidates[0].header.party not in _NEVER_IMPORTED:
+        return candidates[0]
+    raise MissingColumnError(
+        f"No column for the email was found. The columns are: {_list(columns)}. Choose one with --email-column."
+    )
+
+
+def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) -> dict[str, list[Column]]:
+    """Return the name columns that describe the owner of the email, by kind."""
+    names = [column for column in columns if _is_name(column)]
+    own_names = [column for column in names if _is_same_party(column.header, email.header)]
+    if not own_names and email.header.role:  # "Guest" beside "Guest email"
+        for column in columns:
+            if column.header.role == email.header.role and not column.header.key and not column.holds_emails:
+                return {"name": [column]}
+    if not own_names:
+        own_names = _find_unqualified_names(columns, names, email, is_overridden=is_overridden)
+    if not own_names:
+        raise MissingColumnError(
+            f"No column for the name was found. The columns are: {_list(columns)}. Choose one with --name-column.",
+            has_email=True,
+        )
+
+    selected = {}
+    for kind in NAME_KINDS:
+        if matches := _find_kind(own_names, kind):
+            _reject_duplicates(matches, "--name-column")
+            selected[kind] = matches if kind == "name" else [_prefer_filled(matches)]
+    return selected
+
+
+def _find_unqualified_names(
+    columns: list[Column], names: list[Column], email: Column, *, is_overridden: bool
+) -> list[Column]:
+    """Pair headers of which only one names a party, as in "Name" and "User email", unless a host makes that a guess."""
+    if email.header.party == Party.STAFF:
+        is_guess = any(column.header.party == Party.GUEST for column in names)
+    else:
+        is_guess = any(
+            column.header.party in (Party.HOST, Party.STAFF) and (_is_name(column) or _has_email_header(column))
+            for column in columns
+        )
+    if is_guess and not is_overridden:
+        return []
+    parties = [Party.GUEST, Party.STAFF] if email.header.party == Party.SUBJECT else [Party.SUBJECT]
+    for party in parties:
+        if matches := [column for column in names if column.header.party == party]:
+            return matches
+    return []
+
+
+def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list[Column]]:
+    own = [column for column in columns if not column.header.role or _is_same_party(column.header, email)]
+    selected = {}
+    for kind in COLUMN_HEADERS:
+        if kind not in ("email", "availability", *NAME_KINDS) and (matches := _find_kind(own, kind)):
+            _reject_duplicates(matches)
+            selected[kind] = [_prefer_filled(matches)]
+    # Other products use these headers for other data, so the values decide.
+    for column in _find_kind(own, "availability"):
+        if any(map(_is_intervals, column.values)):
+            selected.setdefault("intervals", [column])
+    for column in columns:
+        field = column.header.text.lower()
+        if field in _EXPORT_FIELDS and column.values and _is_valid(field, column.values[0]):
+            selected[field] = [column]
+    # In a Google Groups export, the time zone belongs to the join time, not to the member.
+    if any(column.header.key == "joinhour" for column in columns):
+        selected.pop("timezone", None)
+    return selected
+
+
+def _reject_duplicates(columns: list[Column], option: str = "") -> None:
+    for first, second in combinations(columns, 2):
+        if normalize_header(first.header.text) == normalize_header(second.header.text):
+            alternative = f", or give its number to {option}" if option else ""
+            raise AmbiguousColumnsError(
+                f"The columns {_list([first, second])} mean the same. Remove or rename one of them{alternative}."
+            )
+
+
+def _reject_host_column(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
+    """Reject a report whose rows all have one email, while another column has different emails or names."""
+    if len(email.values) < 2 or len(set(email.values)) > 1:
+        return
+    other_emails = [column for column in columns if column.holds_emails and len(set(column.values)) > 1]
+    name_columns = [column for kind in names.values() for column in kind]
+    has_several_names = any(len(set(column.values)) > 1 for column in name_columns)
+    has_constant_name = any(
+        _is_name(column) and column.header.key in ("name", *USERNAME_HEADERS) and len(set(column.values)) == 1
+        for column in columns
+        if column.header.party != Party.THIRD_PARTY
+    )
+    if other_emails or (has_several_names and has_constant_name):
+        raise AmbiguousColumnsError(
+            f"All rows have the same email in the column {_list([email])}, which is probably the host's. "
+            f"The columns are: {_list(columns)}. Choose with --email-column and --name-column."
+        )
+
+
+def _ambiguous_emails(candidates: list[Column]) -> FileFormatError:
+    return AmbiguousColumnsError(
+        f"The columns {_list(candidates)} have the emails of different people. "
+        "Choose with --email-column and --name-column."
+    )
+
+
+def _find_kind(columns: list[Column], kind: str) -> list[Column]:
+    matches = [column for column in columns if column.header.key in COLUMN_HEADERS[kind]]
+    return sorted(matches, key=lambda column: _rank(column, kind))
+
+
+def _rank(column: Column, kind: str) -> tuple[bool, int]:
+    return not column.header.is_exact, COLUMN_HEADERS[kind].index(column.header.key)
+
+
+def _prefer_filled(columns: list[Column]) -> Column:
+    return next((column for column in columns if column.values), columns[0])
+
+
+def _is_name(column: Column) -> bool:
+    return any(column.header.key in COLUMN_HEADERS[kind] for kind in NAME_KINDS)
+
+
+def _is_same_party(header: Header, other: Header) -> bool:
+    return header.party == other.party and (header.party == Party.SUBJECT or header.role == other.role)
+
+
+def _is_intervals(value: str) -> bool:
+    try:
+        return bool(parse_ranges(value))
+    except ValueError as exc:
+        return isinstance(exc, AmbiguousRangeError)
+
+
+def _is_valid(field: str, value: str) -> bool:
+    try:
+        UserImportSerializer().fields[field].run_validation(value)
+    except ValidationError:
+        return False
+    return True
+
+
+def _list(columns: list[Column]) -> str:
+    return ", ".join(f"{column.header.text!r} ({column.index + 1})" for column in columns if column.header.text)

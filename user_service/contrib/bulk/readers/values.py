@@ -9,6 +9,8 @@ from common.api.emails import INVISIBLE_CHARACTERS
 _EMAIL_SEPARATOR = re.compile("[;,]|:::")
 _MAILBOX = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # Ann Albers <ann@example.org>
 _ENTRA_GUEST = re.compile(r"(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
+_ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
+_IDENTIFIER = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}", re.IGNORECASE)
 
 
 def extract_email(values: Iterable[str]) -> str:
@@ -24,6 +26,17 @@ def extract_email(values: Iterable[str]) -> str:
     if not mailbox:
         return ""
     return _ENTRA_GUEST.sub(r"\1@\2", mailbox[1].strip())
+
+
+def is_email_list(value: str) -> bool:
+    """Return whether a value consists of one or more email addresses and nothing else."""
+    parts = [part.strip() for part in _EMAIL_SEPARATOR.split(value) if part.strip()]
+    return bool(parts) and all(_ADDRESS.fullmatch(extract_email([part])) for part in parts)
+
+
+def is_identifier(value: str) -> bool:
+    """Return whether a value is a GUID or a similar generated id, which directories put in their `Name` column."""
+    return bool(_IDENTIFIER.search(value))
 
 
 def normalize_name(name: str) -> str:

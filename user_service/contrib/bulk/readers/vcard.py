@@ -48,9 +48,11 @@ class Property(NamedTuple):
             return self.raw_value
 
     @property
-    def preference(self) -> int:
+    def rank(self) -> tuple[int, bool]:
+        """Sorts preferred values first and, among equally preferred ones, private values last."""
         match = _PREFERENCE.search(self.parameters)
-        return int(match[1] or 1) if match else _NO_PREFERENCE
+        preference = int(match[1] or 1) if match else _NO_PREFERENCE
+        return preference, "HOME" in self.parameters.upper()
 
 
 def read_vcards(lines: Iterator[str], first_line_number: int) -> ImportFile:
@@ -84,9 +86,9 @@ def _parse_properties(card: str) -> list[Property]:
 
 
 def _parse_card(properties: list[Property]) -> dict[str, str]:
-    """Return the card's name, time zone and preferred (or else first) email as serializer data."""
+    """Return the card's name, time zone and best email as serializer data."""
     first_values = {prop.name: prop.value for prop in reversed(properties)}
-    emails = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.preference)
+    emails = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.rank)
     timezone = first_values.get("TZ", "").strip()
     data = {
         "name": _parse_name(first_values),

@@ -19,7 +19,7 @@ from common.api.exceptions import format_error
 from common.management.base import ServiceCommand
 from user_service.contrib.bulk import services
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.models import DryRunState, ImportRow
+from user_service.contrib.bulk.models import ColumnOverrides, DryRunState, ImportRow
 from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
@@ -31,7 +31,7 @@ HELP = f"""\
 Import the users in FILE (- is standard input): CSV, vCard or JSON, in UTF-8 or UTF-16.
 
 A CSV file needs a header with an email column and a name column. `timezone` and `intervals`, such as
-"{INTERVALS_EXAMPLE}", are optional. Other columns are ignored and listed in a warning.
+"{INTERVALS_EXAMPLE}", are optional. The columns used and left out are listed on standard error.
 Exports from Google, Microsoft 365, Slack, Zoom, Moodle and phones work unchanged.
 
 JSON has one object per user, as POST /users accepts it or as export_users writes it.
@@ -53,6 +53,13 @@ class Command(ServiceCommand):
         parser.add_argument(
             "--encoding", metavar="NAME", help="The file's encoding, such as windows-1252. Default: UTF-8 or UTF-16."
         )
+        for field in ("email", "name"):
+            parser.add_argument(
+                f"--{field}-column",
+                metavar="COLUMN",
+                default="",
+                help=f"The header or number of the CSV {field} column.",
+            )
 
     def handle(self, *args: Any, **options: Any) -> None:
         self.as_json: bool = options["json"]
@@ -61,9 +68,13 @@ class Command(ServiceCommand):
         self.changed_fields: Counter[str] = Counter()
         self.ignored_columns: list[str] = []
         self.skipped_contacts = 0
+        self.removed_overrides = 0
+        overrides = None
+        if options["email_column"] or options["name_column"]:
+            overrides = ColumnOverrides(email=options["email_column"], name=options["name_column"])
         try:
             with _open(options["file"]) as file, decode_file(file, options["encoding"]) as text_file:
-                self._import_file(text_file)
+                self._import_file(text_file, overrides)
         except FileFormatError as exc:
             raise CommandError(str(exc)) from None
         except UnicodeDecodeError as exc:
@@ -78,8 +89,11 @@ class Command(ServiceCommand):
         if not self.counts.total():
             self.warn("The file has no users.")
 
-    def _import_file(self, file: TextIOWrapper) -> None:
-        import_file = read_file(file)
+    def _import_file(self, file: TextIOWrapper, overrides: ColumnOverrides | None) -> None:
+        import_file = read_file(file, overrides)
+        if import_file.used_columns:
+            used = "; ".join(f"{field}: {', '.join(headers)}" for field, headers in import_file.used_columns.items())
+            self.warn(f"Columns used: {used}.")
         self.ignored_columns = import_file.ignored_columns
         if self.ignored_columns and not self.as_json:
             self.warn(f"Columns left out: {', '.join(self.ignored_columns)}.")
@@ -95,6 +109,7 @@ class Command(ServiceCommand):
                     result = services.import_batch(batch, now=now, dry_run_state=dry_run_state)
                     self.counts.update(result.outcomes.values())
                     self.changed_fields.update(result.changed_fields)
+                    self.removed_overrides += result.removed_overrides
                 for row in result.too_many_calendars:
                     exc = TooManyCalendars()
                     error = {"field": "calendars", "message": str(exc.detail), "code": exc.default_code}
@@ -120,6 +135,8 @@ class Command(ServiceCommand):
             self.warn(f"line {line}: {'; '.join(map(format_error, errors))}")
 
     def _print_summary(self) -> None:
+        if not self.dry_run and (self.counts["created"] or self.counts["updated"]):
+            self.log_change(f"created {self.counts['created']}, updated {self.counts['updated']}")
         if self.as_json:
             self.write_json(self._build_json_summary())
             return
@@ -130,6 +147,9 @@ class Command(ServiceCommand):
         if self.changed_fields:
             changes = ", ".join(f"{name} ({count})" for name, count in sorted(self.changed_fields.items()))
             self.warn(f"Changes to known users: {changes}.")
+        if self.removed_overrides:
+            removed = "Overrides that would be removed" if self.dry_run else "Overrides removed"
+            self.warn(f"{removed}: {self.removed_overrides}. A user's `overrides` in a file replace all stored ones.")
 
     def _build_json_summary(self) -> dict[str, Any]:
         summary: dict[str, Any] = {**self.counts, "dry_run": self.dry_run}
@@ -139,6 +159,8 @@ class Command(ServiceCommand):
             summary["without_email"] = self.skipped_contacts
         if self.changed_fields:
             summary["changes"] = self.changed_fields
+        if self.removed_overrides:
+            summary["removed_overrides"] = self.removed_overrides
         return summary
 
 

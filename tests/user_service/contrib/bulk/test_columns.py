@@ -1,0 +1,212 @@
+"""The choice of CSV columns: a file is read as it is plainly meant, or rejected with the cause."""
+
+import csv
+import io
+import re
+
+import pytest
+
+from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.models import ColumnOverrides
+from user_service.contrib.bulk.readers.encoding import decode_file
+from user_service.contrib.bulk.readers.files import read_file
+
+ANN = {"email": "ann@example.org", "name": "Ann Albers"}
+BOB = {"email": "bob@example.org", "name": "Bob Baker"}
+GUID = "3f2504e0-4f89-11d3-9a0c-0305e82c3301"
+# The placeholders stand for the values of Ann in the first row and of Bob in the second. Hal is the host in both.
+TABLES = {
+    "work before home": ("Name,Home Email,Work Email", "{name},private@example.com,{email}"),
+    "home if no other": ("Name,Home Email,Work Email", "{name},{email},"),
+    "private in brackets": ("Name,Email (personal),Email (work)", "{name},private@example.com,{email}"),
+    "german private": ("Name,E-Mail privat,E-Mail dienstlich", "{name},private@example.com,{email}"),
+    "login before private": ("Name,Personal Email,User principal name", "{name},private@example.com,{email}"),
+    "employee before private": ("Employee Name,Personal Email,Employee Email", "{name},private@example.com,{email}"),
+    "guid as name": ("Name,DisplayName,PrimarySmtpAddress", f"{GUID},{{name}},{{email}}"),
+    "empty name column": ("Name,Full name,Email", ",{name},{email}"),
+    "empty first choice": ("Surname,Last name,First name,Email", "{last},,{first},{email}"),
+    "form": ("Timestamp,Your name,Your email", "2030/01/07 9:00,{name},{email}"),
+    "form with questions": ("What is your name?,What's your email address?", "{name},{email}"),
+    "only column with emails": ("Name,Contact", "{name},{email}"),
+    "labeled among two": ("Name,Where can we mail you?,Manager", "{name},{email},hal@example.org"),
+    "host and guest": ("Host name,Host email,Guest name,Guest email", "Hal,hal@example.org,{name},{email}"),
+    "host in brackets": ("Name (host),Email (host),Name (guest),Email (guest)", "Hal,hal@example.org,{name},{email}"),
+    "roles as name headers": ("Host,Host email,Guest,Guest email", "Hal,hal@example.org,{name},{email}"),
+    "user and invitee": (
+        "User Name,User Email,Invitee Name,Invitee Email,Guest Email(s)",
+        "Hal,hal@example.org,{name},{email},extra@example.org",
+    ),
+    "staff and customer": ("Staff Name,Staff Email,Customer Name,Customer Email", "Hal,hal@example.org,{name},{email}"),
+    "user beside plain": ("User Name,User Email,Name (Original Name),Email", "Hal,hal@example.org,{name},{email}"),
+    "participant with plain email": ("Participant Name,Email", "{name},{email}"),
+}
+
+
+def read(file, **overrides):
+    content = file.encode() if isinstance(file, str) else file
+    text = decode_file(io.BufferedReader(io.BytesIO(content)))
+    return list(read_file(text, ColumnOverrides(**overrides) if overrides else None).rows)
+
+
+def read_users(file, **overrides):
+    rows = read(file, **overrides)
+    assert [row.errors for row in rows if row.errors] == []
+    return [row.values for row in rows]
+
+
+def fill(header, row, users=(ANN, BOB)):
+    rows = [row.format(first=user["name"].split()[0], last=user["name"].split()[1], **user) for user in users]
+    return "\n".join([header, *rows, ""])
+
+
+@pytest.mark.parametrize("users", [[ANN], [ANN, BOB]], ids=["one row", "two rows"])
+@pytest.mark.parametrize(("header", "row"), TABLES.values(), ids=TABLES)
+def test_the_person_of_each_row_is_imported(header, row, users):
+    assert read_users(fill(header, row, users)) == users
+
+
+@pytest.mark.parametrize(
+    ("delimiter", "encoding", "line_end", "quoting"),
+    [
+        (";", "utf-8-sig", "\r\n", csv.QUOTE_MINIMAL),
+        ("\t", "utf-16", "\r\n", csv.QUOTE_MINIMAL),
+        ("|", "utf-16-be", "\r", csv.QUOTE_ALL),
+    ],
+)
+def test_other_delimiters_encodings_and_line_ends_give_the_same_users(delimiter, encoding, line_end, quoting):
+    for header, row in TABLES.values():
+        file = io.StringIO()
+        writer = csv.writer(file, delimiter=delimiter, lineterminator=line_end, quoting=quoting)
+        writer.writerows(csv.reader(fill(header, row).splitlines()))
+
+        assert read_users(file.getvalue().encode(encoding)) == [ANN, BOB], header
+
+
+@pytest.mark.parametrize(
+    ("header", "row", "message"),
+    [
+        (
+            "Name,Email,Guest name,Guest email",
+            "Hal,hal@example.org,{name},{email}",
+            "The columns 'Email' (2), 'Guest email' (4) have the emails of different people.",
+        ),
+        (
+            "User Name,User Email,Name (Original Name),User Email",
+            "Hal,hal@example.org,{name},{email}",
+            "The columns 'User Email' (2), 'User Email' (4) mean the same.",
+        ),
+        ("User Name,User Email,Name (Original Name)", "Hal,hal@example.org,{name}", "probably the host's"),
+        ("Name,Email,Osallistuja", "Hal,hal@example.org,{email}", "probably the host's"),
+        ("Host name,Email,Guest name", "Hal,hal@example.org,{name}", "No column for the name was found."),
+        ("Name,Host email,Guest email", "Kick-off,hal@example.org,{email}", "No column for the name was found."),
+        ("Name,Manager", "{name},hal@example.org", "The columns are: 'Name' (1), 'Manager' (2). Choose one with"),
+        ("Name,Host email", "{name},hal@example.org", "No column for the email was found."),
+        ("Name,Coach's address", "{name},hal@example.org", "No column for the email was found."),
+        ("Name,Contact,Backup", "{name},{email},other@example.org", "'Contact' (2), 'Backup' (3)"),
+        ("Cyd Cole,cyd@example.org", "{name},{email}", "The first line must name the columns"),
+    ],
+)
+def test_file_that_needs_a_guess_is_rejected_with_the_candidates(header, row, message):
+    with pytest.raises(FileFormatError, match=re.escape(message)):
+        read(fill(header, row))
+
+
+def test_guest_without_an_email_does_not_get_the_hosts():
+    file = "User Name,User Email,Name,Email\nHal,hal@example.org,Ann Albers,\n"
+
+    [row] = read(file)
+
+    assert [(error["field"], error["code"]) for error in row.errors] == [("email", "required")]
+
+
+def test_summary_table_about_the_host_is_skipped():
+    summary = "Topic,User Name,User Email\nChoir,Hal,hal@example.org\n\n"
+
+    assert read_users(summary + fill("Name,User Email", "{name},{email}")) == [ANN, BOB]
+
+
+@pytest.mark.parametrize(
+    "overrides",
+    [
+        {"email": "guest EMAIL", "name": "Guest name"},
+        {"email": "4", "name": "3"},
+        {"email": "Guest email"},
+    ],
+)
+def test_columns_can_be_chosen_by_header_or_number(overrides):
+    file = fill("Name,Email,Guest name,Guest email", "Hal,hal@example.org,{name},{email}")
+
+    assert read_users(file, **overrides) == [ANN, BOB]
+
+
+@pytest.mark.parametrize(
+    ("file", "column", "message"),
+    [
+        (fill("Name,Email", "{name},{email}"), "Mail 2", "There is no column 'Mail 2'. The columns are: 'Name' (1)"),
+        (fill("Name,Email", "{name},{email}"), "3", "There is no column '3'."),
+        (fill("Name,Email,Email", "{name},{email},"), "Email", "Several columns have this header"),
+        ('{"email": "ann@example.org", "name": "Ann"}', "email", "Only CSV files have columns."),
+    ],
+)
+def test_invalid_choice_of_a_column_is_rejected(file, column, message):
+    with pytest.raises(FileFormatError, match=re.escape(message)):
+        read(file, email=column)
+
+
+@pytest.mark.parametrize(
+    "file",
+    [
+        fill("Name, Vorname;E-Mail", "{last}, {first};{email}"),
+        fill("E-Mail;Name, Vorname", "{email};{last}, {first}"),
+        fill('"Email", "Name"', '"{email}", "{name}"'),
+        fill("Email (such as x@example.org),Name", "{email},{name}"),
+        "Exported by hr@example.org on Monday\n" + fill("Name,Email", "{name},{email}"),
+        "Members, as of Monday (questions to hr@example.org)\n\n" + fill("Name;Email", "{name};{email}"),
+        "Contact:,hr@example.org\n" + fill("Name,Email", "{name},{email}"),
+        "hr@example.org,,\n" + fill("Name,Email,Team", "{name},{email},A"),
+    ],
+)
+def test_header_is_found(file):
+    assert read_users(file) == [ANN, BOB]
+
+
+def test_quotes_inside_a_cell_are_kept():
+    assert read_users('Email, Name\nann@example.org, "Annie" Albers\n') == [ANN | {"name": '"Annie" Albers'}]
+
+
+@pytest.mark.parametrize("header", ["Intervals", "Availability", "Your availability", "Verfügbarkeit"])
+def test_weekly_availability_is_imported_unless_it_is_ambiguous(header):
+    file = f"Name;Email;{header}\nAnn Albers;ann@example.org;Mon 0-1\nBob Baker;bob@example.org;Mon-Fri 9-12, 1-5\n"
+
+    ann, bob = read(file)
+
+    assert ann.values["week"] == 0b1111 << (7 * 96 - 4)
+    assert bob.errors[0]["message"].startswith("'1-5' could be before or after noon.")
+
+
+def test_availability_column_with_other_content_is_left_out():
+    assert read_users(fill("Name,Email,Availability", "{name},{email},Full-time")) == [ANN, BOB]
+
+
+@pytest.mark.parametrize("space", ["\u00a0", "\u202f"])
+@pytest.mark.parametrize(
+    "file",
+    [
+        "Name;Email;Intervals\nAnn;ann@example.org;Mon-Fri_9:00_AM_-_5:00_PM\n",
+        "Name;Email;Time zone\nAnn;ann@example.org;W._Europe_Standard_Time\n",
+        (
+            '{"email": "ann@example.org", "name": "Ann", '
+            '"availability": {"intervals": [{"day": "monday", "start": "9:00_AM", "end": "5:00_PM"}]}}'
+        ),
+    ],
+)
+def test_no_break_spaces_are_read_as_spaces(file, space):
+    assert read_users(file.replace("_", space)) == read_users(file.replace("_", " "))
+
+
+def test_vcard_work_email_comes_before_the_private_one():
+    card = (
+        "BEGIN:VCARD\nFN:Ann Albers\nEMAIL;TYPE=HOME:private@example.com\nEMAIL;TYPE=WORK:ann@example.org\nEND:VCARD\n"
+    )
+
+    assert read_users(card) == [ANN]
