@@ -23,7 +23,7 @@ def get_fernet() -> MultiFernet:
 
 
 def encrypt_credentials(credentials: CalendarCredentials, calendar: Calendar, user: User) -> str:
-    """Return the value for `calendar.secret`. Raise a Problem (503) if CALENDAR_KEYS is not set."""
+    """Return the value for `calendar.secret`. Raise APIProblem (503) if CALENDAR_KEYS is not set."""
     return encrypt(credentials, calendar, user)
 
 

@@ -184,9 +184,7 @@ def change_calendars(
             before_write()
         results = write_all(list(writes.values()))
         emails = [email for email, succeeded in zip(writes, results, strict=True) if not succeeded]
-        if not emails or (
-            claim_condition and not run(compare_and_set(claim_condition, []))
-        ):  # done, or the claim is lost
+        if not emails or (claim and not _is_claim_held(claim)):
             return bool(writes)
     raise TooManyChanges
 
@@ -269,6 +267,10 @@ def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:
 def dequeue(claim: Claim) -> None:
     """Remove a claimed calendar from the sync queue."""
     write(compare_and_set(_build_claim_condition(claim), _build_queue_commands(claim.email, claim.name, None)))
+
+
+def _is_claim_held(claim: Claim) -> bool:
+    return bool(run(compare_and_set(_build_claim_condition(claim), [])))
 
 
 def _build_claim_condition(claim: Claim) -> dict[Command, str]:

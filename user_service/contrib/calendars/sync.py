@@ -60,7 +60,7 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     """Return the calendar with new busy times, or with the error and its old busy times, and its next sync time."""
     start, end = get_sync_window()
     try:
-        synced = SOURCES[calendar.kind](calendar, user, start, end)
+        synced = SYNC_FUNCTIONS[calendar.kind](calendar, user, start, end)
     except SyncError as exc:
         return _schedule_retry(exc.calendar or calendar, exc)
 
@@ -252,7 +252,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
 
 
 # The sync function of each kind. It receives the window in minutes since the epoch, and may raise SyncError.
-SOURCES: dict[str, Callable[[Calendar, User, int, int], Calendar]] = {
+SYNC_FUNCTIONS: dict[str, Callable[[Calendar, User, int, int], Calendar]] = {
     CalendarKind.UPLOAD: sync_file,
     CalendarKind.FEED: sync_feed,
     CalendarKind.CALDAV: sync_caldav,

@@ -38,7 +38,7 @@ def sync_calendar(claim: store.Claim) -> None:
     if calendar is None or calendar.kind == CalendarKind.BUSY:
         store.dequeue(claim)
         return
-    if calendar.kind not in sync.SOURCES:  # a later release stored it, and that release's worker will claim it
+    if calendar.kind not in sync.SYNC_FUNCTIONS:  # a later release stored it, and that release's worker will claim it
         return
     synced = sync.sync(calendar, user)
     logger.info("Synced a calendar of the kind %s: %s", calendar.kind, synced.state)

@@ -16,7 +16,7 @@ from tests.support.calendar_files import (
     minutes,
     read_busy,
 )
-from tests.support.calendar_reader import read_file
+from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
@@ -503,7 +503,7 @@ def test_reduced_file_has_no_titles_locations_or_attendees():
         ),
     )
 
-    cached = zlib.decompress(read_file(content).cached_content)
+    cached = zlib.decompress(sync_file(content).cached_content)
 
     assert b"RRULE:FREQ=DAILY;COUNT=3" in cached
     assert b"secret" not in cached.lower()
@@ -512,12 +512,12 @@ def test_reduced_file_has_no_titles_locations_or_attendees():
 
 def test_reduced_file_is_expanded_again_when_the_window_moves():
     content = calendar(event(f"{NINE}RRULE:FREQ=YEARLY"), event(NINE, uid="2"))
-    reading = read_file(content, start="2026-11-01 00:00", end="2026-12-01 00:00")
+    synced = sync_file(content, start="2026-11-01 00:00", end="2026-12-01 00:00")
 
-    later = read_file(known=reading, start="2027-11-01 00:00", end="2027-12-01 00:00")
+    later = sync_file(stored=synced, start="2027-11-01 00:00", end="2027-12-01 00:00")
 
     assert later.busy == (minutes("2027-11-23 08:00/09:00"),)
-    assert len(later.cached_content) < len(reading.cached_content)
+    assert len(later.cached_content) < len(synced.cached_content)
 
 
 @pytest.mark.parametrize(
@@ -534,7 +534,7 @@ def test_reduced_file_is_expanded_again_when_the_window_moves():
 )
 def test_file_that_is_not_a_calendar_is_rejected(content, reason):
     with pytest.raises(CalendarParseError, match=reason):
-        read_file(content)
+        sync_file(content)
 
 
 def test_two_files_may_define_different_zones_with_the_same_name():
@@ -542,7 +542,7 @@ def test_two_files_may_define_different_zones_with_the_same_name():
     first = calendar(CUSTOM_ZONE, at_noon)
     second = calendar(CUSTOM_ZONE.replace("+0400", "+0900").replace("+0500", "+1000"), at_noon)
 
-    result = [read_file(content).busy for content in (first, second, first)]
+    result = [sync_file(content).busy for content in (first, second, first)]
 
     earlier = minute("2026-11-23 08:00") - timedelta(hours=5) // MINUTE
     assert [busy[0][0] for busy in result] == [minute("2026-11-23 08:00"), earlier, minute("2026-11-23 08:00")]

@@ -16,7 +16,7 @@ from tests.support.calendar_files import (
     minutes,
     read_busy,
 )
-from tests.support.calendar_reader import read_file
+from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_FILES, looks_like_calendar
 
@@ -62,11 +62,11 @@ def test_all_calendars_of_a_zip_file_are_parsed():
         opened.writestr("__MACOSX/._Work.ics", b"\0\5\26\7")
         opened.writestr("archive_browser.html", b"<html>")
 
-    reading = read_file(file.getvalue())
+    synced = sync_file(file.getvalue())
 
     assert looks_like_calendar(file.getvalue())
-    assert reading.busy == (minutes(NINE_IS_BUSY), minutes("2026-11-23 14:00/15:00"))
-    assert read_file(known=reading) == reading
+    assert synced.busy == (minutes(NINE_IS_BUSY), minutes("2026-11-23 14:00/15:00"))
+    assert sync_file(stored=synced) == synced
 
 
 @pytest.mark.parametrize(
@@ -82,18 +82,18 @@ def test_all_calendars_of_a_zip_file_are_parsed():
 )
 def test_invalid_zip_file_reports_the_reason(content, reason):
     with pytest.raises(CalendarParseError, match=reason):
-        read_file(content)
+        sync_file(content)
 
 
 def test_broken_file_of_a_zip_file_hides_no_other():
-    reading = read_file(archive("work.ics"))
+    synced = sync_file(archive("work.ics"))
     file = BytesIO(archive("work.ics"))
     with zipfile.ZipFile(file, "a") as opened:
         opened.writestr("broken.ics", "BEGIN:VCALENDAR\r\nEND:VEVENT\r\n")
 
-    result = read_file(file.getvalue())
+    result = sync_file(file.getvalue())
 
-    assert (result.busy, result.unread_events) == (reading.busy, 1)
+    assert (result.busy, result.unread_events) == (synced.busy, 1)
 
 
 def test_calendar_published_by_exchange_covers_90_days():
@@ -101,9 +101,9 @@ def test_calendar_published_by_exchange_covers_90_days():
     late = event("DTSTART:20270901T080000Z", "DURATION:PT1H", uid="2")
     yearly = event(NINE, "RRULE:FREQ=YEARLY")
 
-    assert read_file(calendar(yearly)).covers == (minute(START), minute(END))
-    reading = read_file(calendar(yearly).replace(b"PRODID:test", exchange.strip().encode()))
-    assert reading.covers == (minute(START), minute(START) + 90 * 24 * 60)
-    assert read_file(known=reading) == reading
-    published_for_longer = read_file(calendar(yearly, late).replace(b"PRODID:test", exchange.strip().encode()))
+    assert sync_file(calendar(yearly)).covers == (minute(START), minute(END))
+    synced = sync_file(calendar(yearly).replace(b"PRODID:test", exchange.strip().encode()))
+    assert synced.covers == (minute(START), minute(START) + 90 * 24 * 60)
+    assert sync_file(stored=synced) == synced
+    published_for_longer = sync_file(calendar(yearly, late).replace(b"PRODID:test", exchange.strip().encode()))
     assert published_for_longer.covers == (minute(START), minute("2027-09-02 00:00"))

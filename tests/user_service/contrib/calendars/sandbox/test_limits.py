@@ -25,7 +25,7 @@ from tests.support.calendar_files import (
     minute,
     minutes,
 )
-from tests.support.calendar_reader import read_file
+from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
@@ -33,8 +33,8 @@ from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_EVENTS, 
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
 
-START_OF_ONE = "DTSTART:20200101T080000Z"
-TOO_SLOW, TOO_LARGE, UNREAD = "took longer than", "too much memory", "cannot be read"
+DTSTART_LINE = "DTSTART:20200101T080000Z"
+TOO_SLOW, TOO_LARGE, UNREADABLE = "took longer than", "too much memory", "cannot be read"
 
 
 def many(*lines: str, count: int) -> list[str]:
@@ -46,9 +46,9 @@ def fill(piece: bytes) -> bytes:
     return (b"BEGIN:VCALENDAR\r\n" + piece * (MAX_BYTES // len(piece)))[:MAX_BYTES]
 
 
-REFUSED: dict[str, tuple[bytes, str]] = {
+BEYOND_LIMITS: dict[str, tuple[bytes, str]] = {
     "impossible rules": (
-        calendar(*many(START_OF_ONE, "RRULE:FREQ=HOURLY;BYMONTH=2;BYMONTHDAY=30", count=200)),
+        calendar(*many(DTSTART_LINE, "RRULE:FREQ=HOURLY;BYMONTH=2;BYMONTHDAY=30", count=200)),
         TOO_SLOW,
     ),
     "too many events": (calendar(*many("DTSTART:20261123", count=MAX_EVENTS + 1)), "60,000 events"),
@@ -75,30 +75,30 @@ def _longer_timeout(monkeypatch):
     monkeypatch.setattr(files, "PARSE_SECONDS", 10 * PARSE_SECONDS)
 
 
-@pytest.mark.parametrize("name", REFUSED)
+@pytest.mark.parametrize("name", BEYOND_LIMITS)
 def test_file_beyond_the_limits_is_rejected_and_the_next_one_parsed(name):
-    content, reason = REFUSED[name]
+    content, reason = BEYOND_LIMITS[name]
 
     with pytest.raises(CalendarParseError, match=reason):
-        read_file(content)
+        sync_file(content)
 
-    assert read_file(calendar(event(NINE))).busy == (minutes(NINE_IS_BUSY),)
+    assert sync_file(calendar(event(NINE))).busy == (minutes(NINE_IS_BUSY),)
 
 
 def test_fifty_thousand_events_are_parsed():
-    assert read_file(calendar(*many(NINE, count=50_000))).busy == (minutes(NINE_IS_BUSY),)
+    assert sync_file(calendar(*many(NINE, count=50_000))).busy == (minutes(NINE_IS_BUSY),)
 
 
 def test_hundreds_of_daily_series_are_parsed():
-    reading = read_file(calendar(*many(START_OF_ONE, "DURATION:PT1H", "RRULE:FREQ=DAILY", count=300)))
+    synced = sync_file(calendar(*many(DTSTART_LINE, "DURATION:PT1H", "RRULE:FREQ=DAILY", count=300)))
 
-    assert len(reading.busy) == (minute(END) - minute(START)) // (24 * 60)
+    assert len(synced.busy) == (minute(END) - minute(START)) // (24 * 60)
 
 
 OTHERS = event(NINE, uid="another")
 PARTLY_READABLE: dict[str, tuple[bytes, int]] = {
-    "each minute": (calendar(*many(START_OF_ONE, "RRULE:FREQ=MINUTELY", count=1000), OTHERS), 1000),
-    "each second": (calendar(event(START_OF_ONE, "RRULE:FREQ=SECONDLY"), OTHERS), 1),
+    "each minute": (calendar(*many(DTSTART_LINE, "RRULE:FREQ=MINUTELY", count=1000), OTHERS), 1000),
+    "each second": (calendar(event(DTSTART_LINE, "RRULE:FREQ=SECONDLY"), OTHERS), 1),
     "a zone that changes each second": (
         calendar(
             CUSTOM_ZONE.replace("FREQ=YEARLY", "FREQ=SECONDLY"),
@@ -119,31 +119,31 @@ PARTLY_READABLE: dict[str, tuple[bytes, int]] = {
 def test_invalid_events_do_not_affect_the_others(name):
     content, unread = PARTLY_READABLE[name]
 
-    reading = read_file(content)
+    synced = sync_file(content)
 
-    assert (reading.busy, reading.unread_events) == ((minutes(NINE_IS_BUSY),), unread)
+    assert (synced.busy, synced.unread_events) == ((minutes(NINE_IS_BUSY),), unread)
 
 
 def test_stored_file_may_not_decompress_beyond_the_size_limit():
     bomb = zlib.compress(b"\n" * (1 << 26))
 
     with pytest.raises(CalendarParseError, match="larger than 10 MiB"):
-        read_file(known=Calendar(name="work", kind="upload", cached_content=bomb))
+        sync_file(stored=Calendar(name="work", kind="upload", cached_content=bomb))
 
 
-def run(work: runner.SandboxTask, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
-    return runner.run_in_sandbox(seconds, CalendarParseError, work, *arguments)
+def run(task: runner.SandboxTask, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
+    return runner.run_in_sandbox(seconds, CalendarParseError, task, *arguments)
 
 
 def sleep() -> None:
     time.sleep(600)
 
 
-def die() -> None:
+def kill_self() -> None:
     os.kill(os.getpid(), signal.SIGKILL)
 
 
-def leave() -> None:
+def exit_silently() -> None:
     os._exit(0)
 
 
@@ -164,24 +164,24 @@ def return_no_json() -> tuple[object, list[bytes]]:
 
 
 @pytest.mark.parametrize(
-    ("work", "reason"),
+    ("task", "reason"),
     [
         (sleep, TOO_SLOW),
-        (die, UNREAD),
-        (leave, UNREAD),
+        (kill_self, UNREADABLE),
+        (exit_silently, UNREADABLE),
         pytest.param(
             allocate, TOO_LARGE, marks=pytest.mark.skipif(sys.platform == "darwin", reason="macOS limits no memory")
         ),
-        (fail, UNREAD),
-        (return_too_much, UNREAD),
-        (return_no_json, UNREAD),
+        (fail, UNREADABLE),
+        (return_too_much, UNREADABLE),
+        (return_no_json, UNREADABLE),
     ],
 )
-def test_failed_process_makes_the_calendar_invalid(work, reason, capfd, monkeypatch):
+def test_failed_process_makes_the_calendar_invalid(task, reason, capfd, monkeypatch):
     monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a loaded machine starts processes late
 
     with pytest.raises(CalendarParseError, match=reason):
-        run(work, seconds=1 if work is sleep else PARSE_SECONDS)
+        run(task, seconds=1 if task is sleep else PARSE_SECONDS)
 
     assert "secret" not in capfd.readouterr().err
 
@@ -212,7 +212,7 @@ def take_over(*pieces: bytes) -> None:
 def test_compromised_process_does_not_block_the_worker(pieces, monkeypatch):
     monkeypatch.setattr(runner, "GRACE_SECONDS", 0.5)
 
-    with pytest.raises(CalendarParseError, match=f"{UNREAD}|{TOO_SLOW}"):
+    with pytest.raises(CalendarParseError, match=f"{UNREADABLE}|{TOO_SLOW}"):
         run(take_over, *pieces, seconds=0.5)
 
 
@@ -233,9 +233,9 @@ def find_in_memory(pattern: bytes, *_: bytes) -> tuple[None, list[bytes]]:
     result = []
     with Path("/proc/self/mem").open("rb", buffering=0) as memory:
         for line in Path("/proc/self/maps").read_text().splitlines():
-            places, rights = line.split()[:2]
-            first, last = (int(place, 16) for place in places.split("-"))
-            if rights.startswith("rw"):
+            addresses, permissions = line.split()[:2]
+            first, last = (int(address, 16) for address in addresses.split("-"))
+            if permissions.startswith("rw"):
                 memory.seek(first)
                 result += re.findall(pattern, memory.read(last - first))
     return None, result
@@ -247,6 +247,6 @@ def test_processes_do_not_inherit_text_of_earlier_calendars():
     assert title.encode() in run(find_in_memory, pattern, title.encode())[1]
 
     for _ in range(3):
-        read_file(calendar(event(NINE, f"SUMMARY:{title}", uid=title)))
+        sync_file(calendar(event(NINE, f"SUMMARY:{title}", uid=title)))
 
     assert run(find_in_memory, pattern) == (None, [])

@@ -14,6 +14,7 @@ import orjson
 from urllib3.util import parse_url
 
 from common.domain.timezones import DAY, EPOCH
+from user_service.contrib.calendars.models import MAX_SELECTED_CALENDARS
 from user_service.contrib.calendars.sandbox.clients import webdav
 from user_service.contrib.calendars.sandbox.clients.http import (
     FETCH_SECONDS,
@@ -40,7 +41,6 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 )
 
 MAX_HREFS = 20  # per property
-MAX_CALENDARS = 50
 MAX_NAME_LENGTH = 100
 # Twice the timeout of a request, so that there is time for other calendars after one has timed out.
 CALDAV_SECONDS = 2 * FETCH_SECONDS
@@ -178,8 +178,8 @@ def fetch_account(
     previous = _load_state(state, account_hash)
     location, calendars = find_calendars(fetcher, url, previous, {normalize_path(url) for url in selected_urls})
     selected = {url: calendar.properties for url, calendar in calendars.items() if calendar.is_selected}
-    if len(selected) > MAX_CALENDARS:
-        raise UserActionRequired(f"It has more than {MAX_CALENDARS} calendars.")
+    if len(selected) > MAX_SELECTED_CALENDARS:
+        raise UserActionRequired(f"It has more than {MAX_SELECTED_CALENDARS} calendars.")
 
     download = _Download(fetcher, days, previous)
     download.fetch_changed(selected)

@@ -66,7 +66,7 @@ def fetch(
 
 def texts(account: Account) -> list[bytes]:
     """Return the events of all calendars that have changed."""
-    return [text for texts in account.texts.values() for text in texts]
+    return [text for texts in account.vevents.values() for text in texts]
 
 
 def text(account: Account) -> str:
@@ -75,7 +75,7 @@ def text(account: Account) -> str:
 
 def is_same(account: Account) -> bool:
     """Return whether no calendar has changed."""
-    return not account.texts and not account.faults
+    return not account.vevents and not account.errors
 
 
 def test_only_changes_are_synced_again(server: CalDAVServer) -> None:
@@ -408,12 +408,12 @@ def test_shared_calendars_are_synced_only_if_selected(hostile: Hostile) -> None:
     first = fetch(hostile.url)
 
     assert [url.removeprefix(hostile.url) for url in first.names] == ["/dav/ann/work/", "/dav/more/work/"]
-    chosen = fetch(hostile.url, first.state, chosen=[f"{hostile.url}/dav/bob/work/"])
+    chosen = fetch(hostile.url, first.state, selected_urls=[f"{hostile.url}/dav/bob/work/"])
     assert [url.removeprefix(hostile.url) for url in chosen.names] == ["/dav/bob/work/"]
     hostile.routes["PROPFIND /dav/bob/"] = respond_with(b"", "500 Oops")
     assert is_same(fetch(hostile.url, first.state))
     with pytest.raises(RetryableSyncError, match="answered with status 500"):
-        fetch(hostile.url, chosen.state, chosen=[f"{hostile.url}/dav/bob/work/"])
+        fetch(hostile.url, chosen.state, selected_urls=[f"{hostile.url}/dav/bob/work/"])
 
 
 def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> None:
@@ -528,8 +528,8 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
         hostile.routes[f"REPORT /dav/{number}/"] = stored("x" * (4 << 20))
 
     account = fetch(hostile.url)
-    assert len(account.texts) == 2
-    assert [reason for _, reason, _ in account.faults.values()] == ["It is larger than 10 MiB."]
+    assert len(account.vevents) == 2
+    assert [reason for _, reason, _ in account.errors.values()] == ["It is larger than 10 MiB."]
 
 
 def test_trickling_server_times_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:

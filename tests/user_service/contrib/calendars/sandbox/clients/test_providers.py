@@ -36,8 +36,8 @@ def test_icloud_calendars_are_synced_from_their_own_host() -> None:
         first = fetch_caldav(icloud.url, USERNAME, PASSWORD, **DAYS)
         second = fetch_caldav(icloud.url, USERNAME, PASSWORD, state=first.state, **DAYS)
 
-        assert list(first.texts.values()) == [as_stored(EVENT)]
-        assert second.texts == {}
+        assert list(first.vevents.values()) == [as_stored(EVENT)]
+        assert second.vevents == {}
         assert first.state["addresses"] == second.state["addresses"] == ["ann@icloud.example"]
         with pytest.raises(UserActionRequired, match="does not accept this username and password"):
             fetch_caldav(icloud.url, USERNAME, "the Apple password", **DAYS)
@@ -48,7 +48,7 @@ def test_nextcloud_calendars_are_found(path: str) -> None:
     with Nextcloud() as nextcloud:
         first = fetch_caldav(nextcloud.url + path, USERNAME, PASSWORD, **DAYS)
 
-        assert list(first.texts.values()) == [as_stored(EVENT)]
+        assert list(first.vevents.values()) == [as_stored(EVENT)]
         nextcloud.begin_maintenance()
         with pytest.raises(RetryableSyncError, match="answered with status 503"):
             fetch_caldav(nextcloud.url + path, USERNAME, PASSWORD, state=first.state, **DAYS)
