@@ -8,6 +8,7 @@ from rest_framework.test import APIClient
 
 from tests.support.commands import call, run, run_on_terminal
 from tests.support.servers import HOST, free_port
+from user_service.store import users
 
 
 @pytest.fixture
@@ -89,3 +90,39 @@ def test_invalid_setting_prints_one_line() -> None:
 
     assert (listed.code, listed.out, listed.err.count("\n")) == (1, "", 1)
     assert listed.err.startswith("REDIS_URL is not a valid Redis URL: ")
+
+
+@pytest.mark.parametrize(
+    ("search", "found"),
+    [("MÜLLER", ["jo"]), ("mu\u0308l", ["jo"]), ("ann@", ["ann"]), (".org", ["ann", "jo"]), ("*", [])],
+)
+@pytest.mark.usefixtures("ann")
+def test_search_matches_part_of_the_email_or_name(create_user: Any, search: str, found: list[str]) -> None:
+    create_user("jo@example.org", name="Jo Müller")
+
+    results = json.loads(call("list_users", "--search", search, "--json").out)["results"]
+
+    assert [user["email"] for user in results] == [f"{name}@example.org" for name in found]
+
+
+@pytest.mark.usefixtures("ann", "bob")
+def test_search_finds_the_user_of_an_audit_line() -> None:
+    listed = call("list_users", "--search", f"user:{users.get('bob@example.org').id}")
+
+    assert [line.split("\t")[0] for line in listed.out.splitlines()] == ["email", "bob@example.org"]
+
+
+def test_search_continues_on_the_next_page(create_user: Any) -> None:
+    for letter, name in zip("abcd", ("Room 1", "Bob", "Room 2", "Dee"), strict=True):
+        create_user(f"{letter}@example.org", name=name)
+
+    first = call("list_users", "--search", "room ", "--limit", "1")
+    second = call("list_users", *first.err.removeprefix("There are more: ").split())
+
+    assert [line.split("\t")[1] for line in (first.out + second.out).splitlines()] == [
+        "name",
+        "Room 1",
+        "name",
+        "Room 2",
+    ]
+    assert second.err == ""

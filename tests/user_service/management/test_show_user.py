@@ -7,8 +7,10 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
+from common.domain.window import FIRST_YEAR, LAST_YEAR
 from tests.support.commands import call, run_on_terminal
 from tests.support.user_requests import HOUR_HEADINGS
+from user_service.store import users
 
 MONDAY = "Monday    " + " ." * 9 + "##" * 3 + " ." * 12
 TUESDAY = "Tuesday   " + " ." * 24
@@ -20,7 +22,8 @@ def test_user_is_shown_with_a_drawing_of_the_week(ann: dict[str, Any]) -> None:
     assert (output.code, output.err) == (0, "")
     lines = output.out.splitlines()
     assert lines[: len(ann)] == [f"{name:<12}{value}" for name, value in ann.items()]
-    drawn = lines[len(ann) :]
+    user_id, sharing, *drawn = lines[len(ann) :]
+    assert (user_id, sharing) == (f"id          {users.get('ann@example.org').id}", "sharing     everyone")
     assert drawn[:3] == [HOUR_HEADINGS, MONDAY, TUESDAY]
     assert [line.split()[0] for line in drawn[1:8]] == [
         "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday",
@@ -52,7 +55,32 @@ def test_json_has_the_api_responses_and_the_agenda(client: APIClient) -> None:
 
     user, availability = client.get("/users/ann@example.org"), client.get("/users/ann@example.org/availability")
     assert len(output.pop("dates")) == 14
-    assert output == user.json() | availability.json()
+    assert output.items() >= (user.json() | availability.json()).items()
+    assert output["sharing"] == client.get("/users/ann@example.org/sharing").json()
+    assert (output["id"], output["accounts"]) == (users.get("ann@example.org").id, [])
+
+
+@pytest.mark.usefixtures("ann")
+def test_sharing_list_is_shown(client: APIClient) -> None:
+    client.put("/users/ann@example.org/sharing", {"rule": "list", "people": ["bob@example.org"]}, format="json")
+
+    assert "\nsharing     list: bob@example.org\n" in call("show_user", "ann@example.org").out
+
+
+@pytest.mark.usefixtures("ann")
+@pytest.mark.parametrize("day", ["2030-01-08", f"{FIRST_YEAR}-01-01", f"{LAST_YEAR}-12-31"])
+def test_from_selects_the_first_date(day: str) -> None:
+    dates = json.loads(call("show_user", "ann@example.org", "--from", day, "--json").out)["dates"]
+
+    assert (dates[0]["date"], len(dates)) == (day, 14)
+
+
+@pytest.mark.parametrize("day", ["tuesday", "2030-02-30", "0001-01-01", "9999-12-31", ""])
+def test_invalid_from_date_is_rejected(day: str) -> None:
+    output = call("show_user", "ann@example.org", "--from", day)
+
+    assert output.code != 0
+    assert "argument --from: " in output.err
 
 
 def test_unknown_user_exits_with_1() -> None:

@@ -1,7 +1,5 @@
 """Create, list and cancel bookings."""
 
-import base64
-import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
@@ -25,7 +23,7 @@ from user_service.contrib.bookings.ical import build_booking_uid
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, BookingPosition, ListedBooking, get_etags
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, ID_LENGTH, NO_KEY, generate_key
+from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, NO_KEY, derive_booking_event_id, generate_key
 from user_service.contrib.events.models import (
     RETENTION,
     Event,
@@ -50,13 +48,9 @@ class _Attendees(NamedTuple):
 
 
 def booking_event_id(booking_id: str) -> str:
-    """Return the id of the event that stores a booking. Raise ValidationError if `booking_id` is malformed.
-
-    The result has upper-case letters, so it cannot be reached through the URLs of events.
-    """
+    """Return the id of the event that stores a booking. Raise ValidationError if `booking_id` is malformed."""
     validate_path_param("booking_id", BookingIdField(), booking_id)
-    digest = base64.b32encode(hashlib.sha256(booking_id.encode()).digest()).decode()
-    return f"{BOOKING_ID_PREFIX}{digest}"[:ID_LENGTH]
+    return derive_booking_event_id(booking_id)
 
 
 def get_booking(booking_id: str) -> EventAggregate:

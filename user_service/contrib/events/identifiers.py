@@ -1,5 +1,6 @@
 """Random ids and keys of events, and the normalized form in which participant names are compared."""
 
+import base64
 import hashlib
 import re
 import secrets
@@ -30,6 +31,15 @@ def derive_key(key: str, name: str) -> str:
     """Derive a deterministic key for a participant whom the owner of `key` adds."""
     digest = hashlib.sha256(f"{key} {normalize_name(name)}".encode()).digest()
     return "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in digest[:KEY_LENGTH])
+
+
+def derive_booking_event_id(booking_id: str) -> str:
+    """Return the id of the event that stores an API booking.
+
+    It has upper-case letters, so it cannot be reached through the URLs of events.
+    """
+    digest = base64.b32encode(hashlib.sha256(booking_id.encode()).digest()).decode()
+    return f"{BOOKING_ID_PREFIX}{digest}"[:ID_LENGTH]
 
 
 def is_key(text: str) -> bool:

@@ -11,6 +11,8 @@ from rest_framework.test import APIClient
 
 from tests.support.commands import call
 from tests.support.user_requests import HOUR_HEADINGS
+from user_service.contrib.calendars import store
+from user_service.contrib.calendars.models import Calendar, SyncStatus
 
 
 @pytest.fixture
@@ -29,7 +31,7 @@ def late_in_march(client: APIClient, ann: dict[str, Any]) -> Iterator[None]:
 
 @pytest.mark.usefixtures("late_in_march")
 def test_the_next_two_weeks_are_drawn_by_date() -> None:
-    lines = call("show_user", "ann@example.org").out.partition("\n\n")[2].splitlines()
+    lines = call("show_user", "ann@example.org").out.split("\n\n")[1].splitlines()
 
     assert lines[:5] == [
         HOUR_HEADINGS,
@@ -60,3 +62,27 @@ def test_json_has_the_available_and_the_busy_time_of_each_date() -> None:
         ],
     }
     assert dates[2] == {"date": "2030-04-02", "day": "tuesday", "is_override": True, "free": [], "busy": []}
+
+
+@pytest.mark.usefixtures("late_in_march")
+def test_each_busy_time_of_the_two_weeks_names_its_calendar() -> None:
+    assert call("show_user", "ann@example.org").out.split("\n\n")[-1].splitlines() == [
+        "busy\tcalendar",
+        "Mon 2030-04-01 09:00-10:00\twork",
+        "Mon 2030-04-01 11:20-17:00\twork",
+    ]
+    assert json.loads(call("show_user", "ann@example.org", "--from", "2030-04-02", "--json").out)["busy_times"] == []
+
+
+@pytest.mark.usefixtures("ann")
+def test_failing_calendar_is_shown_with_its_reason_on_one_line() -> None:
+    failing = Calendar(name="team", kind="feed", state=SyncStatus.FAILING, reason="Not\n\x1b[2Jfound", secret="s3cret")
+    store.change_calendar("ann@example.org", "team", lambda user, old: failing)
+
+    text = call("show_user", "ann@example.org").out
+    as_json = call("show_user", "ann@example.org", "--json").out
+
+    assert text.splitlines()[-1] == "team\tfeed\tfailing\t-\tNot  [2Jfound"
+    (calendar,) = json.loads(as_json)["calendars"]
+    assert (calendar["name"], calendar["state"], calendar["as_of"]) == ("team", "failing", None)
+    assert "s3cret" not in text + as_json

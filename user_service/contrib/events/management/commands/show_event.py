@@ -1,11 +1,13 @@
-"""Show an event and its participants."""
+"""Show an event or a booking, and its participants."""
 
 from typing import Any
 
-from django.core.management.base import CommandParser
+from django.core.management.base import CommandError, CommandParser
 
 from common.management.base import ServiceCommand
-from user_service.contrib.events import store
+from user_service.contrib.events.audit import identify_event
+from user_service.contrib.events.management.arguments import add_event_argument, find_events
+from user_service.contrib.events.management.inspection import get_organizers, is_api_booking, summarize_event
 from user_service.contrib.events.serializers.events import EventSerializer
 from user_service.contrib.events.services.events import renew_organizer_key
 
@@ -16,20 +18,25 @@ _PARTICIPANT_COLUMNS = ["name", "required", "answered_at", "is_user"]
 class Command(ServiceCommand):
     """The equivalent of GET /events/{id}."""
 
-    help = "Show an event and the names of its participants, but not their responses."
+    help = "Show an event or a booking, and the names of its participants, but not their responses."
 
     def add_arguments(self, parser: CommandParser) -> None:
         super().add_arguments(parser)
-        parser.add_argument("event", metavar="EVENT", help="The id of the event, or its link.")
+        add_event_argument(parser)
         parser.add_argument(
             "--new-key", action="store_true", help="Give the organizer a new key. The old one stops working."
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        event_id = _parse_event_id(options["event"])
-        data = EventSerializer(store.get(event_id)).data
+        aggregate, *_ = find_events(options)
+        event = aggregate.event
+        data = {**EventSerializer(aggregate).data, **summarize_event(event)}
+        data["organized_by"] = get_organizers([aggregate])[event.id]
         if options["new_key"]:  # do this last, so that the old key only stops working if the new one can be shown
-            data["key"] = renew_organizer_key(event_id)
+            if is_api_booking(event):
+                raise CommandError("An API booking has no key. Change it with PUT /bookings/{id}.")
+            data["key"] = renew_organizer_key(event.id)
+            self.log_change("replaced the organizer's key", identify_event(event))
         if options["json"]:
             self.write_json(data)
         else:
@@ -45,11 +52,6 @@ class Command(ServiceCommand):
             self.write("")
             rows = [[_format_value(row[column]) for column in _PARTICIPANT_COLUMNS] for row in data["people"]]
             self.write_table(_PARTICIPANT_COLUMNS, rows)
-
-
-def _parse_event_id(id_or_url: str) -> str:
-    without_key = id_or_url.partition("#")[0]
-    return without_key.rstrip("/").rpartition("/")[2].lower()
 
 
 def _format_value(value: Any) -> str:

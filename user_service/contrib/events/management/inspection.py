@@ -1,0 +1,118 @@
+"""How commands describe events and meetings, and the meetings that `show_user` lists."""
+
+from collections.abc import Collection, Sequence
+from typing import Any, NamedTuple
+from zoneinfo import ZoneInfo
+
+from common.domain.intervals import Interval, merge, subtract
+from common.domain.timezones import get_timezone
+from user_service.audit import identify_user
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.calendars.models import is_reservations_calendar
+from user_service.contrib.events.audit import identify_event
+from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX
+from user_service.contrib.events.links import build_event_url
+from user_service.contrib.events.models import Event, EventAggregate, Slot
+from user_service.contrib.events.services.meetings import get_user_meetings
+from user_service.management.inspection import EMPTY_CELL, Section, format_interval, serialize_interval
+from user_service.models import User
+from user_service.store import users
+
+# Users have no index by id. Above this number, reading all of them for the email of an organizer would take too long.
+MAX_USERS_FOR_ID_LOOKUP = 10_000
+_USERS_PER_PAGE = 1000
+
+
+class Occurrence(NamedTuple):
+    """One meeting of an event."""
+
+    slot: Slot
+    aggregate: EventAggregate
+
+
+def is_api_booking(event: Event) -> bool:
+    """Unlike `Event.kind`, this also recognizes the API bookings of early releases."""
+    return event.id.startswith(BOOKING_ID_PREFIX)
+
+
+def summarize_event(event: Event) -> dict[str, Any]:
+    """Return the fields that identify an event. Its `id` is a valid argument of `show_event` and `delete_event`."""
+    return {
+        "title": event.title,
+        "kind": "api_booking" if is_api_booking(event) else event.kind.name.lower(),
+        "id": event.booking_id or event.id,
+        "url": None if is_api_booking(event) else build_event_url(event),
+        "audit_name": str(identify_event(event)),
+    }
+
+
+def build_meeting_section(occurrences: Sequence[Occurrence], tz: ZoneInfo, time_column: str) -> Section:
+    organizers = get_organizers([aggregate for _, aggregate in occurrences])
+    records = []
+    rows = []
+    for slot, aggregate in occurrences:
+        event = aggregate.event
+        summary = summarize_event(event)
+        organizer = organizers[event.id]
+        repeat = event.series.repeat if event.series else None
+        records.append({**serialize_interval(slot, tz), "repeat": repeat, "organizer": organizer, **summary})
+        reference = summary["url"] or summary["id"]
+        rows.append([format_interval(slot, tz), repeat or EMPTY_CELL, event.title, organizer or EMPTY_CELL, reference])
+    return Section("meetings", records, (time_column, "repeat", "title", "organizer", "id or link"), rows)
+
+
+def get_organizers(aggregates: Sequence[EventAggregate]) -> dict[str, str | None]:
+    """Return the organizer of each event by its id: an email, a guest's name, `user:ID`, or None if it is not known."""
+    organizers = {aggregate.event.id: _get_stored_organizer(aggregate) for aggregate in aggregates}
+    creator_ids = {
+        aggregate.event.id: aggregate.event.creator_id
+        for aggregate in aggregates
+        if aggregate.event.creator_id and not organizers[aggregate.event.id]
+    }
+    emails = _find_emails(set(creator_ids.values()))
+    for event_id, user_id in creator_ids.items():
+        organizers[event_id] = emails.get(user_id) or str(identify_user(user_id))
+    return organizers
+
+
+def _get_stored_organizer(aggregate: EventAggregate) -> str | None:
+    """Return the organizer if the event itself has their email or name."""
+    event = aggregate.event
+    if is_api_booking(event):
+        return None
+    participants = aggregate.participants.values()
+    if event.creator_id:
+        return next(
+            (participant.email for participant in participants if participant.user_id == event.creator_id), None
+        )
+    for participant in participants:
+        if participant.key_digest == event.key_digest:
+            return participant.email or participant.name
+    return next(iter(event.subscribers), None)
+
+
+def _find_emails(user_ids: Collection[str]) -> dict[str, str]:
+    if not user_ids or users.count() > MAX_USERS_FOR_ID_LOOKUP:
+        return {}
+    return {user.id: user.email for page in users.iter_pages(_USERS_PER_PAGE) for user in page if user.id in user_ids}
+
+
+def build_sections(user: User, window: Interval) -> list[Section]:
+    """Return each meeting of a user in a window, and the reserved time that none of them explains."""
+    tz = get_timezone(user.timezone)
+    meetings = get_user_meetings(user, *window)
+    occurrences = [Occurrence(slot, meeting.aggregate) for meeting in meetings for slot in meeting.slots]
+    occurrences.sort(key=lambda occurrence: occurrence.slot)
+
+    # A time is also reserved while it is being booked, and after a crash until the worker has released it.
+    calendar = calendar_store.get_reservations_calendars([user.email]).get(user.email)
+    reserved = calendar.busy if calendar and is_reservations_calendar(calendar) else ()
+    reserved_in_window = subtract([window], subtract([window], reserved))
+    pending = subtract(reserved_in_window, merge(occurrence.slot for occurrence in occurrences))
+    pending_section = Section(
+        "pending_reservations",
+        [serialize_interval(interval, tz) for interval in pending],
+        ("reserved", "reason"),
+        [[format_interval(interval, tz), "a booking or a cancellation is in progress"] for interval in pending],
+    )
+    return [build_meeting_section(occurrences, tz, "meeting"), pending_section]

@@ -1,0 +1,89 @@
+"""What the commands that list and show stored objects share, including those of optional apps."""
+
+import heapq
+import shlex
+import unicodedata
+from argparse import ArgumentParser, ArgumentTypeError
+from collections.abc import Callable, Iterable, Sequence
+from datetime import date
+from typing import Any, NamedTuple, TypeVar
+from zoneinfo import ZoneInfo
+
+from rest_framework.exceptions import ValidationError
+
+from common.domain.intervals import Interval
+from common.domain.timezones import format_rfc3339, to_local
+from user_service.fields import DateField
+
+EMPTY_CELL = "-"
+
+_Item = TypeVar("_Item")
+
+
+class Section(NamedTuple):
+    """A table that an optional app adds to `show_user`. With --json, `records` are printed under the key `name`."""
+
+    name: str
+    records: list[dict[str, Any]]
+    columns: Sequence[str]
+    rows: list[list[str]]
+
+
+def add_from_argument(parser: ArgumentParser) -> None:
+    """Add the option --from. Its value is `options["from_date"]`, a date or None."""
+    parser.add_argument(
+        "--from",
+        dest="from_date",
+        type=_parse_date,
+        metavar="DATE",
+        help="The first date, such as 2030-01-08, in the user's time zone. Default: today.",
+    )
+
+
+def _parse_date(text: str) -> date:
+    try:
+        day: date = DateField().run_validation(text)
+    except ValidationError as exc:
+        raise ArgumentTypeError(" ".join(map(str, exc.detail))) from None
+    return day
+
+
+def serialize_interval(interval: Interval, tz: ZoneInfo) -> dict[str, str]:
+    start, end = interval
+    return {"start": format_rfc3339(start, tz), "end": format_rfc3339(end, tz)}
+
+
+def format_interval(interval: Interval, tz: ZoneInfo) -> str:
+    """Format an interval for a table, such as `Tue 2030-01-08 10:00-11:00`."""
+    start, end = (to_local(minute, tz) for minute in interval)
+    end_text = f"-{end:%H:%M}" if start.date() == end.date() else f" to {end:%a %Y-%m-%d %H:%M}"
+    return f"{start:%a %Y-%m-%d %H:%M}{end_text}"
+
+
+def format_next_page(cursor: str, search: str) -> str:
+    """Return the hint with the options that print the next page."""
+    search_option = f"--search {shlex.quote(search)} " if search else ""
+    return f"There are more: {search_option}--cursor {cursor}"
+
+
+def contains_text(search: str, *values: str) -> bool:
+    """Return whether any of the values contains the search text, regardless of case and of Unicode composition."""
+    folded_search = _fold(search)
+    return any(folded_search in _fold(value) for value in values)
+
+
+def _fold(text: str) -> str:
+    return unicodedata.normalize("NFKC", text).casefold()
+
+
+def select_first(items: Iterable[_Item], count: int, key: Callable[[_Item], str]) -> list[_Item]:
+    """Return the `count` items with the smallest keys, in order. Memory does not grow with the number of items.
+
+    Items with the same key count as one, because a scan of Redis can return a key twice.
+    """
+    selected: dict[str, _Item] = {}
+    for item in items:
+        selected[key(item)] = item
+        if len(selected) > 2 * count:
+            selected = {item_key: selected[item_key] for item_key in heapq.nsmallest(count, selected)}
+    return [selected[item_key] for item_key in heapq.nsmallest(count, selected)]
