@@ -28,6 +28,15 @@ FORMAT = "ics"
 WEEKDAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 
 
+class Text(icalendar.vText):
+    """A TEXT value (RFC 5545, section 3.3.11). Unlike `vText`, it never takes a backslash and an N for a line break."""
+
+    __slots__ = ()
+
+    def to_ical(self) -> bytes:
+        return b"\\\\".join(icalendar.vText(part).to_ical() for part in self.split("\\"))
+
+
 class CalendarRenderer(PassthroughRenderer):
     """Renders an iCalendar file."""
 

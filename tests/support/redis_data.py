@@ -18,6 +18,7 @@ FAMILIES = (
     "settling",
     "unsettled",
     "told",
+    "canceled",
     "unmailed",
     "asked",
     "accounts",

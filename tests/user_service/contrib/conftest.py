@@ -98,9 +98,8 @@ def send_emails(mail_server: MailServer) -> Callable[[], list[tuple[str, str]]]:
     def send_emails() -> list[tuple[str, str]]:
         while outbox.get_due_event_ids():
             tasks.send_due(threading.Event())
-        return [
-            (str(message["To"]), str(list(message.walk())[3].get_param("method"))) for message in mail_server.take()
-        ]
+        messages: list[Any] = mail_server.take()
+        return [(message["To"], message.get_body(("calendar",)).get_param("method")) for message in messages]
 
     return send_emails
 

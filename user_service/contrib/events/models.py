@@ -36,6 +36,8 @@ DEFAULT_DURATION = 60  # minutes
 RETENTION = timedelta(days=30)  # after the last date or the last meeting
 WEEKDAY_EVENT_RETENTION = timedelta(days=90)  # after the last change
 
+_SEQUENCE_EPOCH = 1_767_225_600  # 1 January 2026. A SEQUENCE has 31 bits, which last for 68 years
+
 # A bitmask of quarters for each date ("2026-12-21") or weekday ("monday").
 Hours = Mapping[str, int]
 # The start of a meeting and its exclusive end.
@@ -109,7 +111,7 @@ class Series(NamedTuple):
 
 
 class PastSchedule(NamedTuple):
-    """Meetings that were canceled or moved at `changed_at`, and the users who took part. Stored as a JSON array."""
+    """Meetings that were canceled, moved or declined at `changed_at`, and their users. Stored as a JSON array."""
 
     changed_at: int
     user_ids: tuple[str, ...]
@@ -336,6 +338,12 @@ class Event:
         meetings = self.meetings
         return meetings[-1] if meetings else None
 
+    def is_organized_by(self, participant: "Participant") -> bool:
+        """Return whether this participant is the organizer. An API booking has none."""
+        if self.kind is EventKind.API_BOOKING:
+            return False
+        return participant.key_digest == self.key_digest or (self.is_booking and participant.user_id == self.creator_id)
+
     def may_include_date(self, day: date) -> bool:
         """Return whether the hours of an event with dates can fall on `day` in some time zone.
 
@@ -402,6 +410,7 @@ _PARTICIPANT_KEYS = {
     "mailbox": "notification_email",
     "language": "language",
     "absences": "absences",
+    "unsubscribed": "unsubscribed_digest",
 }
 _HOURS_KEYS = ("hours", "if_needed", "asked")  # stored as hexadecimal digits
 
@@ -420,6 +429,7 @@ class Participant:
         former_name: The normalized name before the last rename.
         notification_email: Where the participant gets notifications, in `language`.
         absences: The dates of a series that the participant declined, in the event's time zone.
+        unsubscribed_digest: The digest of the former `notification_email`, whose links can still decline the meeting.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -437,6 +447,7 @@ class Participant:
     notification_email: str = ""
     language: str = ""
     absences: tuple[date, ...] = ()
+    unsubscribed_digest: str = ""
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -512,6 +523,11 @@ class EventAggregate:
         return self.revision > 0
 
     @property
+    def sequence(self) -> int:
+        """The iCalendar SEQUENCE of this revision."""
+        return compute_sequence(self.changed_at, self.revision)
+
+    @property
     def user_participants(self) -> list[Participant]:
         return [participant for participant in self.participants.values() if participant.is_user]
 
@@ -581,7 +597,11 @@ class EventAggregate:
         if not removed:
             return self
         user_ids = tuple(participant.user_id for participant in previous.user_participants)
-        schedules = (*self.event.past_schedules, PastSchedule(now, user_ids, tuple(removed)))
+        return self.with_vacated_slots(PastSchedule(now, user_ids, tuple(removed)))
+
+    def with_vacated_slots(self, vacated: PastSchedule) -> Self:
+        """Return the aggregate with a record of meetings that the users' external calendars may still show."""
+        schedules = (*self.event.past_schedules, vacated)
         return self.with_event(replace(self.event, past_schedules=schedules[-MAX_PAST_SCHEDULES:]))
 
     def event_for_user(self, email: str, user_id: str) -> Event | None:
@@ -606,6 +626,24 @@ class EventAggregate:
             if user_id in schedule.user_ids
             for slot in schedule.slots
         ]
+
+
+class CanceledMeeting(NamedTuple):
+    """What remains of a scheduled event that was deleted, until the event would have expired.
+
+    `creator_id` is the user who booked it. It is empty for a poll, and without a login.
+    """
+
+    revision: int
+    creator_id: str
+
+
+def compute_sequence(changed_at: int, revision: int = 0) -> int:
+    """Return the iCalendar SEQUENCE of a change at `changed_at`, in seconds since the epoch.
+
+    Calendars ignore a number that they have already seen. Restoring a backup resets the revision, but not the time.
+    """
+    return max(changed_at - _SEQUENCE_EPOCH, 0) + revision
 
 
 def compute_expiry(event: Event, changed_at: int) -> int:
@@ -638,7 +676,7 @@ class Meeting:
         start: The start of the first occurrence.
         end: The exclusive end of the first occurrence.
         all_day_timezone: If the meeting is a whole day, the time zone of that day.
-        sequence: The revision. A calendar replaces its copy only with a higher one.
+        sequence: The version. A calendar replaces its copy only with a higher one.
         changed_at: The time of the last change, in seconds since the epoch.
     """
 

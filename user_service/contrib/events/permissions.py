@@ -78,11 +78,14 @@ class Credentials:
         """Return whether the key, the notification address or the user is that of this participant."""
         if self._matches_key(participant.key_digest):
             return True
-        if self.notification_email and self.notification_email == participant.notification_email:
+        if self.notification_email and (
+            self.notification_email == participant.notification_email
+            or hash_key(self.notification_email) == participant.unsubscribed_digest
+        ):
             return True
         is_caller = self.caller is not None and participant.is_user and self.caller.is_self(participant.email)
         was_booked_by_other = participant.key_digest == NO_KEY + participant.user_id
-        is_visitor = was_booked_by_other and self.visitor_email == participant.email
+        is_visitor = was_booked_by_other and participant.email in (self.visitor_email, self.notification_email)
         return (is_caller or is_visitor) and owns_email(participant)
 
     def get_own_participant(self, aggregate: EventAggregate) -> Participant | None:
@@ -93,10 +96,19 @@ class Credentials:
                 return participant
         return next(filter(self.is_participant, participants), None)
 
+    def get_own_declined(self, aggregate: EventAggregate) -> Participant | None:
+        """Return the visitor's participant if they have declined the meeting."""
+        return next(filter(self.is_participant, aggregate.declined_participants.values()), None)
+
     def check_organizer(self, event: Event) -> None:
         """Raise KeyRequired or PermissionDenied unless these are the organizer's credentials."""
         if not self.is_organizer(event):
             raise self._deny("Only the organizer can do this. Send the organizer's key: Authorization: Bearer KEY.")
+
+    def check_participant(self, participant: Participant) -> None:
+        """Raise KeyRequired or PermissionDenied unless these are the participant's credentials."""
+        if not self.is_participant(participant):
+            raise self._deny(gettext("Only %(name)s can do this.") % {"name": participant.name})
 
     def check_participant_or_organizer(self, event: Event, participant: Participant) -> None:
         """Raise KeyRequired or PermissionDenied unless these are the participant's or the organizer's credentials."""

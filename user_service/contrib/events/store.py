@@ -21,6 +21,7 @@ from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChange
 from user_service.contrib.events.models import (
     MAX_PARTICIPANTS,
     RETENTION,
+    CanceledMeeting,
     Event,
     EventAggregate,
     EventKind,
@@ -42,6 +43,7 @@ _EVENT = "event"
 _REVISION = "revision"
 _CHANGED_AT = "changed_at"
 _PARTICIPANT_PREFIX = "person:"
+_CREATOR = "creator"  # with _REVISION, in the hash of a canceled meeting
 # The field for the lease token in the hash of emails whose reservations need a sync.
 _LEASE = "turn"
 
@@ -92,6 +94,12 @@ def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
     return {event_id: int(reply) if reply else None for event_id, reply in zip(event_ids, replies, strict=True)}
 
 
+def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
+    """Return what remains of an event if it was deleted while it was scheduled."""
+    [fields] = _fetch_hashes(keys.canceled_meeting(event_id))
+    return CanceledMeeting(int(fields[_REVISION]), fields[_CREATOR].decode()) if fields else None
+
+
 def update(
     event_id: str,
     edit: Callable[[EventAggregate], EventAggregate],
@@ -122,7 +130,7 @@ def update(
         if is_unchanged:
             new = replace(new, revision=old.revision, changed_at=old.changed_at)
         else:
-            new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
+            new = replace(new, revision=_get_last_revision(old) + 1, changed_at=int(time.time()))
 
         changed_fields = _diff(old, new)
         conditions = _update_conditions(old, new, fields, changed_fields)
@@ -149,6 +157,7 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
         precondition(aggregate)
         emails = {attendance.email for attendance in _get_attendances(aggregate)}
         commands = [command("DEL", keys.event(event_id)), *_enqueue_sync(event_id, emails)]
+        commands += _mark_as_canceled(aggregate)
         if aggregate.recipients:
             commands.append(_enqueue_notifications(event_id, due_at=0))
         if write(compare_and_set(_if_revision_is(event_id, aggregate.revision), commands)):
@@ -256,6 +265,30 @@ def _without_deleted_users(aggregate: EventAggregate) -> EventAggregate:
     return replace(aggregate, event=event, participants=participants)
 
 
+def _get_last_revision(aggregate: EventAggregate) -> int:
+    """Return the revision to count on from.
+
+    A canceled meeting that is booked again from the same form has the same UID, so its SEQUENCE must keep growing.
+    """
+    if aggregate.is_saved or aggregate.event.kind is not EventKind.PAGE_BOOKING:
+        return aggregate.revision
+    canceled = get_canceled_meeting(aggregate.event.id)
+    return canceled.revision if canceled else 0
+
+
+def _mark_as_canceled(aggregate: EventAggregate) -> list[Command]:
+    """Return the commands that let the page of a deleted meeting say that it was canceled."""
+    event = aggregate.event
+    if not event.slot or event.kind is EventKind.API_BOOKING:
+        return []
+    key = keys.canceled_meeting(event.id)
+    booked_by = event.creator_id if event.is_booking else None
+    return [
+        command("HSET", key, _REVISION, aggregate.revision + 1, _CREATOR, booked_by or ""),
+        command("EXPIREAT", key, compute_expiry(event, aggregate.changed_at)),
+    ]
+
+
 def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAggregate:
     """Record which meetings an update removes, and which users take part when it schedules the event."""
     new = new.with_past_schedule(old, int(time.time()) // 60)
@@ -303,6 +336,8 @@ def _update_commands(
         command("HSET", key, _CHANGED_AT, new.changed_at),
         command("EXPIREAT", key, compute_expiry(new.event, new.changed_at)),
     ]
+    if not old.is_saved and new.revision > 1:
+        commands.append(command("DEL", keys.canceled_meeting(event_id)))
     if old.recipients or new.recipients or new.event.response_thresholds:
         commands.append(_enqueue_notifications(event_id, due_at=new.changed_at))
     changed_attendances = _get_attendances(old) ^ _get_attendances(new)

@@ -1,6 +1,7 @@
 """The SMTP client. Django's email backend is not used, because it has no opportunistic STARTTLS."""
 
 import os
+import re
 import smtplib
 import ssl
 from base64 import b64encode
@@ -23,6 +24,15 @@ SEND_TIMEOUT_SECONDS = 600
 # These errors concern a single message. After any other error, the next message would fail too.
 MESSAGE_ERRORS = (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError, smtplib.SMTPNotSupportedError, ValueError)
 
+# Replies that say that a mailbox does not exist or is disabled: the status codes of RFC 3463, or the words of servers
+# that send none. Other 5xx replies may report a daily limit, or a mistake in our settings.
+_NO_MAILBOX = re.compile(
+    rb"5\.1\.(?:[1-36]|10)\b|5\.2\.1\b.*(?:disabled|inactive)|"
+    rb"(?![245]\.\d).*(?:no such user|unknown user|user unknown|unrouteable address)",
+    re.IGNORECASE,
+)
+
+_PERMANENT_FAILURE = 500
 _AUTH_SUCCEEDED = 235
 _AUTH_MECHANISM_UNSUPPORTED = 504
 
@@ -61,10 +71,17 @@ def connect() -> Iterator[smtplib.SMTP]:
         yield smtp
 
 
-def send_message(smtp: smtplib.SMTP, message: EmailMessage) -> None:
+def send_message(smtp: smtplib.SMTP, message: EmailMessage, recipient: str) -> None:
     # SMTP.send_message() would put ">" before lines that begin with "From ".
-    _, recipient = parseaddr(message["To"])
     smtp.sendmail(_get_sender(), recipient, message.as_bytes())
+
+
+def is_unknown_mailbox(exc: Exception) -> bool:
+    """Return whether the server has rejected the recipient permanently, so that a retry is useless."""
+    if not isinstance(exc, smtplib.SMTPRecipientsRefused):
+        return False
+    code, reply = next(iter(exc.recipients.values()))
+    return code >= _PERMANENT_FAILURE and _NO_MAILBOX.match(reply) is not None
 
 
 def create_ssl_context(*, verify: bool) -> ssl.SSLContext:

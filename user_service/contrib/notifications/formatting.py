@@ -5,10 +5,12 @@ from django.utils.translation import gettext, override
 
 from common.domain import timezones
 from common.domain.timezones import to_local
-from common.web.formatting import format_day, format_slot
+from common.web.formatting import format_day, format_slot, join_words
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
 from user_service.contrib.events.models import Event, move_slot, to_epoch_minutes
-from user_service.contrib.notifications.models import MeetingDetails
+from user_service.contrib.notifications.models import MeetingDetails, Roster
+
+MAX_ATTENDEES_SHOWN = 20
 
 
 def format_meeting_time(event: Event, timezone_name: str, language: str) -> str:
@@ -51,3 +53,13 @@ def format_changes(old: MeetingDetails, new: MeetingDetails, new_time: str, time
         if old.title != new.title:
             lines.append(gettext("New title: %(title)s") % {"title": new.title})
     return "\n".join(lines)
+
+
+def format_attendees(roster: Roster) -> str:
+    """Return the attendees in the active language, such as `Ann, Ben and 2 more`, or "" if none has a name."""
+    names = list(roster.attendee_names[:MAX_ATTENDEES_SHOWN])
+    if not names:
+        return ""
+    if hidden_count := len(roster.attendee_names) - len(names) + roster.unnamed_count:
+        names.append(gettext("%(count)s more") % {"count": hidden_count})
+    return join_words(names)

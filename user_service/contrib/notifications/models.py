@@ -4,8 +4,9 @@ Unless noted otherwise, times are minutes since the Unix epoch.
 """
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
-from enum import Enum, auto
+from enum import Enum, StrEnum, auto
 from typing import Any, Self
 
 import orjson
@@ -19,9 +20,17 @@ class NotificationKind(Enum):
     INVITATION = auto()  # the scheduled time, an update or a cancellation
     OPT_IN = auto()  # a link that somebody requested on a page
     RESPONSE_COUNT = auto()  # enough participants have responded
-    WITHDRAWAL = auto()  # a participant cannot attend any more
+    WITHDRAWAL = auto()  # a participant has declined the meeting, or has undone that
     ABSENCES = auto()  # participants miss some dates of a series
     NEW_DATES = auto()  # the event has dates or hours that the recipient has not responded to
+
+
+class CancellationReason(StrEnum):
+    """Why a meeting is removed from the recipient's calendar. The value is stored."""
+
+    CANCELED = ""  # for everyone
+    DECLINED = "declined"  # by the recipient
+    UNINVITED = "uninvited"  # the meeting takes place without the recipient
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +140,9 @@ class Notification:
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, one change per line.
-        is_accepted: The recipient has said that they are available.
+        is_accepted: The recipient has said that they are available. For a `WITHDRAWAL`, the participant attends again.
+        absences: For `ABSENCES`, what the email reports: pairs of an ISO date and the digest of a name. It is None if
+            an earlier release sent the email.
     """
 
     uid: str
@@ -154,6 +165,8 @@ class Notification:
     previous_details: MeetingDetails | None = None
     change_summary: str = ""
     is_accepted: bool = False
+    cancellation_reason: CancellationReason = CancellationReason.CANCELED
+    absences: frozenset[tuple[str, str]] | None = None
 
     @property
     def is_invitation(self) -> bool:
@@ -209,6 +222,10 @@ class Notification:
         stored = {key: getattr(self, attribute) for attribute, key in _STORED_KEYS.items()}
         stored["series"] = _encode_recurrence(self.recurrence)
         stored["known"] = _encode_details(self.previous_details)
+        if self.cancellation_reason:
+            stored["reason"] = self.cancellation_reason
+        if self.absences is not None:
+            stored["absences"] = sorted(self.absences)
         return orjson.dumps(stored)
 
     @classmethod
@@ -218,7 +235,32 @@ class Notification:
         values = {attribute: stored[key] for attribute, key in _STORED_KEYS.items() if key in stored}
         values["recurrence"] = _decode_recurrence(stored.get("series"))
         values["previous_details"] = _decode_details(stored.get("known"))
+        with suppress(ValueError):
+            values["cancellation_reason"] = CancellationReason(stored.get("reason", ""))
+        if "absences" in stored:
+            values["absences"] = frozenset((day, digest) for day, digest in stored["absences"])
         return cls(**values)
+
+
+Notifications = Mapping[NotificationKey, Notification]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Roster:
+    """The people that invitations name. It is looked up for each delivery, so that the delivery log holds no names.
+
+    Attributes:
+        organizer_name: Empty unless the organizer was logged in.
+        reply_to: The address of that organizer. Empty for a poll, which reveals no addresses.
+        organizer_emails: The recipients who organize the meeting.
+        unnamed_count: The number of further attendees, who are known only by their address.
+    """
+
+    organizer_name: str = ""
+    reply_to: str = ""
+    organizer_emails: frozenset[str] = frozenset()
+    attendee_names: tuple[str, ...] = ()
+    unnamed_count: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,7 +270,7 @@ class Outbox:
     `debounce_since` is the time of the first change that is being held back, in seconds since the epoch.
     """
 
-    notifications: Mapping[NotificationKey, Notification]
+    notifications: Notifications
     debounce_since: int | None = None
 
 

@@ -25,8 +25,9 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import EventAggregate, EventKind
 from user_service.contrib.notifications import clients, emails, store
-from user_service.contrib.notifications.models import Lease, Notification, NotificationKey, Outbox
-from user_service.contrib.notifications.services.pending import get_pending_notifications
+from user_service.contrib.notifications.models import Lease, Notification, NotificationKey, Outbox, Roster
+from user_service.contrib.notifications.services.pending import MAX_ATTEMPTS, get_pending_notifications
+from user_service.contrib.notifications.services.roster import get_roster
 
 POLL_SECONDS = 1.0
 MAX_BACKOFF_SECONDS = 300.0  # during an outage
@@ -118,10 +119,12 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
         else:
             unsent[key] = notification
     if unsent:
+        invitees = [key.recipient for key, notification in unsent.items() if notification.is_invitation]
+        roster = get_roster(lease.event_id, aggregate, invitees) if invitees else Roster()
         with clients.connect() as smtp:
             for key, notification in unsent.items():
                 if not stop.is_set():
-                    _send(smtp, lease, key, notification)
+                    _send(smtp, lease, key, notification, roster)
     return now  # the same recipients may have further notifications, such as an invitation after a cancellation
 
 
@@ -140,7 +143,7 @@ def _debounce(lease: Lease, outbox: Outbox, aggregate: EventAggregate | None, no
     return None
 
 
-def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: Notification) -> None:
+def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: Notification, roster: Roster) -> None:
     """Send one email. Its retry is stored first, in case this process dies."""
     delay_minutes = min(2**notification.failed_attempts, MAX_RETRY_DELAY_MINUTES)
     rejected = replace(
@@ -150,12 +153,14 @@ def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: 
     in_flight = replace(rejected, may_be_in_calendar=notification.is_invitation, previous_details=None)
     store.save_attempt(lease, key, in_flight)
     try:
-        message = emails.build_message(lease.event_id, key, notification)
+        message = emails.build_message(lease.event_id, key, notification, roster)
         with _renew_lease(lease, key, in_flight):
-            clients.send_message(smtp, message)
+            clients.send_message(smtp, message, emails.get_address(lease.event_id, key))
     except clients.MESSAGE_ERRORS as exc:
         message_id = emails.compute_message_id(lease.event_id, key, notification)
         logger.warning("The mail server rejected message %s: %s", message_id, clients.format_error(exc))
+        if clients.is_unknown_mailbox(exc):
+            rejected = replace(rejected, failed_attempts=MAX_ATTEMPTS)
         store.save_delivery_state(lease, key, rejected)
         smtp.rset()  # smtplib omits this after a rejected DATA, so the next message would be a "nested MAIL command"
     except smtplib.SMTPSenderRefused:

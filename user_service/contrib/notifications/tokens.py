@@ -55,7 +55,7 @@ def parse_recipient(event_id: str, token: str) -> str:
 
 
 def make_unsubscribe_token(event_id: str, email: str) -> str:
-    return _encrypt(f"stop {event_id}", email)
+    return strip_padding(_encrypt(f"stop {event_id}", email))
 
 
 def parse_unsubscribe_token(event_id: str, token: str) -> str:
@@ -64,11 +64,21 @@ def parse_unsubscribe_token(event_id: str, token: str) -> str:
     return str(email)
 
 
+def strip_padding(token: str) -> str:
+    """Return the token for a link. It ends in a letter or a digit, because email clients cut off other characters."""
+    return token.rstrip("=")
+
+
 def _encrypt(scope: str, *values: str | int) -> str:
-    return get_fernet().encrypt(orjson.dumps([scope, *values])).decode()
+    while True:  # each result is different, and at most one in 32 ends in "-" or "_"
+        token = get_fernet().encrypt(orjson.dumps([scope, *values])).decode()
+        if strip_padding(token)[-1].isalnum():
+            return token
 
 
 def _decrypt(scope: str, token: str) -> list[Any]:
+    token = strip_padding(token)
+    token += "=" * (-len(token) % 4)
     try:
         token_scope, *values = orjson.loads(get_fernet().decrypt(token))
     except (InvalidToken, ValueError):

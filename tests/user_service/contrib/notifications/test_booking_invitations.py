@@ -32,6 +32,7 @@ def test_invitees_are_notified_only_of_changes_that_affect_them(api_request: Any
 
 
 def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any) -> None:
+    sequences = []
     for skipped in ([], ["2030-03-18"]):
         book("seminar", FIRST, **SEMINAR, skipped=skipped, invite=[EVE])
         tasks.send_due(threading.Event())
@@ -44,7 +45,9 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
         calendar = Calendar.from_ical(message.get_body(("calendar",)).get_content())
         [event] = calendar.events
         assert (event["DTSTART"].params["TZID"], calendar.walk("VTIMEZONE")[0]["TZID"]) == ("Europe/Berlin",) * 2
-        assert (event["SEQUENCE"], "EXDATE" in event) == (1 + len(skipped), bool(skipped))
+        assert ("EXDATE" in event) == bool(skipped)
+        sequences.append(event["SEQUENCE"])
+    assert sequences[0] < sequences[1]
 
 
 def test_booking_canceled_before_delivery_sends_nothing(api_request: Any, book: Any, send_emails: Any) -> None:

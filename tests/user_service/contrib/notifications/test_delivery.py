@@ -112,3 +112,25 @@ def test_line_that_begins_with_from_is_not_escaped(api_request: Any, book: Any, 
     [message] = mail_server.take()
 
     assert "From Mon 11 Mar, 05:00 to 06:00" in message.get_body(("plain",)).get_content().splitlines()
+
+
+@pytest.mark.parametrize(
+    ("reply", "is_retried"),
+    [
+        ("550 5.1.1 The email account that you tried to reach does not exist", False),
+        ("550 5.1.10 RESOLVER.ADR.RecipientNotFound", False),
+        ("550 Unrouteable address", False),
+        ("450 4.1.1 User unknown", True),
+        ("550 5.4.5 Daily user sending limit exceeded", True),
+        ("550 5.1.8 Access denied, bad outbound sender", True),
+        ("550 5.7.1 Relaying denied", True),
+    ],
+)
+def test_only_a_recipient_without_a_mailbox_is_given_up_at_once(
+    book: Any, mail_server: Any, send_emails: Any, reply: str, is_retried: bool
+) -> None:
+    mail_server.replies[f"rcpt TO:<{ANN}>"] = reply
+    book("one", hour(10), invite=[ANN, BEN])
+
+    assert send_emails() == [(BEN, "REQUEST")]
+    assert store.count_queued_events() == int(is_retried)

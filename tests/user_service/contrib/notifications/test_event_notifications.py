@@ -13,6 +13,8 @@ from tests.support.events import CHOIR, SERIES
 from tests.support.pages import read_form
 from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
+from user_service.store import keys
+from user_service.store.connection import command, run
 
 NOON, ONE = (
     {"start": f"2030-01-08T{hour}:00:00+01:00", "end": f"2030-01-08T{hour + 1}:00:00+01:00"} for hour in (12, 13)
@@ -217,7 +219,7 @@ def test_link_in_the_email_declines_only_after_confirmation(
     page = Client().get(link)
 
     assert "Tue 8 Jan, 12:00 to 13:00" in page.content.decode()
-    assert re.findall(r"<button[^>]*>([^<]+)</button>", page.content.decode()) == ["I can’t come", "Stop the mail"]
+    assert re.findall(r"<button[^>]*>([^<]+)</button>", page.content.decode()) == ["Decline", "Stop the mail"]
     assert api_request("GET", lunch.path)["ETag"] == before
     assert Client().post(link, {"remove": "Cleo"}).status_code != 200
     for _ in range(2):
@@ -225,7 +227,7 @@ def test_link_in_the_email_declines_only_after_confirmation(
     messages = receive_emails()
     assert summarize(messages) == [
         ("ann@example.org", "Team lunch", "Can’t come any more: Ben"),
-        ("ben@example.org", "Canceled: Team lunch", "Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)"),
+        ("ben@example.org", "Declined: Team lunch", "You declined this meeting."),
     ]
     assert get_vevent(messages[1][0])["STATUS"] == "CANCELLED"
     assert [participant["name"] for participant in api_request("GET", lunch.path).json()["people"]] == ["Cleo"]
@@ -304,7 +306,7 @@ def test_participants_can_share_an_address(
 
     [(_, text)] = receive_emails()
 
-    assert re.findall("(\\w+) can’t come</button>", Client().get(extract_link_path(text)).content.decode()) == [
+    assert re.findall(r'name="remove" value="(\w+)"', Client().get(extract_link_path(text)).content.decode()) == [
         "Ben",
         "Cleo",
     ]
@@ -338,4 +340,53 @@ def test_unsubscribing_during_delivery_sends_no_cancellation(
 
     assert receive_emails() == [], "no cancellation"
     schedule(lunch, NOON)
+    assert receive_emails() == []
+
+
+def test_response_count_that_release_1_5_reported_is_not_repeated(
+    lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+) -> None:
+    """That release sent the number of responses, which can exceed the threshold."""
+    subscribe(lunch, lunch.key, "ann@example.org", count="2")
+    for name in ("Ben", "Cleo", "Dee"):
+        respond(lunch, name)
+    assert len(receive_emails()) == 1
+    log_key, field = keys.delivery_log(lunch.path.removeprefix("/events/")), "ann@example.org 2"
+    logged = run(command("HGET", log_key, field))
+    run(command("HSET", log_key, field, logged.replace(b"2 people", b"3 people")))
+
+    respond(lunch, "Eve")
+
+    assert receive_emails() == []
+
+
+def test_poll_names_those_who_are_available_but_no_address(
+    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+) -> None:
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, respond(lunch, "dee@example.org"), "dee@example.org")
+    respond(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"})
+    schedule(lunch, NOON)
+
+    (message, text), _ = receive_emails()
+
+    assert "Attendees: Ben and 1 more" in text.splitlines()
+    assert message["Reply-To"] is None
+    assert "dee@" not in text + message.get_body(("html",)).get_content()
+
+
+def test_guest_declines_and_returns_through_the_link_after_unsubscribing(
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+) -> None:
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    schedule(lunch, NOON)
+    [(_, text)] = receive_emails()
+    link = extract_link_path(text)
+    Client().post(link)
+
+    assert re.findall(r"<button[^>]*>([^<]+)</button>", Client().get(link).text) == ["Decline"]
+    Client().post(link, {"remove": "Ben"})
+    assert api_request("GET", lunch.path).json()["people"] == []
+    Client().post(link, {"rejoin": "Ben"})
+    assert len(api_request("GET", lunch.path).json()["people"]) == 1
     assert receive_emails() == []

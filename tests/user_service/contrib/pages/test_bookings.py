@@ -173,7 +173,7 @@ def test_link_reveals_availability_during_the_meeting_only(organizer: Client, at
 def decline(browser: Client, path: str, name: str) -> None:
     """Press "I can't come", and confirm."""
     confirmation = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": name})
-    assert "I can’t come" in confirmation.text
+    assert ">Decline</button>" in confirmation.text
     assert browser.post(f"{path}/people", read_form(confirmation)).status_code == 302
 
 
@@ -371,7 +371,7 @@ def test_attendees_get_an_invitation_with_a_link_to_decline(
     assert sorted(messages) == attendees
     assert all("Mon 7 Jan, 10:00 to 11:00 (Europe/Berlin)" in text for text in messages.values())
     for _ in range(2):
-        assert "I can’t come" in guest.get(extract_decline_path(messages[BEN])).text
+        assert ">Decline</button>" in guest.get(extract_decline_path(messages[BEN])).text
     assert get_busy_times(api_request, BEN) == ["07 09:00"], "scanners open links"
     assert "can’t come" in guest.post(extract_decline_path(messages[BEN]), {"remove": "Ben"}).text
 
@@ -408,7 +408,7 @@ def test_unsubscribe_link_is_resent_to_invited_addresses_only(
     assert responses[0].partition("<main")[2] == responses[1].partition("<main")[2], "nobody learns who is invited"
     [(mail, text)] = receive_emails()
     assert mail["To"] == BEN
-    assert "I can’t come" in guest.get(extract_decline_path(text)).text
+    assert ">Decline</button>" in guest.get(extract_decline_path(text)).text
 
 
 def test_attendees_are_notified_of_rescheduling_and_cancellation(

@@ -206,14 +206,14 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
 
 
 def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: Client, guest: Client) -> None:
-    path = create(organizer)
+    path = create(organizer, title="Lunch")
     save(organizer, path, "Ann", f"{DAY}.12")
     save(guest, path, "Ben", f"{DAY}.12")
     organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": f"{DAY}T12:00"})
     assert "and the organizer sees it here." in read(guest, path)
     assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
 
-    for browser, title in ((guest, "I can’t come"), (organizer, "Remove Ben?")):
+    for browser, title in ((guest, "Decline Lunch?"), (organizer, "Remove Ben?")):
         prompt = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": "Ben"})
         assert f"<h1>{title}</h1>" in prompt.text
         assert ("the organizer sees it" if browser is guest else "The answer of Ben is deleted") in prompt.text

@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import date, datetime
 from typing import NamedTuple
 
+from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, PermissionDenied, ValidationError
@@ -29,6 +30,7 @@ from user_service.contrib.events.models import (
     ResponseInterval,
 )
 from user_service.contrib.events.permissions import Credentials, RateLimit
+from user_service.contrib.events.services.attendance import record_vacated_slots
 from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.contrib.events.services.schedule import update_if_free
 from user_service.models import SharingRule, User
@@ -134,28 +136,23 @@ def remove_participant(event_id: str, name: str, credentials: Credentials) -> No
         if event.slot and not credentials.is_organizer(event):
             withdrawn_names += (participant.name,)
             declined = (*declined, participant)[-MAX_PARTICIPANTS:]
-        return aggregate.with_event(replace(event, withdrawn_names=withdrawn_names, declined_participants=declined))
+        aggregate = aggregate.with_event(
+            replace(event, withdrawn_names=withdrawn_names, declined_participants=declined)
+        )
+        if participant in declined:
+            return record_vacated_slots(aggregate, participant, event.without_dates(participant.absences).meetings)
+        return aggregate
 
     if store.update(event_id, edit).event.slot:
         sync_reservations(event_id)
 
 
-def set_absence(event_id: str, name: str, day: str, credentials: Credentials, *, is_absent: bool) -> None:
-    """Decline one ISO date of a series, which releases a user's reservation, or accept it again.
-
-    A date that is not part of the series changes nothing. Raises the same errors as `get_participant`, and Throttled.
-    """
-
-    def edit(aggregate: EventAggregate) -> EventAggregate:
-        participant = _get_permitted_participant(aggregate, name, credentials)
-        matching_dates = {occurrence for occurrence in aggregate.event.occurrences if occurrence.isoformat() == day}
-        absences = set(participant.absences)
-        absences = absences | matching_dates if is_absent else absences - matching_dates
-        return aggregate.with_participant(name, replace(participant, absences=tuple(sorted(absences))))
-
-    credentials.check_rate_limit(RateLimit.UPDATE)
-    store.update(event_id, edit)
-    sync_reservations(event_id)
+def get_organizer(aggregate: EventAggregate) -> Participant | None:
+    """Return the participant who created the event while logged in. Without logins, anyone could claim to be a user."""
+    if settings.IS_OPEN:
+        return None
+    creator_id = aggregate.event.creator_id
+    return next((participant for participant in aggregate.user_participants if participant.user_id == creator_id), None)
 
 
 def renew_participant_key(event_id: str, name: str, credentials: Credentials) -> str:

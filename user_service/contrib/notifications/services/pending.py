@@ -3,37 +3,36 @@
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date
 from functools import cache, cached_property, partial
 
 from django.utils import timezone
-from django.utils.translation import gettext, ngettext, override
 
 from common.domain import timezones
-from common.web.formatting import format_day
-from user_service.contrib.events.formatting import format_absences
-from user_service.contrib.events.ical import build_meeting
-from user_service.contrib.events.links import build_event_url
+from user_service.contrib.events.ical import build_meeting, get_uid
 from user_service.contrib.events.models import (
     Event,
     EventAggregate,
     EventKind,
-    EventState,
     Participant,
     Slot,
-    compute_expiry,
+    compute_sequence,
 )
-from user_service.contrib.events.services.availability import get_conflicts, get_unconfirmed_names
+from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.notifications.formatting import format_changes, format_meeting_time
-from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
+from user_service.contrib.notifications.models import (
+    CancellationReason,
+    Notification,
+    NotificationKey,
+    NotificationKind,
+    Notifications,
+)
+from user_service.contrib.notifications.services.updates import build_updates
 from user_service.models import decode_user
 from user_service.store import users
 
 MAX_ATTEMPTS = 55  # the last one is after four days (RFC 5321, section 4.5.4.1)
 MAX_OPT_IN_ATTEMPTS = 5  # the address may be mistyped
-
-Notifications = Mapping[NotificationKey, Notification]
-_Update = tuple[NotificationKey, str, list[str]]  # with the language and the lines of the text
 
 
 def get_pending_notifications(
@@ -47,7 +46,7 @@ def get_pending_notifications(
     now = int(time.time())
     expected = {key: notification for key, notification in log.items() if key.is_opt_in}
     if aggregate:
-        expected.update(_build_updates(log, aggregate))
+        expected.update(build_updates(log, aggregate))
         if aggregate.event.slot:
             expected.update(_InvitationBuilder(log, aggregate).build_all())
 
@@ -57,7 +56,7 @@ def get_pending_notifications(
         notification = expected.get(key)
         # A different UID means that the booking was canceled, and another one was made under the same id.
         if previous and (notification is None or notification.uid != previous.uid):
-            notification = _build_cancellation(previous, aggregate, now)
+            notification = _build_cancellation(key, previous, aggregate, now)
         elif notification is None or notification.is_sent:
             continue
 
@@ -76,13 +75,16 @@ def _is_expired(key: NotificationKey, notification: Notification, previous: Noti
     return notification.expires_at <= now and (previous is None or previous.expires_at <= now)
 
 
-def _build_cancellation(previous: Notification, aggregate: EventAggregate | None, now: int) -> Notification:
+def _build_cancellation(
+    key: NotificationKey, previous: Notification, aggregate: EventAggregate | None, now: int
+) -> Notification:
     cancellation = previous
     if not previous.is_canceled:
         cancellation = replace(
             previous,
             is_canceled=True,
-            sequence=max(previous.sequence + 1, aggregate.revision if aggregate else 0),
+            sequence=max(previous.sequence + 1, aggregate.sequence if aggregate else compute_sequence(now)),
+            cancellation_reason=_get_cancellation_reason(key, previous, aggregate),
             changed_at=now,
             previous_details=previous.delivered_details,
             change_summary="",
@@ -90,6 +92,17 @@ def _build_cancellation(previous: Notification, aggregate: EventAggregate | None
             retry_at=0,
         )
     return replace(cancellation, is_sent=not previous.may_be_in_calendar)
+
+
+def _get_cancellation_reason(
+    key: NotificationKey, previous: Notification, aggregate: EventAggregate | None
+) -> CancellationReason:
+    if aggregate is None or aggregate.event.slot is None or get_uid(aggregate.event) != previous.uid:
+        return CancellationReason.CANCELED
+    # A current participant only gets a cancellation after declining every date of a series.
+    participants = [*aggregate.participants.values(), *aggregate.declined_participants.values()]
+    has_declined = any(participant.notification_email == key.recipient for participant in participants)
+    return CancellationReason.DECLINED if has_declined else CancellationReason.UNINVITED
 
 
 class _InvitationBuilder:
@@ -131,6 +144,8 @@ class _InvitationBuilder:
             change_summary = format_changes(delivered, invitation.details, text, summary_timezone, language)
         return replace(
             invitation,
+            # The previous email may have come from a host whose clock is ahead.
+            sequence=max(invitation.sequence, previous.sequence + 1) if previous else invitation.sequence,
             language=language,
             text=text,
             previous_details=delivered,
@@ -186,77 +201,3 @@ def _get_shared_absences(participants: Mapping[str, Participant]) -> set[date]:
     """Return the dates of a series that all of these participants miss."""
     absences = [set(participant.absences) for participant in participants.values()]
     return set.intersection(*absences) if absences else set()
-
-
-def _build_updates(log: Notifications, aggregate: EventAggregate) -> Iterator[tuple[NotificationKey, Notification]]:
-    """Yield the notifications other than invitations. Each is sent once, and again only if it gains a line."""
-    event = aggregate.event
-    now = timezone.now()
-    expiry_minute = compute_expiry(event, aggregate.changed_at) // 60
-    event_url = build_event_url(event)
-    updates = [
-        *_get_response_count_updates(log, aggregate),
-        *_get_attendance_updates(aggregate, now),
-        *_get_new_dates_updates(aggregate, now),
-    ]
-    for key, language, lines in updates:
-        notification = log.get(key)
-        if notification is None or not set(lines) <= set(notification.text.splitlines()):
-            notification = Notification(
-                uid=event.id,
-                end=expiry_minute,
-                title=event.title,
-                sequence=aggregate.revision,
-                language=language,
-                text="\n".join(lines),
-                link=event_url,
-            )
-        yield key, notification
-
-
-def _get_response_count_updates(log: Notifications, aggregate: EventAggregate) -> Iterator[_Update]:
-    for email, count in aggregate.event.response_thresholds.items():
-        key = NotificationKey(NotificationKind.RESPONSE_COUNT, email, str(count))
-        # A logged notification stays, so that it is not repeated if the count drops and rises again.
-        if len(aggregate.participants) >= count or key in log:
-            language = aggregate.recipients[email]
-            with override(language):
-                text = ngettext("%(count)s person has answered", "%(count)s people have answered", count)
-            yield key, language, [text % {"count": count}]
-
-
-def _get_attendance_updates(aggregate: EventAggregate, now: datetime) -> Iterator[_Update]:
-    """Notify organizers of withdrawals from the scheduled meeting, and of absences on dates of a series."""
-    event = aggregate.event
-    if not event.slot or event.kind is EventKind.API_BOOKING:
-        return
-    organizer_languages = dict(event.subscribers)
-    for participant in aggregate.participants.values():
-        if participant.notification_email and participant.key_digest == event.key_digest:
-            organizer_languages[participant.notification_email] = participant.language
-
-    for email, language in organizer_languages.items():
-        with override(language):
-            label = gettext("Can’t come any more:")
-            absences = format_absences(aggregate, timezones.get_timezone(event.timezone), now, language)
-        for name in event.withdrawn_names:
-            if not aggregate.get_participant(name):
-                yield NotificationKey(NotificationKind.WITHDRAWAL, email, name), language, [f"{label} {name}"]
-        if absences:
-            yield NotificationKey(NotificationKind.ABSENCES, email), language, absences
-
-
-def _get_new_dates_updates(aggregate: EventAggregate, now: datetime) -> Iterator[_Update]:
-    event = aggregate.event
-    if event.state(now) is not EventState.OPEN:
-        return
-    for name in get_unconfirmed_names(aggregate, now):
-        participant = aggregate.participants[name]
-        if not participant.notification_email:
-            continue
-        seen_hours, _ = participant.resolve_seen_hours(event)
-        with override(participant.language):
-            text = gettext("There are new days or hours. Until you answer for them, you count as not free then.")
-            new_days = [format_day(day, participant.language) for day in event.dates if str(day) not in seen_hours]
-        key = NotificationKey(NotificationKind.NEW_DATES, participant.notification_email, participant.name)
-        yield key, participant.language, [text, *new_days]

@@ -12,8 +12,9 @@ from django.utils.translation import gettext
 
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
+from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
-from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Participant
 from user_service.contrib.notifications import emails, store, tokens
 from user_service.contrib.notifications.models import Notification
 from user_service.contrib.notifications.tokens import Subscription
@@ -32,7 +33,7 @@ def request_subscription(event: Event, subscription: Subscription) -> None:
     text = gettext(
         "Would you like to get the time of an event by mail? Open this page, and press the button:\n\n"
         "%(link)s\n\nIf you didn’t ask for this, ignore this mail."
-    ) % {"link": f"{build_event_url(event)}/mail?token={token}"}
+    ) % {"link": f"{build_event_url(event)}/mail?token={tokens.strip_padding(token)}"}
     notification = _build_opt_in(event, gettext("Mail from W2Meet?"), text)
     # Participants who share an address each get their own email.
     request_id = f"{subscription.participant_digest} {subscription.response_count}"
@@ -68,9 +69,15 @@ def subscribe(event_id: str, subscription: Subscription) -> None:
 def unsubscribe(event_id: str, email: str) -> None:
     """Remove an address from the event and from all of its participants. Raises UnknownEvent."""
 
+    def remove_from(participant: Participant) -> Participant:
+        if participant.notification_email != email:
+            return participant
+        return replace(participant, notification_email="", language="", unsubscribed_digest=hash_key(email))
+
     def remove(aggregate: EventAggregate) -> EventAggregate:
         event = replace(
             aggregate.event,
+            declined_participants=tuple(map(remove_from, aggregate.event.declined_participants)),
             subscribers={
                 address: language for address, language in aggregate.event.subscribers.items() if address != email
             },
@@ -78,10 +85,7 @@ def unsubscribe(event_id: str, email: str) -> None:
                 address: count for address, count in aggregate.event.response_thresholds.items() if address != email
             },
         )
-        participants = dict(aggregate.participants)
-        for name, participant in aggregate.participants.items():
-            if participant.notification_email == email:
-                participants[name] = replace(participant, notification_email="", language="")
+        participants = {name: remove_from(participant) for name, participant in aggregate.participants.items()}
         return replace(aggregate, event=event, participants=participants)
 
     event_store.update(event_id, remove)
@@ -90,7 +94,12 @@ def unsubscribe(event_id: str, email: str) -> None:
 def _subscribe_participant(aggregate: EventAggregate, subscription: Subscription) -> EventAggregate:
     for name, participant in aggregate.participants.items():
         if participant.key_digest == subscription.participant_digest:
-            subscribed = replace(participant, notification_email=subscription.email, language=subscription.language)
+            subscribed = replace(
+                participant,
+                notification_email=subscription.email,
+                language=subscription.language,
+                unsubscribed_digest="",
+            )
             return replace(aggregate, participants={**aggregate.participants, name: subscribed})
     raise UnknownParticipant(subscription.email)
 

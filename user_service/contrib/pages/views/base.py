@@ -2,15 +2,19 @@
 
 import re
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
+from common.api.exceptions import ServiceUnavailable
 from common.middleware import set_security_headers
+from common.web.i18n import activate_language
 from common.web.links import get_public_origins
 from common.web.views import PageView
+from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.paths import event_path
@@ -28,7 +32,7 @@ class EventPageView(PageView):
         return event_path(self.kwargs["event_id"]) if self.request.method == "POST" else ""
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Redirect a mangled link, and keep the page out of search engines and shared caches."""
+        """Redirect a mangled link, report a canceled meeting, and opt out of search engines and shared caches."""
         path, _, fragment = request.path.lower().partition("#")  # Outlook encodes "#" as "%23"
         canonical_path = _PATH_WITH_TRAILING_TEXT.sub(r"\1", path)
         if request.method == "GET" and request.path != canonical_path:
@@ -38,6 +42,9 @@ class EventPageView(PageView):
             return HttpResponseRedirect(f"{url}#{parse_personal_link(fragment)}" if fragment else url)
 
         response = super().dispatch(request, *args, **kwargs)
+        if response.status_code == HTTPStatus.NOT_FOUND and _was_canceled(kwargs["event_id"]):
+            with activate_language(request):
+                response = render(request, "user_service/event_canceled.html", status=HTTPStatus.NOT_FOUND)
         origins = " ".join(get_public_origins(request))
         set_security_headers(response, images=origins, connections=origins)
         response.headers["X-Robots-Tag"] = "noindex"
@@ -47,6 +54,13 @@ class EventPageView(PageView):
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Redirect to the event if the target of a form is opened directly."""
         return HttpResponseRedirect(event_path(event_id))
+
+
+def _was_canceled(event_id: str) -> bool:
+    try:
+        return event_store.get_canceled_meeting(event_id) is not None
+    except ServiceUnavailable:
+        return False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

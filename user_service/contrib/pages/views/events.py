@@ -281,8 +281,16 @@ class EventUpdateView(ConfirmView):
             return HttpResponseRedirect(START_PATH)
 
         if event.is_booking:
-            text = gettext("All are free again then. Those who were invited by mail hear of it.")
-        elif count := len(aggregate.participants):
+            confirmation = Confirmation(
+                action="delete",
+                title=gettext("Cancel %(title)s?") % {"title": event.title},
+                text=gettext("All are free again then. Those who were invited by mail hear of it."),
+                confirm_label=gettext("Cancel meeting"),
+                cancel_label=gettext("Keep meeting"),
+            )
+            return self.render_confirmation(confirmation)
+
+        if count := len(aggregate.participants):
             text = ngettext(
                 "The event and the answer of %(count)s person will be gone, and can’t be brought back.",
                 "The event and the answers of %(count)s people will be gone, and can’t be brought back.",
@@ -292,7 +300,13 @@ class EventUpdateView(ConfirmView):
             text = gettext("The event will be gone, and can’t be brought back.")
         title = gettext("Delete %(title)s?") % {"title": event.title}
         return self.render_confirmation(
-            Confirmation(action="delete", title=title, text=text, confirm_label=gettext("Delete the event"))
+            Confirmation(
+                action="delete",
+                title=title,
+                text=text,
+                confirm_label=gettext("Delete the event"),
+                cancel_label=gettext("Keep event"),
+            )
         )
 
     def _get_confirmation(self, aggregate: EventAggregate, changes: EventChanges) -> Confirmation | None:

@@ -10,8 +10,9 @@ from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
-from user_service.contrib.events.services.participants import remove_participant, renew_participant_key, set_absence
+from user_service.contrib.events.services.participants import remove_participant, renew_participant_key
 from user_service.contrib.pages import authentication, cookies
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -19,13 +20,16 @@ from user_service.contrib.pages.views.base import Confirmation, ConfirmView, Eve
 
 
 class ManageParticipantsView(ConfirmView):
-    """Remove a participant (`remove`), replace their personal link (`renew`), or set who is `required`."""
+    """Remove a participant (`remove`), undo a decline (`rejoin`), `renew` a personal link, or set who is `required`."""
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
         credentials = authentication.get_credentials(request)
         if name := request.POST.get("remove"):
             return self._remove(aggregate, name, credentials)
+        if name := request.POST.get("rejoin"):
+            undo_decline(event_id, name, credentials)
+            return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
         if name := request.POST.get("renew"):
             return self._renew_link(aggregate.event, name, credentials)
@@ -70,7 +74,8 @@ class ManageParticipantsView(ConfirmView):
 
 def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) -> Confirmation:
     if is_visitor and event.slot:
-        title = confirm_label = gettext("I can’t come")
+        title = gettext("Decline %(title)s?") % {"title": event.title}
+        confirm_label = gettext("Decline all dates") if event.series else gettext("Decline")
         text = gettext("You are free again then, and the organizer sees it.")
     elif is_visitor:
         title = confirm_label = gettext("Remove my answer")

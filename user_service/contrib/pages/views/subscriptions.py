@@ -1,6 +1,7 @@
 """Subscribe to an event's emails, and the pages that the links in those emails open."""
 
 from contextlib import suppress
+from http import HTTPStatus
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
@@ -14,16 +15,20 @@ from common.api.emails import parse_email
 from common.api.exceptions import Conflict, InvalidRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
+from user_service.contrib.events.exceptions import NotFree, TooManyParticipants, UnknownParticipant
 from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.events.permissions import Credentials, RateLimit
+from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.notifications import tokens
-from user_service.contrib.notifications.formatting import format_meeting_time
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication, cookies
+from user_service.contrib.pages.context.attendance import build_attendance_context
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
+
+# Decline the meeting and undo that; decline one date of a series and undo that.
+_ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
 
 
 # Email clients post the one-click unsubscribe without a CSRF token, and browsers send no event key across sites.
@@ -36,7 +41,7 @@ class SubscriptionView(ConfirmView):
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Ask for confirmation only, because virus scanners open the links in emails too."""
         if "stop" in request.GET:
-            return self._confirm_unsubscribe(event_id, tokens.parse_unsubscribe_token(event_id, request.GET["stop"]))
+            return self._render_attendance(event_id, tokens.parse_unsubscribe_token(event_id, request.GET["stop"]))
         if "token" in request.GET:
             email = tokens.parse_recipient(event_id, request.GET["token"])
             confirmation = Confirmation(
@@ -51,43 +56,43 @@ class SubscriptionView(ConfirmView):
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         if "stop" in request.GET:
             email = tokens.parse_unsubscribe_token(event_id, request.GET["stop"])
-            if name := request.POST.get("remove"):
-                return self._decline(event_id, name, email)
+            if any(request.POST.get(action) for action in _ATTENDANCE_ACTIONS):
+                return self._update_attendance(event_id, email)
             subscriptions.unsubscribe(event_id, email)
             return self._render_message(gettext("No more mail about this event"), _describe_unsubscribe(email))
         if "token" in request.GET:
             return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
         return self._send_opt_in(event_id)
 
-    def _confirm_unsubscribe(self, event_id: str, email: str) -> HttpResponse:
-        aggregate = event_store.get(event_id)
-        event = aggregate.event
-        participants = []
-        meeting_time = ""
-        if event.slot:
-            participants = [
-                participant
-                for participant in aggregate.participants.values()
-                if participant.notification_email == email
-            ]
-            timezone_name = participants[0].timezone if participants else event.timezone
-            meeting_time = format_meeting_time(event, timezone_name, get_page_language(self.request))
-        return self._render_message(
-            gettext("Can’t come, or no more mail?") if participants else gettext("No more mail about this event?"),
-            _describe_unsubscribe(email),
-            event=event,
-            participants=participants,
-            meeting_time=meeting_time,
-            needs_confirmation=True,
+    def _render_attendance(
+        self, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
+    ) -> HttpResponse:
+        language = get_page_language(self.request)
+        context = build_attendance_context(
+            event_store.get(event_id), email, language, self.request.POST.get("come", "")
         )
+        context.update(back_url=event_path(event_id), unsubscribe_text=_describe_unsubscribe(email), **extra_context)
+        return render(self.request, "user_service/event_attendance.html", context, status=status)
 
-    def _decline(self, event_id: str, name: str, email: str) -> HttpResponse:
-        event = event_store.get(event_id).event
-        if event.slot is None:
+    def _update_attendance(self, event_id: str, email: str) -> HttpResponse:
+        if event_store.get(event_id).event.slot is None:
             raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
-        with suppress(UnknownParticipant):  # the form was submitted twice
-            remove_participant(event_id, name, Credentials(notification_email=email))
-        return self._render_message(event.title, gettext("The organizer sees that you can’t come."))
+        data = self.request.POST
+        credentials = Credentials(notification_email=email)
+        try:
+            if name := data.get("remove"):
+                with suppress(UnknownParticipant):  # the form was submitted twice
+                    remove_participant(event_id, name, credentials)
+            elif name := data.get("rejoin"):
+                undo_decline(event_id, name, credentials)
+                return self._render_attendance(event_id, email, has_rejoined=True)
+            else:
+                day = data.get("miss") or data.get("come", "")
+                set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
+        except NotFree as exc:
+            error = gettext("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
+            return self._render_attendance(event_id, email, exc.status_code, error=error)
+        return self._render_attendance(event_id, email)
 
     def _subscribe(self, event_id: str, subscription: tokens.Subscription) -> HttpResponse:
         subscriptions.subscribe(event_id, subscription)
@@ -130,8 +135,8 @@ class SubscriptionView(ConfirmView):
         text = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
         return self._render_message(gettext("Check your inbox"), text % {"email": email})
 
-    def _render_message(self, title: str, text: str, **extra_context: Any) -> HttpResponse:
-        context = {"title": title, "text": text, "back_url": event_path(self.kwargs["event_id"]), **extra_context}
+    def _render_message(self, title: str, text: str) -> HttpResponse:
+        context = {"title": title, "text": text, "back_url": event_path(self.kwargs["event_id"])}
         return render(self.request, self.template_name, context)
 
 

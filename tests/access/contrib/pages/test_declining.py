@@ -1,0 +1,280 @@
+"""The emails of a meeting that was booked after a login, and declining and canceling it."""
+
+import re
+import threading
+from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
+from typing import Any, NamedTuple
+from urllib.parse import urlencode, urlsplit
+
+import pytest
+from cryptography.fernet import Fernet
+from django.test import Client
+from icalendar import Calendar
+
+from common.api import authentication
+from tests.support.access import ANN, BOB
+from tests.support.event_pages import extract_link_path
+from tests.support.mail_server import MailServer
+from tests.support.pages import read_form
+from user_service.contrib.events.services.reservations import get_reserved_events
+from user_service.contrib.notifications import tasks
+from user_service.store import keys
+from user_service.store.connection import command, run
+
+NINE = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z", "timezone": "UTC"}
+MONDAYS = {"repeat": "weekly", "until": "2030-01-21"}
+
+
+class Email(NamedTuple):
+    """A received email."""
+
+    message: Any
+    text: str
+
+    @property
+    def summary(self) -> tuple[str, str]:
+        return self.message["Subject"], self.text.splitlines()[0]
+
+    @property
+    def link(self) -> str:
+        return extract_link_path(self.text)
+
+    @property
+    def sequence(self) -> int:
+        [vevent] = Calendar.from_ical(self.message.get_body(("calendar",)).get_content()).events
+        return int(vevent["SEQUENCE"])
+
+
+@pytest.fixture
+def receive(settings: Any, time_machine: Any) -> Iterator[Any]:
+    """Return a function that sends due notifications, and returns them by recipient. Nobody may get two."""
+
+    def receive() -> dict[str, Email]:
+        time_machine.move_to(datetime.now(UTC) + timedelta(seconds=11))
+        for _ in range(3):
+            tasks.send_due(threading.Event())
+        messages: list[Any] = server.take()
+        emails = {message["To"]: Email(message, message.get_body(("plain",)).get_content()) for message in messages}
+        assert len(emails) == len(messages)
+        return emails
+
+    with MailServer() as server:
+        settings.MAIL_URL, settings.MAIL_FROM = urlsplit(server.url), "W2Meet <meetings@example.org>"
+        settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+        yield receive
+
+
+@pytest.fixture
+def organizer(ann: str, bob: str, receive: Any) -> Client:
+    return log_in(ann)
+
+
+def log_in(token: str) -> Client:
+    browser = Client(headers={"Sec-Fetch-Site": "same-origin"})
+    browser.cookies[authentication.SESSION_COOKIE] = token
+    return browser
+
+
+def booking_url(**fields: str) -> str:
+    return f"/event/book?{urlencode({'attendees': BOB} | NINE | fields)}"
+
+
+def book(browser: Client, **fields: str) -> str:
+    url = booking_url(**fields)
+    response = browser.post(url, read_form(browser.get(url)) | {"title": "Planning"})
+    assert response.status_code == 302, response.text
+    return str(response["Location"])
+
+
+def summarize(emails: dict[str, Email]) -> dict[str, tuple[str, str]]:
+    return {recipient: email.summary for recipient, email in emails.items()}
+
+
+def get_buttons(response: Any) -> list[str]:
+    return re.findall(r"<(?:button|a class=\"button)[^>]*>([^<]+)<", response.text)
+
+
+def is_reserved(path: str, day: int) -> bool:
+    """Return whether Bob's time is reserved for this meeting on a day of January 2030."""
+    start = int(datetime(2030, 1, day, tzinfo=UTC).timestamp()) // 60
+    return path.removeprefix("/event/") in get_reserved_events([BOB], start, start + 24 * 60)
+
+
+def test_invitation_names_the_organizer_and_the_attendees(organizer: Client, receive: Any) -> None:
+    path = book(organizer)
+
+    emails = receive()
+
+    invitation = emails[BOB]
+    assert invitation.text.splitlines()[:6] == [
+        "Ann invites you to this meeting.",
+        "",
+        "Mon 7 Jan, 09:00 to 10:00 (UTC)",
+        "Organizer: Ann",
+        "Attendees: Ann and Bob",
+        f"http://localhost:8001{path}",
+    ]
+    assert (invitation.message["Reply-To"], emails[ANN].message["Reply-To"]) == (ANN, None)
+    assert f'{invitation.link}"' in invitation.message.get_body(("html",)).get_content()
+    assert "Decline" not in emails[ANN].message.get_body(("html",)).get_content()
+    assert get_buttons(Client().get(emails[ANN].link)) == ["Stop the mail"]
+
+
+def test_organizer_is_not_named_without_logins(organizer: Client, receive: Any, settings: Any) -> None:
+    book(organizer)
+    settings.IS_OPEN = True
+
+    invitation = receive()[BOB]
+
+    assert invitation.message["Reply-To"] is None
+    assert invitation.text.splitlines()[:2] == ["Mon 7 Jan, 09:00 to 10:00 (UTC)", "Attendees: Ann and Bob"]
+
+
+def test_each_decline_and_undo_is_reported_once(organizer: Client, receive: Any) -> None:
+    path = book(organizer)
+    last = receive()[BOB]
+
+    for _ in range(2):
+        assert get_buttons(Client().post(last.link, {"remove": "Bob"})) == ["I can come after all", "Stop the mail"]
+        declined = receive()
+        assert summarize(declined) == {
+            ANN: ("Planning", "Can’t come any more: Bob"),
+            BOB: ("Declined: Planning", "You declined this meeting."),
+        }
+        assert declined[BOB].message.get_body(("calendar",)).get_param("method") == "CANCEL"
+        assert not is_reserved(path, 7)
+
+        for _ in range(2):
+            assert "You are attending again." in Client().post(declined[BOB].link, {"rejoin": "Bob"}).text
+        returned = receive()
+        assert summarize(returned) == {
+            ANN: ("Planning", "Can come after all: Bob"),
+            BOB: ("Planning", "Ann invites you to this meeting."),
+        }
+        assert is_reserved(path, 7)
+        assert last.sequence < declined[BOB].sequence < returned[BOB].sequence
+        last = returned[BOB]
+
+    Client().post(last.link, {"remove": "Bob"})
+    Client().post(last.link, {"rejoin": "Bob"})
+    assert receive() == {}
+
+
+def test_only_the_attendee_can_undo_a_decline(organizer: Client, bob: str, receive: Any) -> None:
+    path = book(organizer)
+    Client().post(receive()[BOB].link, {"remove": "Bob"})
+
+    for browser in (Client(), organizer):
+        browser.post(f"{path}/people", {"rejoin": "Bob"})
+        assert not is_reserved(path, 7)
+    assert log_in(bob).post(f"{path}/people", {"rejoin": "Bob"})["Location"] == path
+    assert is_reserved(path, 7)
+
+
+def test_decline_cannot_be_undone_once_the_time_is_taken(organizer: Client, bob: str, receive: Any) -> None:
+    path = book(organizer)
+    link = receive()[BOB].link
+    Client().post(link, {"remove": "Bob"})
+    book(log_in(bob))
+
+    response = Client().post(link, {"rejoin": "Bob"})
+
+    assert (response.status_code, is_reserved(path, 7)) == (409, False)
+    assert "You are no longer free at that time." in response.text
+
+
+def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, receive: Any) -> None:
+    path = book(organizer, **MONDAYS)
+    link = receive()[BOB].link
+    assert get_buttons(Client().get(link)) == ["Decline", "Decline", "Decline", "Decline all dates", "Stop the mail"]
+
+    for _ in range(2):
+        page = Client().post(link, {"person": "Bob", "miss": "2030-01-14"})
+        assert get_buttons(page)[:3] == ["Decline", "Undo", "Decline"]
+        assert [is_reserved(path, day) for day in (7, 14, 21)] == [True, False, True]
+        assert summarize(receive()) == {
+            ANN: ("Planning", "Without Bob: Mon 14 Jan"),
+            BOB: ("Changed: Planning", "Not on Mon 14 Jan"),
+        }
+
+        Client().post(link, {"person": "Bob", "come": "2030-01-14"})
+        assert is_reserved(path, 14)
+        assert summarize(receive()) == {
+            ANN: ("Planning", "Can come after all: Bob, Mon 14 Jan"),
+            BOB: ("Changed: Planning", "Also on Mon 14 Jan"),
+        }
+
+
+def test_dates_that_were_taken_meanwhile_stay_declined(organizer: Client, bob: str, receive: Any) -> None:
+    path = book(organizer, **MONDAYS)
+    link = receive()[BOB].link
+    Client().post(link, {"remove": "Bob"})
+    book(log_in(bob))
+
+    assert get_buttons(Client().post(link, {"rejoin": "Bob"}))[:3] == ["Undo", "Decline", "Decline"]
+    assert Client().post(link, {"person": "Bob", "come": "2030-01-07"}).status_code == 409
+    assert [is_reserved(path, day) for day in (7, 14, 21)] == [False, True, True]
+
+
+def test_removed_attendee_is_told_so_and_cannot_return(organizer: Client, receive: Any) -> None:
+    path = book(organizer)
+    link = receive()[BOB].link
+    organizer.post(f"{path}/people", {"remove": "Bob", "sure": "remove"})
+
+    assert summarize(receive()) == {BOB: ("Canceled: Planning", "You are no longer invited to this meeting.")}
+    assert Client().post(link, {"rejoin": "Bob"}).status_code == 404
+
+
+def test_links_of_a_canceled_meeting_say_so(organizer: Client, receive: Any) -> None:
+    path = book(organizer)
+    receive()
+    confirmation = organizer.post(f"{path}/change", {"delete": "1"})
+    assert get_buttons(confirmation) == ["Keep meeting", "Cancel meeting"]
+    organizer.post(f"{path}/change", read_form(confirmation))
+
+    emails = receive()
+
+    assert summarize(emails) == {
+        ANN: ("Canceled: Planning", "This meeting was canceled."),
+        BOB: ("Canceled: Planning", "Ann canceled this meeting."),
+    }
+    assert emails[BOB].message["Reply-To"] == ANN
+    for link in (path, emails[BOB].link):
+        page = Client().get(link)
+        assert page.status_code == 404
+        assert "This meeting was canceled" in page.text
+    assert Client().get(path.replace("event", "events")).json()["type"].endswith("unknown-event")
+
+
+def test_meeting_that_is_booked_again_from_the_same_form_supersedes_its_cancellation(
+    organizer: Client, receive: Any
+) -> None:
+    form = read_form(organizer.get(booking_url()))
+    emails = []
+    for _ in range(2):
+        path = organizer.post(booking_url(), form)["Location"]
+        emails.append(receive()[BOB])
+        organizer.post(f"{path}/change", {"delete": "1", "sure": "delete"})
+        emails.append(receive()[BOB])
+
+    sequences = [email.sequence for email in emails]
+    assert sequences == sorted(set(sequences))
+    assert len({email.message["Message-ID"] for email in emails}) == 4
+
+
+def test_change_after_a_restore_has_a_new_message_id_and_a_higher_sequence(organizer: Client, receive: Any) -> None:
+    path = book(organizer, **MONDAYS)
+    receive()
+    event_id = path.removeprefix("/event/")
+    backup = {key: run(command("DUMP", key)) for key in (keys.event(event_id), keys.delivery_log(event_id))}
+    organizer.post(f"{path}/slot", {"skip": "2030-01-14"})
+    lost = receive()[BOB]
+    for key, value in backup.items():
+        run(command("RESTORE", key, 0, value, "REPLACE"))
+
+    organizer.post(f"{path}/slot", {"skip": "2030-01-21"})
+
+    update = receive()[BOB]
+    assert update.sequence > lost.sequence
+    assert update.message["Message-ID"] != lost.message["Message-ID"]

@@ -1,0 +1,66 @@
+"""Look up the organizer and the attendees that an invitation names."""
+
+from collections.abc import Sequence
+
+from django.conf import settings
+from django.utils import timezone
+
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.models import EventAggregate, EventKind, Participant
+from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.services.participants import get_organizer
+from user_service.contrib.notifications.models import Roster
+from user_service.contrib.notifications.services.updates import get_organizer_languages
+from user_service.models import decode_user
+from user_service.store import users
+
+
+def get_roster(event_id: str, aggregate: EventAggregate | None, recipients: Sequence[str]) -> Roster:
+    """Return the people to name to these recipients. `aggregate` is None if the event was deleted.
+
+    An API booking names nobody, because its client may invite anyone.
+    """
+    if aggregate is None:
+        return _get_roster_of_canceled_meeting(event_id, recipients)
+    if aggregate.event.kind is EventKind.API_BOOKING:
+        return Roster()
+    organizer = get_organizer(aggregate)
+    attendees = _get_attendees(aggregate)
+    names = tuple(attendee.name for attendee in attendees if _is_name(attendee.name))
+    return Roster(
+        organizer_name=organizer.name if organizer and _is_name(organizer.name) else "",
+        reply_to=organizer.email if organizer and aggregate.event.is_booking else "",
+        organizer_emails=frozenset(get_organizer_languages(aggregate)),
+        attendee_names=names,
+        unnamed_count=len(attendees) - len(names),
+    )
+
+
+def _get_roster_of_canceled_meeting(event_id: str, recipients: Sequence[str]) -> Roster:
+    """Find the organizer among the recipients of the cancellation. Only their user id outlives the event."""
+    canceled = event_store.get_canceled_meeting(event_id)
+    if settings.IS_OPEN or canceled is None or not canceled.creator_id:
+        return Roster()
+    for email, record in zip(recipients, users.get_records(recipients), strict=True):
+        if record and (user := decode_user(email, record)).id == canceled.creator_id:
+            name = user.name if _is_name(user.name) else ""
+            return Roster(organizer_name=name, reply_to=email, organizer_emails=frozenset([email]))
+    return Roster()
+
+
+def _get_attendees(aggregate: EventAggregate) -> list[Participant]:
+    """Return everyone who was booked, or the participants of a poll who are available."""
+    if aggregate.event.is_booking:
+        return list(aggregate.participants.values())
+    meetings = aggregate.event.upcoming_meetings(timezone.now())
+    conflicts = get_conflicts(aggregate, aggregate.participants, meetings)
+    return [
+        participant
+        for name, participant in aggregate.participants.items()
+        if len(conflicts.get(name, ())) < len(meetings)
+    ]
+
+
+def _is_name(text: str) -> bool:
+    """Return False for an address, which may stand in for a missing name."""
+    return "@" not in text
