@@ -8,9 +8,10 @@ from typing import Any
 from django.conf import settings
 from django.http import HttpRequest, HttpResponseBase
 from rest_framework.authentication import BaseAuthentication
-from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated, PermissionDenied
+from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated
 from rest_framework.request import Request
 
+from common.api.exceptions import DeniedForEveryAccount
 from common.downstream import get_downstream_client
 
 AUTH_HEADER = "Authorization"
@@ -79,7 +80,7 @@ def get_request_token(request: HttpRequest) -> str | None:
     if not session_token or not is_well_formed_token(session_token):
         return None
     if request.method not in ("GET", "HEAD", "OPTIONS") and not is_same_origin(request):
-        raise PermissionDenied(_CROSS_ORIGIN_MESSAGE)
+        raise DeniedForEveryAccount(_CROSS_ORIGIN_MESSAGE)
     return session_token
 
 

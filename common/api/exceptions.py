@@ -7,7 +7,7 @@ from typing import Any
 from django.core.exceptions import BadRequest
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy
-from rest_framework.exceptions import APIException
+from rest_framework.exceptions import APIException, PermissionDenied
 
 PROBLEM_MEDIA_TYPE = "application/problem+json"
 PROBLEM_TYPE_PREFIX = "urn:w2meet:problem:"
@@ -46,6 +46,10 @@ class Conflict(APIProblem):
 
     status_code = HTTPStatus.CONFLICT
     default_code = "conflict"
+
+
+class DeniedForEveryAccount(PermissionDenied):
+    """A denial that logging in as someone else would not change."""
 
 
 class UnknownAttendees(APIProblem):

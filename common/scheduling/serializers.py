@@ -99,7 +99,8 @@ class AvailabilityQuerySerializer(StrictSerializer):
     buffer = BufferField()
     booking = BookingIdField(
         required=False,
-        help_text="The id of a booking to reschedule. Its own time does not count as busy. Requires `users:write`.",
+        help_text="The id of a booking to reschedule. Its own time does not count as busy. Requires `users:write`, "
+        "except for the event id of a meeting that was booked on the pages.",
     )
     start = DateOrDateTimeField(
         allow_naive=True,

@@ -16,9 +16,9 @@ from django.utils.module_loading import import_string
 from django.utils.translation import gettext, gettext_lazy, ngettext
 from django.views.decorators.gzip import gzip_page
 from django.views.generic import TemplateView
-from rest_framework.exceptions import APIException
+from rest_framework.exceptions import APIException, PermissionDenied
 
-from common.api.exceptions import ServiceUnavailable, flatten_errors, get_retry_after
+from common.api.exceptions import DeniedForEveryAccount, ServiceUnavailable, flatten_errors, get_retry_after
 from common.web.i18n import activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM
 
@@ -94,14 +94,23 @@ def format_exception(exc: APIException) -> str:
 
 def render_exception(request: HttpRequest, exc: APIException, back_url: str = "") -> HttpResponse:
     """Render the error page for an exception, with its status code and `Retry-After` header."""
-    response = render_error_page(request, format_exception(exc), status=exc.status_code, back_url=back_url)
+    response = render_error_page(
+        request,
+        format_exception(exc),
+        status=exc.status_code,
+        back_url=back_url,
+        offers_other_account=isinstance(exc, PermissionDenied) and not isinstance(exc, DeniedForEveryAccount),
+    )
     if seconds := get_retry_after(exc):
         response.headers["Retry-After"] = str(seconds)
     return response
 
 
-def render_error_page(request: HttpRequest, detail: str, *, status: int, back_url: str = "") -> HttpResponse:
-    return render(request, "common/error.html", {"detail": detail, "back_url": back_url}, status=status)
+def render_error_page(
+    request: HttpRequest, detail: str, *, status: int, back_url: str = "", offers_other_account: bool = False
+) -> HttpResponse:
+    context = {"detail": detail, "back_url": back_url, "offers_other_account": offers_other_account}
+    return render(request, "common/error.html", context, status=status)
 
 
 def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:

@@ -1,14 +1,12 @@
 """The page Find a time."""
 
 import re
-from pathlib import Path
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
 import requests
 from playwright.sync_api import Locator, Page, expect
 
-from tests.support import ical_parsers
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, OpenPage
 from tests.support.servers import System
@@ -41,7 +39,7 @@ def tab_to(page: Page, name: str) -> None:
 
 
 @pytest.mark.parametrize("has_script", [True, False])
-def test_time_is_found_on_a_phone_and_added_to_a_calendar(find_url: str, open_page: OpenPage, has_script: bool) -> None:
+def test_time_is_found_on_a_phone_and_can_be_booked(find_url: str, open_page: OpenPage, has_script: bool) -> None:
     page = open_page(find_url, java_script_enabled=has_script, **PHONE)
     page.get_by_role("textbox", name="Who must come?").fill(f"Ann Albers <{ANN}>;\n{BOB}")
     page.get_by_text("More options").tap()
@@ -52,22 +50,15 @@ def test_time_is_found_on_a_phone_and_added_to_a_calendar(find_url: str, open_pa
 
     expect(first_suggestion(page)).to_have_text(BOTH)
     expect(first_suggestion(page)).to_be_in_viewport()
-    with page.expect_download() as download:
-        page.get_by_role("link", name="Add to my calendar").first.tap()
-    assert download.value.suggested_filename == "meeting-2030-01-07.ics"
-    (event,) = ical_parsers.parse_calendar(Path(download.value.path()).read_bytes().decode()).vevent_list
-    assert event.dtstart.value.isoformat() == "2030-01-07T09:00:00+00:00"  # 10:00 in Berlin
+    expect(page.get_by_role("link", name="Add to my calendar")).to_have_count(0)
+    page.get_by_role("link", name="Book").first.tap()
+    expect(page.get_by_role("heading", name="Mon 7 Jan, 10:00 to 11:00")).to_be_visible()
 
 
-def test_selected_start_is_used_for_the_calendar_and_the_booking(find_url: str, open_page: OpenPage) -> None:
+def test_selected_start_is_used_for_the_booking(find_url: str, open_page: OpenPage) -> None:
     page = open_page(f"{find_url}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
     page.get_by_label("Start, Mon 7 Jan").select_option("10:45")
 
-    with page.expect_download() as download:
-        page.get_by_role("link", name="Add to my calendar").tap()
-
-    (event,) = ical_parsers.parse_calendar(Path(download.value.path()).read_bytes().decode()).vevent_list
-    assert event.dtstart.value.isoformat() == "2030-01-07T09:45:00+00:00"
     page.get_by_role("link", name="Book").tap()
     expect(page.get_by_role("heading", name="Mon 7 Jan, 10:45 to 11:45")).to_be_visible()
 

@@ -109,5 +109,5 @@ def test_team_of_six_finds_a_time_without_two_of_them(
 
     expect(page.get_by_text("4 of 5 can come. Missing: Fay (optional)").first).to_be_visible()
     expect(page.locator(".meetings h2").first).to_contain_text("18:00 to 20:00")
-    expect(page.get_by_role("link", name="Add to my calendar").first).to_be_visible()
+    expect(page.get_by_role("link", name="Book").first).to_be_visible()
     assert_accessible(page)

@@ -75,7 +75,7 @@ def fifty(system: System) -> Iterator[list[str]]:
         requests.delete(f"{system.users}/users/{email}", timeout=30)
 
 
-def test_fifty_people_find_a_time_and_add_it_to_a_calendar(
+def test_fifty_people_find_a_time_and_open_its_booking_page(
     open_page: OpenPage, system: System, fifty: list[str]
 ) -> None:
     page = open_page(f"{system.suggestions}/find", timezone_id=TIMEZONE)
@@ -83,7 +83,6 @@ def test_fifty_people_find_a_time_and_add_it_to_a_calendar(
     page.get_by_role("button", name="Find a time").click()
     expect(page.get_by_text("All 50 can come").first).to_be_visible()
 
-    with page.expect_download() as download:
-        page.get_by_role("link", name="Add to my calendar").first.click()
+    page.get_by_role("link", name="Book").first.click()
 
-    assert download.value.suggested_filename.startswith("meeting-")
+    expect(page.get_by_role("button", name="Book")).to_be_visible()

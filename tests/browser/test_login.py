@@ -169,7 +169,7 @@ def test_login_works_for_all_services_under_each_host_name(
     log_in(page, token)
 
     page.wait_for_url(f"{find}/find?attendees={ANN}&attendees={BOB}&timezone=UTC")
-    expect(page.get_by_role("link", name="Add to my calendar").first).to_be_visible()
+    expect(page.get_by_role("link", name="Book").first).to_be_visible()
     for link in ("My week", "Find a time"):
         page.get_by_role("link", name=link, exact=True).click()
         expect(page.get_by_role("heading", level=1)).not_to_have_text("Log in")

@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date
 from typing import Any, NamedTuple
 
@@ -24,7 +25,8 @@ from suggestion_service import formatting
 from suggestion_service.contrib.find import links
 from suggestion_service.contrib.find.forms import FindForm
 from suggestion_service.domain.series import summarize_series
-from suggestion_service.models import SeriesSummary, Suggestions
+from suggestion_service.domain.series_starts import list_equivalent_series
+from suggestion_service.models import Criteria, SeriesSuggestion, SeriesSummary, Suggestions
 
 # Within this distance of a DST change, times are shown with their offset. No change is longer than one hour.
 DST_MARGIN_MINUTES = 120
@@ -39,11 +41,23 @@ class Visitor(NamedTuple):
     language: str
 
 
+class StartOption(NamedTuple):
+    """A start that the visitor can select. For a series, `heading` replaces the heading of the suggestion."""
+
+    value: str
+    label: str
+    is_selected: bool
+    heading: str = ""
+
+
 def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visitor) -> dict[str, Any]:
     common_time, criteria, reason = suggestions.common_time, suggestions.criteria, suggestions.empty_reason
     query, window, names = common_time.query, common_time.query.window, common_time.names
     title = form.validated_data.get("title") or _build_default_title(common_time, visitor)
-    summaries = [summarize_series(series, common_time) for series in suggestions.series]
+    alternatives = suggestions.alternatives
+    if form.rescheduled_event_id:  # a booking can only move to a time at which all of its attendees are free
+        required = common_time.attendee_index.bits(query.attendees)
+        alternatives = [alternative for alternative in alternatives if alternative.present & required == required]
     return {
         "query": query,
         "criteria": criteria,
@@ -55,7 +69,9 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "end": to_local(window.end, window.zone),
         "last_day": to_local(window.end - 1, window.zone),
         "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
-        "series_list": [_build_series(form, suggestions, summary, title, visitor.language) for summary in summaries],
+        "series_list": [
+            _build_series(form, suggestions, series, title, visitor.language) for series in suggestions.series
+        ],
         "reason": format_empty_reason(reason, criteria.align) if reason else "",
         "blockers": format_blockers(common_time, names),
         "alternatives": [
@@ -64,7 +80,7 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
                 "start": format_day_and_time(to_local(alternative.start, window.zone), visitor.language),
                 "query_string": links.build_alternative_query_string(form, common_time, alternative),
             }
-            for alternative in suggestions.alternatives
+            for alternative in alternatives
         ],
         "calendar_notes": format_calendar_notes(common_time, visitor.language),
     }
@@ -81,7 +97,7 @@ def _build_range(
 ) -> dict[str, Any]:
     """Return the context for a range of time in which the same attendees can meet.
 
-    The links are for its first start. A script updates them when the visitor picks another of the `starts`.
+    The links are for the selected start. A script updates them when the visitor picks another of the `starts`.
     """
     common_time, criteria, language = suggestions.common_time, suggestions.criteria, visitor.language
     query, tz = common_time.query, common_time.query.window.zone
@@ -95,9 +111,10 @@ def _build_range(
         return f"{text} ({time:%Z})" if show_offset else text  # a range could otherwise go "from 02:00 to 02:00"
 
     first_day, last_day = format_day(to_local(start, tz), language), format_day(to_local(end, tz), language)
-    starts = range(start, end - criteria.duration + 1, math.lcm(criteria.step, criteria.align or 1))
-    first_end = start + criteria.duration
-    schedule = {"start": format_rfc3339(start, tz), "end": format_rfc3339(first_end, tz)}
+    all_starts = range(start, end - criteria.duration + 1, _get_step(criteria))
+    starts, selected_start = _offer_starts(form, all_starts, criteria.duration, best=start)
+    selected_end = selected_start + criteria.duration
+    schedule = {"start": format_rfc3339(selected_start, tz), "end": format_rfc3339(selected_end, tz)}
     attendees = common_time.attendee_index.names(present)
     return {
         "day": first_day,
@@ -106,13 +123,39 @@ def _build_range(
         "iso_start": format_rfc3339(start, tz),
         "iso_end": format_rfc3339(end, tz),
         "visitor_time": _format_visitor_time(time_range, query, visitor),
-        "starts": [(format_rfc3339(minute, tz), format_minute(minute)) for minute in starts],
+        "starts": [
+            StartOption(format_rfc3339(minute, tz), format_minute(minute), minute == selected_start)
+            for minute in starts
+        ],
         "available_count": present.bit_count(),
         "missing": _list_missing(common_time, present),
         # A window as long as the meeting can contain no other meeting, even if the attendees' availability changes.
-        "calendar_url": links.build_calendar_url(form, query, start, first_end, title=title),
+        "calendar_url": links.build_calendar_url(form, query, selected_start, selected_end, title=title),
         "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
+        "reschedule_query_string": links.build_reschedule_query_string(schedule),
     }
+
+
+def _get_step(criteria: Criteria) -> int:
+    return math.lcm(criteria.step, criteria.align or 1)
+
+
+def _offer_starts(form: FindForm, starts: Sequence[int], duration: int, best: int) -> tuple[Sequence[int], int]:
+    """Return the starts to offer, and the selected one.
+
+    When a booking is moved, its current time is not offered, and a start that overlaps it is only selected as a last
+    resort.
+    """
+    if form.current_slot is None:
+        return starts, best
+    current_start, current_end = form.current_slot
+    offered = [start for start in starts if (start, start + duration) != form.current_slot]
+
+    def rank(start: int) -> tuple[bool, bool, int]:
+        overlaps = start < current_end and current_start < start + duration
+        return overlaps, start < best, abs(start - best)
+
+    return offered, min(offered, key=rank, default=best)
 
 
 def _format_visitor_time(time_range: Segment, query: ResolvedQuery, visitor: Visitor) -> str:
@@ -134,11 +177,24 @@ def _list_missing(common_time: CommonTime, present: int) -> list[str]:
 
 
 def _build_series(
-    form: FindForm, suggestions: Suggestions, series: SeriesSummary, title: str, language: str
+    form: FindForm, suggestions: Suggestions, best: SeriesSuggestion, title: str, language: str
 ) -> dict[str, Any]:
-    query, repeat = suggestions.common_time.query, suggestions.criteria.repeat
+    """Return the context for the best series of a day, with the other starts that suit the same attendees."""
+    common_time, criteria = suggestions.common_time, suggestions.criteria
+    query, repeat = common_time.query, criteria.repeat
     assert repeat is not None
     window, tz = query.window, query.window.zone
+    equivalents = list_equivalent_series(best, common_time, criteria.duration, _get_step(criteria))
+    series_by_start = {equivalent.meetings[0].start: equivalent for equivalent in equivalents}
+    starts, selected_start = _offer_starts(form, list(series_by_start), criteria.duration, best.meetings[0].start)
+    series = summarize_series(series_by_start[selected_start], common_time)
+
+    def build_option(minute: int) -> StartOption:
+        shifted = replace(series, first_meeting=series_by_start[minute].meetings[0])
+        heading = formatting.format_series_schedule(shifted, repeat, tz, language)
+        label = format_time_of_day(to_datetime(minute, tz), language)
+        return StartOption(format_rfc3339(minute, tz), label, minute == selected_start, heading)
+
     start = format_rfc3339(series.first_meeting.start, tz)
     schedule = {
         "repeat": repeat,
@@ -148,9 +204,11 @@ def _build_series(
         "skipped": [day.isoformat() for day in series.skipped],
     }
     attendees = [email for email in query.all_attendees if len(series.absences.get(email, ())) < series.meetings_count]
-    absentees = list(get_display_names(series.absences, suggestions.common_time.names).items())[:MAX_ABSENTEES_SHOWN]
+    suits_required = set(query.attendees) <= set(attendees)
+    absentees = list(get_display_names(series.absences, common_time.names).items())[:MAX_ABSENTEES_SHOWN]
     return {
         "schedule": formatting.format_series_schedule(series, repeat, tz, language),
+        "starts": [build_option(minute) for minute in starts],
         "attendance": formatting.format_series_attendance(series),
         "is_complete": series.complete_count == series.meetings_count,
         "absences": [_build_absence(form, query, series, absentee, language) for absentee in absentees],
@@ -161,6 +219,7 @@ def _build_series(
             form, query, window.start, window.end, title=title, first_meeting=start
         ),
         "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
+        "reschedule_query_string": links.build_reschedule_query_string(schedule) if suits_required else "",
     }
 
 

@@ -1,15 +1,17 @@
 """The form of the page "Find a time"."""
 
 from dataclasses import replace
+from typing import Any
 
 from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.fields import MAX_DURATION_MINUTES
+from common.api.fields import EVENT_ID_PATTERN, MAX_DURATION_MINUTES
 from common.contrib.people.forms import AvailabilityQueryForm
 from common.domain.timezones import next_full_hour
+from common.scheduling.models import AvailabilityQuery
 from suggestion_service.models import RequestedCriteria
 from suggestion_service.serializers import DEFAULT_RANGE_STEP, SuggestionRequestSerializer, build_criteria
 
@@ -33,6 +35,8 @@ REPEAT_CHOICES = [
     ("fortnightly", gettext_lazy("Every second week")),
     ("monthly", gettext_lazy("Every month")),
 ]
+# Fields of the page that are no parameters of the API.
+RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end")
 
 
 class FindForm(AvailabilityQueryForm):
@@ -61,6 +65,29 @@ class FindForm(AvailabilityQueryForm):
     limit = forms.IntegerField(required=False, widget=forms.HiddenInput)
     seed = forms.IntegerField(required=False, widget=forms.HiddenInput)
     title = forms.CharField(required=False, widget=forms.HiddenInput)
+    # The event id of a booking that is being moved, and its next meeting in minutes since the epoch.
+    reschedule = forms.RegexField(rf"^{EVENT_ID_PATTERN}\Z", required=False, widget=forms.HiddenInput)
+    current_start = forms.IntegerField(required=False, widget=forms.HiddenInput)
+    current_end = forms.IntegerField(required=False, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self._reschedule_params: dict[str, Any] = {}
+
+    @property
+    def rescheduled_event_id(self) -> str | None:
+        """The booking that a valid form searches a new time for."""
+        return self._reschedule_params.get("reschedule")
+
+    @property
+    def current_slot(self) -> tuple[int, int] | None:
+        """The time that this booking has now."""
+        start, end = self._reschedule_params.get("current_start"), self._reschedule_params.get("current_end")
+        return (start, end) if self.rescheduled_event_id and start and end else None
+
+    @property
+    def query(self) -> AvailabilityQuery:
+        return replace(super().query, booking_id=self.rescheduled_event_id)
 
     @property
     def has_advanced_errors(self) -> bool:
@@ -80,9 +107,13 @@ class FindForm(AvailabilityQueryForm):
         if self.validated_data["prefer"] == "random":
             params["seed"] = str(self.validated_data["seed"])
         params.setdefault("align", "")  # otherwise the page's default would apply
+        params.update({name: str(value) for name, value in self._reschedule_params.items()})
         return params
 
     def clean(self) -> None:
+        for name in RESCHEDULE_FIELDS:
+            if value := self.cleaned_data.pop(name, None):
+                self._reschedule_params[name] = value
         if self.cleaned_data.get("repeat"):
             self.cleaned_data["prefer"] = "best"  # series have no other order
         super().clean()

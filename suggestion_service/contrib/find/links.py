@@ -16,7 +16,7 @@ from common.domain.group import Segment
 from common.domain.timezones import DAY, format_rfc3339
 from common.scheduling.models import CommonTime, ResolvedQuery
 from common.scheduling.serializers import MAX_ATTENDEES_IN_URL
-from suggestion_service.contrib.find.forms import FindForm
+from suggestion_service.contrib.find.forms import RESCHEDULE_FIELDS, FindForm
 
 
 def build_booking_query_string(
@@ -27,6 +27,11 @@ def build_booking_query_string(
     if "title" in form.validated_data:
         params["title"] = form.validated_data["title"]
     return _omit_if_too_long(urlencode(params, doseq=True, safe="@:/"))
+
+
+def build_reschedule_query_string(schedule: dict[str, Any]) -> str:
+    """Return the query string for the page that moves a booking. The booking keeps its `repeat`."""
+    return urlencode({name: value for name, value in schedule.items() if name != "repeat"}, doseq=True, safe=":")
 
 
 def build_calendar_url(form: FindForm, query: ResolvedQuery, start: int, end: int, **overrides: str) -> str:
@@ -64,15 +69,23 @@ def build_week_query_string(form: FindForm, query: ResolvedQuery, day: date) -> 
     )
     params = QueryDict(query_string, mutable=True)
     del params["repeat"], params["min_attendees"]
-    return encode_params(params)
+    return _encode_new_search(params)
 
 
 def build_second_series_query_string(form: FindForm, query: ResolvedQuery, email: str) -> str:
     """Return the search for a fortnightly series that suits one attendee, with all others as optional attendees."""
     others = sorted(set(query.all_attendees) - {email})
-    return build_modified_query_string(
+    query_string = build_modified_query_string(
         form, replace(query, attendees=[email], optional_attendees=others, quorum=1), repeat="fortnightly"
     )
+    return _encode_new_search(QueryDict(query_string, mutable=True))
+
+
+def _encode_new_search(params: QueryDict) -> str:
+    """Return the query string of a search for an additional meeting, even while one is being rescheduled."""
+    for name in RESCHEDULE_FIELDS:
+        params.pop(name, None)
+    return encode_params(params)
 
 
 def _omit_if_too_long(query_string: str) -> str:

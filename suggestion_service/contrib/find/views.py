@@ -2,9 +2,10 @@
 
 from dataclasses import replace
 from typing import Any
+from urllib.parse import urljoin
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponseBase, QueryDict
+from django.http import HttpRequest, HttpResponse, HttpResponseBase, QueryDict
 
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.fields import split_addresses
@@ -12,7 +13,7 @@ from common.contrib.people.views import AvailabilityQueryView
 from common.middleware import set_security_headers
 from common.scheduling.models import AvailabilityQuery
 from common.web.i18n import get_page_language
-from common.web.links import get_public_origins
+from common.web.links import get_page_url, get_public_origins
 from suggestion_service.contrib.find.context import Visitor, build_result_context
 from suggestion_service.contrib.find.forms import FindForm
 from suggestion_service.services import suggest_meetings
@@ -46,6 +47,14 @@ class FindView(AvailabilityQueryView):
             return FindForm.from_query(params)
         params["attendees"] = "".join(f"{email}\n" for email in emails)
         return FindForm.prefilled(params)
+
+    def render_to_response(self, context: dict[str, Any], **response_kwargs: Any) -> HttpResponse:
+        """Add the links to the booking that is being moved. They are also needed if the search fails."""
+        form, book_url = context["form"], get_page_url(self.request, "book")
+        if form.rescheduled_event_id and book_url:
+            event_url = urljoin(book_url, form.rescheduled_event_id)  # /event/book becomes /event/{id}
+            context = {**context, "event_url": event_url, "reschedule_url": f"{event_url}/reschedule"}
+        return super().render_to_response(context, **response_kwargs)
 
     def get_result_context(self, form: FindForm, query: AvailabilityQuery) -> dict[str, Any]:
         suggestions = suggest_meetings(replace(query, include_names=True), form.criteria)

@@ -213,7 +213,9 @@ class BookingBatchQuerySerializer(BatchQuerySerializer):
     """The users to look up, and a booking to ignore."""
 
     booking = BookingIdField(
-        required=False, help_text="The users count as free at the time of this booking. Needs the scope `users:write`."
+        required=False,
+        help_text="The users count as free at the time of this booking. Needs the scope `users:write`, except for the "
+        "event id of a meeting that was booked on the pages.",
     )
 
 

@@ -1,6 +1,8 @@
 """Create, list and cancel bookings."""
 
+import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime
 from hmac import compare_digest
@@ -10,7 +12,7 @@ from django.utils import timezone
 from rest_framework.exceptions import NotFound, ValidationError
 
 from common.api.exceptions import UnknownAttendees, UnknownEvent
-from common.api.fields import BookingIdField
+from common.api.fields import EVENT_ID_PATTERN, BookingIdField
 from common.api.validators import get_order_errors, validate_path_param
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER
@@ -18,6 +20,8 @@ from common.domain.window import Window, to_minute
 from common.domain.yielding import yield_often
 from common.scheduling.exceptions import TIMEZONE_REQUIRED_MESSAGE
 from common.web.i18n import BRITISH
+from user_service.access.models import Caller, Scope
+from user_service.access.services import require_any_scope
 from user_service.contrib.bookings.exceptions import UnknownBooking
 from user_service.contrib.bookings.ical import build_booking_uid
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, BookingPosition, ListedBooking, get_etags
@@ -59,6 +63,28 @@ def get_booking(booking_id: str) -> EventAggregate:
         return event_store.get(booking_event_id(booking_id))
     except UnknownEvent:
         raise UnknownBooking from None
+
+
+def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
+    """Return the booking whose time an availability query does not count as busy.
+
+    Comparing the results with and without a booking reveals its time. So an API booking needs the scope `users:write`.
+    A page booking is identified by the id of its event, which is secret and already reveals that time.
+
+    Raises:
+        PermissionDenied: The caller lacks the scope, and there is no page booking with this id.
+        UnknownBooking: There is no such booking.
+    """
+    if caller.has_scope(Scope.WRITE_USERS):
+        with suppress(UnknownBooking):
+            return get_booking(booking_id)
+    if re.fullmatch(EVENT_ID_PATTERN, booking_id):
+        with suppress(UnknownEvent):
+            aggregate = event_store.get(booking_id.lower())
+            if aggregate.event.is_booking:
+                return aggregate
+    require_any_scope(caller, (Scope.WRITE_USERS,))
+    raise UnknownBooking
 
 
 def save_booking(
@@ -171,7 +197,8 @@ def exclude_booking(
     booking: EventAggregate, availabilities: Sequence[Availability], window: Slot
 ) -> list[Availability]:
     """Return the availability of users in a window as it would be without this booking."""
-    attendees = [user for user in availabilities if user.email in booking.participants]
+    emails = {participant.email for participant in booking.user_participants}
+    attendees = [user for user in availabilities if user.email in emails]
     updated = {user.email: user for user in exclude_reservations([booking], attendees, lambda user: [window])}
     return [updated.get(user.email, user) for user in availabilities]
 

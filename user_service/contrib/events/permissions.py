@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import APIException, PermissionDenied
 
+from common.api.exceptions import DeniedForEveryAccount
 from user_service.access.models import Caller, Scope
 from user_service.access.services import enforce_rate_limit
 from user_service.contrib.events.exceptions import KeyRequired
@@ -146,6 +147,6 @@ def owns_email(participant: Participant) -> bool:
 def check_can_create(caller: Caller | None) -> None:
     """Raise KeyRequired or PermissionDenied unless the EVENTS setting lets the caller create an event."""
     if settings.EVENTS == "nobody":
-        raise PermissionDenied(gettext("Creating events is disabled: EVENTS=nobody."))
+        raise DeniedForEveryAccount(gettext("Creating events is disabled: EVENTS=nobody."))
     if settings.EVENTS == "users" and caller is None:
         raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")

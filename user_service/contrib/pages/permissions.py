@@ -5,6 +5,7 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
 from common.api.emails import normalize_email
+from common.api.exceptions import DeniedForEveryAccount
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services import require_any_scope
@@ -16,7 +17,8 @@ def require_organizer(request: HttpRequest, event: Event) -> None:
     """Raise PermissionDenied unless the visitor is the organizer of the event."""
     if not get_credentials(request).is_organizer(event):
         message = gettext("Only the organizer can do this. If that is you, open your personal link first.")
-        raise PermissionDenied(message)
+        # Only a booking recognizes its organizer by their login. A poll needs the personal link.
+        raise PermissionDenied(message) if event.is_booking else DeniedForEveryAccount(message)
 
 
 def require_user_access(request: HttpRequest, email: str) -> str:

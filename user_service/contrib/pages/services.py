@@ -48,8 +48,9 @@ def build_booking(
     now = timezone.now()
     emails = {*booking.attendees, caller.email} if caller.email else set(booking.attendees)
     participants = _build_participants(caller, emails, language, now)
+    organizer_email = caller.email or visitor_email
     for name, participant in participants.items():
-        if participant.email == (caller.email or visitor_email):
+        if participant.email == organizer_email:
             participants[name] = replace(participant, key_digest=hash_key(key))
 
     default_title = format_truncated_list([participant.name for participant in participants.values()])[
@@ -61,7 +62,7 @@ def build_booking(
         key_digest=hash_key(key),
         title=booking.title or default_title,
         place=booking.place or None,
-        timezone=booking.timezone or DEFAULT_TIMEZONE,
+        timezone=booking.timezone or _choose_timezone(participants.values(), booking.attendees, organizer_email),
         start=0,  # the hours are derived from the slot below
         end=0,
         buffer=booking.buffer,
@@ -74,18 +75,20 @@ def build_booking(
 
 
 def save_booking(booking: EventAggregate) -> None:
-    """Save the result of `build_booking`, unless it is already saved.
+    """Save the result of `build_booking`. If the form was submitted before, only update the title and the place.
 
     Raises:
         NotFree: A participant is not free at that time.
     """
-    add_request_object(identify_event(booking.event))
-    update_if_free(
-        booking.event.id,
-        lambda stored: stored if stored.is_saved else booking,
-        buffer=booking.event.buffer or 0,
-        default=EventAggregate(booking.event),
-    )
+    event = booking.event
+    add_request_object(identify_event(event))
+
+    def edit(stored: EventAggregate) -> EventAggregate:
+        if not stored.is_saved:
+            return booking
+        return stored.with_event(replace(stored.event, title=event.title, place=event.place))
+
+    update_if_free(event.id, edit, buffer=event.buffer or 0, default=EventAggregate(event))
 
 
 def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -> None:
@@ -102,7 +105,8 @@ def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -
         participants = aggregate.participants
         if not aggregate.event.is_booking or any(participant.email == email for participant in participants.values()):
             return aggregate
-        added = _build_participants(caller, [email], language, now, taken_names=participants)
+        declined_names = [name for name, declined in aggregate.declined_participants.items() if declined.email != email]
+        added = _build_participants(caller, [email], language, now, taken_names=[*participants, *declined_names])
         return replace(aggregate, participants={**participants, **added})
 
     update_if_free(event_id, add_participant, buffer=event_store.get(event_id).event.buffer or 0)
@@ -124,9 +128,7 @@ def _build_participants(
     for user in bookable_users:
         user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without an id
         unavailable_names = {*_INVALID_NAMES, *taken_names, *participants}
-        name = next(
-            name for name in _suggest_names(user.name, user.email) if normalize_name(name) not in unavailable_names
-        )
+        name = next(name for name in _suggest_names(user.name) if normalize_name(name) not in unavailable_names)
         participants[normalize_name(name)] = Participant(
             name=name,
             key_digest=NO_KEY + user_id,
@@ -140,13 +142,19 @@ def _build_participants(
     return participants
 
 
-def _suggest_names(user_name: str, email: str) -> Iterator[str]:
-    """Yield the user's name, their email, and then numbered emails without end."""
-
-    def clean(name: str) -> str:
-        return name.replace("/", " ").strip()[:NAME_MAX_LENGTH]
-
-    yield clean(user_name)
-    yield clean(email)
+def _suggest_names(user_name: str) -> Iterator[str]:
+    """Yield the user's name, and then numbered names without end. Never the email: anyone with the link sees names."""
+    name = to_participant_name(user_name).strip()
+    yield name
     for number in count(2):
-        yield clean(f"{number} {email}")
+        suffix = f" ({number})"
+        yield (name[: NAME_MAX_LENGTH - len(suffix)] + suffix).strip()
+
+
+def _choose_timezone(participants: Collection[Participant], attendees: Collection[str], organizer_email: str) -> str:
+    """Return the time zone that the attendees share, as the API does. If they differ, that of the organizer, or UTC."""
+    by_email = {participant.email: participant.timezone for participant in participants}
+    attendee_timezones = {by_email[email] for email in attendees}
+    if len(attendee_timezones) == 1:
+        return attendee_timezones.pop()
+    return by_email.get(organizer_email, DEFAULT_TIMEZONE)

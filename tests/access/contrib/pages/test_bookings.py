@@ -1,10 +1,12 @@
 """Permissions for page bookings."""
 
 import re
+from datetime import datetime
 from typing import Any
 from urllib.parse import urlencode
 
 import pytest
+import requests
 from django.test import Client
 
 from common.api import authentication
@@ -115,6 +117,84 @@ def test_key_alone_cannot_reschedule_or_invite(ann: str, bob: str) -> None:
 
     for action in ("slot", "invite"):
         assert phone.post(f"{path}/{action}", form)["Location"].startswith("/login?next=")
+
+
+def test_link_and_key_alone_reveal_no_other_free_time(ann: str, bob: str, api_request: Any, settings: Any) -> None:
+    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example.org"}
+    browser = browse(ann)
+    path = book(browser, BOB)
+    key, event_id = browser.cookies["w2meet_event"].value, path.rpartition("/")[2]
+    phone = browse()
+    phone.cookies["w2meet_event"] = key
+    form = read_form(phone.get(f"{path}/reschedule?manual"))
+
+    assert browser.get(f"{path}/reschedule")["Location"].startswith("https://find.example.org/find?")
+    assert phone.get(f"{path}/reschedule")["Location"].startswith("/login?next=")
+    for day in ("2030-01-14", "2030-01-15"):  # one suits them, the other does not
+        suggestion = f"{path}/reschedule?start={day}T10:00:00Z&end={day}T11:00:00Z"
+        assert phone.get(suggestion)["Location"].startswith("/login?next=")
+        assert phone.post(f"{path}/reschedule", form | {"begin": f"{day}T10:00"})["Location"].startswith("/login?next=")
+        assert [visitor.get(suggestion).status_code for visitor in (browse(), browse(bob))] == [403, 403]
+    query = {"emails": [BOB], "start": 31_000_000, "end": 31_010_000, "booking": event_id}
+    assert [api_request("POST", "/users/availability/query", token, query).status_code for token in (None, key)] == [
+        401,
+        401,
+    ]
+
+
+def test_search_for_a_new_time_follows_the_sharing_rules(ann: str, bob: str, api_request: Any, settings: Any) -> None:
+    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example.org"}
+    browser = browse(ann)
+    path = book(browser, BOB)
+    nine = int(datetime.fromisoformat(NINE["start"]).timestamp()) // 60
+    query = {"emails": [ANN, BOB], "start": nine, "end": nine + 600}
+
+    def fetch(**fields: str) -> Any:
+        return api_request("POST", "/users/availability/query", ann, query | fields)
+
+    assert fetch().json()["busy"][BOB] == [[nine, nine + 60]]
+    assert fetch(booking=path.rpartition("/")[2]).json()["busy"][BOB] == []
+    assert fetch(booking="0" * 16).status_code == 403
+
+    assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
+    hidden = fetch(booking=path.rpartition("/")[2]).json()
+    assert (hidden["unknown"], list(hidden["busy"])) == ([BOB], [ANN])
+    assert browser.get(f"{path}/reschedule").status_code == 403
+
+
+def test_attendee_who_declined_and_no_longer_shares_is_not_invited_again(ann: str, bob: str, api_request: Any) -> None:
+    organizer, attendee = browse(ann), browse(bob)
+    path = book(organizer, BOB)
+    attendee.post(f"{path}/people", read_form(attendee.get(path)) | {"remove": "Bob", "sure": "remove"})
+    assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
+
+    form = read_form(organizer.get(f"{path}/reschedule?manual")) | {"begin": "2030-01-07T10:30"}
+
+    assert organizer.post(f"{path}/reschedule", form).status_code == 302
+    assert get_participant_names(organizer, path) == ["Ann"]
+
+
+def test_only_errors_about_accounts_offer_to_switch_the_account(ann: str, bob: str, settings: Any) -> None:
+    path = book(browse(ann), BOB)
+    assert "Switch account" in browse(bob).get(f"{path}/reschedule").text
+    assert "Switch account" in browse(bob).get(f"/week/{ANN}").text
+
+    pages = [browse(ann).get(link("nobody@example.org")), browse(ann).get(link(BOB, end="x")), browse(ann).post(path)]
+    settings.EVENTS = "nobody"
+    pages.append(browse(ann).get(link(BOB)))
+
+    assert [page.status_code for page in pages] == [404, 400, 403, 403]
+    assert not any("Switch account" in page.text for page in pages)
+
+
+@pytest.mark.long
+def test_find_a_time_needs_a_login_to_reschedule(ann: str, bob: str, suggestions: Service) -> None:
+    event_id = book(browse(ann), BOB).rpartition("/")[2]
+    search = f"/find?attendees={ANN},{BOB}&start=2030-01-07&end=2030-01-08&timezone=UTC&reschedule={event_id}"
+
+    assert '<time datetime="2030-01-07T09:00:00' in http_get(suggestions, search, ann).text
+    anonymous = requests.get(suggestions.url + search, allow_redirects=False, timeout=30)
+    assert anonymous.headers["Location"].startswith("/login?next=")
 
 
 def test_booking_is_denied_if_creating_events_is_disabled(ann: str, bob: str, settings: Any) -> None:

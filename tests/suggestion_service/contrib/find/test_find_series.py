@@ -49,6 +49,21 @@ def test_page_names_dates_that_attendees_miss_and_finds_others_for_them(team):
     assert Client().get(f"/find{another}").status_code == 200
 
 
+def test_series_offers_every_start_of_the_day_that_suits_the_same_attendees(store_user, availability):
+    ann = store_user("ann", "tuesday 08-10", "tuesday 14-15", timezone="Europe/Berlin")
+    bob = store_user("bob", "tuesday 08-16", timezone="Europe/Berlin")
+
+    page = find(attendees=[ann, bob], repeat="weekly", align="30", **WINTER | {"last_day": "2030-04-30"})
+
+    options = re.findall(r'<option value="2030-01-08T(.{5}):00\+01:00" data-heading="(.*?)"( selected)?', page)
+    assert options == [  # the window includes the start of DST
+        ("08:00", "Tuesdays, 08:00 to 09:00", ""),
+        ("08:30", "Tuesdays, 08:30 to 09:30", ""),
+        ("09:00", "Tuesdays, 09:00 to 10:00", " selected"),
+        ("14:00", "Tuesdays, 14:00 to 15:00", ""),
+    ]
+
+
 def test_someone_who_can_never_come_gets_a_second_time(team):
     page = find(attendees=team, repeat="weekly", **WINTER)
 

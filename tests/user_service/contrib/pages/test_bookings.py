@@ -11,11 +11,10 @@ from django.test import Client
 
 from common.domain.timezones import EPOCH, MINUTE
 from tests.support.event_pages import create, save
+from tests.support.page_bookings import TEN, book, booking_url, decline, get_busy_times, hours, reschedule, submit
 from tests.support.pages import read_form, read_markup
 
 ANN, BEN, CLEO = (f"{name}@example.org" for name in ("ann", "ben", "cleo"))
-# 7 January 2030 is a Monday.
-TEN = {"start": "2030-01-07T10:00:00+01:00", "end": "2030-01-07T11:00:00+01:00", "timezone": "Europe/Berlin"}
 SHOWN = '<span class="phrase">Mon 7 Jan,</span> <span class="phrase">10:00 to 11:00</span>'
 MONDAYS = {"repeat": "weekly", "until": "2030-01-28"}
 EARLY = {"start": "2030-01-07T06:00:00+01:00", "end": "2030-01-07T07:00:00+01:00"}
@@ -29,42 +28,6 @@ def attendees(create_user: Any) -> list[str]:
             email, name=email.partition("@")[0].title(), timezone="Europe/Berlin", availability=hours("09:00", "17:00")
         )
     return [ANN, BEN, CLEO]
-
-
-def hours(start: str, end: str) -> dict[str, Any]:
-    days = ("monday", "tuesday", "wednesday", "thursday", "friday")
-    return {"intervals": [{"day": day, "start": start, "end": end} for day in days]}
-
-
-def booking_url(attendees: list[str], **fields: Any) -> str:
-    return f"/event/book?{urlencode({'attendees': attendees} | TEN | fields, doseq=True)}"
-
-
-def submit(browser: Client, address: str, **typed: Any) -> Any:
-    """Fill in the form at this URL, and submit it."""
-    page = browser.get(address)
-    assert page.status_code == 200, page.text
-    return browser.post(address, read_form(page) | typed)
-
-
-def book(browser: Client, attendees: list[str], **fields: Any) -> str:
-    """Book these attendees, and return the path of the event."""
-    response = submit(browser, booking_url(attendees, **fields))
-    assert response.status_code == 302, read_markup(response)
-    return str(response["Location"])
-
-
-def get_busy_times(api_request: Any, email: str) -> list[str]:
-    """Return when a user is busy in January 2030, in UTC."""
-    start, end = ((datetime.fromisoformat(f"2030-0{month}-01T00:00Z") - EPOCH) // MINUTE for month in (1, 2))
-    response = api_request("POST", "/users/availability/query", {"emails": [email], "start": start, "end": end})
-    return [f"{EPOCH + since * MINUTE:%d %H:%M}" for since, _ in response.json().get("busy", {}).get(email, [])]
-
-
-def reschedule(browser: Client, path: str, begin: str) -> Any:
-    """Reschedule to a typed time in Europe/Berlin."""
-    form = read_form(browser.get(f"{path}?another"))
-    return browser.post(f"{path}/slot", form | {"begin": begin, "timezone": "Europe/Berlin"})
 
 
 def test_booking_reserves_all_attendees_and_redirects_to_its_page(
@@ -102,7 +65,7 @@ def test_opening_the_link_books_nothing(organizer: Client, attendees: Any, api_r
     page = read_markup(organizer.get(booking_url(attendees)))
 
     assert f"<h1>{SHOWN}</h1>" in page
-    assert "For Ann, Ben and Cleo. All of them are busy then, and can still say no." in page
+    assert "For Ann, Ben and Cleo. Everyone is invited, and can decline." in page
     assert get_busy_times(api_request, ANN) == []
     assert organizer.get("/event/book")["Location"] == "/start"
 
@@ -118,6 +81,36 @@ def test_submitting_twice_creates_one_booking(organizer: Client, guest: Client, 
     assert first.status_code == 302
     assert first["Location"] == second["Location"] == third["Location"]
     assert 'value="Ben"' not in read_markup(organizer.get(first["Location"])), "he has declined"
+
+
+def test_submitting_again_corrects_the_title_and_the_place(organizer: Client, attendees: Any, api_request: Any) -> None:
+    form = read_form(organizer.get(booking_url(attendees)))
+
+    first = organizer.post(booking_url(attendees), form | {"title": "Palns"})
+    second = organizer.post(booking_url(attendees), form | {"title": "Plans", "place": "Room 5"})
+
+    assert second["Location"] == first["Location"]
+    event = api_request("GET", first["Location"].replace("event", "events")).json()
+    assert (event["title"], event["place"]) == ("Plans", "Room 5")
+
+
+@pytest.mark.parametrize(
+    ("others", "expected"), [([BEN], "Europe/Berlin"), ([BEN, "dan@example.org"], "Europe/London")]
+)
+def test_link_without_timezone_uses_that_of_the_attendees_or_else_of_the_organizer(
+    organizer: Client, attendees: Any, create_user: Any, api_request: Any, others: list[str], expected: str
+) -> None:
+    create_user("dan@example.org", timezone="Europe/London", availability=hours("09:00", "17:00"))
+    organizer.cookies["w2meet_email"] = "dan@example.org"
+    query = {"attendees": [ANN, *others], "start": TEN["start"], "end": TEN["end"], **MONDAYS}
+
+    response = submit(organizer, f"/event/book?{urlencode(query, doseq=True)}")
+
+    assert api_request("GET", response["Location"].replace("event", "events")).json()["timezone"] == expected
+
+
+def test_page_announces_emails_if_they_are_sent(organizer: Client, attendees: Any, receive_emails: Any) -> None:
+    assert "Everyone gets an invitation by email" in organizer.get(booking_url(attendees)).text
 
 
 def test_only_one_of_two_concurrent_bookings_succeeds(attendees: Any, api_request: Any) -> None:
@@ -168,13 +161,6 @@ def test_link_reveals_availability_during_the_meeting_only(organizer: Client, at
     ten = (datetime.fromisoformat(TEN["start"]) - EPOCH) // MINUTE
     assert response["hours"] == [[ten, ten + 60]]
     assert response["busy"] == {"Ann": [], "Ben": [], "Cleo": []}
-
-
-def decline(browser: Client, path: str, name: str) -> None:
-    """Press "I can't come", and confirm."""
-    confirmation = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": name})
-    assert ">Decline</button>" in confirmation.text
-    assert browser.post(f"{path}/people", read_form(confirmation)).status_code == 302
 
 
 def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(
@@ -293,7 +279,9 @@ def test_series_can_skip_a_date_and_be_rescheduled(organizer: Client, attendees:
     form = read_form(organizer.get(path))
     assert organizer.post(f"{path}/slot", form | {"skip": "2030-01-07"}).status_code == 302
     assert get_busy_times(api_request, ANN) == ["21 09:00", "28 09:00"]
-    assert reschedule(organizer, path, "2030-01-22T12:00").status_code == 302
+    warning = reschedule(organizer, path, "2030-01-22T12:00")
+    assert "The series loses Mon 28 Jan." in warning.text
+    assert organizer.post(f"{path}/reschedule", read_form(warning)).status_code == 302
     assert get_busy_times(api_request, ANN) == ["22 11:00"]
     late = reschedule(organizer, path, "2030-02-05T12:00")
     assert (late.status_code, get_busy_times(api_request, ANN)) == (400, ["22 11:00"])
@@ -307,7 +295,7 @@ def test_participants_get_unique_names(organizer: Client, create_user: Any, api_
     path = book(organizer, list(named)).replace("event", "events")
 
     names = {participant["name"] for participant in api_request("GET", path).json()["people"]}
-    assert names == {"JO", "jo@example.org", "R&D Sales", "dots@example.org"}
+    assert names == {"JO", "Jo (2)", "R&D Sales", ".. (2)"}
 
 
 def test_meeting_of_a_whole_day_and_past_midnight(organizer: Client, create_user: Any, api_request: Any) -> None:

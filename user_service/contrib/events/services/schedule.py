@@ -8,6 +8,7 @@ from functools import partial
 from math import ceil
 from typing import Literal
 
+from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
@@ -28,6 +29,7 @@ from user_service.contrib.events.exceptions import (
     TooManyEventChanges,
 )
 from user_service.contrib.events.models import (
+    MAX_PARTICIPANTS,
     Event,
     EventAggregate,
     EventKind,
@@ -78,9 +80,10 @@ def schedule_event(
         credentials.check_can_change(aggregate)
         event = aggregate.event
         if event.is_booking:
-            return _reschedule_booking(aggregate, slot, series, credentials)
-        withdrawn_names = event.withdrawn_names if slot == event.slot else ()
-        event = replace(event, slot=slot, series=series, withdrawn_names=withdrawn_names)
+            return build_rescheduled_booking(aggregate, slot, series, credentials.caller)
+        if slot != event.slot:
+            event = replace(event, withdrawn_names=(), declined_participants=())
+        event = replace(event, slot=slot, series=series)
         validate_series(event)
         if if_free is not None:
             check_within_hours(event)
@@ -197,6 +200,35 @@ def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[
     return get_visible_availability(caller, sorted(emails))
 
 
+def check_can_book(caller: Caller | None, aggregate: EventAggregate) -> None:
+    """Raise HiddenUsers unless the caller may see when all participants are free. See also `get_bookable_users`."""
+    _, hidden_emails = get_bookable_users(caller, [participant.email for participant in aggregate.user_participants])
+    if hidden_emails:
+        raise HiddenUsers(hidden_emails)
+
+
+def get_invitable_again(caller: Caller | None, aggregate: EventAggregate) -> list[Participant]:
+    """Return those who have declined a booking, and whose free time the caller may still see."""
+    declined = {participant.email: participant for participant in aggregate.declined_participants.values()}
+    if not declined:
+        return []
+    try:
+        users, _ = get_bookable_users(caller, declined)
+    except HiddenUsers as exc:
+        users, _ = get_bookable_users(caller, declined.keys() - set(exc.extra["hidden_attendees"]))
+    return [declined[user.email] for user in users if user.id == declined[user.email].user_id]
+
+
+def check_conflicts(
+    old: EventAggregate, new_event: Event, participants: ParticipantsByName, buffer: int
+) -> dict[str, list[Slot]]:
+    """Raise NotFree if a conflict prevents the new schedule. Return the conflicts that a series tolerates."""
+    conflicts = get_conflicts(old, participants, new_event.meetings, buffer)
+    if blocking := _filter_blocking(new_event, conflicts):
+        raise _not_free_error(new_event, blocking)
+    return conflicts
+
+
 def check_within_hours(event: Event) -> None:
     """Raise OutsideHours unless the slot is within the event's hours.
 
@@ -222,19 +254,48 @@ def validate_series(event: Event) -> None:
         raise _validation_error("skipped", "The first meeting is on this date. Choose a later start.", "first_meeting")
 
 
-def _reschedule_booking(
-    aggregate: EventAggregate, slot: Slot | None, series: Series | None, credentials: Credentials
+def build_rescheduled_booking(
+    aggregate: EventAggregate, slot: Slot | None, series: Series | None, caller: Caller | None
 ) -> EventAggregate:
-    """Return the booking at another time. The organizer must still be allowed to see when its users are free."""
+    """Return the booking at another time. The caller must be allowed to see when its users are free.
+
+    If all of its meetings move, those who have declined are invited to the meetings at which they are free.
+    """
     if slot is None:
         raise Conflict("This meeting was booked for its time. Delete the event to cancel it.")
     event = with_booking_time(aggregate.event, slot, series)
     if _has_new_meetings(aggregate.event, event):
-        emails = [participant.email for participant in aggregate.participants.values()]
-        _, hidden_emails = get_bookable_users(credentials.caller, emails)
-        if hidden_emails:
-            raise HiddenUsers(hidden_emails)
+        check_can_book(caller, aggregate)
+    if set(event.meetings).isdisjoint(aggregate.event.meetings):
+        return _invite_again(aggregate, event, caller)
     return aggregate.with_event(event)
+
+
+def _invite_again(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
+    """Return the moved booking, in which attendees only stay declined where they are not free."""
+    declined = get_invitable_again(caller, old)
+    partly_declined = [participant for participant in old.participants.values() if participant.absences]
+    candidates = {participant.name: participant for participant in [*declined, *partly_declined]}
+    aggregate = old.with_event(new_event)
+    if not candidates:
+        return aggregate
+    conflicts = get_conflicts(old, candidates, new_event.meetings, new_event.buffer or 0)
+    busy_dates = {
+        name: tuple(day for day, slot in new_event.occurrences.items() if slot in conflicts.get(name, ()))
+        for name in candidates
+    }
+    for participant in partly_declined:
+        absences = tuple(day for day in participant.absences if day in busy_dates[participant.name])
+        aggregate = aggregate.with_participant(participant.name, replace(participant, absences=absences))
+
+    never_free = _filter_blocking(new_event, conflicts)
+    for participant in declined:
+        if participant.name not in never_free and len(aggregate.participants) < MAX_PARTICIPANTS:
+            restored = replace(participant, absences=busy_dates[participant.name])
+            aggregate = aggregate.with_restored_participant(participant).with_participant(participant.name, restored)
+            withdrawn_names = tuple(name for name in aggregate.event.withdrawn_names if name != participant.name)
+            aggregate = aggregate.with_event(replace(aggregate.event, withdrawn_names=withdrawn_names))
+    return aggregate
 
 
 def _has_new_meetings(old: Event, new: Event) -> bool:
@@ -244,12 +305,15 @@ def _has_new_meetings(old: Event, new: Event) -> bool:
 def _get_blocking_conflicts(
     old: EventAggregate, new_event: Event, participants: ParticipantsByName, buffer: int, moved: EventAggregate | None
 ) -> dict[str, list[Slot]]:
-    """Return the conflicts that prevent an update. A series that is booked on the pages needs only one free date."""
-    meetings = new_event.meetings
-    conflicts = get_conflicts(old, participants, meetings, buffer, moved)
-    if new_event.series is None or new_event.kind is EventKind.API_BOOKING:
+    return _filter_blocking(new_event, get_conflicts(old, participants, new_event.meetings, buffer, moved))
+
+
+def _filter_blocking(event: Event, conflicts: dict[str, list[Slot]]) -> dict[str, list[Slot]]:
+    """Return the conflicts that prevent an update. A series from the pages needs one free upcoming date."""
+    if event.series is None or event.kind is EventKind.API_BOOKING:
         return conflicts
-    return {name: slots for name, slots in conflicts.items() if len(slots) == len(meetings)}
+    upcoming = set(event.upcoming_meetings(timezone.now()))
+    return {name: slots for name, slots in conflicts.items() if upcoming <= set(slots)}
 
 
 def _not_free_error(event: Event, conflicts: Mapping[str, Sequence[Slot]]) -> NotFree:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from django.http import QueryDict
 from django.utils.translation import gettext
@@ -68,17 +69,21 @@ def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:
     return [participant.name for participant in aggregate.participants.values() if participant.name not in seen_names]
 
 
+def parse_local_time(text: str, tz: ZoneInfo) -> int:
+    """Return the minute since the epoch for the value of a date and time input. Raise ValueError."""
+    local_time = datetime.fromisoformat(text).replace(tzinfo=None)
+    if not FIRST_YEAR < local_time.year <= LAST_YEAR:
+        raise ValueError(f"The year {local_time.year} is out of range.")
+    return from_local(local_time, tz)
+
+
 def _parse_typed_time(data: QueryDict, event: Event) -> tuple[str, str]:
     """Return the start and end in RFC 3339."""
-    error = InvalidRequest(gettext("Choose a day and a time."))
     try:
         tz = timezones.get_timezone(data.get("timezone", ""))
-        local_start = datetime.fromisoformat(data.get("begin", "")).replace(tzinfo=None)
+        start_minute = parse_local_time(data.get("begin", ""), tz)
     except ValueError:
-        raise error from None
-    if not FIRST_YEAR < local_start.year <= LAST_YEAR:
-        raise error
-    start_minute = from_local(local_start, tz)
+        raise InvalidRequest(gettext("Choose a day and a time.")) from None
     start, end = format_slot_value((start_minute, compute_meeting_end(start_minute, event.duration, tz))).split("/")
     return start, end
 

@@ -99,6 +99,7 @@ class BookingCreateView(PageView):
             "participant_names": join_words([participant.name for participant in participants]),
             "form_data": self.request.POST or self.request.GET,
             "key": key,
+            "sends_invitations": any(participant.notification_email for participant in participants),
             "conflict": conflict,
             "query_string": urlencode(find_query, doseq=True),
         }

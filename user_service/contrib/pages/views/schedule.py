@@ -21,6 +21,7 @@ from user_service.contrib.events.ical import build_appointment_calendar
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
 from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.services.rescheduling import compute_dropped_meetings, get_restore_conflicts
 from user_service.contrib.events.services.schedule import (
     ParticipantSelection,
     check_within_hours,
@@ -28,12 +29,15 @@ from user_service.contrib.events.services.schedule import (
     validate_series,
 )
 from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.forms.schedule import parse_schedule_form
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
+from user_service.contrib.pages.views.reschedule import submit_reschedule_form
 
 _SCHEDULE_ANYWAY = "agree"  # the action that confirms a time despite conflicts
+_RESTORE_ANYWAY = "restore"  # the same for a skipped date
 
 
 class ScheduleView(ConfirmView):
@@ -44,7 +48,9 @@ class ScheduleView(ConfirmView):
         event = aggregate.event
         require_organizer(request, event)
         if event.series and ("skip" in request.POST or "hold" in request.POST):
-            return self._toggle_date(event, event.series)
+            return self._toggle_date(aggregate, event.series)
+        if event.is_booking and not ("drop" in request.POST or request.POST.get("slot")):
+            return submit_reschedule_form(request, aggregate)
 
         try:
             requested = parse_schedule_form(request.POST, aggregate)
@@ -94,7 +100,8 @@ class ScheduleView(ConfirmView):
             return self.render_confirmation(confirmation)
         return self._schedule(new_event, if_free=None)
 
-    def _toggle_date(self, event: Event, series: Series) -> HttpResponse:
+    def _toggle_date(self, aggregate: EventAggregate, series: Series) -> HttpResponse:
+        event = aggregate.event
         occurrences = event.all_occurrences
         meetings = event.meetings
         skipped = set()
@@ -106,7 +113,13 @@ class ScheduleView(ConfirmView):
         if not remaining:
             raise InvalidRequest(gettext("Choose a day and a time."))
         series = series._replace(skipped=tuple(sorted(skipped)))
-        schedule_event(event.id, remaining[0], get_credentials(self.request), series)
+        credentials = get_credentials(self.request)
+        restored = [slot for slot in remaining if slot not in meetings]
+        if restored and not self.is_confirmed(_RESTORE_ANYWAY):
+            conflicts = get_restore_conflicts(aggregate, remaining[0], series, restored[0], credentials)
+            if conflicts:
+                return self.render_confirmation(self._build_restore_confirmation(event, conflicts))
+        schedule_event(event.id, remaining[0], credentials, series)
         return HttpResponseRedirect(f"{event_path(event.id)}#dates")  # browsers expand the <details> around the anchor
 
     def _get_series_confirmation(
@@ -154,6 +167,15 @@ class ScheduleView(ConfirmView):
             new_event, gettext("Not everyone can come then"), format_truncated_list(lines), alternative
         )
 
+    def _build_restore_confirmation(self, event: Event, conflicts: dict[str, list[Slot]]) -> Confirmation:
+        return Confirmation(
+            action=_RESTORE_ANYWAY,
+            title=gettext("Not everyone can come then"),
+            text=" ".join(format_conflicts(event, conflicts, get_page_language(self.request))),
+            confirm_label=gettext("Restore the date anyway"),
+            cancel_label=gettext("Go back"),
+        )
+
     def _build_reschedule_confirmation(self, event: Event, new_event: Event, action: str) -> Confirmation:
         if new_event.slot:
             title, confirm_label = gettext("Change the agreed time?"), gettext("Change it")
@@ -162,6 +184,8 @@ class ScheduleView(ConfirmView):
             title, confirm_label = gettext("Cancel the agreed time?"), gettext("Cancel it")
             text = gettext("Calendars that follow this event lose %(agreed)s, and people can answer again.")
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
+        dropped = compute_dropped_meetings(event, new_event)
+        text = " ".join([text, *format_dropped_meetings(event, dropped, get_page_language(self.request))])
         return Confirmation(
             action=action, title=title, text=text, confirm_label=confirm_label, cancel_label=gettext("Keep it")
         )

@@ -1,0 +1,121 @@
+"""What a new time would mean for a scheduled event, and where to search for one."""
+
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from common.domain import timezones
+from common.domain.recurrence import FORTNIGHTLY, MONTHLY
+from common.domain.timezones import DAY, to_local
+from common.domain.window import MAX_SERIES_DAYS
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Series, Slot
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.services.schedule import build_rescheduled_booking, check_conflicts
+
+_WEEK = 7 * DAY
+_SEARCH_WEEKS = 2  # for a single meeting
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SchedulePreview:
+    """The consequences of a new schedule.
+
+    Attributes:
+        event: The event with that schedule.
+        conflicts: The new meetings of a series at which participants are not free, by name.
+        dropped: The meetings of a series that nothing replaces.
+        invited_again: The names of those who had declined, and are free at the new time.
+    """
+
+    event: Event
+    conflicts: dict[str, list[Slot]]
+    dropped: list[Slot]
+    invited_again: list[str]
+
+    @property
+    def needs_confirmation(self) -> bool:
+        return bool(self.conflicts or self.dropped)
+
+
+def preview_schedule(
+    aggregate: EventAggregate, slot: Slot, series: Series | None, credentials: Credentials
+) -> SchedulePreview:
+    """Return what `schedule_event` would do to a booking, without saving. Raise the errors that it would raise."""
+    credentials.check_organizer(aggregate.event)
+    moved = build_rescheduled_booking(aggregate, slot, series, credentials.caller)
+    event = moved.event
+    new_meetings = set(event.meetings) - set(aggregate.event.meetings)
+    conflicts = {}
+    # Without new meetings, nothing has checked that the caller may see when the participants are free.
+    if new_meetings:
+        for name, slots in check_conflicts(aggregate, event, _by_name(moved), event.buffer or 0).items():
+            if new_conflicts := [meeting for meeting in slots if meeting in new_meetings]:
+                conflicts[name] = new_conflicts
+    return SchedulePreview(
+        event=event,
+        conflicts=conflicts,
+        dropped=compute_dropped_meetings(aggregate.event, event),
+        invited_again=sorted(_by_name(moved).keys() - _by_name(aggregate).keys()),
+    )
+
+
+def get_restore_conflicts(
+    aggregate: EventAggregate, slot: Slot, series: Series, restored: Slot, credentials: Credentials
+) -> dict[str, list[Slot]]:
+    """Return who is not free at a skipped meeting that the new `slot` and `series` restore.
+
+    In a poll, only the required participants count.
+    """
+    if aggregate.event.is_booking:
+        return preview_schedule(aggregate, slot, series, credentials).conflicts
+    required = {participant.name: participant for participant in aggregate.required_participants}
+    return get_conflicts(aggregate, required, [restored])
+
+
+def compute_dropped_meetings(old: Event, new: Event) -> list[Slot]:
+    """Return the meetings of the old series that have no counterpart in the same week, fortnight or month."""
+    if not (old.series and new.series):
+        return []
+    repeat = new.series.repeat
+    first_monday = _get_monday(min(old.occurrences))
+
+    def get_period(day: date) -> int:
+        if repeat == MONTHLY:
+            return day.year * 12 + day.month
+        return (day - first_monday) // (2 * _WEEK if repeat == FORTNIGHTLY else _WEEK)
+
+    new_periods = {get_period(day) for day in new.occurrences if day not in new.skipped_dates}
+    return [
+        slot
+        for day, slot in old.occurrences.items()
+        if day not in old.skipped_dates and get_period(day) not in new_periods
+    ]
+
+
+def compute_search_dates(event: Event, now: datetime) -> tuple[date, date]:
+    """Return the first and the exclusive last date on which to search for a new time.
+
+    The search begins in the week of the next meeting. For a series, it covers the weeks or months that remain, so that
+    every suggestion has as many meetings as the series has left.
+    """
+    tz = timezones.get_timezone(event.timezone)
+    today = now.astimezone(tz).date()
+    dates = [to_local(start, tz).date() for start, _ in event.upcoming_meetings(now)] or [today]
+    start = _get_monday(dates[0])
+    if event.series is None:
+        end = start + _SEARCH_WEEKS * _WEEK
+    elif event.series.repeat == MONTHLY:
+        start = dates[0].replace(day=1)
+        end = (dates[-1].replace(day=1) + 31 * DAY).replace(day=1)
+    else:
+        end = _get_monday(dates[-1]) + (2 * _WEEK if event.series.repeat == FORTNIGHTLY else _WEEK)
+    start = max(start, today)
+    return start, min(end, start + MAX_SERIES_DAYS * DAY)
+
+
+def _get_monday(day: date) -> date:
+    return day - day.weekday() * DAY
+
+
+def _by_name(aggregate: EventAggregate) -> dict[str, Participant]:
+    return {participant.name: participant for participant in aggregate.participants.values()}

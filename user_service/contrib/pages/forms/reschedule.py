@@ -1,0 +1,107 @@
+"""The form with which an organizer moves a booking."""
+
+from dataclasses import replace
+from typing import Any, Self
+
+from django import forms
+from django.http import QueryDict
+from django.utils.translation import gettext, gettext_lazy
+
+from common.api.fields import MAX_DURATION_MINUTES
+from common.contrib.people.forms import SerializerForm
+from common.contrib.people.widgets import DateInput
+from common.domain import timezones
+from common.domain.timezones import compute_meeting_end, format_rfc3339, to_local
+from user_service.contrib.events.models import Event, Series, Slot
+from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.pages.forms.schedule import parse_local_time
+
+
+class RescheduleForm(SerializerForm):
+    """A new start in `timezone`. Fields that are empty or missing keep the values of the booking."""
+
+    field_name_map = {"start": "begin", "end": "begin", "skipped": "begin"}
+
+    begin = forms.CharField(required=False, widget=forms.TextInput(attrs={"type": "datetime-local"}))
+    duration = forms.IntegerField(
+        label=gettext_lazy("How many minutes?"),
+        min_value=1,
+        max_value=MAX_DURATION_MINUTES,
+        required=False,
+        widget=forms.NumberInput(attrs={"inputmode": "numeric"}),
+    )
+    until = forms.CharField(label=gettext_lazy("Until"), required=False, widget=DateInput)
+    timezone = forms.CharField(required=False, widget=forms.HiddenInput)
+    skipped = forms.CharField(required=False, widget=forms.HiddenInput)  # dates, separated by spaces
+    # The suggested start in minutes since the epoch. `begin` is ambiguous in the hour that repeats when DST ends.
+    suggested = forms.CharField(required=False, widget=forms.HiddenInput)
+
+    # The result of a valid form.
+    slot: Slot
+    series: Series | None
+
+    def __init__(self, event: Event, data: dict[str, str] | None = None) -> None:
+        assert event.slot, "a booking is always scheduled"
+        self.event = event
+        defaults = _to_form_data(event)
+        if data is not None:
+            submitted = {name: value for name, value in data.items() if value}
+            data = {**defaults, "begin": "", "suggested": "", **submitted}
+        super().__init__(data, initial=defaults)
+        self.fields["begin"].label = gettext("Start, in %(zone)s time") % {"zone": self["timezone"].value()}
+        if event.series is None:
+            del self.fields["until"], self.fields["skipped"]
+
+    @classmethod
+    def from_suggestion(cls, event: Event, params: QueryDict) -> Self:
+        """Return a bound form for a link from *Find a time*. Raise ValidationError if the link is invalid."""
+        data: dict[str, Any] = {"start": params.get("start"), "end": params.get("end")}
+        if event.series:
+            until = params.get("until", event.series.until.isoformat())
+            data.update(repeat=event.series.repeat, until=until, skipped=params.getlist("skipped"))
+        serializer = ScheduleSerializer(data=data)
+        serializer.is_valid(raise_exception=True)
+        suggested = replace(event, slot=to_slot(serializer.validated_data), series=to_series(serializer.validated_data))
+        # Dates that the organizer has skipped stay skipped, unless no other date remains.
+        remaining = suggested.without_dates(event.skipped_dates)
+        return cls(event, _to_form_data(remaining if remaining.slot else suggested))
+
+    def clean(self) -> None:
+        values = self.cleaned_data
+        try:
+            tz = timezones.get_timezone(values.get("timezone", ""))
+            start = parse_local_time(values.get("begin", ""), tz)
+        except ValueError:
+            self.add_error("begin", gettext("Choose a day and a time."))
+        if self.errors:
+            return
+        # Clocks go back by 30 or 60 minutes.
+        for later in (start + 30, start + 60):
+            if values["suggested"] == str(later) and to_local(later, tz) == to_local(start, tz):
+                start = later
+
+        event_tz = timezones.get_timezone(self.event.timezone)
+        end = compute_meeting_end(start, values["duration"], tz)
+        data: dict[str, Any] = {"start": format_rfc3339(start, event_tz), "end": format_rfc3339(end, event_tz)}
+        if self.event.series:
+            first_date = to_local(start, event_tz).date().isoformat()  # choosing a skipped date restores it
+            skipped = [day for day in values["skipped"].split() if day != first_date]
+            data.update(repeat=self.event.series.repeat, until=values["until"], skipped=skipped)
+        if validated := self.validate_with(ScheduleSerializer, data):
+            self.slot, self.series = to_slot(validated), to_series(validated)
+
+
+def _to_form_data(event: Event) -> dict[str, str]:
+    assert event.slot
+    start, end = event.slot
+    local_start = to_local(start, timezones.get_timezone(event.timezone))
+    data = {
+        "begin": local_start.isoformat(timespec="minutes"),
+        "suggested": str(start),
+        "duration": str(min(end - start, MAX_DURATION_MINUTES)),
+        "timezone": event.timezone,
+    }
+    if event.series:
+        data["until"] = event.series.until.isoformat()
+        data["skipped"] = " ".join(day.isoformat() for day in event.series.skipped)
+    return data

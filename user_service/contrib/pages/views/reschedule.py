@@ -1,0 +1,133 @@
+"""Move a booking to a time that *Find a time* has suggested, or that the organizer has typed."""
+
+import hashlib
+from http import HTTPStatus
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.shortcuts import render
+from django.utils import timezone
+
+from common.api.fields import MAX_DURATION_MINUTES
+from common.contrib.people.forms import encode_params, pack_emails
+from common.domain import timezones
+from common.web.formatting import join_words
+from common.web.i18n import get_page_language
+from common.web.links import get_page_url
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.formatting import format_schedule, format_series_exceptions
+from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.services.rescheduling import SchedulePreview, compute_search_dates, preview_schedule
+from user_service.contrib.events.services.schedule import check_can_book, get_invitable_again, schedule_event
+from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
+from user_service.contrib.pages.forms.reschedule import RescheduleForm
+from user_service.contrib.pages.paths import event_path
+from user_service.contrib.pages.permissions import require_organizer
+from user_service.contrib.pages.views.base import EventPageView
+
+
+class RescheduleView(EventPageView):
+    """Redirect to *Find a time*, show one of its suggestions (`?start=&end=`), or show the form alone (`?manual`)."""
+
+    def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
+        aggregate = event_store.get(event_id)
+        event = aggregate.event
+        require_organizer(request, event)
+        if not event.is_booking:
+            return HttpResponseRedirect(f"{event_path(event_id)}?another#agree")
+        if "start" in request.GET:
+            form = RescheduleForm.from_suggestion(event, request.GET)
+            return _render(request, aggregate, form, _preview(request, aggregate, form))
+        find_url = get_page_url(request, "find")
+        if find_url and "manual" not in request.GET and (params := _build_search_params(request, aggregate)):
+            return HttpResponseRedirect(f"{find_url}?{encode_params(params)}")
+        return _render(request, aggregate, RescheduleForm(event))
+
+    def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
+        aggregate = event_store.get(event_id)
+        require_organizer(request, aggregate.event)
+        if not aggregate.event.is_booking:
+            return HttpResponseRedirect(event_path(event_id))
+        return submit_reschedule_form(request, aggregate)
+
+
+def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> HttpResponse:
+    """Move the booking, or show the form again: with its errors, or with warnings that the organizer has not seen."""
+    event = aggregate.event
+    form = RescheduleForm(event, {name: request.POST.get(name, "") for name in RescheduleForm.base_fields})
+    preview = _preview(request, aggregate, form)
+    if preview is None:
+        return _render(request, aggregate, form, status=form.status)
+    if preview.needs_confirmation and _fingerprint(preview) not in request.POST.getlist("sure"):
+        return _render(request, aggregate, form, preview)
+    if form.save(lambda: schedule_event(event.id, form.slot, get_credentials(request), form.series)):
+        return HttpResponseRedirect(event_path(event.id))
+    return _render(request, aggregate, form, status=form.status)
+
+
+def _preview(request: HttpRequest, aggregate: EventAggregate, form: RescheduleForm) -> SchedulePreview | None:
+    """Return the consequences of the form's time. If that time is not possible, the form has the errors instead."""
+    return form.save(lambda: preview_schedule(aggregate, form.slot, form.series, get_credentials(request)))
+
+
+def _fingerprint(preview: SchedulePreview) -> str:
+    """Identify the warnings, so that a confirmation does not cover any that appear later."""
+    return hashlib.sha256(repr((sorted(preview.conflicts.items()), preview.dropped)).encode()).hexdigest()[:16]
+
+
+def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> QueryDict | None:
+    """Return the query of *Find a time*, or None if the booking has no attendees. Those who declined are optional."""
+    event, caller, now = aggregate.event, get_credentials(request).caller, timezone.now()
+    check_can_book(caller, aggregate)  # the URL has their emails
+    attendees = [participant.email for participant in aggregate.user_participants]
+    declined = [participant.email for participant in get_invitable_again(caller, aggregate)]
+    current = event.next_meeting(now)
+    if not (current and (attendees or declined)):
+        return None
+    start, end = compute_search_dates(event, now)
+    params = QueryDict(mutable=True)
+    params.setlist("attendees", pack_emails(attendees or declined))
+    params.setlist("optional_attendees", pack_emails(declined if attendees else []))
+    values = {
+        "duration": min(event.duration, MAX_DURATION_MINUTES),
+        "repeat": event.series.repeat if event.series else None,
+        "buffer": event.buffer,
+        "start": start,
+        "end": end,
+        "timezone": event.timezone,
+        "reschedule": event.id,
+        "current_start": current[0],
+        "current_end": current[1],
+    }
+    params.update({name: str(value) for name, value in values.items() if value})
+    return params
+
+
+def _render(
+    request: HttpRequest,
+    aggregate: EventAggregate,
+    form: RescheduleForm,
+    preview: SchedulePreview | None = None,
+    status: int = HTTPStatus.OK,
+) -> HttpResponse:
+    event, language, now = aggregate.event, get_page_language(request), timezone.now()
+    tz = timezones.get_timezone(form.cleaned_data["timezone"] if preview else event.timezone)
+    context = {
+        "event": event,
+        "form": form,
+        "timezone_name": tz.key,
+        "current_time": format_schedule(event, tz, now, language),
+    }
+    if preview:
+        context.update(
+            new_time=format_schedule(preview.event, tz, now, language),
+            exceptions=format_series_exceptions(preview.event, tz, now, language),
+            invited_again=join_words(preview.invited_again) if preview.invited_again else "",
+            warnings=[
+                *format_conflicts(event, preview.conflicts, language),
+                *format_dropped_meetings(event, preview.dropped, language),
+            ],
+            fingerprint=_fingerprint(preview),
+        )
+    return render(request, "user_service/event_reschedule.html", context, status=status)
