@@ -1,7 +1,6 @@
 """Renderers for JSON, for preformatted content, and for the browsable API."""
 
 import re
-import shlex
 from collections.abc import Mapping
 from contextlib import suppress
 from http import HTTPStatus
@@ -18,6 +17,7 @@ from rest_framework.request import Request
 from rest_framework.settings import api_settings
 from rest_framework.utils.serializer_helpers import ReturnDict
 
+from common.api.curl import build_curl_command
 from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
 from common.api.parsers import clean_form_data
 from common.api.serializers import StrictSerializer
@@ -95,9 +95,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         context = super().get_context(data, accepted_media_type, renderer_context)
         if is_problem_document(data):
             context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
-        method_option = [] if request.method == "GET" else ["-X", str(request.method)]
         context["service"] = settings.SERVICE_NAME
-        context["curl"] = shlex.join(["curl", *method_option, request.build_absolute_uri()])
+        context["curl"] = build_curl_command(request, view)
         context["query_form"] = ""
         if query_serializer_class := getattr(view, "query_serializer_class", None):
             context["query_form"] = self._render_form(query_serializer_class, request.query_params)

@@ -90,6 +90,13 @@ _ERROR_RESPONSE = {
     },
 }
 
+# The tag of the endpoints with which the services query each other.
+INTERNAL_TAG = "internal"
+_INTERNAL_TAG_DESCRIPTION = (
+    "Compact formats that the services use among themselves. To query availability, use /availability/common or "
+    "/suggestions instead."
+)
+
 EMAIL_PARAMETER = OpenApiParameter(
     "email", location=OpenApiParameter.PATH, description="The user's email, in any case."
 )
@@ -222,6 +229,16 @@ class TextFieldExtension(OpenApiSerializerFieldExtension):  # type: ignore[no-un
 
     def map_serializer_field(self, auto_schema: AutoSchema, direction: Direction) -> dict[str, Any]:
         return {"type": "string", "minLength": 1, "maxLength": self.target.max_length}
+
+
+def describe_tags(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
+    """Postprocessing hook: list the tags in the order in which /docs shows them, with the internal endpoints last."""
+    operations = [operation for path in result["paths"].values() for operation in path.values()]
+    names = dict.fromkeys(name for operation in operations for name in operation["tags"])
+    result["tags"] = [{"name": name} for name in names if name != INTERNAL_TAG]
+    if INTERNAL_TAG in names:
+        result["tags"].append({"name": INTERNAL_TAG, "description": _INTERNAL_TAG_DESCRIPTION})
+    return result
 
 
 def add_problem_responses(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:

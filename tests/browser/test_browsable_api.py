@@ -105,7 +105,7 @@ def test_form_sends_only_filled_parameters(system: System, ann: str, bob: str, o
     page = open_page(f"{system.availability}/availability/common")
     expect(page.get_by_text("Fill in the form to send a request.")).to_be_visible()
     form = page.locator("form", has=page.get_by_role("button", name="Send"))
-    form.get_by_label("Attendees (one a line)", exact=True).fill(f"{ann.removeprefix('/users/')}\n{bob}\n")
+    form.get_by_label("Attendees (one per line)", exact=True).fill(f"{ann.removeprefix('/users/')}\n{bob}\n")
     form.get_by_label("Timezone").fill("Europe/Berlin")
     form.get_by_role("button", name="Send").click()
 
@@ -130,6 +130,27 @@ def test_form_is_collapsed_above_a_response(system: System, ann: str, open_page:
 
     expect(page.locator(".has-error", has=timezone_field)).to_contain_text("Did you mean 'Europe/Berlin'")
     expect(timezone_field).to_have_value("Europe/Berlyn")
+
+
+def test_rare_fields_are_folded_unless_they_have_a_value_or_an_error(
+    system: System, ann: str, open_page: OpenPage
+) -> None:
+    page = open_page(f"{system.suggestions}/suggestions", viewport={"width": 1280, "height": 900})
+    limit = page.get_by_label("Limit")
+    expect(page.get_by_role("button", name="Send")).to_be_in_viewport()
+    expect(limit).to_be_hidden()
+
+    page.get_by_label("Attendees (one per line)", exact=True).fill(ann.removeprefix("/users/"))
+    page.get_by_text("more fields").click()
+    limit.fill("0")
+    page.get_by_role("button", name="Send").click()
+    expect(page.locator(".has-error", has=limit)).to_be_visible()
+
+    limit.fill("2")
+    page.get_by_role("button", name="Send").click()
+    expect(page.get_by_text("HTTP 200 OK")).to_be_visible()
+    page.get_by_text("Parameters").click()
+    expect(limit).to_be_visible()
 
 
 def test_format_menu_works(system: System, ann: str, open_page: OpenPage) -> None:

@@ -10,10 +10,12 @@ from tests.support.servers import System
 
 
 @pytest.mark.long
-def test_root_url_redirects_to_the_start_page(system: System, open_page: OpenPage) -> None:
-    for url in system.urls.values():
-        page = open_page(url)
-        expect(page.get_by_role("heading", name="Find a time that suits everyone")).to_be_visible()
+def test_only_the_root_of_user_service_redirects_to_the_start_page(system: System, open_page: OpenPage) -> None:
+    for url in (system.availability, system.suggestions, f"{system.users}/?format=api"):
+        expect(open_page(url).get_by_text("This is the API.")).to_be_visible()
+
+    page = open_page(system.users)
+    expect(page.get_by_role("heading", name="Find a time that suits everyone")).to_be_visible()
 
     page.goto(f"{system.users}/users")
     page.locator(".breadcrumb").get_by_role("link").first.click()

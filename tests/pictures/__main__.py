@@ -14,16 +14,32 @@ from tests.support.servers import ROOT, System
 IMAGES = ROOT / ".github" / "images"
 GROUP = [f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eva")]
 QUERY = {"start": "2030-01-07", "timezone": "Europe/Berlin", "min_attendees": 4}
+# What a page shows once it is complete.
+API_SELECTORS = (".response-info .str",)
+EVENT_SELECTORS = ("#heatmap button", "#best li")
 
 
 def main() -> None:
-    """Draw the heat map, an event on a phone, and the picture that chats show beside a link."""
+    """Draw the browsable API, the heat map, an event on a phone, and the picture that chats show beside a link."""
     with tempfile.TemporaryDirectory() as folder, System(DATA_DIR=folder) as system:
         assert run("user_service", "seed_demo", REDIS_URL=system.redis_url).code == 0
+        photograph(build_suggestions_url(system), IMAGES / "browsable-api.png", API_SELECTORS, width=1000, height=900)
         (IMAGES / "heatmap.svg").write_text(heatmap(system))
         event = create_event(system)
-        photograph(event, IMAGES / "event.png", width=390, height=1080)
-        photograph(event, ROOT / "common/web/static/common/preview.png", width=1200, height=630)
+        photograph(event, IMAGES / "event.png", EVENT_SELECTORS, width=390, height=1080)
+        photograph(event, ROOT / "common/web/static/common/preview.png", EVENT_SELECTORS, width=1200, height=630)
+
+
+def build_suggestions_url(system: System) -> str:
+    """Return the URL of a suggestion for two users."""
+    query = {
+        "attendees": GROUP[:2],
+        "duration": 60,
+        "prefer": "first",
+        "start": QUERY["start"],
+        "timezone": QUERY["timezone"],
+    }
+    return f"{system.suggestions}/suggestions?{urlencode(query, doseq=True, safe='@/')}"
 
 
 def heatmap(system: System) -> str:
@@ -44,14 +60,14 @@ def create_event(system: System) -> str:
     return str(event["url"])
 
 
-def photograph(address: str, file: Path, **size: int) -> None:
-    """Take a screenshot of a page."""
+def photograph(url: str, file: Path, selectors: tuple[str, ...], **size: int) -> None:
+    """Take a screenshot of a page, once it has an element for each of the selectors."""
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium.path(), args=list(chromium.OPTIONS))
         page = browser.new_page(viewport=size, locale="en-GB", timezone_id=QUERY["timezone"])
-        page.goto(address)
-        for part in ("#heatmap button", "#best li"):
-            page.locator(part).first.wait_for()
+        page.goto(url)
+        for selector in selectors:
+            page.locator(selector).first.wait_for()
         page.screenshot(path=file)
         browser.close()
 

@@ -11,7 +11,7 @@ from rest_framework.response import Response
 from common import ical
 from common.api.emails import normalize_email
 from common.api.parsers import JSONParser
-from common.api.schema import EMAIL_PARAMETER, with_etag
+from common.api.schema import EMAIL_PARAMETER, INTERNAL_TAG, with_etag
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
@@ -149,6 +149,7 @@ class AvailabilityBatchView(ServiceView):
 
     @extend_schema(
         operation_id="query_availability",
+        tags=[INTERNAL_TAG],
         responses=AvailabilityBatchSerializer,
         examples=[
             OpenApiExample("Two people", {"emails": ["ann@example.org", "bob@example.org"]}, request_only=True),

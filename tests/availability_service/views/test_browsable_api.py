@@ -15,6 +15,7 @@ def test_a_browser_gets_the_browsable_api(store_user: StoreUser, client: APIClie
     assert response.status_code == 200
     assert response["Content-Type"] == "text/html; charset=utf-8"
     assert "2026-11-23T09:00:00+00:00" in response.text
+    assert "<h1>Common Time</h1>" in response.text
     assert "Find the times at which a group can meet." in response.text
 
 

@@ -1,5 +1,7 @@
 """The OpenAPI document of user-service."""
 
+from rest_framework.test import APIClient
+
 from tests.support import openapi
 
 
@@ -9,3 +11,12 @@ def test_document_equals_the_golden_file() -> None:
 
 def test_every_example_matches_its_schema() -> None:
     openapi.check_examples()
+
+
+def test_compact_endpoints_are_tagged_as_internal(client: APIClient) -> None:
+    document = client.get("/schema?format=json").json()
+
+    internal = {path for path, item in document["paths"].items() if item.get("post", {}).get("tags") == ["internal"]}
+    assert internal == {"/users/availability/query", "/events/query"}
+    assert document["tags"][-1]["name"] == "internal"
+    assert "among themselves" in document["tags"][-1]["description"]

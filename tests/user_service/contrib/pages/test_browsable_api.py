@@ -1,6 +1,9 @@
 """Browsers get a page for every resource, and pages load no files from other hosts."""
 
+import html
+import json
 import re
+import shlex
 from base64 import b64encode
 from collections.abc import Callable, Iterator
 from hashlib import sha256
@@ -76,6 +79,50 @@ def test_browser_gets_a_page_for_errors(client: APIClient, path: str, status: in
     assert page.status_code == status
     assert page["Content-Type"] == "text/html; charset=utf-8"
     assert text in page.content.decode()
+
+
+def get_curl_words(page: Any) -> list[str]:
+    [command] = re.findall("<pre>(curl .*?)</pre>", page.text)
+    return shlex.split(html.unescape(command))
+
+
+def test_curl_command_has_the_body_and_no_query_of_the_page(client: APIClient) -> None:
+    body = {"email": "eve@example.org", "name": "Eve O'Neil <b>"}
+
+    *words, data = get_curl_words(client.post("/users?limit=5", body, format="json", HTTP_ACCEPT=BROWSER))
+
+    assert words == ["curl", "-X", "POST", "http://testserver/users", "-H", "Content-Type: application/json", "-d"]
+    assert json.loads(data) == body
+
+
+def test_curl_command_sends_a_form_as_json(client: APIClient) -> None:
+    form = {"emails": "ann@example.org\nbob@example.org", "start": "60", "end": "", "encoding": "plain"}
+    headers = {"Accept": BROWSER, "Origin": "http://testserver"}
+
+    words = get_curl_words(client.post("/users/availability/query", form, format="multipart", headers=headers))
+
+    assert json.loads(words[-1]) == {"emails": ["ann@example.org", "bob@example.org"], "start": 60, "encoding": "plain"}
+
+
+@pytest.mark.parametrize(
+    ("content_type", "body"),
+    [("application/json", "{"), ("application/json", json.dumps({"a": "b" * 20_000})), ("text/calendar", "BEGIN:")],
+    ids=["malformed", "long", "calendar"],
+)
+def test_curl_command_refers_to_a_file_for_other_bodies(client: APIClient, content_type: str, body: str) -> None:
+    page = client.generic("PUT", f"{ANN}/availability", body, content_type, HTTP_ACCEPT=BROWSER)
+
+    assert get_curl_words(page)[-4:] == ["-H", f"Content-Type: {content_type}", "--data-binary", "@FILE"]
+
+
+def test_curl_command_hides_a_password(client: APIClient) -> None:
+    page = client.put(f"{ANN}/calendars/work", {"password": "secret"}, format="json", HTTP_ACCEPT=BROWSER)
+
+    assert json.loads(get_curl_words(page)[-1]) == {"password": "PASSWORD"}
+
+
+def test_curl_command_asks_for_json(client: APIClient) -> None:
+    assert get_curl_words(browse(client, "/users?format=api&limit=5")) == ["curl", "http://testserver/users?limit=5"]
 
 
 def test_page_shows_the_curl_command(client: APIClient, ann: dict[str, Any]) -> None:

@@ -4,6 +4,7 @@ from drf_spectacular.utils import extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from common.api.schema import INTERNAL_TAG
 from user_service.contrib.events.serializers.availability import (
     EventAvailabilityQuerySerializer,
     EventAvailabilitySerializer,
@@ -18,7 +19,7 @@ class EventAvailabilityView(EventBaseView):
     name = "Event Query"
     serializer_class = EventAvailabilityQuerySerializer
 
-    @extend_schema(operation_id="query_event", responses=EventAvailabilitySerializer)
+    @extend_schema(operation_id="query_event", tags=[INTERNAL_TAG], responses=EventAvailabilitySerializer)
     def post(self, request: Request) -> Response:
         """Read the availability of an event's participants in a compact form.
 

@@ -1,0 +1,30 @@
+"""Filters for the forms of the browsable API."""
+
+from dataclasses import dataclass
+
+from django import template
+from rest_framework.serializers import Serializer
+from rest_framework.utils.serializer_helpers import BoundField
+
+register = template.Library()
+
+
+@dataclass(frozen=True, slots=True)
+class FieldGroups:
+    """The fields that a form always shows, and those that it shows on request."""
+
+    visible: list[BoundField]
+    folded: list[BoundField]
+
+    @property
+    def is_unfolded(self) -> bool:
+        """Whether a folded field has a value or an error, which must not be hidden."""
+        return any(field.value or field.errors for field in self.folded)
+
+
+@register.filter
+def group_fields(serializer: Serializer[object]) -> FieldGroups:
+    """Group the writable fields of a serializer by its `main_fields`. Without these, all fields are visible."""
+    fields = {field.name: field for field in serializer if not field.read_only}
+    visible = [fields.pop(name) for name in getattr(serializer, "main_fields", ()) or list(fields)]
+    return FieldGroups(visible, folded=list(fields.values()))
