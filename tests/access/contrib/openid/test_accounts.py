@@ -48,11 +48,14 @@ def test_a_second_account_with_the_same_email_is_rejected(create_user: Callable[
     assert log_in(A, ANN).email == ANN
 
 
-def test_an_administrator_allows_a_second_account(create_user: Callable[..., None]) -> None:
+def test_an_administrator_allows_a_second_account(create_user: Callable[..., None], caplog: Any) -> None:
     create_user(ANN)
     log_in(A, ANN)
 
     assert commands.call("allow_account", ANN, OTHER_A) == (0, f"allowed {OTHER_A}\n", "")
+    assert commands.get_audit_lines(caplog) == [
+        f"command allow_account linked an account object user:{users.get(ANN).id}"
+    ]
 
     assert log_in(OTHER_A, ANN).email == log_in(A, ANN).email == ANN
 

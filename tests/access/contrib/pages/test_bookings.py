@@ -11,8 +11,10 @@ from django.test import Client
 
 from common.api import authentication
 from tests.support.access import ANN, BOB, CreateToken, http_get
+from tests.support.commands import get_audit_lines
 from tests.support.pages import read_form
 from tests.support.servers import Service
+from user_service.contrib.events.audit import identify_event_id
 
 EVE = "eve@example.org"
 NINE = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
@@ -46,6 +48,13 @@ def test_visitors_log_in_first_and_take_part(ann: str, bob: str) -> None:
     path = book(browse(ann), BOB)
 
     assert get_participant_names(browse(), path) == ["Ann", "Bob"]
+
+
+@pytest.mark.usefixtures("bob")
+def test_audit_line_names_the_new_booking_by_a_digest(ann: str, caplog: pytest.LogCaptureFixture) -> None:
+    event_id = re.search(r"/event/(\w+)", book(browse(ann), BOB))[1]
+
+    assert get_audit_lines(caplog)[-1].endswith(f" object {identify_event_id(event_id)}")
 
 
 def test_hidden_users_are_reported_as_unknown(

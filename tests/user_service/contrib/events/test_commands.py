@@ -5,11 +5,13 @@ import re
 from typing import Any
 
 from tests.support.commands import call as call_command
+from tests.support.commands import get_audit_lines
+from user_service.contrib.events.audit import identify_event_id
 
 LUNCH = ("Team lunch", "--timezone", "Europe/Berlin", "--start", "11:00", "--end", "15:00")
 
 
-def test_new_event_is_printed_as_two_links(api_request: Any, settings: Any) -> None:
+def test_new_event_is_printed_as_two_links(api_request: Any, settings: Any, caplog: Any) -> None:
     settings.PUBLIC_URLS = {"user-service": "http://w2.test"}
     created = call_command("create_event", *LUNCH, "--dates", "2030-01-08")
 
@@ -18,6 +20,7 @@ def test_new_event_is_printed_as_two_links(api_request: Any, settings: Any) -> N
     link = re.fullmatch(r"For everyone +http://w2\.test(/event/(\w{16}))", everyone)
     key = re.fullmatch(rf"For the organizer +http://w2\.test{link[1]}#(\w{{24}})", organizer)
     assert api_request("PATCH", f"/events/{link[2]}", {"title": "Dinner"}, key[1]).status_code == 200
+    assert get_audit_lines(caplog) == [f"command create_event created object {identify_event_id(link[2])}"]
 
 
 def test_invalid_option_is_named() -> None:
