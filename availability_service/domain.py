@@ -114,8 +114,8 @@ def _collect_dated_toggles(
     for first in range(0, len(attendees), _BATCH_SIZE):
         batch = attendees[first : first + _BATCH_SIZE]
         shift = len(attendees) - first - len(batch)
-        for combined, of_batch in zip(toggles, _collect_batch(batch, offsets_by_tz), strict=True):
-            for minute, bits in of_batch.items():
+        for combined, batch_toggles in zip(toggles, _collect_batch(batch, offsets_by_tz), strict=True):
+            for minute, bits in batch_toggles.items():
                 combined[minute] ^= bits << shift
     return toggles
 
@@ -143,9 +143,8 @@ def _toggle(toggles: BitToggles, intervals: Iterable[Interval], bit: int) -> Non
 def _expand_overrides(utc_offsets: UtcOffsets, overrides: tuple[tuple[date, int], ...]) -> tuple[Intervals, Intervals]:
     """Return the intervals that the overridden dates cover, and the free intervals among them."""
     quarters_by_day = {(day - EPOCH.date()).days: quarters for day, quarters in overrides}
-    return to_utc_intervals(utc_offsets, dict.fromkeys(quarters_by_day, ALL_DAY)), to_utc_intervals(
-        utc_offsets, quarters_by_day
-    )
+    whole_days = dict.fromkeys(quarters_by_day, ALL_DAY)
+    return to_utc_intervals(utc_offsets, whole_days), to_utc_intervals(utc_offsets, quarters_by_day)
 
 
 def _apply_toggles(weekly: BitToggles, dated: _DatedToggles, start: int, end: int) -> list[Segment]:
@@ -252,4 +251,4 @@ def explain_blockers(
 
 def _find_ever_available(attendees: Sequence[Attendee], within: Interval) -> list[str]:
     timeline = build_timeline(attendees, *within)
-    return timeline.attendee_index.names(_union(timeline.segments))
+    return timeline.attendee_index.to_emails(_union(timeline.segments))

@@ -92,7 +92,7 @@ PUBLIC_URLS = {
     name: env.url(f"{name.replace('-', '_').upper()}_PUBLIC_URL")
     for name in ("user-service", "availability-service", "suggestion-service")
 }
-# The pages that the navigation links to. The core has none.
+# The pages that the navigation links to. Optional apps add them.
 PAGES: dict[str, tuple[str, str]] = {}
 # The domain of the session cookie. By default, a session is valid on one host name, on all its ports.
 SESSION_DOMAIN = env.string("SESSION_DOMAIN", "") or None
@@ -121,7 +121,7 @@ REST_FRAMEWORK: dict[str, Any] = {
 }
 
 # For the services that forward credentials: only user-service verifies them.
-RELAYED_ACCESS = {
+RELAY_AUTH_SETTINGS = {
     "DEFAULT_AUTHENTICATION_CLASSES": ["common.api.authentication.RelayAuthentication"],
     "DEFAULT_PERMISSION_CLASSES": ["rest_framework.permissions.IsAuthenticated"],
     "EXCEPTION_HANDLER": "common.api.handlers.relaying_exception_handler",

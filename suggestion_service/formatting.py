@@ -51,7 +51,7 @@ def format_alternative(alternative: Segment, suggestions: Suggestions, names: Ma
         return ngettext("For %(count)s minute", "For %(count)s minutes", minutes) % {"count": minutes}
     if not query.include_names:
         return gettext("With %(count)s people") % {"count": alternative.present.bit_count()}
-    missing = index.names(index.bits(query.attendees) & ~alternative.present)
+    missing = index.to_emails(index.to_bitmask(query.attendees) & ~alternative.present)
     return gettext("Without %(people)s") % {"people": format_attendees(missing, names)}
 
 

@@ -47,7 +47,7 @@ def decode_sync_statuses(data: Mapping[str, Any]) -> dict[str, CalendarSyncStatu
 class GroupSyncStatus(NamedTuple):
     """The oldest sync behind a query result, and the attendees whose busy time may be incomplete.
 
-    Attendees in `beyond` have a calendar whose coverage ends before the window does. `readings` has `as_of` and `until`
+    Attendees in `beyond` have a calendar whose coverage ends before the window does. `coverage` has `as_of` and `until`
     for the attendees in `stale`, `unread` and `beyond`.
     """
 
@@ -55,7 +55,7 @@ class GroupSyncStatus(NamedTuple):
     stale: list[str]
     unread: list[str]
     beyond: list[str]
-    readings: Mapping[str, tuple[int | None, int | None]]
+    coverage: Mapping[str, tuple[int | None, int | None]]
     partial: list[str]
 
     def encode(self) -> dict[str, Any]:
@@ -65,9 +65,9 @@ class GroupSyncStatus(NamedTuple):
     @classmethod
     def decode(cls, data: Mapping[str, Any]) -> Self:
         """Decode the result of `encode`. Raise AttributeError, TypeError or ValueError for another document."""
-        as_of, stale, unread, beyond, readings = data["calendars"]
-        readings = {email: (synced_at, until) for email, (synced_at, until) in readings.items()}
-        return cls(as_of, stale, unread, beyond, readings, data.get("partial", []))
+        as_of, stale, unread, beyond, coverage = data["calendars"]
+        coverage = {email: (synced_at, until) for email, (synced_at, until) in coverage.items()}
+        return cls(as_of, stale, unread, beyond, coverage, data.get("partial", []))
 
 
 def summarize_sync_statuses(statuses: Mapping[str, CalendarSyncStatus], end: int) -> GroupSyncStatus:
@@ -80,7 +80,7 @@ def summarize_sync_statuses(statuses: Mapping[str, CalendarSyncStatus], end: int
         stale=stale,
         unread=unread,
         beyond=beyond,
-        readings={
+        coverage={
             email: (statuses[email].as_of, statuses[email].until) for email in sorted({*stale, *unread, *beyond})
         },
         partial=sorted(email for email, status in statuses.items() if status.is_partial),

@@ -47,7 +47,7 @@ class QueryCommand(ServiceCommand):
         self, common_time: CommonTime, intervals: Sequence[Segment], *, show_minutes: bool, show_attendance: bool
     ) -> None:
         """Print a table with a row for each interval."""
-        tz, index = common_time.query.window.zone, common_time.attendee_index
+        tz, index = common_time.query.window.tz, common_time.attendee_index
         starts = [to_datetime(interval.start, tz) for interval in intervals]
         ends = [to_datetime(interval.end, tz) for interval in intervals]
         # On a terminal, print the time zone once instead of the same offset in each cell.
@@ -65,7 +65,9 @@ class QueryCommand(ServiceCommand):
         if show_attendance:
             columns["free"] = [str(interval.present.bit_count()) for interval in intervals]
         if show_attendance and common_time.query.include_names:
-            columns["missing"] = [", ".join(index.names(index.everyone & ~interval.present)) for interval in intervals]
+            columns["missing"] = [
+                ", ".join(index.to_emails(index.everyone & ~interval.present)) for interval in intervals
+            ]
         self.write_table(list(columns), list(zip(*columns.values(), strict=True)))
 
 

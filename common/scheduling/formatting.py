@@ -98,7 +98,7 @@ def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[t
     if reason is None or not common_time.query.include_names:
         return []
     blockers = []
-    for email, name in get_display_names(common_time.attendee_index.names(reason.blockers), names).items():
+    for email, name in get_display_names(common_time.attendee_index.to_emails(reason.blockers), names).items():
         cause = reason.blocker_reasons.get(email)
         blockers.append((name, gettext(_BLOCKER_REASONS[cause]) if cause else ""))
     return blockers
@@ -117,16 +117,16 @@ def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> l
     stale = calendars.stale
     if common_time.query.include_names:
         # A calendar that has never been synced has no time to show. The note about unread calendars covers it.
-        stale = [email for email in stale if calendars.readings[email][0] is not None]
+        stale = [email for email in stale if calendars.coverage[email][0] is not None]
     partial = list_partially_synced(calendars)
     notes = {_STALE_NOTE: stale, _UNREAD_NOTE: calendars.unread, _BEYOND_NOTE: calendars.beyond, _PARTIAL_NOTE: partial}
 
-    tz = common_time.query.window.zone
+    tz = common_time.query.window.tz
     max_names = MAX_NAMES_IN_NOTES if common_time.query.include_names else 0
     sentences = []
     for note, emails in notes.items():
         for email, name in list(get_display_names(emails, common_time.names).items())[:max_names]:
-            as_of, until = calendars.readings.get(email, (None, None))
+            as_of, until = calendars.coverage.get(email, (None, None))
             values = {
                 "name": name,
                 "as_of": _format_time(as_of, tz, language),

@@ -89,9 +89,9 @@ class ResolvedQuery(AvailabilityQuery):
 
     def build_quorums(self, index: AttendeeIndex, required: Sequence[str] = ()) -> list[Quorum]:
         """Return the conditions for a meeting: all of `required`, enough attendees, and enough of each pool."""
-        quorums = [Quorum(index.bits(required), len(required))] if required else []
-        quorums.append(Quorum(index.bits(self.attendees), self.quorum))
-        quorums.extend(Quorum(index.bits(pool.attendees), pool.min_attendees) for pool in self.pools)
+        quorums = [Quorum(index.to_bitmask(required), len(required))] if required else []
+        quorums.append(Quorum(index.to_bitmask(self.attendees), self.quorum))
+        quorums.extend(Quorum(index.to_bitmask(pool.attendees), pool.min_attendees) for pool in self.pools)
         return quorums
 
 
@@ -106,7 +106,7 @@ class CommonTime:
         calendars: How complete the attendees' busy time is. None if no attendee has a calendar.
         names: Display names by email, for small groups only.
         timeline: Who is available throughout the window. Not sent to suggestion-service.
-        zones: For a series, the set of attendees in each time zone.
+        attendees_by_tz: For a series, the set of attendees in each time zone.
         required: For an event, the participants who must attend regardless of the quorum.
         preferred: For an event, the timeline without "if needed" times. None if there are no such times.
         event_hours: For an event, the times that it offers. Not sent to suggestion-service.
@@ -119,7 +119,7 @@ class CommonTime:
     calendars: GroupSyncStatus | None
     names: Mapping[str, str] = field(default_factory=dict)
     timeline: Sequence[Segment] = ()
-    zones: Mapping[ZoneInfo, int] = field(default_factory=dict)
+    attendees_by_tz: Mapping[ZoneInfo, int] = field(default_factory=dict)
     required: Sequence[str] = ()
     preferred: list[Segment] | None = None
     event_hours: Sequence[Interval] | None = None

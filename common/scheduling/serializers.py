@@ -365,7 +365,7 @@ def serialize_query(query: ResolvedQuery) -> dict[str, Any]:
         data["buffer"] = query.buffer
     if query.booking_id:
         data["booking"] = query.booking_id
-    data.update(query.window.to_parameters())
+    data.update(query.window.to_params())
     return data
 
 
@@ -378,8 +378,8 @@ def serialize_attendance(common_time: CommonTime, present: int) -> dict[str, Any
     data: dict[str, Any] = {"available_count": present.bit_count()}
     if common_time.query.include_names:
         index = common_time.attendee_index
-        data["available"] = index.names(present)
-        data["missing"] = index.names(index.everyone & ~present)
+        data["available"] = index.to_emails(present)
+        data["missing"] = index.to_emails(index.everyone & ~present)
     return data
 
 
@@ -392,7 +392,7 @@ def serialize_diagnostics(common_time: CommonTime, reason: EmptyReason | None) -
     elif reason:
         data["blockers_count"] = reason.blockers.bit_count()
         if query.include_names:
-            data["blockers"] = common_time.attendee_index.names(reason.blockers)
+            data["blockers"] = common_time.attendee_index.to_emails(reason.blockers)
             data["because"] = dict(sorted(reason.blocker_reasons.items()))
     data["calendars"] = _serialize_calendars(calendars, query) if calendars else None
     return data
@@ -400,7 +400,7 @@ def serialize_diagnostics(common_time: CommonTime, reason: EmptyReason | None) -
 
 def _serialize_calendars(calendars: GroupSyncStatus, query: ResolvedQuery) -> dict[str, Any]:
     def format_time(minute: int | None) -> str | None:
-        return None if minute is None else format_rfc3339(minute, query.window.zone)
+        return None if minute is None else format_rfc3339(minute, query.window.tz)
 
     emails_by_issue = {
         "stale": calendars.stale,
@@ -411,9 +411,9 @@ def _serialize_calendars(calendars: GroupSyncStatus, query: ResolvedQuery) -> di
     data: dict[str, Any] = {"as_of": format_time(calendars.as_of)}
     for issue, emails in emails_by_issue.items():
         data[issue] = emails if query.include_names else len(emails)
-    if query.include_names and calendars.readings:
+    if query.include_names and calendars.coverage:
         data["readings"] = {
             email: {"as_of": format_time(as_of), "until": format_time(until)}
-            for email, (as_of, until) in calendars.readings.items()
+            for email, (as_of, until) in calendars.coverage.items()
         }
     return data

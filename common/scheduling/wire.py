@@ -35,7 +35,7 @@ def encode_query(query: AvailabilityQuery, run_over: int) -> dict[str, Any]:
         "booking": query.booking_id,
         "pools": [pool._asdict() for pool in query.pools],
         "buffer": query.buffer,
-        **query.window.to_parameters(),
+        **query.window.to_params(),
     }
     body.update((name, value) for name, value in parameters.items() if value)
     body["run_over"] = run_over
@@ -59,7 +59,7 @@ def encode_common_time(common_time: CommonTime) -> dict[str, Any]:
     if query.event:
         body["event"] = _encode_event(query, query.event)
     if query.repeat:
-        body["zones"] = {zone.key: format(members, "x") for zone, members in common_time.zones.items()}
+        body["zones"] = {tz.key: format(members, "x") for tz, members in common_time.attendees_by_tz.items()}
         body["must"] = common_time.required
     if common_time.preferred is not None:
         body["gladly"] = encode_segments(common_time.preferred)
@@ -81,7 +81,9 @@ def decode_common_time(body: Mapping[str, Any], query: AvailabilityQuery) -> Com
         empty_reason=_decode_empty_reason(body["empty_reason"]) if body["empty_reason"] else None,
         calendars=GroupSyncStatus.decode(body) if body.get("calendars") else None,
         names=body.get("names", {}),
-        zones={timezones.get_timezone(name): int(members, 16) for name, members in body.get("zones", {}).items()},
+        attendees_by_tz={
+            timezones.get_timezone(name): int(members, 16) for name, members in body.get("zones", {}).items()
+        },
         required=body.get("must", []),
         preferred=_decode_segments(body["gladly"]) if "gladly" in body else None,
     )
@@ -96,7 +98,7 @@ def _decode_segments(segments: Iterable[EncodedSegment]) -> list[Segment]:
 
 
 def _encode_window(window: Window) -> EncodedWindow:
-    return window.start, window.end, window.zone.key
+    return window.start, window.end, window.tz.key
 
 
 def _decode_window(window: EncodedWindow) -> Window:

@@ -28,9 +28,8 @@ def find_candidates(
     enough attendees are available from its start to its end.
     """
     if criteria.is_all_day:
-        days = attendance_by_start(
-            segments, [span for _, span in iter_whole_days(window.zone, window.start, window.end)]
-        )
+        day_bounds = [bounds for _, bounds in iter_whole_days(window.tz, window.start, window.end)]
+        days = attendance_by_start(segments, day_bounds)
         yield from (day for day in days.values() if meets_quorums(day.present, quorums))
         return
     attendance = SlidingAttendance(segments)
@@ -73,7 +72,7 @@ def _build_aligner(criteria: Criteria, window: Window) -> Callable[[int], int]:
     if criteria.align is None:
         return lambda minute: minute
     divisor = criteria.align
-    utc_offsets = get_utc_offsets(window.zone, window.start, window.end)
+    utc_offsets = get_utc_offsets(window.tz, window.start, window.end)
 
     def align(minute: int) -> int:
         aligned = minute
@@ -109,7 +108,7 @@ def select_meetings(
 
 
 def _count_preferred(meetings: Sequence[Segment], preferred: Sequence[Segment] | None) -> dict[int, int]:
-    """Return for how many attendees each meeting has no "if needed" time, by its start."""
+    """Count the attendees who are available for each meeting without using "if needed" time, by its start."""
     if not preferred:
         return {}
     attendance = attendance_by_start(preferred, [(meeting.start, meeting.end) for meeting in meetings])

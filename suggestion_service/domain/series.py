@@ -56,7 +56,7 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     window = common_time.query.window
     candidates = _list_candidates(criteria, window)
     occurrences = [
-        (start, compute_meeting_end(start, criteria.duration, window.zone))
+        (start, compute_meeting_end(start, criteria.duration, window.tz))
         for candidate in candidates
         for start in candidate.starts
     ]
@@ -79,7 +79,7 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     best_days = sorted(best_ranks, key=best_ranks.__getitem__)[: criteria.limit]
     selected = [best_series[cycle_day] for cycle_day in best_days]
     if criteria.as_ranges:
-        return _extend_to_ranges(selected, evaluator.attendance, criteria.align or 1, window.zone)
+        return _extend_to_ranges(selected, evaluator.attendance, criteria.align or 1, window.tz)
     return selected
 
 
@@ -102,12 +102,12 @@ def _list_candidates(criteria: Criteria, window: Window) -> list[_Candidate]:
 def _iter_local_starts(criteria: Criteria, window: Window) -> Iterator[tuple[int, int, int]]:
     """Yield (local date in days since 1970, local minute of the day, start) for each meeting that fits the window."""
     if criteria.is_all_day:
-        for day, (start, _) in iter_whole_days(window.zone, window.start, window.end):
+        for day, (start, _) in iter_whole_days(window.tz, window.start, window.end):
             yield (day - EPOCH.date()).days, 0, start
         return
     align = criteria.align or 1
     last_start = window.end - criteria.duration
-    for since, until, offset_seconds in get_utc_offsets(window.zone, window.start, window.end):
+    for since, until, offset_seconds in get_utc_offsets(window.tz, window.start, window.end):
         offset = offset_seconds // 60
         first_start = since + -(since + offset) % align
         for start in range(first_start, min(until, last_start + 1), align):
@@ -135,9 +135,9 @@ class _SeriesEvaluator:
     def __init__(self, common_time: CommonTime, duration: int, occurrences: Sequence[tuple[int, int]]) -> None:
         query, index = common_time.query, common_time.attendee_index
         self._everyone = index.everyone
-        self._required = index.bits(query.attendees) or index.everyone
-        self._not_in_pools = index.everyone & ~index.bits(query.pool_attendees)
-        self._pools = [Quorum(index.bits(pool.attendees), pool.min_attendees) for pool in query.pools]
+        self._required = index.to_bitmask(query.attendees) or index.everyone
+        self._not_in_pools = index.everyone & ~index.to_bitmask(query.pool_attendees)
+        self._pools = [Quorum(index.to_bitmask(pool.attendees), pool.min_attendees) for pool in query.pools]
 
         self.attendance = attendance_by_start(common_time.segments, occurrences)
         self._preferred = self.attendance
@@ -150,7 +150,7 @@ class _SeriesEvaluator:
 
         # Hundreds of time zones share a few dozen sequences of UTC offsets.
         self._attendees_by_offsets: defaultdict[tuple[UtcOffset, ...], int] = defaultdict(int)
-        for tz, members in common_time.zones.items():
+        for tz, members in common_time.attendees_by_tz.items():
             self._attendees_by_offsets[get_utc_offsets(tz, query.window.start, query.window.end)] |= members
         all_offsets = {offset.seconds for utc_offsets in self._attendees_by_offsets for offset in utc_offsets}
         self._inconvenience = {seconds: _tabulate_inconvenience(seconds, duration) for seconds in all_offsets}
@@ -186,7 +186,7 @@ class _SeriesEvaluator:
         return _Rank(attendance_rank, inconvenient_minutes / count, all_absences / count**2, first_start)
 
     def _list_absent(self, series: SeriesSuggestion) -> list[int]:
-        """Return who misses each occurrence. Everyone misses a skipped one, and pool members miss no other."""
+        """Return who misses each occurrence. A skipped one counts for everyone, the others not for pool members."""
         absent = [self._not_in_pools & ~meeting.present for meeting in series.meetings]
         return absent + [self._everyone] * len(series.skipped)
 
@@ -289,8 +289,8 @@ def _find_slack(series: SeriesSuggestion, attendance: Mapping[int, Segment], ali
 
 def summarize_series(series: SeriesSuggestion, common_time: CommonTime) -> SeriesSummary:
     query, index, meetings = common_time.query, common_time.attendee_index, series.meetings
-    tz = query.window.zone
-    required = index.bits(query.attendees)
+    tz = query.window.tz
+    required = index.to_bitmask(query.attendees)
     absent_sets = [index.everyone & ~meeting.present for meeting in meetings]
     first = meetings[0]
     return SeriesSummary(
@@ -304,7 +304,9 @@ def summarize_series(series: SeriesSuggestion, common_time: CommonTime) -> Serie
         absences_count=sum(absent.bit_count() for absent in absent_sets),
         absences=_list_absences(meetings, index, tz) if query.include_names else {},
         skipped_absences=_list_absences(series.skipped, index, tz) if query.include_names else {},
-        local_times={attendee_tz: _list_time_changes(meetings, attendee_tz) for attendee_tz in common_time.zones},
+        local_times={
+            attendee_tz: _list_time_changes(meetings, attendee_tz) for attendee_tz in common_time.attendees_by_tz
+        },
     )
 
 
@@ -314,7 +316,7 @@ def get_series_attendees(series: SeriesSuggestion, common_time: CommonTime) -> i
     always_present = index.everyone
     for meeting in series.meetings:
         always_present &= meeting.present
-    return always_present | (index.everyone & ~index.bits(common_time.query.pool_attendees))
+    return always_present | (index.everyone & ~index.to_bitmask(common_time.query.pool_attendees))
 
 
 def _get_date(meeting: Segment, tz: ZoneInfo) -> date:
@@ -326,7 +328,7 @@ def _list_absences(meetings: Iterable[Segment], index: AttendeeIndex, tz: ZoneIn
     absences: dict[str, list[date]] = {}
     for meeting in meetings:
         day = _get_date(meeting, tz)
-        for email in index.names(index.everyone & ~meeting.present):
+        for email in index.to_emails(index.everyone & ~meeting.present):
             absences.setdefault(email, []).append(day)
     return dict(sorted(absences.items()))
 

@@ -14,7 +14,7 @@ def list_equivalent_series(
     Their times of day are multiples of `step` minutes apart. Skipped dates stay skipped.
     """
     window = common_time.query.window
-    tz = window.zone
+    tz = window.tz
     local_starts = [to_local(meeting.start, tz) for meeting in series.meetings]
     minute_of_day = local_starts[0].hour * 60 + local_starts[0].minute
 

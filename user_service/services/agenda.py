@@ -4,7 +4,7 @@ from datetime import date, datetime, time
 from typing import NamedTuple
 
 from common.domain import timezones, week
-from common.domain.intervals import Intervals, get_utc_offsets, subtract, to_utc_intervals, unpack
+from common.domain.intervals import Intervals, get_utc_offsets, intersect, subtract, to_utc_intervals, unpack
 from common.domain.timezones import DAY, EPOCH, from_local
 from user_service.models import User
 
@@ -45,7 +45,7 @@ def build_agenda(user: User, first: date, count: int) -> list[AgendaDay]:
     agenda = []
     for day in (first + offset * DAY for offset in range(count)):
         whole_day = to_intervals(day, week.ALL_DAY)
-        busy = subtract(whole_day, subtract(whole_day, all_busy))  # their intersection
+        busy = intersect(whole_day, all_busy)
         available = to_intervals(day, user.overrides.get(day, weekdays[day.weekday()]))
         agenda.append(
             AgendaDay(

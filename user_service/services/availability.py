@@ -63,7 +63,7 @@ def replace_availability(
     timezone: str | None,
     overrides: Overrides,
     precondition: Precondition,
-    must_fit_ical: bool,
+    validate_ical_size: bool,
 ) -> User:
     """Replace a user's weekly availability, and add or replace `overrides`. Without `timezone`, the user keeps theirs.
 
@@ -71,7 +71,7 @@ def replace_availability(
         UnknownUser: There is no user with this email.
         ValidationError: The new time zone has a deprecated name, such as EST.
         TooManyOverrides: The user would have more than MAX_OVERRIDES.
-        TooManyIntervals: `must_fit_ical` is set, and the result could not be exported as an iCalendar file.
+        TooManyIntervals: `validate_ical_size` is set, and the result could not be exported as an iCalendar file.
     """
 
     def get_changes(user: User) -> dict[str, Any]:
@@ -83,7 +83,7 @@ def replace_availability(
         }
         validate_new_timezone(changes, user.timezone)
         validate_override_count(changes["overrides"])
-        if must_fit_ical:
+        if validate_ical_size:
             writer.validate_size(changes["overrides"])
         return changes
 

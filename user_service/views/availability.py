@@ -98,7 +98,7 @@ class AvailabilityView(ServiceView):
             timezone=submitted.timezone,
             overrides=submitted.overrides,
             precondition=self._check_etag,
-            must_fit_ical=self._wants_ical(),
+            validate_ical_size=self._wants_ical(),
         )
         return self._render(user)
 

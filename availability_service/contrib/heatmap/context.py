@@ -39,9 +39,9 @@ def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
     return {
         "has_result": True,
         "people": formatting.format_attendees(query.all_attendees, common_time.names),
-        "timezone_name": window.zone.key,
-        "first_day": to_local(window.start, window.zone),
-        "last_day": to_local(window.end - 1, window.zone),
+        "timezone_name": window.tz.key,
+        "first_day": to_local(window.start, window.tz),
+        "last_day": to_local(window.end - 1, window.tz),
         "reason": formatting.format_empty_reason(reason) if reason else "",
         "blockers": formatting.format_blockers(common_time, common_time.names),
         "calendar_notes": formatting.format_calendar_notes(common_time, language),

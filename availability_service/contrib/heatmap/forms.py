@@ -14,5 +14,5 @@ class HeatmapForm(AvailabilityQueryForm):
         super().clean()
         if not self.errors and "end" not in self.api_params:
             window = self.validated_data["window"]
-            midnight = to_local(window.start, window.zone).replace(hour=0, minute=0) + DEFAULT_DAYS * DAY
-            self.validated_data["window"] = replace(window, end=from_local(midnight, window.zone))
+            midnight = to_local(window.start, window.tz).replace(hour=0, minute=0) + DEFAULT_DAYS * DAY
+            self.validated_data["window"] = replace(window, end=from_local(midnight, window.tz))

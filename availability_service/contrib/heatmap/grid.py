@@ -1,5 +1,6 @@
 """The hours of a heat map as labeled cells, which the page and the SVG image both display."""
 
+import math
 from collections.abc import Hashable, Iterable
 from datetime import datetime
 from itertools import groupby
@@ -32,7 +33,7 @@ class Cell(NamedTuple):
         level: The color, from 0 (nobody is available) to MAX_LEVEL (everyone is).
         text: The number of available attendees, with `+` if more are available for a part of the hour.
         anchor: The id of the page element that lists the attendees. Hours with the same attendees share one.
-        is_best: The hour has the most attendees among those in which the quorum is met for longest.
+        is_best: No hour meets the quorum for longer, or for as long with more attendees.
         lacks_quorum: The hour has as many attendees as the best ones, but not those who are required.
     """
 
@@ -77,7 +78,7 @@ class NameList(NamedTuple):
 def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
     """Return the cells of each day, with labels in `language`."""
     query = heatmap.common_time.query
-    tz, attendee_count = query.window.zone, len(heatmap.common_time.attendee_index.emails)
+    tz, attendee_count = query.window.tz, len(heatmap.common_time.attendee_index.emails)
     best_minutes, best_count = max((hour.quorum_minutes, hour.throughout.bit_count()) for hour in heatmap.hours)
     has_best = bool(best_minutes or best_count)
     label = gettext("%(day)s %(start)s to %(end)s: %(free)s of %(people)s free")
@@ -131,7 +132,7 @@ def _get_details_key(hour: Hour, *, include_names: bool) -> Hashable:
 
 
 def _get_level(count: int, attendee_count: int) -> int:
-    return -(-count * MAX_LEVEL // attendee_count)  # rounded up
+    return math.ceil(count * MAX_LEVEL / attendee_count)
 
 
 def list_levels(attendee_count: int) -> list[Level]:
@@ -179,10 +180,10 @@ def _build_name_lists(common_time: CommonTime, hour: Hour, max_names: int) -> li
 
     name_lists = []
     for title, attendees in sections:
-        display_names = get_display_names(index.names(attendees), common_time.names) if include_names else {}
+        display_names = get_display_names(index.to_emails(attendees), common_time.names) if include_names else {}
         emails = list(display_names)[:max_names]
         if attendees == hour.partly:
-            minutes = hour.count_minutes(index, index.bits(emails))
+            minutes = hour.count_minutes(index, index.to_bitmask(emails))
             template = gettext("%(name)s (%(minutes)s minutes)")
             names = [template % {"name": display_names[email], "minutes": minutes[email]} for email in emails]
         else:

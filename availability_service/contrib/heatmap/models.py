@@ -31,7 +31,7 @@ class Hour(NamedTuple):
         """Return for how many minutes each of a set of attendees is available, by email."""
         minutes: Counter[str] = Counter()
         for start, end, present in self.segments:
-            minutes.update(dict.fromkeys(index.names(present & attendees), end - start))
+            minutes.update(dict.fromkeys(index.to_emails(present & attendees), end - start))
         return minutes
 
 

@@ -108,8 +108,8 @@ class HeatmapSerializer(QueryResultSerializer):
 
 def _serialize_days(heatmap: Heatmap) -> list[dict[str, Any]]:
     common_time = heatmap.common_time
-    tz = common_time.query.window.zone
-    get_emails = cache(common_time.attendee_index.names)  # weeks repeat, so many hours have the same attendees
+    tz = common_time.query.window.tz
+    get_emails = cache(common_time.attendee_index.to_emails)  # weeks repeat, so many hours have the same attendees
     return [
         {
             "date": day.isoformat(),
@@ -121,7 +121,7 @@ def _serialize_days(heatmap: Heatmap) -> list[dict[str, Any]]:
 
 
 def _serialize_hour(hour: Hour, common_time: CommonTime, get_emails: Callable[[int], list[str]]) -> dict[str, Any]:
-    tz, index = common_time.query.window.zone, common_time.attendee_index
+    tz, index = common_time.query.window.tz, common_time.attendee_index
     data: dict[str, Any] = {
         "start": format_rfc3339(hour.start, tz),
         "end": format_rfc3339(hour.end, tz),

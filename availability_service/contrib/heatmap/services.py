@@ -29,13 +29,13 @@ def split_into_hours(
     """Return the hours of the window in order. With `within`, return only the time in these intervals."""
     if within is None:
         within = [(window.start, window.end)]
-    limits = list(chain.from_iterable(within))
-    hour_starts = [minute for minute, _ in iter_cell_starts(get_utc_offsets(window.zone, window.start, window.end))]
-    boundaries = sorted({*hour_starts, *limits, window.end})
+    edges = list(chain.from_iterable(within))
+    hour_starts = [minute for minute, _ in iter_cell_starts(get_utc_offsets(window.tz, window.start, window.end))]
+    boundaries = sorted({*hour_starts, *edges, window.end})
     return [
         _build_hour(segments, quorums)
         for segments in yield_often(_split_timeline(timeline, boundaries))
-        if bisect_right(limits, segments[0].start) % 2  # an odd number of limits precedes a time in `within`
+        if bisect_right(edges, segments[0].start) % 2  # inside `within`, an odd number of its edges has passed
     ]
 
 
@@ -55,11 +55,11 @@ def _split_timeline(timeline: Sequence[Segment], boundaries: Sequence[int]) -> I
 
 
 def _build_hour(segments: tuple[Segment, ...], quorums: Sequence[Quorum]) -> Hour:
-    throughout = ever = segments[0].present
+    throughout = at_any_time = segments[0].present
     quorum_minutes = 0
     for segment in segments:
         throughout &= segment.present
-        ever |= segment.present
+        at_any_time |= segment.present
         if meets_quorums(segment.present, quorums):
             quorum_minutes += segment.end - segment.start
-    return Hour(segments[0].start, segments[-1].end, segments, throughout, ever & ~throughout, quorum_minutes)
+    return Hour(segments[0].start, segments[-1].end, segments, throughout, at_any_time & ~throughout, quorum_minutes)

@@ -86,16 +86,16 @@ def build_layout(heatmap: Heatmap, *, has_note: bool) -> Layout:
             center, day = round(left + column_width / 2, 2), cells[0].start
             labels += [Label(center, top + 14, f"{day:%a}"), Label(center, top + 28, f"{day:%-d %b}")]
             visible_cells = [cell for cell in cells if cell.start.hour in visible_hours]
-            boxes.extend(_lay_out_day(visible_cells, left, midnight_y, column_width))
+            boxes.extend(_build_day_boxes(visible_cells, left, midnight_y, column_width))
 
     legend_y = len(weeks) * week_height
     height = legend_y + LEGEND_HEIGHT + (NOTE_HEIGHT if has_note else 0)
-    swatches = _lay_out_legend(len(heatmap.common_time.attendee_index.emails))
+    swatches = _build_legend(len(heatmap.common_time.attendee_index.emails))
     return Layout(IMAGE_WIDTH, height, legend_y, labels, boxes, swatches)
 
 
-def _lay_out_day(cells: Sequence[grid.Cell], left: float, midnight_y: float, width: float) -> Iterator[Box]:
-    """Yield the boxes of one column. A shorter hour gets a lower box, and a repeated hour shares its row."""
+def _build_day_boxes(cells: Sequence[grid.Cell], left: float, midnight_y: float, width: float) -> Iterator[Box]:
+    """Yield the boxes of one column. A shorter hour gets a shorter box, and a repeated hour shares its row."""
     for _, group in groupby(cells, key=lambda cell: cell.start.hour):
         row = list(group)
         for position, cell in enumerate(row):
@@ -109,7 +109,7 @@ def _lay_out_day(cells: Sequence[grid.Cell], left: float, midnight_y: float, wid
             )
 
 
-def _lay_out_legend(attendee_count: int) -> list[Swatch]:
+def _build_legend(attendee_count: int) -> list[Swatch]:
     swatches = []
     for position, (level, min_count, max_count) in enumerate(grid.list_levels(attendee_count)):
         # If colors stand for ranges of numbers, only both ends of the scale are labeled.

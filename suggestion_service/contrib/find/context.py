@@ -56,18 +56,18 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
     title = form.validated_data.get("title") or _build_default_title(common_time, visitor)
     alternatives = suggestions.alternatives
     if form.rescheduled_event_id:  # a booking can only move to a time at which all of its attendees are free
-        required = common_time.attendee_index.bits(query.attendees)
+        required = common_time.attendee_index.to_bitmask(query.attendees)
         alternatives = [alternative for alternative in alternatives if alternative.present & required == required]
     return {
         "query": query,
         "criteria": criteria,
         "people": format_attendees(query.attendees, names),
         "optional": format_attendees(query.optional_attendees, names),
-        "timezone_name": window.zone.key,
+        "timezone_name": window.tz.key,
         "visitor_timezone": visitor.timezone,
-        "start": to_local(window.start, window.zone),
-        "end": to_local(window.end, window.zone),
-        "last_day": to_local(window.end - 1, window.zone),
+        "start": to_local(window.start, window.tz),
+        "end": to_local(window.end, window.tz),
+        "last_day": to_local(window.end - 1, window.tz),
         "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
         "series_list": [
             _build_series(form, suggestions, series, title, visitor.language) for series in suggestions.series
@@ -77,7 +77,7 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "alternatives": [
             {
                 "difference": formatting.format_alternative(alternative, suggestions, names),
-                "start": format_day_and_time(to_local(alternative.start, window.zone), visitor.language),
+                "start": format_day_and_time(to_local(alternative.start, window.tz), visitor.language),
                 "query_string": links.build_alternative_query_string(form, common_time, alternative),
             }
             for alternative in alternatives
@@ -100,7 +100,7 @@ def _build_range(
     The links are for the selected start. A script updates them when the visitor picks another of the `starts`.
     """
     common_time, criteria, language = suggestions.common_time, suggestions.criteria, visitor.language
-    query, tz = common_time.query, common_time.query.window.zone
+    query, tz = common_time.query, common_time.query.window.tz
     start, end, present = time_range
     nearby = (start - DST_MARGIN_MINUTES, start, end, end + DST_MARGIN_MINUTES)
     show_offset = len({to_datetime(minute, tz).utcoffset() for minute in nearby}) > 1
@@ -115,7 +115,7 @@ def _build_range(
     starts, selected_start = _offer_starts(form, all_starts, criteria.duration, best=start)
     selected_end = selected_start + criteria.duration
     schedule = {"start": format_rfc3339(selected_start, tz), "end": format_rfc3339(selected_end, tz)}
-    attendees = common_time.attendee_index.names(present)
+    attendees = common_time.attendee_index.to_emails(present)
     return {
         "day": first_day,
         "start": format_minute(start),
@@ -164,12 +164,12 @@ def _format_visitor_time(time_range: Segment, query: ResolvedQuery, visitor: Vis
         return ""
     interval = time_range.start, time_range.end
     visitor_time = format_slot(interval, timezones.get_timezone(visitor.timezone), visitor.language)
-    return "" if visitor_time == format_slot(interval, query.window.zone, visitor.language) else visitor_time
+    return "" if visitor_time == format_slot(interval, query.window.tz, visitor.language) else visitor_time
 
 
 def _list_missing(common_time: CommonTime, present: int) -> list[str]:
     index, optional_attendees = common_time.attendee_index, common_time.query.optional_attendees
-    display_names = get_display_names(index.names(index.everyone & ~present), common_time.names)
+    display_names = get_display_names(index.to_emails(index.everyone & ~present), common_time.names)
     return [
         gettext("%(name)s (optional)") % {"name": name} if email in optional_attendees else name
         for email, name in display_names.items()
@@ -183,7 +183,7 @@ def _build_series(
     common_time, criteria = suggestions.common_time, suggestions.criteria
     query, repeat = common_time.query, criteria.repeat
     assert repeat is not None
-    window, tz = query.window, query.window.zone
+    window, tz = query.window, query.window.tz
     equivalents = list_equivalent_series(best, common_time, criteria.duration, _get_step(criteria))
     series_by_start = {equivalent.meetings[0].start: equivalent for equivalent in equivalents}
     starts, selected_start = _offer_starts(form, list(series_by_start), criteria.duration, best.meetings[0].start)

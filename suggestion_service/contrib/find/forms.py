@@ -120,7 +120,7 @@ class FindForm(AvailabilityQueryForm):
         if self.errors:
             return
         window = self.validated_data["window"]
-        start = max(window.start, next_full_hour(timezone.now(), window.zone))
+        start = max(window.start, next_full_hour(timezone.now(), window.tz))
         if start < window.end:
             self.validated_data["window"] = replace(window, start=start)
         else:

@@ -23,7 +23,7 @@ def build_booking_query_string(
     form: FindForm, query: ResolvedQuery, attendees: Sequence[str], schedule: dict[str, Any]
 ) -> str:
     """Return the query string for the booking page, or "" if it is too long. `schedule` has the API's fields."""
-    params = {"attendees": attendees, **schedule, "timezone": query.window.zone.key, "buffer": query.buffer}
+    params = {"attendees": attendees, **schedule, "timezone": query.window.tz.key, "buffer": query.buffer}
     if "title" in form.validated_data:
         params["title"] = form.validated_data["title"]
     return _omit_if_too_long(urlencode(params, doseq=True, safe="@:/"))
@@ -39,8 +39,8 @@ def build_calendar_url(form: FindForm, query: ResolvedQuery, start: int, end: in
     if len(query.all_attendees) > MAX_ATTENDEES_IN_URL:
         return ""
     params = QueryDict(build_modified_query_string(form, query, **overrides), mutable=True)
-    params["start"] = format_rfc3339(start, query.window.zone)
-    params["end"] = format_rfc3339(end, query.window.zone)
+    params["start"] = format_rfc3339(start, query.window.tz)
+    params["end"] = format_rfc3339(end, query.window.tz)
     if not params["align"]:  # the API rejects an empty parameter
         del params["align"]
     params["names"] = "false"  # otherwise the file would list the missing attendees in English
@@ -51,7 +51,7 @@ def build_calendar_url(form: FindForm, query: ResolvedQuery, start: int, end: in
 def build_alternative_query_string(form: FindForm, common_time: CommonTime, alternative: Segment) -> str:
     """Return the search that finds an alternative: with its duration, and its missing attendees as optional ones."""
     query = common_time.query
-    present = set(common_time.attendee_index.names(alternative.present))
+    present = set(common_time.attendee_index.to_emails(alternative.present))
     if missing := [email for email in query.attendees if email not in present]:
         attendees = [email for email in query.attendees if email in present]
         optional_attendees = sorted([*query.optional_attendees, *missing])

@@ -173,10 +173,10 @@ def test_common_time_matches_a_check_of_every_minute(
     attendees, start, end = query
     required = data.draw(st.sets(st.sampled_from([attendee.email for attendee in attendees]), min_size=1))
     timeline = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
-    names = timeline.attendee_index.names
+    names = timeline.attendee_index.to_emails
     ranges = runs(presence(attendees, start, end), start)
     for quorum in range(1, len(required) + 1):
-        common, _ = filter_by_quorum(timeline.segments, [Quorum(timeline.attendee_index.bits(required), quorum)])
+        common, _ = filter_by_quorum(timeline.segments, [Quorum(timeline.attendee_index.to_bitmask(required), quorum)])
 
         assert [(segment.start, segment.end, frozenset(names(segment.present))) for segment in common] == [
             (since, until, group) for since, until, group in ranges if len(group & required) >= quorum

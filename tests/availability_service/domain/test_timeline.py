@@ -44,7 +44,7 @@ def named_segments(attendees: list[ModelAttendee], start: int, end: int) -> list
     """Return the segments of the timeline, with names."""
     order, segments = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
     assert sorted(order.emails) == sorted(attendee.email for attendee in attendees)
-    return [(segment.start, segment.end, frozenset(order.names(segment.present))) for segment in segments]
+    return [(segment.start, segment.end, frozenset(order.to_emails(segment.present))) for segment in segments]
 
 
 def free_minutes(name: str, week: int, start: str, end: str) -> int:
@@ -60,7 +60,7 @@ def test_hours_in_berlin_and_kathmandu_overlap_by_quarters() -> None:
 
     order, segments = build_timeline([ann, bob], minute("2026-11-23T00:00Z"), minute("2026-11-24T00:00Z"))
 
-    assert [(segment.start, segment.end, order.names(segment.present)) for segment in segments] == [
+    assert [(segment.start, segment.end, order.to_emails(segment.present)) for segment in segments] == [
         (minute("2026-11-23T00:00Z"), minute("2026-11-23T07:15Z"), []),
         (minute("2026-11-23T07:15Z"), minute("2026-11-23T08:00Z"), ["bob@example.org"]),
         (minute("2026-11-23T08:00Z"), minute("2026-11-23T09:15Z"), ["ann@example.org", "bob@example.org"]),
@@ -218,14 +218,14 @@ def test_offsets_match_a_check_of_every_minute(change: tuple[ZoneInfo, int], bef
 def test_the_first_email_is_the_most_significant_bit() -> None:
     attendees = AttendeeIndex(("zoe@example.org", "ann@example.org", "bob@example.org"))
 
-    assert attendees.bits(["zoe@example.org"]) == 0b100
-    assert attendees.bits(["bob@example.org", "ann@example.org", "bob@example.org"]) == 0b011
-    assert attendees.names(0b110) == ["ann@example.org", "zoe@example.org"]
+    assert attendees.to_bitmask(["zoe@example.org"]) == 0b100
+    assert attendees.to_bitmask(["bob@example.org", "ann@example.org", "bob@example.org"]) == 0b011
+    assert attendees.to_emails(0b110) == ["ann@example.org", "zoe@example.org"]
 
 
 def test_unknown_emails_have_no_bits() -> None:
-    assert AttendeeIndex(("ann@example.org",)).bits(["eve@example.org"]) == 0
-    assert AttendeeIndex(()).bits(["eve@example.org"]) == 0
+    assert AttendeeIndex(("ann@example.org",)).to_bitmask(["eve@example.org"]) == 0
+    assert AttendeeIndex(()).to_bitmask(["eve@example.org"]) == 0
 
 
 @given(st.lists(st.text(max_size=3), unique=True, max_size=70), st.data())
@@ -233,8 +233,8 @@ def test_bits_are_converted_back_to_sorted_names(emails: list[str], data: st.Dat
     chosen = data.draw(st.sets(st.sampled_from(emails))) if emails else set()
     attendees = AttendeeIndex(tuple(emails))
 
-    assert attendees.names(attendees.bits(chosen)) == sorted(chosen)
-    assert attendees.bits(chosen).bit_count() == len(chosen)
+    assert attendees.to_emails(attendees.to_bitmask(chosen)) == sorted(chosen)
+    assert attendees.to_bitmask(chosen).bit_count() == len(chosen)
 
 
 def test_a_year_in_several_time_zones_leaves_no_memory_behind() -> None:
@@ -265,7 +265,9 @@ def test_overrides_and_busy_time_stay_with_their_owner_in_large_groups(size: int
 
     order, segments = build_timeline(attendees, start, start + 2 * DAY)
 
-    missing = [(item.start - start, item.end - start, order.names(order.everyone & ~item.present)) for item in segments]
+    missing = [
+        (item.start - start, item.end - start, order.to_emails(order.everyone & ~item.present)) for item in segments
+    ]
     assert missing == [
         *((offset, offset + 1, [emails[index]]) for offset, index in enumerate(busy_indexes)),
         (len(busy_indexes), DAY + 60, []),

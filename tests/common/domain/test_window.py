@@ -235,8 +235,8 @@ def test_next_hour_may_begin_now() -> None:
 def test_end_defaults_to_seven_days_after_the_start() -> None:
     window = resolve(date(2026, 3, 27), None, get_timezone("Europe/Berlin"), NOW)
 
-    assert format_rfc3339(window.start, window.zone) == "2026-03-27T00:00:00+01:00"
-    assert format_rfc3339(window.end, window.zone) == "2026-04-03T00:00:00+02:00"
+    assert format_rfc3339(window.start, window.tz) == "2026-03-27T00:00:00+01:00"
+    assert format_rfc3339(window.end, window.tz) == "2026-04-03T00:00:00+02:00"
 
 
 @pytest.mark.parametrize(

@@ -162,7 +162,7 @@ def test_start_times_are_aligned_to_local_time(
 
     actual = list_candidates(free, required=ANN, quorum=1, window=window, duration=30, step=step, align=align)
 
-    assert [f"{local_time(meeting.start, window.zone):%H:%M}" for meeting in actual] == expected.split()
+    assert [f"{local_time(meeting.start, window.tz):%H:%M}" for meeting in actual] == expected.split()
 
 
 def test_a_new_sequence_of_starts_begins_at_the_next_aligned_minute() -> None:

@@ -83,7 +83,7 @@ def search(
     zones_by_email = {email: same[times] for email, times in local_times.items()}
     series = defaultdict(dict)
     for start in range(window.start, window.end - duration + 1):
-        local = local_time(start, window.zone).replace(second=0)  # Monrovia was 44 minutes and 30 seconds behind
+        local = local_time(start, window.tz).replace(second=0)  # Monrovia was 44 minutes and 30 seconds behind
         if (local.hour * 60 + local.minute) % align == 0 and (key := day_key(local, repeat)):
             series[key, local.time()].setdefault(local.date(), start)
     ranked = defaultdict(list)
@@ -119,11 +119,11 @@ def test_best_series_are_those_of_a_search_of_every_minute(group, repeat, align,
             list(order.emails), [], quorum, window, include_names=True, include_attendance=False, repeat=repeat
         ),
         attendee_index=order,
-        segments=[Segment(start, end, order.bits(present)) for start, end, present in runs],
+        segments=[Segment(start, end, order.to_bitmask(present)) for start, end, present in runs],
         empty_reason=None,
         calendars=None,
-        zones={
-            attendee.zone: order.bits(item.email for item in attendees if item.zone == attendee.zone)
+        attendees_by_tz={
+            attendee.zone: order.to_bitmask(item.email for item in attendees if item.zone == attendee.zone)
             for attendee in attendees
         },
     )

@@ -25,5 +25,5 @@ class BookingPagination(KeysetPagination[BookingPosition]):
         """Repeat the query with an explicit start: the default is now, which would move the window between pages."""
         assert self.request is not None
         params = self.request.query_params.copy()
-        params["start"] = format_rfc3339(self.window.start, self.window.zone)
+        params["start"] = format_rfc3339(self.window.start, self.window.tz)
         return params

@@ -25,7 +25,7 @@ def check_settings(**kwargs: Any) -> list[CheckMessage]:
 
 
 def allows_public_sign_up(issuer: str) -> bool:
-    """Anyone can create an account at Google, Apple, and Microsoft's shared tenants."""
+    """Return whether anyone can register at the issuer, as at Google, Apple and Microsoft's shared tenants."""
     url = urlsplit(issuer)
     tenant = url.path.strip("/").partition("/")[0]
     if url.hostname == "login.microsoftonline.com":

@@ -45,7 +45,7 @@ class ProviderClient:
         self._metadata: dict[str, Any] = {}
         self._keys: PyJWKSet | None = None
         self._last_success = self._last_attempt = float("-inf")
-        self._is_down = True
+        self._is_outage = True
         self._lock = threading.Lock()
 
     def get_metadata(self) -> dict[str, Any]:
@@ -67,7 +67,7 @@ class ProviderClient:
             finally:
                 self._lock.release()
         if self._keys is None or not _is_recent(self._last_success, STALE_KEYS_TTL_SECONDS):
-            if self._is_down:
+            if self._is_outage:
                 raise ServiceUnavailable(str(PROVIDER_DOWN_MESSAGE))
             raise ProviderMisconfigured("OIDC_ISSUER")
         return self._keys
@@ -81,7 +81,7 @@ class ProviderClient:
                 keys = PyJWKSet.from_dict(fetch_json_object(metadata["jwks_uri"], DISCOVERY_TIMEOUT_SECONDS))
             # PyJWT raises the built-in ones for key members of the wrong type, and for the algorithm "none".
             except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError, NotImplementedError) as exc:
-                self._is_down = is_outage(exc)
+                self._is_outage = is_outage(exc)
                 raise ServiceUnavailable(f"Cannot fetch the keys of the OpenID provider: {exc}") from None
         self._metadata, self._keys, self._last_success = metadata, keys, time.time()
 
@@ -106,7 +106,7 @@ def validate_metadata(metadata: Mapping[str, Any], issuer: str) -> None:
 
 
 def _is_recent(timestamp: float, max_age_seconds: float) -> bool:
-    """A timestamp in the future, as after the system time was set back, does not count as recent."""
+    # A timestamp is in the future if the system time was set back.
     return 0 <= time.time() - timestamp < max_age_seconds
 
 

@@ -29,8 +29,8 @@ CALLBACK_PATH = "/login/callback"
 # Set after a logout or a rejected account, until the next successful login.
 PROMPT_COOKIE = "w2meet_login_asks"
 
-APPLE = "https://appleid.apple.com"
-GOOGLE = "https://accounts.google.com"
+APPLE_ISSUER = "https://appleid.apple.com"
+GOOGLE_ISSUER = "https://accounts.google.com"
 _VERIFICATION_CLAIMS = ("email_verified", "xms_edov")
 
 logger = logging.getLogger(__name__)
@@ -45,17 +45,17 @@ def start_login(request: HttpRequest, next_path: str) -> HttpResponse:
     metadata = _get_login_metadata()
     nonce = secrets.token_urlsafe(32)
     params = {"nonce": nonce}
-    if settings.OIDC_ISSUER == APPLE:  # sends the email only in a cross-site POST
+    if settings.OIDC_ISSUER == APPLE_ISSUER:  # sends the email only in a cross-site POST
         params["response_mode"] = "form_post"
     if PROMPT_COOKIE in request.COOKIES:  # Google rejects prompt=login
-        params["prompt"] = "select_account" if settings.OIDC_ISSUER == GOOGLE else "login"
+        params["prompt"] = "select_account" if settings.OIDC_ISSUER == GOOGLE_ISSUER else "login"
     session = build_oauth_session(metadata)
     authorize_url = metadata["authorization_endpoint"]
     return start_oauth_flow(request, session, authorize_url, CALLBACK_PATH, [next_path, nonce], **params)
 
 
 def complete_login(request: HttpRequest) -> tuple[Claims, str]:
-    """Handle the provider's callback, once per login. Return the user's claims and the `next_path` of `start_login`.
+    """Handle the provider's callback, which is single-use. Return the claims and the `next_path` of `start_login`.
 
     Raises:
         LoginFailed: The callback is unknown or expired, or the provider denied the login.

@@ -78,15 +78,17 @@ def test_hours_match_a_count_of_every_minute(
     order, segments = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
     free = presence(attendees, start, end)
 
-    actual = split_into_hours(segments, Window(start, end, get_timezone(name)), [Quorum(order.bits(required), quorum)])
+    actual = split_into_hours(
+        segments, Window(start, end, get_timezone(name)), [Quorum(order.to_bitmask(required), quorum)]
+    )
 
     assert [cell.start for cell in actual] == [start, *(cell.end for cell in actual[:-1])]
     assert actual[-1].end == end
     for cell in actual:
         minutes = free[cell.start - start : cell.end - start]
         counts = {email: sum(email in group for group in minutes) for email in emails}
-        assert order.names(cell.throughout) == sorted(e for e in emails if counts[e] == len(minutes))
-        assert order.names(cell.partly) == sorted(e for e in emails if 0 < counts[e] < len(minutes))
+        assert order.to_emails(cell.throughout) == sorted(e for e in emails if counts[e] == len(minutes))
+        assert order.to_emails(cell.partly) == sorted(e for e in emails if 0 < counts[e] < len(minutes))
         assert cell.count_minutes(order, order.everyone) == Counter(counts)
         assert cell.quorum_minutes == sum(len(group & required) >= quorum for group in minutes)
 

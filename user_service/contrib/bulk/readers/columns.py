@@ -100,12 +100,14 @@ def _get_column(columns: list[Column], header_or_number: str) -> Column:
         column for column in columns if normalize_header(column.header.text) == normalize_header(header_or_number)
     ]
     if len(matches) > 1:
-        raise AmbiguousColumnsError(f"Several columns have this header: {_list(matches)}. Give a number instead.")
+        raise AmbiguousColumnsError(
+            f"Several columns have this header: {_format_columns(matches)}. Give a number instead."
+        )
     if matches:
         return matches[0]
     if header_or_number.isdecimal() and 1 <= int(header_or_number) <= len(columns):
         return columns[int(header_or_number) - 1]
-    raise MissingColumnError(f"There is no column {header_or_number!r}. The columns are: {_list(columns)}.")
+    raise MissingColumnError(f"There is no column {header_or_number!r}. The columns are: {_format_columns(columns)}.")
 
 
 def _select_emails(columns: list[Column]) -> list[Column]:
@@ -118,13 +120,13 @@ def _select_emails(columns: list[Column]) -> list[Column]:
         [column for column in candidates if column.header.party == party]
         for party in (Party.SUBJECT, Party.GUEST, Party.STAFF)
     )
-    if guests and subjects:  # the other column could be the host's, or that of someone who brings a guest
-        raise _ambiguous_emails(candidates)
+    if guests and subjects:  # the plain email column could belong to the host, or to someone who brings a guest
+        raise _build_ambiguous_emails_error(candidates)
     if len({column.header.role for column in guests}) > 1:  # "Invitee name", "Invitee email", "Guest emails"
-        named_roles = {column.header.role for column in columns if _is_name(column)}
+        named_roles = {column.header.role for column in columns if _has_name_header(column)}
         guests = [column for column in guests if column.header.role in named_roles]
         if len({column.header.role for column in guests}) != 1:
-            raise _ambiguous_emails(candidates)
+            raise _build_ambiguous_emails_error(candidates)
     return sorted(guests or subjects or staff, key=lambda column: (column.header.is_private, _rank(column, "email")))
 
 
@@ -136,7 +138,7 @@ def _has_email_header(column: Column) -> bool:
 
 def _find_email_column_by_values(columns: list[Column]) -> Column:
     with_emails = [column for column in columns if column.holds_emails]
-    # A header such as "Where can we email you?" settles the choice between several columns.
+    # A header such as "Where can we email you?" decides between several columns.
     labeled = [
         column for column in with_emails if column.header.mentions_email and column.header.party not in _NEVER_IMPORTED
     ]
@@ -144,13 +146,14 @@ def _find_email_column_by_values(columns: list[Column]) -> Column:
     if len(candidates) == 1 and candidates[0].header.party not in _NEVER_IMPORTED:
         return candidates[0]
     raise MissingColumnError(
-        f"No column for the email was found. The columns are: {_list(columns)}. Choose one with --email-column."
+        f"No column for the email was found. The columns are: {_format_columns(columns)}. "
+        "Choose one with --email-column."
     )
 
 
 def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) -> dict[str, list[Column]]:
     """Return the name columns that describe the owner of the email, by kind."""
-    names = [column for column in columns if _is_name(column)]
+    names = [column for column in columns if _has_name_header(column)]
     own_names = [column for column in names if _is_same_party(column.header, email.header)]
     if not own_names and email.header.role:  # "Guest" beside "Guest email"
         for column in columns:
@@ -160,13 +163,14 @@ def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) 
         own_names = _find_unqualified_names(columns, names, email, is_overridden=is_overridden)
     if not own_names:
         raise MissingColumnError(
-            f"No column for the name was found. The columns are: {_list(columns)}. Choose one with --name-column.",
+            f"No column for the name was found. The columns are: {_format_columns(columns)}. "
+            "Choose one with --name-column.",
             has_email=True,
         )
 
     selected = {}
     for kind in NAME_KINDS:
-        if matches := _find_kind(own_names, kind):
+        if matches := _filter_by_kind(own_names, kind):
             _reject_duplicates(matches, "--name-column")
             selected[kind] = matches if kind == "name" else [_prefer_filled(matches)]
     return selected
@@ -175,12 +179,12 @@ def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) 
 def _find_unqualified_names(
     columns: list[Column], names: list[Column], email: Column, *, is_overridden: bool
 ) -> list[Column]:
-    """Pair headers of which only one names a party, as in "Name" and "User email", unless a host makes that a guess."""
+    """Return name columns such as "Name" beside "User email", unless they could belong to someone else."""
     if email.header.party == Party.STAFF:
         is_guess = any(column.header.party == Party.GUEST for column in names)
     else:
         is_guess = any(
-            column.header.party in (Party.HOST, Party.STAFF) and (_is_name(column) or _has_email_header(column))
+            column.header.party in (Party.HOST, Party.STAFF) and (_has_name_header(column) or _has_email_header(column))
             for column in columns
         )
     if is_guess and not is_overridden:
@@ -196,11 +200,11 @@ def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list
     own = [column for column in columns if not column.header.role or _is_same_party(column.header, email)]
     selected = {}
     for kind in COLUMN_HEADERS:
-        if kind not in ("email", "availability", *NAME_KINDS) and (matches := _find_kind(own, kind)):
+        if kind not in ("email", "availability", *NAME_KINDS) and (matches := _filter_by_kind(own, kind)):
             _reject_duplicates(matches)
             selected[kind] = [_prefer_filled(matches)]
     # Other products use these headers for other data, so the values decide.
-    for column in _find_kind(own, "availability"):
+    for column in _filter_by_kind(own, "availability"):
         if any(map(_is_intervals, column.values)):
             selected.setdefault("intervals", [column])
     for column in columns:
@@ -218,7 +222,8 @@ def _reject_duplicates(columns: list[Column], option: str = "") -> None:
         if normalize_header(first.header.text) == normalize_header(second.header.text):
             alternative = f", or give its number to {option}" if option else ""
             raise AmbiguousColumnsError(
-                f"The columns {_list([first, second])} mean the same. Remove or rename one of them{alternative}."
+                f"The columns {_format_columns([first, second])} mean the same. "
+                f"Remove or rename one of them{alternative}."
             )
 
 
@@ -230,25 +235,25 @@ def _reject_host_column(columns: list[Column], email: Column, names: dict[str, l
     name_columns = [column for kind in names.values() for column in kind]
     has_several_names = any(len(set(column.values)) > 1 for column in name_columns)
     has_constant_name = any(
-        _is_name(column) and column.header.key in ("name", *USERNAME_HEADERS) and len(set(column.values)) == 1
+        _has_name_header(column) and column.header.key in ("name", *USERNAME_HEADERS) and len(set(column.values)) == 1
         for column in columns
         if column.header.party != Party.THIRD_PARTY
     )
     if other_emails or (has_several_names and has_constant_name):
         raise AmbiguousColumnsError(
-            f"All rows have the same email in the column {_list([email])}, which is probably the host's. "
-            f"The columns are: {_list(columns)}. Choose with --email-column and --name-column."
+            f"All rows have the same email in the column {_format_columns([email])}, which is probably the host's. "
+            f"The columns are: {_format_columns(columns)}. Choose with --email-column and --name-column."
         )
 
 
-def _ambiguous_emails(candidates: list[Column]) -> FileFormatError:
+def _build_ambiguous_emails_error(candidates: list[Column]) -> FileFormatError:
     return AmbiguousColumnsError(
-        f"The columns {_list(candidates)} have the emails of different people. "
+        f"The columns {_format_columns(candidates)} have the emails of different people. "
         "Choose with --email-column and --name-column."
     )
 
 
-def _find_kind(columns: list[Column], kind: str) -> list[Column]:
+def _filter_by_kind(columns: list[Column], kind: str) -> list[Column]:
     matches = [column for column in columns if column.header.key in COLUMN_HEADERS[kind]]
     return sorted(matches, key=lambda column: _rank(column, kind))
 
@@ -261,7 +266,7 @@ def _prefer_filled(columns: list[Column]) -> Column:
     return next((column for column in columns if column.values), columns[0])
 
 
-def _is_name(column: Column) -> bool:
+def _has_name_header(column: Column) -> bool:
     return any(column.header.key in COLUMN_HEADERS[kind] for kind in NAME_KINDS)
 
 
@@ -284,5 +289,5 @@ def _is_valid(field: str, value: str) -> bool:
     return True
 
 
-def _list(columns: list[Column]) -> str:
+def _format_columns(columns: list[Column]) -> str:
     return ", ".join(f"{column.header.text!r} ({column.index + 1})" for column in columns if column.header.text)

@@ -83,7 +83,7 @@ def _build_name(values: dict[str, str], kinds: Collection[str]) -> str:
     if name and "first_name" in kinds and "last_name" in kinds:
         return name
     if name:
-        # Beside only one other part, as in "Vorname" and "Name", the name is either the rest or the whole.
+        # With headers such as "Vorname" and "Name", `name` may or may not include the other part already.
         first_name, last_name = ("" if part.casefold() in name.casefold() else part for part in (first_name, last_name))
         return " ".join(filter(None, (first_name, name, last_name)))
     if first_name and last_name:

@@ -19,7 +19,7 @@ _SAMPLE_LINES = 100
 _DELIMITERS = ",;\t|"
 _DELIMITER_LINE = re.compile(r"sep=([,;|\t])\s*", re.IGNORECASE)  # an Excel convention
 _UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
-# An address in a header, as opposed to a row, is an example in brackets: "Email (such as ann@example.org)".
+# A line with an email address is a data row, unless the address is in brackets: "Email (e.g. ann@example.org)".
 _ADDRESS = re.compile(r"@(?![^(\[]*[)\]])")
 _NO_HEADER_MESSAGE = (
     "No column for the email was found. The first line must name the columns, with commas, semicolons or tabs "
@@ -70,7 +70,7 @@ def _find_table(head: list[str], delimiters: str, overrides: ColumnOverrides) ->
         try:
             table = _parse_table(head, index, delimiters, overrides)
         except MissingColumnError as exc:
-            # A line above the first address with several cells is probably the header that the user has in mind.
+            # A line with several cells that precedes all email addresses was probably meant as the header.
             is_plausible = any(delimiter in line for delimiter in delimiters) and "@" not in "".join(head[: index + 1])
             if exc.has_email or is_plausible:
                 errors.append(exc)

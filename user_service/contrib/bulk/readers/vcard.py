@@ -90,12 +90,12 @@ def _parse_card(properties: list[Property]) -> dict[str, str]:
     first_values = {prop.name: prop.value for prop in reversed(properties)}
     emails = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.rank)
     timezone = first_values.get("TZ", "").strip()
+    if timezone not in timezones.get_timezone_names():  # many cards have a UTC offset instead
+        timezone = ""
     data = {
         "name": _parse_name(first_values),
         "email": extract_email(prop.value for prop in emails),
-        "timezone": timezone
-        if timezone in timezones.get_timezone_names()
-        else "",  # many cards have a UTC offset instead
+        "timezone": timezone,
     }
     return {field: value for field, value in data.items() if value}
 

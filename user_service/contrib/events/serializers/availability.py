@@ -69,7 +69,7 @@ class EventConstraintsSerializer(ServiceSerializer):
         return {
             "title": instance.event.title,
             "duration": instance.event.duration,
-            "window": [instance.window.start, instance.window.end, instance.window.zone.key],
+            "window": [instance.window.start, instance.window.end, instance.window.tz.key],
             "attendees": instance.quorum.attendees,
             "optional_attendees": instance.quorum.optional_attendees,
             "min_attendees": instance.quorum.min_attendees,
