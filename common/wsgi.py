@@ -35,6 +35,7 @@ MAX_BYTES_IN_FLIGHT = 4 * MAX_CALENDAR_BYTES
 GC_THRESHOLD = 20_000
 
 _TOO_LARGE_MESSAGE = "A body can have at most {} bytes."
+_CALENDAR_REMEDY = "Upload a larger calendar as a ZIP file, or add it as a feed."
 _INCOMPLETE_MESSAGE = "The body ended before its announced length."
 
 
@@ -110,8 +111,11 @@ class BodyReader:
         content_length = int(environ.get("CONTENT_LENGTH") or 0)
         is_upload = environ["CONTENT_TYPE"].strip().lower().startswith(("text/calendar", "multipart/form-data"))
         limit = MAX_CALENDAR_BYTES if is_upload else MAX_BODY_BYTES
+        too_large_message = _TOO_LARGE_MESSAGE.format(limit)
+        if is_upload:
+            too_large_message += f" {_CALENDAR_REMEDY}"
         if content_length > limit:
-            raise BodyTooLarge(_TOO_LARGE_MESSAGE.format(limit))
+            raise BodyTooLarge(too_large_message)
         try:
             with gevent.Timeout(settings.BODY_SECONDS, TimeoutError):
                 while chunk := environ["wsgi.input"].read(CHUNK_BYTES):
@@ -121,7 +125,7 @@ class BodyReader:
                         self._bytes_in_flight += len(chunk)
                     buffer.write(chunk)
                     if buffer.tell() > limit:
-                        raise BodyTooLarge(_TOO_LARGE_MESSAGE.format(limit))
+                        raise BodyTooLarge(too_large_message)
         except TimeoutError:
             detail = f"The body did not arrive within {settings.BODY_SECONDS:g} s."
             raise APIProblem(detail, "request-timeout", HTTPStatus.REQUEST_TIMEOUT) from None

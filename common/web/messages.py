@@ -196,6 +196,8 @@ CALENDAR_PROCESSING_ERRORS = (
     gettext_noop("It cannot be read ({a})."),
     gettext_noop("It took longer than {a} s."),
     gettext_noop("It cannot be read."),
+    gettext_noop("W2Meet was too busy to read it, and will try again soon."),
+    gettext_noop("Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."),
     gettext_noop("It is not connected yet."),
     gettext_noop("It has more than {a} separate busy times."),
     gettext_noop("It has too many times and rules to be stored."),

@@ -193,7 +193,7 @@ def test_body_above_the_limit_returns_413(content_type: str, mebibytes: int, imp
 
     assert allowed.startswith(b"HTTP/1.1 408 ")  # it waited for the body
     assert rejected.startswith(b"HTTP/1.1 413 ")
-    assert b'"detail":"A body may have 2 MiB, a calendar file 10 MiB."' in rejected
+    assert b'"detail":"A body may have 2 MiB, a calendar file 10 MiB. Upload a larger calendar' in rejected
 
 
 def test_body_of_2_mib_reaches_the_service(gateway: Gateway) -> None:

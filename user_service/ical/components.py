@@ -10,7 +10,6 @@ import reprlib
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import timedelta
-from itertools import filterfalse
 from typing import NamedTuple
 
 from icalendar import vDuration
@@ -33,6 +32,10 @@ _QUOTED_PRINTABLE = re.compile(
 )
 # The continuation of a description that lacks its leading space, such as "Status: cancelled" or "End: 21:00".
 _STRAY_TEXT = re.compile(r"(?=[A-Z-]*+[a-z])[A-Za-z-]++: |(?:BEGIN|END|begin|end|Begin|End):[\w -]*+[^\w -]")
+# Web servers append HTML to the last line. If files are concatenated, the next calendar may begin there.
+_CALENDAR_END = re.compile(r"END:\s*VCALENDAR(?:.*?(BEGIN:VCALENDAR)\s*$)?", re.IGNORECASE)
+_EVENT_START = re.compile(rb"[\r\n]BEGIN:VEVENT", re.IGNORECASE)
+_BLOCK_BYTES = 256 << 10
 # How a file in each encoding starts. UTF-32 must come first, because its byte order mark starts like that of UTF-16.
 _ENCODING_PREFIXES: dict[str, bytes | tuple[bytes, ...]] = {
     "utf-32": (codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE),
@@ -80,7 +83,7 @@ def parse_lines(lines: Iterable[str], should_keep: Callable[[Component], bool] =
     """
     root = Component("")
     stack = [root]
-    for line in filterfalse(_STRAY_TEXT.match, lines):
+    for line in _repair_lines(lines, stack):
         name, prop = _parse_line(line)
         if name == "BEGIN":
             if len(stack) > MAX_DEPTH:
@@ -100,6 +103,17 @@ def parse_lines(lines: Iterable[str], should_keep: Callable[[Component], bool] =
     if not root.components:
         raise CalendarError("It has no line BEGIN:VCALENDAR.")
     return root
+
+
+def _repair_lines(lines: Iterable[str], stack: list[Component]) -> Iterator[str]:
+    """Drop stray text, also on the line that ends a calendar. `stack` holds the components that are currently open."""
+    for line in lines:
+        if stack[-1].name == "VCALENDAR" and (match := _CALENDAR_END.match(line)):
+            yield "END:VCALENDAR"
+            if match[1]:
+                yield match[1]
+        elif not _STRAY_TEXT.match(line):
+            yield line
 
 
 def _parse_line(line: str) -> tuple[str, Property]:
@@ -145,7 +159,19 @@ def unfold(body: bytes) -> bytes:
     while b"\n\n" in text:  # an empty line can separate a line from its continuation
         text = text.replace(b"\n\n", b"\n")
     text = text.replace(b"\n ", b"").replace(b"\n\t", b"")
+    if b"quoted-printable" not in text.lower():  # much faster than the pattern
+        return text
     return _QUOTED_PRINTABLE.sub(lambda match: match[0].replace(b"=\n", b""), text)
+
+
+def iter_unfolded_blocks(body: bytes) -> Iterator[bytes]:
+    """Like `unfold`, in blocks of whole events. Unfolding a large file at once needs several times its size."""
+    text = to_utf8(body)
+    start = 0
+    while match := _EVENT_START.search(text, start + _BLOCK_BYTES):
+        yield unfold(text[start : match.start()])
+        start = match.start()
+    yield unfold(text[start:])
 
 
 def serialize(*components: Component) -> bytes:

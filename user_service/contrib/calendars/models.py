@@ -48,6 +48,13 @@ class TentativePolicy(StrEnum):
     FREE = "free"
 
 
+class TransparentPolicy(StrEnum):
+    """How events that are marked as free are treated, such as those in a feed of public holidays."""
+
+    BUSY = "busy"
+    FREE = "free"
+
+
 OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
 # Accounts contain several calendars, and the user can select which of them to sync.
 ACCOUNT_KINDS = (*OAUTH_KINDS, CalendarKind.CALDAV)
@@ -102,6 +109,8 @@ class SyncState:
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The names of all calendars of a CalDAV account.
         full_sync_due: When Google is next queried for the whole window, in seconds since the epoch.
+        unknown_fields: Keys of a later release, beside `parts` and `notes`. They are stored again.
+        unknown_notes: Likewise, inside `notes`.
     """
 
     remote_calendars: Mapping[str, RemoteBusyTimes] = field(default_factory=dict)
@@ -109,6 +118,8 @@ class SyncState:
     timezone: str | None = None
     encrypted_names: str | None = None
     full_sync_due: int | None = None
+    unknown_fields: Mapping[str, Any] = field(default_factory=dict)
+    unknown_notes: Mapping[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
         parts = {key: (pack(busy), unread) for key, (busy, unread) in self.remote_calendars.items()}
@@ -120,18 +131,22 @@ class SyncState:
         }
         stored: dict[str, Any] = {"parts": parts} if parts else {}
         stored["notes"] = {key: value for key, value in notes.items() if value is not None}
+        stored["notes"].update(self.unknown_notes)
+        stored.update(self.unknown_fields)
         return orjson.dumps(stored)
 
     @classmethod
     def decode(cls, data: bytes) -> Self:
         stored = orjson.loads(data or b"{}")
-        parts, notes = stored.get("parts", {}), stored.get("notes", {})
+        parts, notes = stored.pop("parts", {}), stored.pop("notes", {})
         return cls(
             remote_calendars={key: RemoteBusyTimes(unpack(part[0]), part[1]) for key, part in parts.items()},
-            caldav_state=notes.get("state"),
-            timezone=notes.get("timezone"),
-            encrypted_names=notes.get("names"),
-            full_sync_due=notes.get("far_due"),
+            caldav_state=notes.pop("state", None),
+            timezone=notes.pop("timezone", None),
+            encrypted_names=notes.pop("names", None),
+            full_sync_due=notes.pop("far_due", None),
+            unknown_fields=stored,
+            unknown_notes=notes,
         )
 
 
@@ -156,6 +171,7 @@ _RECORD_KEYS = {
     "secret": "secret",
     "validators": "validators",
     "digest": "digest",
+    "transparent": "transparent",
 }
 # These can hold megabytes, so they are stored in a separate hash, the sync cache.
 _SYNC_CACHE_KEYS = {"cached_content": "kept", "sync_state_json": "progress"}
@@ -170,6 +186,7 @@ class Calendar:
         generation: Changes whenever the calendar is replaced. Sync results of an older generation are discarded.
         state: A SyncStatus.
         tentative: A TentativePolicy.
+        transparent: A TransparentPolicy.
         reason: The error message of the last sync.
         owner: The user's addresses in this calendar, comma-separated, if they differ from the user's email.
         account: The email of the connected Google or Microsoft account.
@@ -178,7 +195,7 @@ class Calendar:
         unread_events: The number of events that could not be parsed completely.
         failures: The number of consecutive failed or incomplete syncs.
         secret: The encrypted CalendarCredentials.
-        cached_content: Use `get_file` or `reservations`, depending on the calendar.
+        cached_content: The `reservations`, or an uploaded file, compressed. The first sync reduces it to its times.
         validators: The ETag and Last-Modified headers of a feed, for conditional requests.
         digest: The parameters of a feed's last sync, followed by a hash of its content.
         sync_state_json: Use `sync_state`.
@@ -190,6 +207,7 @@ class Calendar:
     generation: str = field(default_factory=lambda: secrets.token_hex(8))
     state: str = SyncStatus.WAITING
     tentative: str = TentativePolicy.BUSY
+    transparent: str = TransparentPolicy.FREE
     reason: str = ""
     host: str = ""
     owner: str = ""
@@ -232,12 +250,17 @@ class Calendar:
         return SyncState.decode(self.sync_state_json)
 
     @property
+    def options(self) -> dict[str, str]:
+        """The fields with which the user chooses the events that count as busy."""
+        return {"tentative": self.tentative, "transparent": self.transparent, "owner": self.owner}
+
+    @property
     def tentative_is_busy(self) -> bool:
         return self.tentative != TentativePolicy.FREE
 
-    def get_file(self, max_bytes: int) -> bytes:
-        """Return the start of the uploaded file. After the first sync, it holds only event times and rules."""
-        return zlib.decompressobj().decompress(self.cached_content, max_bytes)
+    @property
+    def transparent_is_busy(self) -> bool:
+        return self.transparent == TransparentPolicy.BUSY
 
     def with_file(self, file: bytes) -> Self:
         return replace(self, cached_content=zlib.compress(file))

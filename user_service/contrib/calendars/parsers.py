@@ -6,8 +6,9 @@ from rest_framework.exceptions import ParseError
 from rest_framework.parsers import BaseParser
 
 from common import ical
+from common.api.limits import MAX_CALENDAR_BYTES
 from common.api.parsers import read_limited
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES, looks_like_calendar
+from user_service.contrib.calendars.sandbox.files import looks_like_calendar
 
 
 class CalendarFileParser(BaseParser):
@@ -21,7 +22,7 @@ class CalendarFileParser(BaseParser):
 
 def read_calendar_file(stream: IO[Any]) -> bytes:
     """Return the whole file. Raise BodyTooLarge, or ParseError if it does not start like a calendar."""
-    content = read_limited(stream, "calendar", MAX_BYTES)
+    content = read_limited(stream, "calendar", MAX_CALENDAR_BYTES)
     if not looks_like_calendar(content):
         raise ParseError("This is not a calendar file: it does not begin with BEGIN:VCALENDAR.")
     return content

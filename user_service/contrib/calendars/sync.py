@@ -7,7 +7,6 @@ import hashlib
 import logging
 import math
 import os
-import re
 import secrets
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -41,7 +40,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     UserActionRequired,
 )
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
-from user_service.contrib.calendars.sandbox.runner import run_in_sandbox
+from user_service.contrib.calendars.sandbox.runner import SandboxTask, run_in_sandbox
 from user_service.contrib.calendars.services import current_minute, get_sync_window
 from user_service.models import User
 
@@ -49,9 +48,9 @@ MAX_BACKOFF_MINUTES = 6 * 60
 MAX_COUNTED_FAILURES = 10
 # The fraction of a delay that is added at random, so that calendars are not all synced at once.
 JITTER = 0.1
+MAX_STORED_FILE_BYTES = 1 << 20  # of an upload, reduced and compressed
 
-# Google and Outlook write the time of the request into every event. Busy times depend on none of these properties.
-_TIMESTAMP_LINE = re.compile(rb"^(?:CREATED|DTSTAMP|LAST-MODIFIED):\d{8}T\d{6}Z", re.MULTILINE)
+SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."
 
 logger = logging.getLogger(__name__)
 
@@ -65,7 +64,7 @@ def sync(calendar: Calendar, user: User) -> Calendar:
         return _schedule_retry(exc.calendar or calendar, exc)
 
     delay = DAY_MINUTES if calendar.kind == CalendarKind.UPLOAD else settings.CALENDAR_SECONDS / 60
-    # A source counts a failure if it ran out of time before it had synced all calendars of an account.
+    # `sync_caldav` counts a failure if it ran out of time before it had synced all calendars of the account.
     is_incomplete = synced.failures > calendar.failures
     if is_incomplete:
         delay = min(2**calendar.failures, delay)
@@ -82,7 +81,8 @@ def sync(calendar: Calendar, user: User) -> Calendar:
 
 def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
     """Return a calendar whose sync failed, with the error message and the time of the next attempt."""
-    if calendar.kind == CalendarKind.UPLOAD:  # the file cannot change, so a retry would fail again
+    if calendar.kind == CalendarKind.UPLOAD and not isinstance(error, TransientSyncError):
+        # The file cannot change, so a retry would fail again.
         return replace(calendar, state=SyncStatus.REFUSED, reason=error.reason, next_sync=None, cached_content=b"")
     if isinstance(error, OperatorActionRequired):
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, error.reason)
@@ -106,10 +106,18 @@ def _add_jitter(minutes: float) -> int:
     return max(1, math.ceil(minutes * (1 + JITTER * secrets.randbelow(100) / 100)))
 
 
-def sync_file(calendar: Calendar, user: User, start: int, end: int, *contents: bytes) -> Calendar:
-    """Parse `contents`, or by default the stored file, and store its reduced form for the next sync."""
-    calendar_files = list(contents) or [calendar.get_file(files.MAX_BYTES + 1)]
-    [result], [reduced_file] = _parse_in_sandbox([calendar_files], calendar, user, start, end)
+def sync_upload(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
+    """Parse the stored file, and store its reduced form for the next sync."""
+    synced = sync_file(calendar, user, start, end)
+    if len(synced.cached_content) > MAX_STORED_FILE_BYTES:
+        raise CalendarParseError(f"It has too many times and rules to be stored. {files.SIZE_REMEDY}")
+    return synced
+
+
+def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
+    """Parse the compressed file in `cached_content`, and replace it with its reduced form."""
+    options = _build_parse_options(calendar, user, start, end)
+    [result], [reduced_file] = _parse_in_sandbox(files.parse_compressed_file, calendar.cached_content, options)
     if result["error"]:
         raise CalendarParseError(result["error"])
     return replace(
@@ -126,22 +134,23 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
 
     The window moves once a day. Each feed is then parsed again, so improvements of the parser reach all of them.
     """
-    parameters = f"{user.timezone} {calendar.owner} {calendar.tentative} {start} {end} "
+    parameters = f"{user.timezone} {calendar.owner} {calendar.tentative} {calendar.transparent} {start} {end} "
     # Earlier releases cache the content without updating the digest, so it cannot be trusted after a rollback.
     previous_digest = "" if calendar.cached_content else calendar.digest
     etag, last_modified = calendar.validators if previous_digest.startswith(parameters) else ("", "")
     url = decrypt_credentials(calendar, user)["url"]
-    validators, contents = run_in_sandbox(
-        http.FETCH_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, etag, last_modified
+    (etag, last_modified, content_hash), contents = run_in_sandbox(
+        http.FEED_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, etag, last_modified
     )
     if not contents:  # 304 Not Modified
         return calendar
 
-    digest = parameters + hashlib.sha256(_TIMESTAMP_LINE.sub(b"", contents[0])).hexdigest()
-    calendar = replace(calendar, validators=tuple(validators), digest=digest)
+    digest = parameters + content_hash
+    calendar = replace(calendar, validators=(etag, last_modified), digest=digest)
     if digest == previous_digest:
         return calendar
-    return replace(sync_file(calendar, user, start, end, *contents), cached_content=b"")
+    synced = sync_file(replace(calendar, cached_content=contents[0]), user, start, end)
+    return replace(synced, cached_content=b"")
 
 
 def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
@@ -156,7 +165,8 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     if event_counts := account["event_counts"]:
         remaining_vevents = iter(vevents)
         vevents_by_calendar = [list(islice(remaining_vevents, count)) for count in event_counts.values()]
-        results, _ = _parse_in_sandbox(vevents_by_calendar, calendar, user, start, end, caldav_state.location.emails)
+        options = _build_parse_options(calendar, user, start, end, caldav_state.location.emails)
+        results, _ = _parse_in_sandbox(files.parse_calendars, vevents_by_calendar, options)
         for url, result in zip(event_counts, results, strict=True):
             if result["error"]:
                 errors[url] = CalendarParseError(result["error"])
@@ -165,9 +175,11 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
 
     # Without its version, a calendar that failed is fetched again next time.
     versions = {url: version for url, version in caldav_state.versions.items() if url not in errors}
-    sync_state = SyncState(
-        remote_calendars=previous_state.remote_calendars,
-        caldav_state=replace(caldav_state, versions=versions).to_json(),
+    caldav_json = dict(previous_state.caldav_state or {})  # it may have keys of a later release
+    caldav_json.update(replace(caldav_state, versions=versions).to_json())
+    sync_state = replace(
+        previous_state,
+        caldav_state=caldav_json,
         timezone=user.timezone,
         encrypted_names=encrypt(account["names"], calendar, user),
     )
@@ -177,7 +189,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         error.calendar = calendar.with_sync_state(sync_state)
         raise error
 
-    is_incomplete = caldav_state.resume_url and event_counts
+    is_incomplete = bool(caldav_state.resume_url and event_counts)
     failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures)
     return _merge_account(calendar, busy_times, errors, names, sync_state)
@@ -225,7 +237,9 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         and now < (sync_state.full_sync_due or 0)
     )
     fetch_until = start + oauth.GOOGLE_QUERY_MINUTES if is_partial_sync else end
-    window = oauth.SyncWindow(start, fetch_until, user.timezone, calendar.tentative_is_busy)
+    window = oauth.SyncWindow(
+        start, fetch_until, user.timezone, calendar.tentative_is_busy, calendar.transparent_is_busy
+    )
     previous_busy = {calendar_id: stored.busy for calendar_id, stored in busy_times.items()}
     account: oauth.AccountResult
     account, _ = run_in_sandbox(
@@ -244,7 +258,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         if calendar.covers:
             covers_until = max(covers_until, calendar.covers[1])
     elif covers_until == end:
-        sync_state = SyncState(full_sync_due=now + DAY_MINUTES * 60)
+        sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60)
     for calendar_id, (busy, unread_events) in account["busy_times"].items():
         busy_times[calendar_id] = RemoteBusyTimes(_to_intervals(busy), unread_events)
     calendar = replace(calendar, covers=(start, covers_until))
@@ -253,7 +267,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
 
 # The sync function of each kind. It receives the window in minutes since the epoch, and may raise SyncError.
 SYNC_FUNCTIONS: dict[str, Callable[[Calendar, User, int, int], Calendar]] = {
-    CalendarKind.UPLOAD: sync_file,
+    CalendarKind.UPLOAD: sync_upload,
     CalendarKind.FEED: sync_feed,
     CalendarKind.CALDAV: sync_caldav,
     CalendarKind.GOOGLE: sync_oauth_account,
@@ -265,18 +279,22 @@ def get_network_policy() -> http.NetworkPolicy:
     return http.NetworkPolicy(tuple(settings.CALENDAR_PRIVATE_NETWORKS), os.environ.get("REQUESTS_CA_BUNDLE"))
 
 
-def _parse_in_sandbox(
-    files_by_calendar: list[list[bytes]],
-    calendar: Calendar,
-    user: User,
-    start: int,
-    end: int,
-    server_emails: Sequence[str] = (),
-) -> tuple[list[files.ParseResult], list[bytes]]:
-    """Run `parse_calendars` in the sandbox. `server_emails` are the user's addresses at a CalDAV server."""
+def _build_parse_options(
+    calendar: Calendar, user: User, start: int, end: int, server_emails: Sequence[str] = ()
+) -> files.ParseOptions:
+    """`server_emails` are the user's addresses at a CalDAV server."""
     emails = [user.email, *filter(None, calendar.owner.split(",")), *server_emails]
-    options = files.ParseOptions(emails, user.timezone, start, end, calendar.tentative_is_busy)
-    return run_in_sandbox(files.PARSE_SECONDS, CalendarParseError, files.parse_calendars, files_by_calendar, options)
+    return files.ParseOptions(
+        emails, user.timezone, start, end, calendar.tentative_is_busy, calendar.transparent_is_busy
+    )
+
+
+def _parse_in_sandbox(
+    task: SandboxTask, content: object, options: files.ParseOptions
+) -> tuple[list[files.ParseResult], list[bytes]]:
+    """Run a parser in the sandbox. It waits for nothing but the CPU, so a timeout means that the machine is busy."""
+    interruption = TransientSyncError(SERVER_BUSY)
+    return run_in_sandbox(files.PARSE_SECONDS, CalendarParseError, task, content, options, interruption=interruption)
 
 
 def _to_intervals(pairs: Sequence[Sequence[int]]) -> Intervals:

@@ -27,7 +27,8 @@ def test_calendar_is_stored_under_its_released_keys() -> None:
     assert calendar.encode() == (
         b'{"name":"work","kind":"caldav","generation":"1","state":"waiting","tentative":"busy","reason":"","host":"",'
         b'"owner":"","account":"","as_of":null,"next_read":5,"covers":null,"busy":"","unread_events":0,'
-        b'"missing":[{"name":"Team","reason":"Gone."}],"failures":0,"secret":"","validators":["",""],"digest":""}'
+        b'"missing":[{"name":"Team","reason":"Gone."}],"failures":0,"secret":"","validators":["",""],"digest":"",'
+        b'"transparent":"free"}'
     )
     assert calendar.encode_sync_cache() == b'{"kept":"ZmlsZQ==","progress":"e30="}'
     assert Calendar.decode(calendar.encode(), calendar.encode_sync_cache()) == calendar

@@ -4,13 +4,16 @@ During the error, an availability query reports the incomplete calendar. Afterwa
 reconnecting.
 """
 
+import json
 import socket
+from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime, timedelta
 from ipaddress import ip_network
 from typing import Any
 
+import django_redis
 import pytest
 import time_machine
 from cryptography.fernet import Fernet
@@ -35,6 +38,7 @@ from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider,
 from tests.support.calendar_providers import calendar as properties
 from tests.support.oauth_calendars import CLIENT, Google, Microsoft, respond_with_error
 from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
+from user_service.store import keys
 
 TEAM = "team@group.example"
 RETRY = "Retry-After: 2.128"
@@ -469,3 +473,44 @@ def test_feed_error_is_reported_and_recovers(client: APIClient) -> None:
             feed.behave = in_sequence(exc_info, usual)
 
             fail_and_recover(client, {"stale"})
+
+
+FUTURE = {"added_later": [1]}
+
+
+def add_future_keys_to_sync_state() -> None:
+    state = get_sync_state()
+    for level in (state, state["notes"], state["notes"].get("state", {})):
+        level.update(FUTURE)
+    cache = {"kept": "", "progress": b64encode(json.dumps(state).encode()).decode()}
+    django_redis.get_redis_connection().hset(keys.sync_cache("ann@example.org"), "work", json.dumps(cache))
+
+
+def get_sync_state() -> Any:
+    cache = django_redis.get_redis_connection().hget(keys.sync_cache("ann@example.org"), "work")
+    return json.loads(b64decode(json.loads(cache)["progress"]))
+
+
+def test_caldav_sync_keeps_unknown_keys_of_its_state(client: APIClient, dav: DAV) -> None:
+    add_future_keys_to_sync_state()
+    dav.listed["work"] = response("/ann/work/", properties(displayname("work"), version="new"))
+    dav.routes["REPORT /ann/work/"] = events(event(6, 7))
+
+    sync_again(client)
+
+    assert interval(6, 7) in busy(client)
+    state = get_sync_state()
+    assert all(level.items() >= FUTURE.items() for level in (state, state["notes"], state["notes"]["state"]))
+
+
+def test_full_google_sync_keeps_unknown_keys_of_its_state(client: APIClient, google: Google) -> None:
+    connect(client, google)
+    add_future_keys_to_sync_state()
+    first_due = get_sync_state()["notes"]["far_due"]
+
+    with time_machine.travel(first_due + 60, tick=False):
+        assert sync_again(client)["state"] == "ok"
+
+    state = get_sync_state()
+    assert state["notes"]["far_due"] > first_due
+    assert all(level.items() >= FUTURE.items() for level in (state, state["notes"]))

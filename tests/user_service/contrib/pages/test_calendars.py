@@ -16,11 +16,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client, override_settings
 from rest_framework.test import APIClient
 
+from common.api.limits import MAX_CALENDAR_BYTES
 from tests.support.commands import call
 from tests.support.pages import BROWSER, FormReader, read_form, read_markup
 from tests.support.servers import HOST, Service
 from tests.support.stub_server import StubServer, respond_with
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 CALENDARS = "/users/ann@example.org/calendars"
 PAGE = "/week/ann@example.org/calendars"
@@ -167,6 +167,18 @@ def test_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: A
     assert lines(visitor.get(PAGE)) == [f"Büro Uploaded file Read. Last read: {as_of}. Busy times: 1."]
 
 
+def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APIClient) -> None:
+    holidays = BUSY.replace("END:VEVENT", "TRANSP:TRANSPARENT\r\nEND:VEVENT")
+    submit(visitor, add="upload", name="Counted", file=file(holidays), is_transparent_busy="on")
+    submit(visitor, add="upload", name="Ignored", file=file(holidays))
+    sync_due()
+
+    counted, ignored = lines(visitor.get(PAGE))
+    assert counted.endswith("Busy times: 1. You’re busy during events marked as free.")
+    assert ignored.endswith("Busy times: 0.")
+    assert fetch_calendar(client, "Counted")["transparent"] == "busy"
+
+
 def test_invalid_upload_cannot_be_synced_again(visitor: Client) -> None:
     submit(visitor, add="upload", name="Old", file=SimpleUploadedFile("my.ics", b"BEGIN:VCALENDAR\r\nDTSTART\r\n"))
     sync_due()
@@ -225,7 +237,7 @@ def test_replacing_a_calendar_needs_confirmation(visitor: Client, client: APICli
         ({"add": "upload", "file": file().name}, "file", "This field is required."),
         ({"add": "upload", "file": SimpleUploadedFile("my.ics", b"<html>")}, "file", "This is not a calendar"),
         ({"add": "upload", "file": SimpleUploadedFile("my.ics", b"")}, "file", "The submitted file is empty."),
-        ({"add": "upload", "file": file("x" * MAX_BYTES)}, "file", "This is too large to be sent."),
+        ({"add": "upload", "file": file("x" * MAX_CALENDAR_BYTES)}, "file", "This is too large to be sent."),
         ({"add": "caldav"}, "username", "This field is required."),
     ],
     ids=[
@@ -299,7 +311,7 @@ def test_form_without_csrf_token_is_rejected(visitor: Client, client: APIClient,
 
 def test_file_over_the_body_limit_returns_a_page_with_413(server: Service) -> None:
     form = {"add": "upload", "name": "Old"}
-    files = {"file": ("my.ics", b"x" * (MAX_BYTES + 1))}
+    files = {"file": ("my.ics", b"x" * (MAX_CALENDAR_BYTES + 1))}
 
     with requests.Session() as session:
         session.headers.update({"Accept": BROWSER, "Origin": server.url})

@@ -6,7 +6,7 @@ A file is first reduced to what busy times depend on: times and recurrence rules
 import re
 import zlib
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 from enum import Enum, auto
 from io import BytesIO
@@ -22,14 +22,17 @@ from common.domain.timezones import DAY, EPOCH, MINUTE
 from user_service.contrib.calendars.sandbox.recurrence import TRAVEL_DURATION, compute_busy_times
 from user_service.ical import components as ical
 from user_service.ical import tzid
-from user_service.ical.components import CalendarError, Component, Property, parse_lines, serialize, unfold
+from user_service.ical.components import CalendarError, Component, Property, parse_lines, serialize
 
-MAX_BYTES = 10 << 20
-MAX_REDUCED_BYTES = 1 << 20  # compressed
+MAX_FILE_BYTES = 50 << 20  # of a feed, or of the calendars in a ZIP archive
 MAX_FILES = 100
 MAX_EVENTS = 60_000
 PARSE_SECONDS = 20.0  # wall-clock time. It exceeds the CPU limit, because a loaded machine is slower
 
+# The remedy for a calendar that is too large. Accounts are queried for the sync window only.
+SIZE_REMEDY = "Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
+
+_DECOMPRESSION_CHUNK_BYTES = 1 << 20
 _BEGIN_VCALENDAR = b"BEGIN:VCALENDAR"
 _ZIP_MAGIC = b"PK\x03\x04"
 _ZIP_ENCRYPTED_FLAG = 0x1
@@ -73,15 +76,16 @@ _ALLOWLISTS = {
     "STANDARD": _Allowlist(_OBSERVANCE_PROPERTIES),
     "DAYLIGHT": _Allowlist(_OBSERVANCE_PROPERTIES),
 }
-_ALLOWED_PARAMETERS = {"TZID", "RANGE", "FBTYPE"}
+_ALLOWED_PARAMETERS = {"TZID", "RANGE", "FBTYPE", "VALUE"}
 # The allowed properties, and those that are needed only during the reduction.
 _PARSED_NAMES = {"BEGIN", "END", "ATTENDEE", "X-LIC-LOCATION", "METHOD", _OUTLOOK_BUSY_STATUS}.union(
     *(allowlist.properties for allowlist in _ALLOWLISTS.values())
 )
-_RELEVANT_LINE = re.compile(rf"^(?:{'|'.join(_PARSED_NAMES)})(?:[;:].*|$)".encode(), re.IGNORECASE | re.MULTILINE)
+# These patterns begin with a line feed, which is found much faster than ^.
+_RELEVANT_LINE = re.compile(rf"\n((?:{'|'.join(_PARSED_NAMES)})(?:[;:].*|$))".encode(), re.IGNORECASE | re.MULTILINE)
 # Google names a calendar after its owner's address. Outlook has a property for the owner.
 _OWNER_EMAIL = re.compile(
-    rb"^(?:X-WR-CALNAME(?:;[^:\n]*)?:|X-OWNER[;:](?:.*:)?mailto:)([^\s:;<>]+@[^\s:;<>]+)\s*$",
+    rb"\n(?:X-WR-CALNAME(?:;[^:\n]*)?:|X-OWNER[;:](?:.*:)?mailto:)([^\s:;<>]+@[^\s:;<>]+)[ \t]*$",
     re.IGNORECASE | re.MULTILINE,
 )
 
@@ -89,6 +93,7 @@ _UNTIL_DATE = re.compile(r"(?:^|;)UNTIL=(\d{8})", re.ASCII | re.IGNORECASE)
 # Only days 1 to 28, which exist in every month.
 _VALID_DATE = re.compile(r"\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|1\d|2[0-8])", re.ASCII)
 _DATE_PREFIX = re.compile(r"\d{8}(?:T|$)", re.ASCII)
+_DURATION_UP_TO_A_DAY = re.compile(r"P1D|PT(?:1?\dH)?(?:\d{1,3}M)?(?:\d{1,4}S)?", re.ASCII)
 # This long after its last date, an event has ended in every time zone.
 _PAST_MARGIN = timedelta(days=3)
 # An override of a past occurrence still matters if the original lasted until today. This is the longest one assumed.
@@ -102,7 +107,6 @@ class _BusyStatus(Enum):
 
 
 _OUTLOOK_STATUSES = {
-    "FREE": _BusyStatus.FREE,
     "WORKINGELSEWHERE": _BusyStatus.FREE,
     "TENTATIVE": _BusyStatus.TENTATIVE,
     "BUSY": _BusyStatus.BUSY,
@@ -110,7 +114,11 @@ _OUTLOOK_STATUSES = {
 }
 # How a reduced event records its status. A busy one has neither property.
 _TRANSPARENT = [Property({}, "TRANSPARENT")]
-_TENTATIVE = [Property({}, "TENTATIVE")]
+_STATUS_PROPERTIES = {
+    _BusyStatus.FREE: [Property({}, "CANCELLED")],  # TRANSP alone would count as busy with `transparent_is_busy`
+    _BusyStatus.TENTATIVE: [Property({}, "TENTATIVE")],
+    _BusyStatus.BUSY: [],
+}
 
 # Load the time zone names once, in the fork server: this takes longer than parsing a small file.
 timezones.get_timezone_names()
@@ -124,6 +132,7 @@ class ParseOptions(NamedTuple):
     start: int
     end: int
     tentative_is_busy: bool
+    transparent_is_busy: bool = False
 
 
 class ParseResult(TypedDict):
@@ -133,6 +142,18 @@ class ParseResult(TypedDict):
     busy: Intervals
     unread_events: int  # events that could not be parsed completely
     covers_until: int
+
+
+def parse_compressed_file(compressed: bytes, options: ParseOptions) -> tuple[list[ParseResult], list[bytes]]:
+    """Sandbox task: like `parse_calendars`, for one file that is compressed with zlib."""
+    decompressor, content = zlib.decompressobj(), BytesIO()
+    # Decompressing at once would need twice the size of the file.
+    while content.tell() <= MAX_FILE_BYTES and (
+        chunk := decompressor.decompress(compressed, _DECOMPRESSION_CHUNK_BYTES)
+    ):
+        content.write(chunk)
+        compressed = decompressor.unconsumed_tail
+    return parse_calendars([[content.getvalue()]], options)
 
 
 def parse_calendars(
@@ -160,7 +181,9 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
     contents = [content for file in files for content in extract_files(file)]
     for content in contents:
         try:
-            calendars += extract_calendars(content, options.emails, options.start)
+            calendars += extract_calendars(
+                content, options.emails, options.start, transparent_is_busy=options.transparent_is_busy
+            )
         except CalendarError as exc:
             errors.append(exc)
             # An empty event counts as unread, also when the reduced file is parsed again.
@@ -172,8 +195,6 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
         calendars, user_tz, options.start, options.end, tentative_is_busy=options.tentative_is_busy
     )
     reduced_file = zlib.compress(serialize(*calendars))
-    if len(reduced_file) > MAX_REDUCED_BYTES:
-        raise CalendarError("It has too many times and rules to be stored.")
     covers_until = min(_compute_published_end(calendars, options.start) or options.end, options.end)
     return ParseResult(error="", busy=busy, unread_events=unread_events, covers_until=covers_until), reduced_file
 
@@ -187,8 +208,8 @@ def looks_like_calendar(content: bytes) -> bool:
 
 def extract_files(content: bytes) -> list[bytes]:
     """Return the calendar files in a ZIP archive, such as Google's export, or the file itself. Raise CalendarError."""
-    if len(content) > MAX_BYTES:
-        raise CalendarError(f"It is larger than {MAX_BYTES >> 20} MiB.")
+    if len(content) > MAX_FILE_BYTES:
+        raise CalendarError(f"It is larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}")
     if not content.startswith(_ZIP_MAGIC):
         return [content]
     try:
@@ -208,13 +229,15 @@ def _read_archive(archive: ZipFile) -> list[bytes]:
     if any(member.flag_bits & _ZIP_ENCRYPTED_FLAG for member in members):
         raise CalendarError("The ZIP file is protected by a password. Upload it without one.")
     files = []
-    remaining_bytes = MAX_BYTES
+    remaining_bytes = MAX_FILE_BYTES
     for member in members:
         with archive.open(member) as stream:
             content = stream.read(remaining_bytes + 1)
         remaining_bytes -= len(content)
         if remaining_bytes < 0:
-            raise CalendarError(f"The calendars in the ZIP file are larger than {MAX_BYTES >> 20} MiB.")
+            raise CalendarError(
+                f"The calendars in the ZIP file are larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}"
+            )
         files.append(content)
     return files
 
@@ -225,7 +248,9 @@ def _is_calendar_file(member: ZipInfo) -> bool:
     return name.endswith(_FILE_EXTENSIONS) and not name.startswith("._")
 
 
-def extract_calendars(content: bytes, emails: Iterable[str], start: int) -> list[Component]:
+def extract_calendars(
+    content: bytes, emails: Iterable[str], start: int, *, transparent_is_busy: bool = False
+) -> list[Component]:
     """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
 
     `emails` are the owner's. In the result, TRANSP marks the events during which the owner is free, and STATUS the
@@ -235,13 +260,9 @@ def extract_calendars(content: bytes, emails: Iterable[str], start: int) -> list
     Raises:
         CalendarError: The file is not a calendar, or has too many events.
     """
-    text = unfold(content)
     owner_emails = {spelling for email in emails for spelling in _get_spellings(email)}
-    owner_emails.update(email.decode(errors="replace").lower() for email in _OWNER_EMAIL.findall(text))
-    reducer = _EventReducer(owner_emails, (EPOCH + start * MINUTE).date())
-    # Most lines are irrelevant, and skipping a line is much faster than parsing it.
-    lines = (match[0].decode(errors="replace") for match in _RELEVANT_LINE.finditer(text))
-    top_level = parse_lines(lines, reducer.accept).components
+    reducer = _EventReducer(owner_emails, (EPOCH + start * MINUTE).date(), transparent_is_busy=transparent_is_busy)
+    top_level = parse_lines(_iter_relevant_lines(content, owner_emails), reducer.accept).components
 
     calendars = [component for component in top_level if component.name == "VCALENDAR"]
     if not calendars:
@@ -251,11 +272,34 @@ def extract_calendars(content: bytes, emails: Iterable[str], start: int) -> list
     for calendar in calendars:
         if calendar.text("METHOD").upper() == "CANCEL":  # regardless of STATUS (RFC 5546, section 3.2.5)
             for component in calendar.components:
-                component.properties["TRANSP"] = _TRANSPARENT
+                _record_status(component, _BusyStatus.FREE)
         _drop_free_events(calendar)
         tzid.normalize_timezones(calendar)
         _reduce_component(calendar)
     return calendars
+
+
+def _iter_relevant_lines(content: bytes, owner_emails: set[str]) -> Iterator[str]:
+    """Yield the lines that busy times can depend on, and add the owners that the file names to `owner_emails`.
+
+    Most lines are irrelevant, and skipping a line is much faster than parsing it.
+    """
+    for block in ical.iter_unfolded_blocks(content):
+        text = b"\n" + block
+        owner_emails.update(email.decode(errors="replace").lower() for email in _OWNER_EMAIL.findall(text))
+        for line in b"\n".join(_RELEVANT_LINE.findall(text)).decode(errors="replace").split("\n"):
+            if not line.startswith("ATTENDEE") or _mentions_any(line, owner_emails):
+                yield line
+
+
+def _mentions_any(line: str, emails: Iterable[str]) -> bool:
+    text = unquote(line).lower()
+    return any(email in text for email in emails)
+
+
+def _record_status(component: Component, status: _BusyStatus) -> None:
+    component.properties["TRANSP"] = _TRANSPARENT if status is _BusyStatus.FREE else []
+    component.properties["STATUS"] = _STATUS_PROPERTIES[status]
 
 
 def _drop_free_events(calendar: Component) -> None:
@@ -291,7 +335,8 @@ def _get_spellings(email: str) -> set[str]:
 class _EventReducer:
     """Reduces each event as soon as it is parsed, so that large calendars need little memory."""
 
-    def __init__(self, owner_emails: set[str], today: date) -> None:
+    def __init__(self, owner_emails: set[str], today: date, *, transparent_is_busy: bool) -> None:
+        self._transparent_is_busy = transparent_is_busy
         self._owner_emails = owner_emails
         self._past_cutoff = f"{today - _PAST_MARGIN:%Y%m%d}"
         self._override_cutoff = f"{today - _MAX_OVERRIDDEN_DURATION:%Y%m%d}"
@@ -306,11 +351,10 @@ class _EventReducer:
             return False
         self._event_count += 1
         if self._event_count > MAX_EVENTS:
-            raise CalendarError(f"It has more than {MAX_EVENTS:,} events that are not over.")
+            raise CalendarError(f"It has more than {MAX_EVENTS:,} events that are not over. {SIZE_REMEDY}")
 
-        status = _busy_status(component, self._owner_emails)
-        component.properties["TRANSP"] = _TRANSPARENT if status is _BusyStatus.FREE else []
-        component.properties["STATUS"] = _TENTATIVE if status is _BusyStatus.TENTATIVE else []
+        status = _busy_status(component, self._owner_emails, transparent_is_busy=self._transparent_is_busy)
+        _record_status(component, status)
         # A UID may contain a name, and most contain a domain. An event without a UID gets a unique one.
         uid = component.text("UID") or f"\n{self._event_count}"
         uid_number = self._uid_numbers.setdefault(uid, len(self._uid_numbers))
@@ -321,7 +365,9 @@ class _EventReducer:
     def _is_past(self, vevent: Component) -> bool:
         """Return whether an event, including its series, has certainly ended. Dates are compared as strings."""
         properties = vevent.properties
-        if "RDATE" in properties or "DURATION" in properties:
+        if "RDATE" in properties:
+            return False
+        if "DURATION" in properties and not _DURATION_UP_TO_A_DAY.fullmatch(vevent.text("DURATION")):
             return False
         if "RECURRENCE-ID" in properties:
             recurrence_id = properties["RECURRENCE-ID"][0]
@@ -336,7 +382,7 @@ class _EventReducer:
         return all(_DATE_PREFIX.match(value) and value[:8] < self._past_cutoff for value in dates)
 
 
-def _busy_status(vevent: Component, owner_emails: set[str]) -> _BusyStatus:
+def _busy_status(vevent: Component, owner_emails: set[str], *, transparent_is_busy: bool) -> _BusyStatus:
     """Return how an event affects its owner, considering its status and the owner's reply."""
     partstats = {
         params.get("PARTSTAT", "").upper()
@@ -350,7 +396,10 @@ def _busy_status(vevent: Component, owner_emails: set[str]) -> _BusyStatus:
     if event_status in ("CANCELLED", "CANCELED") or has_declined:
         return _BusyStatus.FREE
 
-    is_transparent = vevent.text("TRANSP").upper() in ("TRANSPARENT", "1")  # phones write a number (vCalendar 1.0)
+    outlook_status = vevent.text(_OUTLOOK_BUSY_STATUS).upper()
+    # Phones write a number (vCalendar 1.0).
+    is_marked_free = vevent.text("TRANSP").upper() in ("TRANSPARENT", "1") or outlook_status == "FREE"
+    is_transparent = is_marked_free and not transparent_is_busy
     if is_transparent:
         status = _BusyStatus.FREE
     elif event_status == "TENTATIVE":
@@ -359,7 +408,6 @@ def _busy_status(vevent: Component, owner_emails: set[str]) -> _BusyStatus:
         status = _BusyStatus.BUSY
 
     # Outlook's own property is more precise (MS-OXCICAL), except that every invitation starts out as tentative.
-    outlook_status = vevent.text(_OUTLOOK_BUSY_STATUS).upper()
     if outlook_status != "TENTATIVE" or not (is_transparent or "ACCEPTED" in partstats):
         status = _OUTLOOK_STATUSES.get(outlook_status, status)
 

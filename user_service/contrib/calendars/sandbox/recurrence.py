@@ -40,7 +40,7 @@ _NAIVE_EPOCH = EPOCH.replace(tzinfo=None)
 _MAX_MARGIN = 40 * 366 * DAY  # keeps the start of an expanded window after the epoch
 _END_OF_TIME = datetime(LAST_YEAR, 12, 31)  # noqa: DTZ001  local time
 
-_cached_first_minute = lru_cache(maxsize=1 << 12)(from_local)
+_cached_from_local = lru_cache(maxsize=1 << 12)(from_local)
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,6 +134,10 @@ def parse_vevent(component: Component, resolver: TimeZoneResolver, *, tentative_
     if start is None:
         raise ValueError("the event has no valid start")
 
+    duration = _compute_duration(resolver, start, end_props)
+    if _is_date_written_as_time(start_props[0], start, duration):
+        start, duration = resolver.to_date(start), timedelta(days=max(duration.days, 1))
+
     tz = _get_tzinfo(start)
     recurrence_id_props = properties.get("RECURRENCE-ID", [])
     sequence = component.text("SEQUENCE") or "0"
@@ -142,7 +146,7 @@ def parse_vevent(component: Component, resolver: TimeZoneResolver, *, tentative_
         sequence = "0"
     return VEvent(
         start=start,
-        duration=_compute_duration(resolver, start, end_props),
+        duration=duration,
         travel_time=_parse_travel_time(resolver, properties.get(TRAVEL_DURATION, [])),
         is_free="TRANSP" in properties or ("STATUS" in properties and not tentative_is_busy),
         sequence=int(sequence),
@@ -153,6 +157,13 @@ def parse_vevent(component: Component, resolver: TimeZoneResolver, *, tentative_
         rdates=list(_parse_times(resolver, properties.get("RDATE", []), tz)),
         exdates=[exdate for exdate, _ in _parse_times(resolver, properties.get("EXDATE", []), tz)],
     )
+
+
+def _is_date_written_as_time(prop: Property, start: DateOrTime, duration: timedelta) -> bool:
+    """Return whether a start such as `VALUE=DATE:20300107T000000` means whole days, and is no mislabeled time."""
+    if not isinstance(start, datetime) or prop.params.get("VALUE", "").upper() != "DATE":
+        return False
+    return not duration or (start.time() == time() and not duration % DAY)
 
 
 def parse_vfreebusy(
@@ -330,7 +341,7 @@ def to_interval(
     if not isinstance(start, datetime):
         midnight = datetime.combine(start, time())
         end_midnight = min(midnight, _END_OF_TIME) + min(duration, _END_OF_TIME - midnight)
-        return _cached_first_minute(midnight, user_tz), _cached_first_minute(end_midnight, user_tz)
+        return _cached_from_local(midnight, user_tz), _cached_from_local(end_midnight, user_tz)
     elapsed = duration.elapsed_from(start) if isinstance(duration, NominalDuration) else duration
     since_epoch = to_utc(start) - EPOCH
     begin, end = sorted((since_epoch, since_epoch + elapsed))

@@ -29,6 +29,11 @@ MAX_RESULT_BYTES = 64 << 20
 
 _CONTEXT = multiprocessing.get_context("forkserver")
 _CONTEXT.set_forkserver_preload(["user_service.contrib.calendars.sandbox.preload"])
+_INTERRUPTED_EXIT_CODES = {
+    None,  # it has not started, or not exited yet
+    255,  # the fork server has died
+    *(-signum for signum in (signal.SIGALRM, signal.SIGINT, signal.SIGKILL, signal.SIGTERM)),
+}
 _LIMITS = {
     resource.RLIMIT_CPU: (CPU_SECONDS, CPU_SECONDS + 1),  # the soft limit sends SIGXCPU, which identifies the cause
     resource.RLIMIT_CORE: (0, 0),  # a core dump would contain the calendar
@@ -38,7 +43,11 @@ if sys.platform != "darwin":  # macOS rejects the limit, because a process start
 
 
 def run_in_sandbox(
-    timeout: float, error_class: type[SyncError], task: SandboxTask, *args: object
+    timeout: float,
+    error_class: type[SyncError],
+    task: SandboxTask,
+    *args: object,
+    interruption: SyncError | None = None,
 ) -> tuple[Any, list[bytes]]:
     """Run `task(*args)` in a new process, which the kernel terminates after `timeout` seconds.
 
@@ -47,6 +56,8 @@ def run_in_sandbox(
 
     Raises:
         SyncError: The error that the task raised, or `error_class` if it exceeded a limit or failed otherwise.
+            If `interruption` is given, it is raised for failures that the task has not caused: the process could not
+            start, was killed, or reached `timeout` before it had used its CPU time.
     """
     receiver, sender = _CONTEXT.Pipe(duplex=False)
     process = _CONTEXT.Process(target=_run_task, args=(timeout, error_class, sender, task, args), daemon=True)
@@ -61,6 +72,8 @@ def run_in_sandbox(
     except (EOFError, LookupError, OSError, TypeError, ValueError):  # it died, or its result is invalid or too large
         if process.pid:
             process.join(GRACE_SECONDS)
+        if interruption and process.exitcode in _INTERRUPTED_EXIT_CODES:
+            raise interruption from None
         limit = _get_exceeded_time_limit(process.exitcode, timeout, watchdog_fired=not watchdog.is_alive())
         raise error_class(f"It took longer than {limit:g} s." if limit else "It cannot be read.") from None
     finally:

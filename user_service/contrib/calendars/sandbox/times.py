@@ -43,6 +43,7 @@ _FREQUENCIES = {
     name: getattr(rrule, name) for name in ("YEARLY", "MONTHLY", "WEEKLY", "DAILY", "HOURLY", "MINUTELY", "SECONDLY")
 }
 _GREGORIAN_CYCLE = timedelta(days=400 * 365 + 97)
+_MONTHS_PER_PERIOD = {rrule.YEARLY: 12, rrule.MONTHLY: 1}
 _FIXED_PERIODS = {
     rrule.WEEKLY: timedelta(weeks=1),
     rrule.DAILY: timedelta(days=1),
@@ -243,17 +244,12 @@ class RecurrenceRule:
 
     def expand(self, start: datetime, until: datetime, earliest: datetime) -> Iterator[datetime]:
         """Yield the occurrences from `earliest` through `until` of a series that begins at `start`. All are naive."""
-        dtstart, filters = start, self.filters
-        if (self.frequency == rrule.WEEKLY or "byweekno" in filters) and not filters.keys() & _DAY_FILTERS:
-            filters = {"byweekday": start.weekday(), **filters}
+        dtstart, filters = start, self._get_explicit_filters(start)
         if self.frequency == rrule.WEEKLY:
             # In the first week, dateutil counts BYSETPOS from `dtstart`, but it refers to the whole week.
             dtstart -= timedelta((start.weekday() - self.week_start) % 7)
-        period = _FIXED_PERIODS.get(self.frequency)
-        if period and not self.count and dtstart < earliest:
-            # Skip ahead: an occurrence before the window costs as much time as one inside it.
-            step = period * self.interval
-            dtstart += (earliest - dtstart) // step * step
+        if not self.count and dtstart < earliest:
+            dtstart = self._skip_ahead(dtstart, earliest)
         # dateutil searches for the next occurrence up to the year 9999, which takes seconds if there is none, as for 30
         # February. The Gregorian calendar repeats every 400 years, so shift the search close to that year.
         shift = (MAXYEAR - until.year) // 400 * _GREGORIAN_CYCLE
@@ -262,6 +258,32 @@ class RecurrenceRule:
         )
         occurrences = islice((value - shift for value in shifted if value - shift >= start), self.count)
         return (occurrence for occurrence in occurrences if occurrence >= earliest)
+
+    def _get_explicit_filters(self, start: datetime) -> dict[str, Any]:
+        """Return the filters with the days that `start` implies, so that the expansion can begin on another date."""
+        if self.filters.keys() & _DAY_FILTERS:
+            return self.filters
+        if self.frequency == rrule.WEEKLY or "byweekno" in self.filters:
+            return {"byweekday": start.weekday(), **self.filters}
+        if self.frequency == rrule.YEARLY:
+            return {"bymonth": start.month, "bymonthday": start.day, **self.filters}
+        if self.frequency == rrule.MONTHLY:
+            return {"bymonthday": start.day, **self.filters}
+        return self.filters
+
+    def _skip_ahead(self, dtstart: datetime, earliest: datetime) -> datetime:
+        """Advance `dtstart` by whole intervals, up to `earliest`. Occurrences before the window would cost time too."""
+        if period := _FIXED_PERIODS.get(self.frequency):
+            step = period * self.interval
+            return dtstart + (earliest - dtstart) // step * step
+        period_months = _MONTHS_PER_PERIOD[self.frequency]
+        # Periods are calendar months or years, counted from the year 0.
+        first_period, earliest_period = (
+            (day.year * 12 + day.month - 1) // period_months for day in (dtstart, earliest)
+        )
+        skipped_periods = (earliest_period - first_period) // self.interval * self.interval
+        year, month_index = divmod((first_period + skipped_periods) * period_months, 12)
+        return dtstart.replace(year=year, month=month_index + 1, day=1)
 
 
 def parse_rrule(

@@ -18,6 +18,7 @@ from user_service.contrib.calendars.models import (
     CalendarCredentials,
     CalendarKind,
     TentativePolicy,
+    TransparentPolicy,
 )
 from user_service.contrib.calendars.parsers import read_calendar_file
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
@@ -47,9 +48,22 @@ class CalendarForm(SerializerForm):
         widget=forms.TextInput({"autocomplete": "off"}),
     )
     is_free = forms.BooleanField(label=gettext_lazy("I’m free during tentative events"), required=False)
+    is_transparent_busy = forms.BooleanField(
+        label=gettext_lazy("I’m busy during events marked as free, such as public holidays"), required=False
+    )
     may_replace = forms.BooleanField(label=gettext_lazy("Replace the calendar that has this name"), required=False)
 
-    field_order = ["name", "url", "username", "password", "owner", "file", "is_free", "may_replace"]
+    field_order = [
+        "name",
+        "url",
+        "username",
+        "password",
+        "owner",
+        "file",
+        "is_free",
+        "is_transparent_busy",
+        "may_replace",
+    ]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, auto_id=f"{self.kind}_%s", **kwargs)
@@ -67,10 +81,12 @@ class CalendarForm(SerializerForm):
     @property
     def calendar(self) -> Calendar:
         """The calendar, without its content and credentials."""
+        is_transparent_busy = self.cleaned_data.get("is_transparent_busy")
         return Calendar(
             name=self.cleaned_data["name"],
             kind=self.kind,
             tentative=TentativePolicy.FREE if self.cleaned_data.get("is_free") else TentativePolicy.BUSY,
+            transparent=TransparentPolicy.BUSY if is_transparent_busy else TransparentPolicy.FREE,
             owner=self.cleaned_data.get("owner", ""),
         )
 
@@ -93,11 +109,12 @@ class OAuthCalendarForm(CalendarForm):
 
 
 class GoogleForm(OAuthCalendarForm):
-    """A Google account. Google does not report which events are tentative."""
+    """A Google account. Google does not report which events are tentative or free."""
 
     kind = CalendarKind.GOOGLE
     title = PROVIDER_NAMES[CalendarKind.GOOGLE]
     is_free = None  # type: ignore[assignment]  # removes the inherited field
+    is_transparent_busy = None  # type: ignore[assignment]
 
 
 class MicrosoftForm(OAuthCalendarForm):
@@ -183,8 +200,8 @@ class UploadForm(CalendarForm):
 
     file = forms.FileField(
         label=gettext_lazy("File"),
-        help_text=gettext_lazy("An .ics file. After changes, upload it again."),
-        widget=forms.FileInput({"accept": ".ics,text/calendar"}),
+        help_text=gettext_lazy("An .ics file, or a ZIP file if it is large. After changes, upload it again."),
+        widget=forms.FileInput({"accept": ".ics,.zip,text/calendar"}),
     )
 
     def clean_file(self) -> bytes:

@@ -347,6 +347,9 @@ def test_show_as_decides_whether_microsoft_events_are_busy(client: APIClient, mi
     connect(client, microsoft, tentative="free")
     assert busy(client) == [interval(0, 1), interval(4, 4.5), interval(6, 6.5)]
 
+    connect(client, microsoft, tentative="free", transparent="busy")
+    assert busy(client) == [interval(0, 1), interval(2, 2.5), interval(4, 4.5), interval(6, 6.5)]
+
 
 def test_all_day_events_of_microsoft_use_the_time_zone_of_the_user(client: APIClient, microsoft: Microsoft) -> None:
     """Ann lives in Berlin."""

@@ -18,7 +18,6 @@ from tests.support.calendar_files import (
 )
 from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES
 
 DAILY = f"{NINE}RRULE:FREQ=DAILY;COUNT=3\n"
 ALL_THREE = [f"2026-11-{day} 08:00/09:00" for day in (23, 24, 25)]
@@ -529,7 +528,6 @@ def test_reduced_file_is_expanded_again_when_the_window_moves():
         (b"BEGIN:VEVENT\r\nEND:VEVENT\r\n", "BEGIN:VCALENDAR"),
         (calendar(event(NINE))[:-28], "has no END"),
         (calendar(event(NINE)).replace(b"END:VEVENT", b"END:VTODO"), "does not match a BEGIN"),
-        (b" " * (MAX_BYTES + 1), "larger than 10 MiB"),
     ],
 )
 def test_file_that_is_not_a_calendar_is_rejected(content, reason):

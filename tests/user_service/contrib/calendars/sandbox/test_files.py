@@ -18,7 +18,7 @@ from tests.support.calendar_files import (
 )
 from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_FILES, looks_like_calendar
+from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES, MAX_FILES, looks_like_calendar
 
 # The zone and the title have letters that encodings write differently.
 TEXT = calendar(event(NINE.replace("Europe/Berlin", "Zürich/W. Europe Standard Time"), "SUMMARY:Füße")).decode()
@@ -76,7 +76,7 @@ def test_all_calendars_of_a_zip_file_are_parsed():
         (archive("work.ics")[:200], "damaged"),
         (archive("work.ics", content=b"hello"), "BEGIN:VCALENDAR"),
         (archive(*(f"{number}.ics" for number in range(MAX_FILES + 1))), "more than 100 calendars"),
-        (archive("a.ics", "b.ics", content=b" " * (MAX_BYTES // 2 + 1)), "larger than 10 MiB"),
+        (archive("a.ics", "b.ics", content=b" " * (MAX_FILE_BYTES // 2 + 1)), "larger than 50 MiB"),
         (archive("work.ics").replace(b"PK\1\2\x14\x03\x14\0\0", b"PK\1\2\x14\x03\x14\0\1"), "password"),
     ],
 )

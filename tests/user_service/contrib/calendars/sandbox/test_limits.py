@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from common.api.limits import MAX_CALENDAR_BYTES
 from tests.support.calendar_files import (
     CUSTOM_ZONE,
     END,
@@ -29,7 +30,7 @@ from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES, MAX_EVENTS, PARSE_SECONDS
+from user_service.contrib.calendars.sandbox.files import MAX_EVENTS, PARSE_SECONDS
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
 
@@ -42,8 +43,8 @@ def many(*lines: str, count: int) -> list[str]:
 
 
 def fill(piece: bytes) -> bytes:
-    """Return the largest calendar that is accepted."""
-    return (b"BEGIN:VCALENDAR\r\n" + piece * (MAX_BYTES // len(piece)))[:MAX_BYTES]
+    """Return the largest calendar that can be uploaded."""
+    return (b"BEGIN:VCALENDAR\r\n" + piece * (MAX_CALENDAR_BYTES // len(piece)))[:MAX_CALENDAR_BYTES]
 
 
 BEYOND_LIMITS: dict[str, tuple[bytes, str]] = {
@@ -127,7 +128,7 @@ def test_invalid_events_do_not_affect_the_others(name):
 def test_stored_file_may_not_decompress_beyond_the_size_limit():
     bomb = zlib.compress(b"\n" * (1 << 26))
 
-    with pytest.raises(CalendarParseError, match="larger than 10 MiB"):
+    with pytest.raises(CalendarParseError, match="larger than 50 MiB"):
         sync_file(stored=Calendar(name="work", kind="upload", cached_content=bomb))
 
 

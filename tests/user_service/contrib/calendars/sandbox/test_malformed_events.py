@@ -2,7 +2,8 @@
 
 import pytest
 
-from tests.support.calendar_files import ANN, CUSTOM_ZONE, NINE, NINE_IS_BUSY, calendar, event, read_busy
+from tests.support.calendar_files import ANN, CUSTOM_ZONE, NINE, NINE_IS_BUSY, START, calendar, event, minute, read_busy
+from user_service.contrib.calendars.sandbox.files import extract_calendars
 
 FIVE = "DTSTART;TZID=Europe/Berlin:20270105T100000"  # a Tuesday
 FIVE_IS_BUSY = "2027-01-05 09:00/10:00"
@@ -566,3 +567,47 @@ def test_spaces_before_a_tzid_are_ignored(name):
     odd = event(f"DTSTART;TZID={name}:20270105T100000", "DURATION:PT1H")
 
     assert read_busy(calendar(zone, odd)) == (["2027-01-05 06:00/07:00"], 0)
+
+
+@pytest.mark.parametrize(
+    ("lines", "interval"),
+    [
+        ("DTSTART;VALUE=DATE:20270107T000000", "2027-01-06 23:00/2027-01-07 23:00"),
+        ("DTSTART;VALUE=DATE:20270107T000000Z", "2027-01-06 23:00/2027-01-07 23:00"),
+        ("DTSTART;value=date:20270107T120000", "2027-01-06 23:00/2027-01-07 23:00"),
+        ("DTSTART;VALUE=DATE:20270106T230000Z", "2027-01-06 23:00/2027-01-07 23:00"),
+        ("DTSTART;VALUE=DATE:20270107T000000\nDTEND;VALUE=DATE:20270107T000000", "2027-01-06 23:00/2027-01-07 23:00"),
+        ("DTSTART;VALUE=DATE:20270107T000000Z\nDTEND:20270109T000000Z", "2027-01-06 23:00/2027-01-08 23:00"),
+        ("DTSTART;VALUE=DATE:20270328T000000", "2027-03-27 23:00/2027-03-28 22:00"),
+        (
+            "DTSTART;VALUE=DATE:20270106T000000\nRRULE:FREQ=DAILY;COUNT=2\nEXDATE;VALUE=DATE:20270106T000000",
+            "2027-01-06 23:00/2027-01-07 23:00",
+        ),
+        ("DTSTART;VALUE=DATE:20270107T090000\nDTEND;VALUE=DATE:20270107T100000", "2027-01-07 08:00/09:00"),
+    ],
+)
+def test_date_that_is_written_with_a_time_covers_whole_days(lines, interval):
+    assert read_busy(calendar(event(lines))) == ([interval], 0)
+
+
+@pytest.mark.parametrize(
+    "suffix", [b"<!DOCTYPE html>\n<html></html>", b" <br>", b"\r\n  Page generated in 2 s", b"Array", b"\0", b"\x1a"]
+)
+def test_text_after_the_end_of_a_calendar_is_ignored(suffix):
+    assert read_busy(calendar(event(NINE)).rstrip() + suffix) == ([NINE_IS_BUSY], 0)
+
+
+@pytest.mark.parametrize("separator", [b"", b"\xef\xbb\xbf", b"<hr>"])
+def test_next_calendar_may_begin_on_the_last_line_of_another(separator):
+    assert read_busy(calendar().rstrip() + separator + calendar(event(NINE))) == ([NINE_IS_BUSY], 0)
+
+
+@pytest.mark.parametrize(
+    ("duration", "is_kept"), [("PT1H30M", False), ("P1D", False), ("P60D", True), ("PT1440H", True)]
+)
+def test_past_event_with_a_duration_is_dropped_only_if_it_has_ended(duration, is_kept):
+    content = calendar(event("DTSTART:20261001T000000Z", f"DURATION:{duration}"))
+
+    [reduced] = extract_calendars(content, [], minute(START))
+
+    assert bool(reduced.components) == is_kept

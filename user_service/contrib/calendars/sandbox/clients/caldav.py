@@ -17,9 +17,9 @@ from common.domain.timezones import DAY, EPOCH
 from user_service.contrib.calendars.models import MAX_SELECTED_CALENDARS
 from user_service.contrib.calendars.sandbox.clients import webdav
 from user_service.contrib.calendars.sandbox.clients.http import (
-    FETCH_SECONDS,
     Credentials,
     Fetcher,
+    FetchLimits,
     NetworkPolicy,
     get_origin,
     normalize_url,
@@ -42,8 +42,10 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 
 MAX_HREFS = 20  # per property
 MAX_NAME_LENGTH = 100
+MAX_ACCOUNT_BYTES = 10 << 20
+READ_SECONDS = 10.0
 # Twice the timeout of a request, so that there is time for other calendars after one has timed out.
-CALDAV_SECONDS = 2 * FETCH_SECONDS
+CALDAV_SECONDS = 2 * READ_SECONDS
 # After this time, no request is sent, and the calendars fetched so far are returned.
 REQUEST_SECONDS = CALDAV_SECONDS - 4
 MULTIGET_BATCH_SIZE = 200
@@ -173,7 +175,9 @@ def fetch_account(
         SyncError: Discovery failed, or no calendar is selected.
     """
     url, _ = normalize_url(url)
-    fetcher = Fetcher(policy, url, credentials, time.monotonic() + REQUEST_SECONDS)
+    too_large_message = f"It is larger than {MAX_ACCOUNT_BYTES >> 20} MiB. Choose other calendars."
+    limits = FetchLimits(MAX_ACCOUNT_BYTES, too_large_message, READ_SECONDS)
+    fetcher = Fetcher(policy, url, credentials, limits, time.monotonic() + REQUEST_SECONDS)
     account_hash = hashlib.sha256(orjson.dumps((url, credentials.username))).hexdigest()
     previous = _load_state(state, account_hash)
     location, calendars = find_calendars(fetcher, url, previous, {normalize_path(url) for url in selected_urls})

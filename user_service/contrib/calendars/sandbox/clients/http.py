@@ -1,14 +1,17 @@
 """An HTTP client for URLs that users supply. It connects only to public servers, and limits time and size."""
 
+import hashlib
 import re
 import socket
 import time
+import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
+from io import BytesIO
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_network
 from math import inf
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import unquote, urljoin
 
 import requests
@@ -23,12 +26,13 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     UserActionRequired,
     error_for_status,
 )
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES
+from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES, SIZE_REMEDY
 from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5
 MAX_VALIDATOR_LENGTH = 1024
-FETCH_SECONDS = 10.0
+# For a whole feed. Together with PARSE_SECONDS, it must stay below CALENDAR_LEASE_SECONDS.
+FEED_SECONDS = 25.0
 CONNECT_SECONDS = 5.0
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
@@ -46,6 +50,8 @@ _FEED_HEADERS = {
     # Many Microsoft 365 tenants return 500 unless the user agent names a browser (nextcloud/server#54799).
     "User-Agent": "Mozilla/5.0 (Linux) Chrome/139.0.0.0 W2Meet",
 }
+# Google and Outlook write the time of the request into every event. Busy times depend on none of these properties.
+_TIMESTAMP_LINE = re.compile(rb"\n(?:CREATED|DTSTAMP|LAST-MODIFIED):\d{8}T\d{6}Z")
 
 Network = IPv4Network | IPv6Network
 
@@ -64,6 +70,17 @@ class NetworkPolicy:
 
     networks: tuple[Network, ...] = ()
     ca_bundle: str | None = None
+
+
+class FetchLimits(NamedTuple):
+    """The size of all responses of a sync, the message if they exceed it, and how long a server may be silent."""
+
+    max_bytes: int
+    too_large_message: str
+    read_seconds: float
+
+
+FEED_LIMITS = FetchLimits(MAX_FILE_BYTES, f"It is larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}", FEED_SECONDS)
 
 
 class HostUnreachable(RetryableSyncError):  # noqa: N818
@@ -216,14 +233,22 @@ class PasswordAuth(HTTPDigestAuth):
 
 
 class Fetcher:
-    """Sends the requests of one sync. They share a budget of MAX_BYTES and a `deadline`, by `time.monotonic()`.
+    """Sends the requests of one sync. They share the `limits` and a `deadline`, by `time.monotonic()`.
 
     The sandbox's timer stops a server that trickles its response. Credentials are sent only to the origin of `url` and
     to those that `trust` adds, never to another origin after a redirect.
     """
 
-    def __init__(self, policy: NetworkPolicy, url: str, credentials: Credentials | None, deadline: float = inf) -> None:
-        self.remaining_bytes = MAX_BYTES
+    def __init__(
+        self,
+        policy: NetworkPolicy,
+        url: str,
+        credentials: Credentials | None,
+        limits: FetchLimits,
+        deadline: float = inf,
+    ) -> None:
+        self.remaining_bytes = limits.max_bytes
+        self._limits = limits
         self._deadline = deadline
         self._auth = PasswordAuth(credentials) if credentials else None
         self._trusted_origins = {get_origin(url)}
@@ -265,7 +290,7 @@ class Fetcher:
         remaining_seconds = self._deadline - time.monotonic()
         if remaining_seconds <= 0:
             raise RetryableSyncError(f"{host} does not answer in time.")
-        timeout = min(CONNECT_SECONDS, remaining_seconds), min(FETCH_SECONDS, remaining_seconds)
+        timeout = min(CONNECT_SECONDS, remaining_seconds), min(self._limits.read_seconds, remaining_seconds)
         try:
             request = requests.Request(method, url, {**_DEFAULT_HEADERS, **headers}, data=body, auth=auth).prepare()
             with self._session.send(request, timeout=timeout, **self._send_options) as response:
@@ -294,21 +319,22 @@ class Fetcher:
             raise error_class(f"{host} cannot be reached, or its answer is invalid.") from None
 
     def _read_body(self, response: requests.Response) -> bytes:
-        content = bytearray()
+        content = BytesIO()  # unlike a bytearray, it becomes bytes without a copy
         for chunk in response.iter_content(_CHUNK_BYTES):
-            content += chunk
+            content.write(chunk)
             self.remaining_bytes -= len(chunk)
             if self.remaining_bytes < 0:
-                raise RetryableSyncError(f"It is larger than {MAX_BYTES >> 20} MiB.")
+                raise RetryableSyncError(self._limits.too_large_message)
             if self.is_past_deadline:
                 raise requests.Timeout
-        return bytes(content)
+        return content.getvalue()
 
 
 def fetch_feed(policy: NetworkPolicy, url: str, etag: str, last_modified: str) -> tuple[list[str], list[bytes]]:
     """Sandbox task: fetch a feed with a conditional request (RFC 9110, section 13.1).
 
-    Return its ETag and Last-Modified, and its content as the only file, or no file if it has not changed.
+    Return its ETag, its Last-Modified and a hash of its content. The only file is the content, compressed with zlib so
+    that the worker needs little memory for it. If the feed has not changed, there is no hash and no file.
     """
     headers = dict(_FEED_HEADERS)
     if etag:
@@ -317,7 +343,7 @@ def fetch_feed(policy: NetworkPolicy, url: str, etag: str, last_modified: str) -
         headers["If-Modified-Since"] = last_modified
     response = _get_with_webcal_fallback(policy, url, headers)
     if response.status == HTTPStatus.NOT_MODIFIED and (etag or last_modified):
-        return [etag, last_modified], []
+        return [etag, last_modified, ""], []
     response.raise_for_status()
 
     etag = response.headers.get("ETag", "")
@@ -325,7 +351,18 @@ def fetch_feed(policy: NetworkPolicy, url: str, etag: str, last_modified: str) -
     # The feed could change again within the same second (RFC 9110, section 8.8.2.2).
     if last_modified == response.headers.get("Date"):
         last_modified = ""
-    return [value if len(value) <= MAX_VALIDATOR_LENGTH else "" for value in (etag, last_modified)], [response.content]
+    validators = [value if len(value) <= MAX_VALIDATOR_LENGTH else "" for value in (etag, last_modified)]
+    return [*validators, _hash_feed(response.content)], [zlib.compress(response.content, zlib.Z_BEST_SPEED)]
+
+
+def _hash_feed(content: bytes) -> str:
+    """Return a hash of a feed without its timestamps. The content is not copied."""
+    digest, view, start = hashlib.sha256(), memoryview(content), 0
+    for match in _TIMESTAMP_LINE.finditer(content):
+        digest.update(view[start : match.start()])
+        start = match.end()
+    digest.update(view[start:])
+    return digest.hexdigest()
 
 
 def _get_with_webcal_fallback(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
@@ -343,4 +380,4 @@ def _get_with_webcal_fallback(policy: NetworkPolicy, url: str, headers: Mapping[
 
 def _get(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
     url, credentials = normalize_url(url)
-    return Fetcher(policy, url, credentials).fetch("GET", url, headers)
+    return Fetcher(policy, url, credentials, FEED_LIMITS).fetch("GET", url, headers)

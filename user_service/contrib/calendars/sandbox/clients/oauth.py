@@ -46,7 +46,6 @@ MAX_PAGES = 20
 
 # An access token is refreshed this long before it expires.
 _EXPIRY_LEEWAY_SECONDS = 60
-_MICROSOFT_FREE_STATUSES = ("free", "workingElsewhere")
 _CALENDAR_LIST_PARAMS: dict[str, dict[str, Any]] = {
     CalendarKind.GOOGLE: {
         "minAccessRole": "freeBusyReader",
@@ -90,6 +89,7 @@ class SyncWindow(NamedTuple):
     end: int
     timezone: str = "UTC"
     tentative_is_busy: bool = True
+    transparent_is_busy: bool = False
 
 
 class AccountResult(TypedDict):
@@ -374,8 +374,10 @@ def _iter_items(client: AccountClient, url: str, params: dict[str, Any] | None, 
 
 def _is_microsoft_event_busy(event: dict[str, Any], window: SyncWindow) -> bool:
     status = event.get("showAs")
-    if status in _MICROSOFT_FREE_STATUSES or event.get("isCancelled"):
+    if status == "workingElsewhere" or event.get("isCancelled"):
         return False
+    if status == "free":
+        return window.transparent_is_busy
     return status != "tentative" or window.tentative_is_busy
 
 

@@ -529,7 +529,7 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
 
     account = fetch(hostile.url)
     assert len(account.vevents) == 2
-    assert [reason for _, reason, _ in account.errors.values()] == ["It is larger than 10 MiB."]
+    assert [reason for _, reason, _ in account.errors.values()] == ["It is larger than 10 MiB. Choose other calendars."]
 
 
 def test_trickling_server_times_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -40,7 +40,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     UserActionRequired,
     parse_retry_after,
 )
-from user_service.contrib.calendars.sandbox.files import MAX_BYTES
+from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES
 
 CALENDAR = b"BEGIN:VCALENDAR\r\nEND:VCALENDAR\r\n"
 SECRET = "private-7c1d"
@@ -62,6 +62,11 @@ def other() -> Iterator[StubServer]:
         yield started
 
 
+TOO_LARGE = (
+    "It is larger than 50 MiB. Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
+)
+
+
 @pytest.fixture(autouse=True)
 def _private_networks(settings: Any) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = list(OPEN.networks)
@@ -70,7 +75,12 @@ def _private_networks(settings: Any) -> None:
 @pytest.fixture
 def short_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """Limit each fetch to half a second."""
-    monkeypatch.setattr(http, "FETCH_SECONDS", 0.5)
+    monkeypatch.setattr(http, "FEED_SECONDS", 0.5)
+
+
+def fetch_in_process(policy: NetworkPolicy, url: str) -> bytes:
+    _, [compressed] = http.fetch_feed(policy, url, "", "")
+    return zlib.decompress(compressed)
 
 
 def calendar(*headers: str, content: bytes = CALENDAR) -> Behavior:
@@ -168,7 +178,7 @@ def test_proxies_and_netrc_are_ignored(
     for name in ("http_proxy", "HTTP_PROXY", "all_proxy", "ALL_PROXY"):
         monkeypatch.setenv(name, other.url)
 
-    content = http.fetch_feed(OPEN, stub_server.url, "", "")[1][0]
+    content = fetch_in_process(OPEN, stub_server.url)
 
     assert content == CALENDAR
     assert "Authorization" not in stub_server.received[0].headers
@@ -245,7 +255,7 @@ def test_connection_uses_the_address_that_was_checked(stub_server: StubServer, r
     resolver.addresses = ["127.0.0.1", "127.0.0.2"]
 
     with StubServer("127.0.0.2", port(stub_server)) as private:
-        assert http.fetch_feed(OPEN, f"http://{resolver.name}:{port(stub_server)}/", "", "")[1] == [CALENDAR]
+        assert fetch_in_process(OPEN, f"http://{resolver.name}:{port(stub_server)}/") == CALENDAR
         assert not private.received
     assert resolver.addresses == ["127.0.0.2"]
     assert stub_server.received[0].headers["Host"] == f"{resolver.name}:{port(stub_server)}"
@@ -414,17 +424,17 @@ def test_time_limit_covers_all_redirects(stub_server: StubServer) -> None:
 def test_endless_body_is_cut_off(stub_server: StubServer) -> None:
     stub_server.behave = stub_server.flood
 
-    assert failure(stub_server.url) == "It is larger than 10 MiB."
+    assert failure(stub_server.url) == TOO_LARGE
 
 
 @pytest.mark.parametrize(("excess", "fits"), [(0, True), (1, False)])
-def test_feed_may_have_ten_mebibytes(stub_server: StubServer, excess: int, fits: bool) -> None:
-    stub_server.behave = calendar(content=b" " * (MAX_BYTES + excess))
+def test_feed_may_have_fifty_mebibytes(stub_server: StubServer, excess: int, fits: bool) -> None:
+    stub_server.behave = calendar(content=b" " * (MAX_FILE_BYTES + excess))
 
     if fits:
-        assert len(fetch_feed(stub_server.url).content or b"") == MAX_BYTES
+        assert len(fetch_feed(stub_server.url).content or b"") == MAX_FILE_BYTES
     else:
-        assert failure(stub_server.url) == "It is larger than 10 MiB."
+        assert failure(stub_server.url) == TOO_LARGE
 
 
 @pytest.mark.long
@@ -537,7 +547,7 @@ def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, r
     resolver.addresses = ["127.0.0.1"]
     rules = NetworkPolicy((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
 
-    assert http.fetch_feed(rules, f"https://{resolver.name}:{port(secure)}/", "", "")[1] == [CALENDAR]
+    assert fetch_in_process(rules, f"https://{resolver.name}:{port(secure)}/") == CALENDAR
     with pytest.raises(RetryableSyncError, match="has no valid certificate"):
         http.fetch_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
 
