@@ -3,6 +3,7 @@
 import re
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
@@ -278,3 +279,31 @@ def test_change_after_a_restore_has_a_new_message_id_and_a_higher_sequence(organ
     update = receive()[BOB]
     assert update.sequence > lost.sequence
     assert update.message["Message-ID"] != lost.message["Message-ID"]
+
+
+def test_invitation_in_a_calendar_that_is_not_synced_yet_does_not_block_an_undo(
+    organizer: Client, bob: str, api_request: Any, receive: Any
+) -> None:
+    path = book(organizer)
+    link = receive()[BOB].link
+    calendar = {"kind": "busy", "intervals": [{"start": NINE["start"], "end": NINE["end"]}]}
+    assert api_request("PUT", f"/users/{BOB}/calendars/own", bob, calendar).status_code == 201
+    Client().post(link, {"remove": "Bob"})
+
+    assert Client().post(link, {"rejoin": "Bob"}).status_code == 200
+    assert is_reserved(path, 7)
+
+
+def test_undo_and_another_booking_cannot_both_take_the_time(organizer: Client, bob: str, receive: Any) -> None:
+    path = book(organizer)
+    link = receive()[BOB].link
+    Client().post(link, {"remove": "Bob"})
+    browser = log_in(bob)
+    form = read_form(browser.get(booking_url()))
+
+    with ThreadPoolExecutor() as pool:
+        undo = pool.submit(Client().post, link, {"rejoin": "Bob"})
+        booking = pool.submit(browser.post, booking_url(), form)
+
+    assert (undo.result().status_code, booking.result().status_code) in [(200, 409), (409, 302)]
+    assert is_reserved(path, 7) == (undo.result().status_code == 200)

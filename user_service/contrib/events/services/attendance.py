@@ -21,7 +21,7 @@ from user_service.contrib.events.exceptions import (
 from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import EventAggregate, Participant, PastSchedule, Slot, to_epoch_minutes
 from user_service.contrib.events.permissions import Credentials, RateLimit, owns_email
-from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.services.availability import get_conflicts, get_seen_intervals
 from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
 from user_service.contrib.events.services.schedule import MAX_ATTEMPTS, MAX_BACKOFF_SECONDS
 
@@ -145,8 +145,13 @@ def _get_added_meetings(old: EventAggregate, new: EventAggregate, name: str) -> 
 
 
 def _get_busy_meetings(aggregate: EventAggregate, participant: Participant, meetings: Sequence[Slot]) -> list[Slot]:
-    """Return the meetings at which a user is not free. Only guests themselves know whether they are."""
+    """Return the meetings at which a user is not free. Only guests themselves know whether they are.
+
+    Meetings outside the hours that a response covers are not checked, because the organizer must not learn about them.
+    """
     if not participant.is_user:
         return []
+    now = timezone.now()
+    meetings = [slot for slot in meetings if get_seen_intervals(aggregate.event, participant, *slot, now) == (slot,)]
     conflicts = get_conflicts(aggregate, {participant.name: participant}, meetings, aggregate.event.buffer or 0)
     return conflicts.get(participant.name, [])

@@ -173,7 +173,7 @@ def get_conflicts(
             return [event.localize_slot(slot, user.timezone) for slot in meetings]
         if event.is_booking:
             return buffered
-        return _get_seen_intervals(event, by_email[user.email], *_get_span(buffered), now)
+        return get_seen_intervals(event, by_email[user.email], *_get_span(buffered), now)
 
     ignored_events = [aggregate, moved] if moved else [aggregate]
     availabilities = get_user_availability(event, list(by_email), *_get_span(meetings))
@@ -221,7 +221,7 @@ def get_unavailable_intervals(
     busy = subtract(hours, free)
     if user is None:
         return busy
-    unseen = subtract(hours, _get_seen_intervals(event, participant, start, end, now))
+    unseen = subtract(hours, get_seen_intervals(event, participant, start, end, now))
     return merge([*busy, *unseen])
 
 
@@ -275,7 +275,7 @@ def get_unconfirmed_names(aggregate: EventAggregate, now: datetime) -> set[str]:
     return {
         name
         for name, participant in outdated.items()
-        if subtract(hours, _get_seen_intervals(event, participant, start, end, now))
+        if subtract(hours, get_seen_intervals(event, participant, start, end, now))
     }
 
 
@@ -337,7 +337,7 @@ def _get_free_days(
     return merge(free_days)
 
 
-def _get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:
+def get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:
     """Return the times between `start` and `end` that the participant's response covers."""
     if event.is_booking:
         return ((start, end),)

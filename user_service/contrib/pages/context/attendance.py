@@ -54,6 +54,7 @@ def build_attendance_context(
         "event": event,
         "meeting_time": format_meeting_time(event, timezone_name, language) if event.slot else "",
         "attendees": attendees,
+        "has_declined": bool(attendees) and all(attendee.has_declined for attendee in attendees),
         "show_later_dates": any(row.is_declined or row.value == changed_date for row in later_dates),
         "is_subscribed": email in aggregate.recipients or any(other.notification_email == email for other in declined),
     }

@@ -281,10 +281,13 @@ class EventUpdateView(ConfirmView):
             return HttpResponseRedirect(START_PATH)
 
         if event.is_booking:
+            text = gettext("Everyone is free again, and those who got an invitation get a cancellation.")
+            if event.series:
+                text = gettext("This cancels all dates of the series.") + f" {text}"
             confirmation = Confirmation(
                 action="delete",
                 title=gettext("Cancel %(title)s?") % {"title": event.title},
-                text=gettext("All are free again then. Those who were invited by mail hear of it."),
+                text=text,
                 confirm_label=gettext("Cancel meeting"),
                 cancel_label=gettext("Keep meeting"),
             )
