@@ -8,7 +8,7 @@ import pytest
 import time_machine
 from django.test import Client
 
-from tests.support.event_pages import create
+from tests.support.event_pages import create, save
 from tests.support.page_bookings import book, get_busy_times, hours, reschedule
 from tests.support.pages import read_form
 
@@ -243,3 +243,22 @@ def test_series_that_has_begun_still_checks_who_is_invited(organizer: Client, cr
         assert organizer.post(f"{path}/invite", form | {"email": "never@example.org"}).status_code == 409
         assert organizer.post(f"{path}/invite", form | {"email": CLEO}).status_code == 302
         assert reschedule(organizer, path, "2030-01-07T22:00").status_code == 409
+
+
+def test_series_of_a_poll_names_busy_and_dropped_dates(organizer: Client, guest: Client) -> None:
+    path = create(organizer, kind="weekdays", weekdays=["monday"])
+    save(organizer, path, "", week=BEN)
+    with time_machine.travel(datetime(2030, 1, 1, tzinfo=UTC)):
+        book(guest, [BEN], **at(14, 10))
+        form = read_form(organizer.get(path)) | MONDAYS | {"timezone": "Europe/Berlin"}
+        first = at(7, 10)
+        assert (
+            organizer.post(f"{path}/slot", form | {"slot": f"{first['start']}/{first['end']}/2030-01-14"}).status_code
+            == 302
+        )
+
+        restore = organizer.post(f"{path}/slot", form | {"hold": "2030-01-14"})
+        move = organizer.post(f"{path}/slot", form | {"begin": "2030-01-21T10:00"})
+
+    assert "Not free on Mon 14 Jan: Ben." in restore.text
+    assert "The series loses Mon 7 Jan." in move.text
