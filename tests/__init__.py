@@ -1,1 +1,1 @@
-"""Tests, one folder for each part, and `system` for all of it together."""
+"""Tests: one package for each service, and `system` for all services together."""

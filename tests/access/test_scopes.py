@@ -104,9 +104,9 @@ def test_listing_users_needs_its_scope(ann: str, root: str, api_request: APIRequ
 
 @pytest.mark.usefixtures("bob")
 def test_403_does_not_reveal_whether_a_user_exists(ann: str, api_request: APIRequest) -> None:
-    there, not_there = (api_request("GET", f"/users/{email}", ann) for email in (BOB, "nob@example.org"))
+    existing, unknown = (api_request("GET", f"/users/{email}", ann) for email in (BOB, "nob@example.org"))
 
-    assert comparable(there) == comparable(not_there)
+    assert comparable(existing) == comparable(unknown)
     taken = api_request("POST", "/users", ann, {"email": BOB, "name": "Another"})
     free = api_request("POST", "/users", ann, {"email": "nob@example.org", "name": "Another"})
     assert comparable(taken) == comparable(free)

@@ -136,7 +136,7 @@ def _with_request_id(unknown: Any, hidden: Any) -> bytes:
 
 
 @pytest.mark.parametrize(
-    ("body", "fault"),
+    ("body", "error"),
     [
         ({}, ("rule", "required")),
         ({"rule": "friends"}, ("rule", "invalid_choice")),
@@ -146,11 +146,11 @@ def _with_request_id(unknown: Any, hidden: Any) -> bytes:
     ],
 )
 def test_invalid_input_changes_nothing(
-    body: dict[str, Any], fault: tuple[str, str], bob: str, api_request: APIRequest
+    body: dict[str, Any], error: tuple[str, str], bob: str, api_request: APIRequest
 ) -> None:
     share(api_request, bob, BOB, "nobody")
 
-    assert get_field_errors(api_request("PUT", f"/users/{BOB}/sharing", bob, body)) == [fault]
+    assert get_field_errors(api_request("PUT", f"/users/{BOB}/sharing", bob, body)) == [error]
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
 
 

@@ -44,9 +44,9 @@ def test_new_token_is_shown_once_and_works(ann: str, api_request: APIRequest) ->
     listed = api_request("GET", "/tokens", ann).json()["results"]
     assert issued in [{name: item[name] for name in issued} | {"used_at": None} for item in listed]
     assert not any("token" in item for item in listed)
-    alone = api_request("GET", f"/tokens/{issued['id']}", ann)
-    assert alone.headers["Cache-Control"] == "no-store"
-    assert [alone.json() | {"url": f"http://testserver/tokens/{issued['id']}"}] == [
+    detail = api_request("GET", f"/tokens/{issued['id']}", ann)
+    assert detail.headers["Cache-Control"] == "no-store"
+    assert [detail.json() | {"url": f"http://testserver/tokens/{issued['id']}"}] == [
         item for item in listed if item["id"] == issued["id"]
     ]
 
@@ -61,7 +61,7 @@ def test_default_scopes_and_lifetime(ann: str, api_request: APIRequest) -> None:
 
 
 @pytest.mark.parametrize(
-    ("body", "fault"),
+    ("body", "error"),
     [
         ({"days": 0}, ("days", "min_value")),
         ({"days": 366}, ("days", "max_value")),
@@ -75,9 +75,9 @@ def test_default_scopes_and_lifetime(ann: str, api_request: APIRequest) -> None:
     ],
 )
 def test_invalid_input_creates_no_token(
-    body: dict[str, Any], fault: tuple[str, str], ann: str, api_request: APIRequest
+    body: dict[str, Any], error: tuple[str, str], ann: str, api_request: APIRequest
 ) -> None:
-    assert get_field_errors(api_request("POST", "/tokens", ann, body)) == [fault]
+    assert get_field_errors(api_request("POST", "/tokens", ann, body)) == [error]
     assert len(api_request("GET", "/tokens", ann).json()["results"]) == 1
 
 

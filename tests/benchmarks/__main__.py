@@ -17,7 +17,7 @@ from rich.table import Table
 
 from tests.benchmarks import bookings, chart, events, growth, meetings, nodes, population
 from tests.benchmarks import calendars as reading
-from tests.benchmarks.load import Row, Times, run_sequentially, timed, together
+from tests.benchmarks.load import Row, Times, run_concurrently, run_sequentially, timed
 from tests.benchmarks.queries import Calls
 from tests.support.redis_data import stored_emails
 from tests.support.servers import System
@@ -67,7 +67,7 @@ class Bench:
             # Each user can only be created once, so prepare enough for the whole measurement.
             some = calls.some(make, 30_000) if make == calls.create else calls.some(make)
             half = len(some) // 2
-            per_second, _ = together(some[:half], self.seconds)
+            per_second, _ = run_concurrently(some[:half], self.seconds)
             yield Row(count, name, run_sequentially(some[half:], self.seconds), self.mget(count), per_second)
 
     def groups(self, calls: Calls) -> Iterator[Row]:
@@ -157,7 +157,7 @@ def endpoints_table(rows: list[Row]) -> Table:
     """Show requests per second, and milliseconds per request."""
     result = table("Each call", "call", "req/s", "median ms", "99 % ms", "MGET ms")
     for row in rows:
-        figures = map(milliseconds, (row.times.median, row.times.late, row.mget.median))
+        figures = map(milliseconds, (row.times.median, row.times.p99, row.mget.median))
         result.add_row(row.name, f"{row.per_second or 0:.0f}", *figures)
     return result
 
@@ -185,7 +185,7 @@ def events_table(rows: dict[str, Times]) -> Table:
     """Show milliseconds for calls about events."""
     result = table(f"Events with {events.PARTICIPANTS} participants", "call", "median ms", "99 % ms")
     for name, times in rows.items():
-        result.add_row(name, milliseconds(times.median), milliseconds(times.late))
+        result.add_row(name, milliseconds(times.median), milliseconds(times.p99))
     return result
 
 
@@ -201,7 +201,7 @@ def look_ups_table(rows: list[Row]) -> Table:
     """Show milliseconds per call, by the number of users."""
     result = table("Populations", "call", "users", "median ms", "99 % ms", "MGET of 50, ms")
     for row in rows:
-        figures = map(milliseconds, (row.times.median, row.times.late, row.mget.median))
+        figures = map(milliseconds, (row.times.median, row.times.p99, row.mget.median))
         result.add_row(row.name, f"{row.size:,}", *figures)
     return result
 

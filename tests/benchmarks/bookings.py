@@ -19,11 +19,11 @@ from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Redis, Service
 
 SIZES = (2, 10, 50, 250)
-TURNS = 10
+ROUNDS = 10
 YEAR = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
 
 
-def spent(service: Service) -> float:
+def get_cpu_seconds(service: Service) -> float:
     """Return the CPU seconds of the workers of a service."""
     fields = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in service.workers]
     return sum(int(ticks) for stat in fields for ticks in stat[11:13]) / os.sysconf("SC_CLK_TCK")
@@ -43,20 +43,23 @@ def measure() -> Iterator[str]:
             body = {"kind": "busy", "intervals": busy}
             requests.put(f"{service.url}/users/{email}/calendars/work", json=body, timeout=30).raise_for_status()
 
-        def book(size: int, turn: int, **series: Any) -> None:
-            hour = {"start": f"2032-01-{turn + 5:02}T10:00:00+01:00", "end": f"2032-01-{turn + 5:02}T11:00:00+01:00"}
+        def book(size: int, round_number: int, **series: Any) -> None:
+            hour = {
+                "start": f"2032-01-{round_number + 5:02}T10:00:00+01:00",
+                "end": f"2032-01-{round_number + 5:02}T11:00:00+01:00",
+            }
             body = {"title": "Choir", "attendees": attendees[:size], **hour, **series}
-            path = f"{service.url}/bookings/{size}-{turn}-{len(series)}"
+            path = f"{service.url}/bookings/{size}-{round_number}-{len(series)}"
             requests.put(path, json=body, timeout=60).raise_for_status()
             requests.delete(path, timeout=60).raise_for_status()
 
         for size in SIZES:
             for name, series in {"once": {}, "weekly for a year": YEAR}.items():
                 book(size, 0, **series)
-                before = spent(service)
-                for turn in range(TURNS):
-                    book(size, turn, **series)
-                milliseconds = (spent(service) - before) / TURNS * 1000
+                before = get_cpu_seconds(service)
+                for round_number in range(ROUNDS):
+                    book(size, round_number, **series)
+                milliseconds = (get_cpu_seconds(service) - before) / ROUNDS * 1000
                 yield f"booking {size} attendees {name}, and canceling it: {milliseconds:.0f} ms of CPU"
 
 

@@ -28,7 +28,7 @@ from tests.support.stub_server import StubServer, respond_with
 from user_service.store import keys
 
 COUNT = 20  # calendars, each of another user
-TURNS = 3
+ROUNDS = 3
 SIZES = (20, 500)  # events
 TIMEOUT_SECONDS = 300.0
 
@@ -66,10 +66,10 @@ class Worker(Server):
     """The worker."""
 
     def ready(self) -> bool:
-        """Return whether it runs: it listens on no port."""
+        """Return whether the process is running. It has no port to check."""
         return self.running
 
-    def spent(self) -> float:
+    def get_cpu_seconds(self) -> float:
         """Return the CPU seconds of all its processes, also of those that have ended."""
         assert self.process
         threads = Path(f"/proc/{self.process.pid}/task").glob("*/children")
@@ -127,12 +127,12 @@ class Bench:
 
     def read(self) -> float:
         """Read all calendars. Return the CPU seconds for each."""
-        before = self.reader.spent()
+        before = self.reader.get_cpu_seconds()
         for calendar in self.calendars:
             assert requests.post(f"{calendar}/refresh", timeout=30).status_code == 202
         eventually(self._are_read, "all calendars", TIMEOUT_SECONDS)
         assert {requests.get(calendar, timeout=30).json()["state"] for calendar in self.calendars} == {"ok"}
-        return (self.reader.spent() - before) / COUNT
+        return (self.reader.get_cpu_seconds() - before) / COUNT
 
     def _are_read(self) -> bool:
         now = time.time()
@@ -157,7 +157,7 @@ class Bench:
             yield f"{kind}, unchanged", self._repeat()
 
     def _repeat(self) -> float:
-        return statistics.median(self.read() for _ in range(TURNS))
+        return statistics.median(self.read() for _ in range(ROUNDS))
 
 
 def measure() -> Iterator[str]:

@@ -30,9 +30,9 @@ def draw(groups: Iterable[Row], look_ups: Iterable[Row], file: Path) -> None:
 def _lines(axes: Axes, rows: list[Row], *, each: bool) -> None:
     names = list(dict.fromkeys(row.name for row in rows))
     for name, color in zip(names, COLORS, strict=False):
-        mine = [row for row in rows if row.name == name]
-        figures = [row.times.median * (1e6 / row.size if each else 1e3) for row in mine]
-        axes.plot([row.size for row in mine], figures, marker="o", color=color, label=name)
+        series_rows = [row for row in rows if row.name == name]
+        figures = [row.times.median * (1e6 / row.size if each else 1e3) for row in series_rows]
+        axes.plot([row.size for row in series_rows], figures, marker="o", color=color, label=name)
     first = [row for row in rows if row.name == names[0]]
     mget = [row.mget.median * (1e6 / row.size if each else 1e3) for row in first]
     axes.plot([row.size for row in first], mget, "--", color="#555555", label="Redis's own MGET")

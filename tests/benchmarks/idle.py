@@ -38,9 +38,9 @@ def measure() -> Iterator[str]:
                     TIMEOUT_SECONDS,
                 )
                 eventually(lambda: is_idle(client), "an idle reader", TIMEOUT_SECONDS)
-                start, before = reader.spent(), client.info("cpu")
+                start, before = reader.get_cpu_seconds(), client.info("cpu")
                 time.sleep(MINUTE)
-                own, after = reader.spent() - start, client.info("cpu")
+                own, after = reader.get_cpu_seconds() - start, client.info("cpu")
             server = sum(after[name] - before[name] for name in ("used_cpu_user", "used_cpu_sys"))
             yield f"{count:,} users: {start:.1f} s for the start, then {own:.2f} s a minute, {server:.2f} s in Redis"
 

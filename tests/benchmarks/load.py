@@ -35,7 +35,7 @@ class Times:
         return statistics.median(self.seconds)
 
     @property
-    def late(self) -> float:
+    def p99(self) -> float:
         """Return the 99th percentile."""
         return sorted(self.seconds)[int(len(self.seconds) * 0.99)]
 
@@ -56,7 +56,7 @@ def run_sequentially(calls: list[Call], seconds: float, at_least: int = 5) -> Ti
     return Times(tuple(_loop(calls, seconds, at_least)))
 
 
-def together(calls: list[Call], seconds: float) -> tuple[float, Times]:
+def run_concurrently(calls: list[Call], seconds: float) -> tuple[float, Times]:
     """Repeat the calls with several clients. Return the requests per second, and the times."""
     parts = [calls[part::PROCESSES] or calls for part in range(PROCESSES)]
     with ProcessPoolExecutor(PROCESSES) as pool:

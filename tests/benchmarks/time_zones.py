@@ -56,7 +56,7 @@ def store(users: str) -> str:
     return str(created["id"])
 
 
-def spent(services: Sequence[Service]) -> float:
+def get_cpu_seconds(services: Sequence[Service]) -> float:
     """Return the CPU seconds that all workers have used."""
     ticks = 0
     for pid in (pid for service in services for pid in service.workers):
@@ -93,9 +93,9 @@ def main() -> None:
         }
         light = [Call("GET", service.url, "/docs") for service in services]
         for name, call in heavy.items():
-            before = spent(services)
+            before = get_cpu_seconds(services)
             run_sequentially([call], 0, REPEAT)
-            each = (spent(services) - before) / (REPEAT + 1)
+            each = (get_cpu_seconds(services) - before) / (REPEAT + 1)
             until = time.monotonic() + SECONDS
             visitors = [threading.Thread(target=repeat_until, args=(call, until)) for _ in range(VISITORS)]
             for visitor in visitors:
@@ -115,7 +115,7 @@ def repeat_until(call: Call, until: float) -> None:
 
 def describe(waits: Times) -> str:
     """Return how long light requests took."""
-    figures = (waits.median, waits.late, max(waits.seconds))
+    figures = (waits.median, waits.p99, max(waits.seconds))
     return "light requests: median {:.0f}, 99 % {:.0f}, longest {:.0f} ms".format(
         *(1000 * seconds for seconds in figures)
     )

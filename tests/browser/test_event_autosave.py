@@ -37,11 +37,11 @@ def state(page: Page) -> Locator:
 
 
 def test_autosave_updates_the_page_without_a_reload(page: Page, event: Event) -> None:
-    place = get_center(hour_cell(page, "12:00"))
+    position = get_center(hour_cell(page, "12:00"))
     paint(page, "10:00", "12:00")
 
     expect(page.get_by_role("button", name="Remove my answer")).to_be_visible()
-    assert get_center(hour_cell(page, "12:00")) == place
+    assert get_center(hour_cell(page, "12:00")) == position
     expect(page.locator("summary", has_text="Your personal link")).to_be_visible()
     expect(page.locator("#best li").first).to_contain_text("Ben can come")
     page.get_by_role("button", name="Undo").click()

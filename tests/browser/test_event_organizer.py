@@ -92,8 +92,8 @@ def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system
     event.respond("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
     first, second = (page.locator("#best li").nth(number) for number in range(2))
-    agree = page.get_by_role("button", name="Agree", exact=True)
-    expect(first.locator(agree)).to_be_visible()
+    agree_button = page.get_by_role("button", name="Agree", exact=True)
+    expect(first.locator(agree_button)).to_be_visible()
     halves = ["18:00", "18:30", "19:00", "19:30", "20:00", "20:30", "21:00"]
     assert [name for name in first.locator("label").all_inner_texts() if name] == halves
     assert len({box["y"] for box in map(Locator.bounding_box, first.locator("label").all()[:7]) if box}) == 2
@@ -103,12 +103,12 @@ def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system
 
     start.tap()
 
-    expect(second.locator(agree)).to_be_visible()
-    expect(agree).to_have_count(1)
+    expect(second.locator(agree_button)).to_be_visible()
+    expect(agree_button).to_have_count(1)
     assert get_center(start)[1] == pytest.approx(height, abs=1)
     page.keyboard.press("ArrowRight")
     expect(second.get_by_role("radio", name="20:30")).to_be_checked()
-    agree.click()
+    agree_button.click()
     expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {DAY + timedelta(days=1):%a %-d %b}, 20:30 to 22:30")
 
 
@@ -211,7 +211,7 @@ def test_scheduled_time_stays_until_another_is_confirmed(
 ) -> None:
     event.respond("Ben", "09:00", "17:00")
     event.schedule("11:00", "12:00")
-    agreed = requests.get(event.api, timeout=30).json()["slot"]
+    slot = requests.get(event.api, timeout=30).json()["slot"]
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **device)
 
     page.get_by_role("link", name="Choose another time").click()
@@ -220,7 +220,7 @@ def test_scheduled_time_stays_until_another_is_confirmed(
     choose_start(page, "15:00")
     page.get_by_role("button", name="Agree", exact=True).click()
     expect(page.get_by_role("heading")).to_have_text("Change the agreed time?")
-    assert requests.get(event.api, timeout=30).json()["slot"] == agreed
+    assert requests.get(event.api, timeout=30).json()["slot"] == slot
     page.get_by_role("button", name="Change it").click()
 
     expect(page.locator(".agreed .time")).to_contain_text("15:00 to 16:00")

@@ -185,16 +185,16 @@ def test_form_redirects_to_a_url_with_the_query(system: System, ann: str, bob: s
     expect(page.get_by_label("Time zone")).to_have_value("Asia/Kathmandu")
 
 
-@pytest.mark.parametrize(("scheme", "colour"), [("light", DARKEST), ("dark", LIGHTEST)])
+@pytest.mark.parametrize(("scheme", "color"), [("light", DARKEST), ("dark", LIGHTEST)])
 def test_map_has_its_colors_in_the_page_and_in_the_picture(
-    system: System, heatmap_url: str, open_page: OpenPage, scheme: str, colour: str
+    system: System, heatmap_url: str, open_page: OpenPage, scheme: str, color: str
 ) -> None:
     page = open_page(heatmap_url, color_scheme=scheme)
-    alone = open_page(f"{system.availability}/availability/heatmap?{QUERY}&format=svg", color_scheme=scheme)
+    image_page = open_page(f"{system.availability}/availability/heatmap?{QUERY}&format=svg", color_scheme=scheme)
 
-    cell, rectangle = page.locator("table.heat a.best.h9").first, alone.locator("g.best.h9 rect").first
-    assert cell.evaluate("cell => getComputedStyle(cell).backgroundColor") == colour
-    assert rectangle.evaluate("rectangle => getComputedStyle(rectangle).fill") == colour
+    cell, rectangle = page.locator("table.heat a.best.h9").first, image_page.locator("g.best.h9 rect").first
+    assert cell.evaluate("cell => getComputedStyle(cell).backgroundColor") == color
+    assert rectangle.evaluate("rectangle => getComputedStyle(rectangle).fill") == color
 
 
 def test_other_pages_can_embed_the_picture(heatmap_url: str, system: System, open_page: OpenPage) -> None:

@@ -67,7 +67,7 @@ def test_last_guest_responds_and_prints_and_the_next_is_rejected(open_page: Open
 
 
 @pytest.fixture
-def fifty(system: System) -> Iterator[list[str]]:
+def fifty_emails(system: System) -> Iterator[list[str]]:
     """The emails of fifty users with long names, who are always free."""
     emails = [factories.create_user(system.users, f"{number:x<64}", *factories.ALWAYS) for number in range(50)]
     yield emails
@@ -76,10 +76,10 @@ def fifty(system: System) -> Iterator[list[str]]:
 
 
 def test_fifty_people_find_a_time_and_open_its_booking_page(
-    open_page: OpenPage, system: System, fifty: list[str]
+    open_page: OpenPage, system: System, fifty_emails: list[str]
 ) -> None:
     page = open_page(f"{system.suggestions}/find", timezone_id=TIMEZONE)
-    page.get_by_role("textbox", name="Who must come?").fill("\n".join(fifty))
+    page.get_by_role("textbox", name="Who must come?").fill("\n".join(fifty_emails))
     page.get_by_role("button", name="Find a time").click()
     expect(page.get_by_text("All 50 can come").first).to_be_visible()
 

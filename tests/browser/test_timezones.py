@@ -52,10 +52,10 @@ def test_response_started_before_scripts_load_is_preserved(system: System, open_
     expect(page.locator(".facts")).to_contain_text(f"{ELSEWHERE} time")
     page.get_by_label("Your name", exact=True).fill("Ben")
     page.locator("td[tabindex]").first.click()
-    place = page.locator("[data-painter]").evaluate("painter => painter.offsetTop")
+    position = page.locator("[data-painter]").evaluate("painter => painter.offsetTop")
     arrive()
     expect(page.get_by_role("gridcell", selected=True)).to_have_count(1)
-    assert page.locator("[data-painter]").evaluate("painter => painter.offsetTop") == place
+    assert page.locator("[data-painter]").evaluate("painter => painter.offsetTop") == position
     expect(page.get_by_label("Your name", exact=True)).to_have_value("Ben")
     expect(page.locator("[data-state]")).to_have_text("Saved")
 

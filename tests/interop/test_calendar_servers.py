@@ -1,4 +1,4 @@
-"""The same events on real CalDAV servers make the same busy time."""
+"""The same events result in the same busy time on each real CalDAV server."""
 
 from collections.abc import Iterator
 from datetime import UTC, datetime, time, timedelta
@@ -37,7 +37,7 @@ ME = f"mailto:{USERNAME}@example.org"
 
 
 def at(day: int, clock: str, zone: ZoneInfo = BERLIN) -> datetime:
-    """Return a time so many days after MONDAY."""
+    """Return a time this many days after MONDAY."""
     return datetime.combine(MONDAY + timedelta(days=day), time.fromisoformat(clock), zone)
 
 
@@ -50,7 +50,7 @@ def lasts(start: datetime, minutes: int = 60) -> tuple[str, str]:
     return write("DTSTART", start), write("DTEND", start + timedelta(minutes=minutes))
 
 
-def began(day: int, clock: str, zone: ZoneInfo = BERLIN) -> tuple[str, str]:
+def three_years_ago(day: int, clock: str, zone: ZoneInfo = BERLIN) -> tuple[str, str]:
     """Return an hour on that day of the week, three years ago."""
     return lasts(datetime.combine(LONG_AGO + timedelta(days=day), time.fromisoformat(clock), zone))
 
@@ -74,22 +74,22 @@ class Case(NamedTuple):
 WEEKLY = "RRULE:FREQ=WEEKLY"
 CASES = {
     "once": Case(lasts(at(0, "07:00")), [hour(0, "07:00")]),
-    "series that began long ago": Case((*began(0, "09:00"), WEEKLY), [hour(0, "09:00"), hour(7, "09:00")]),
+    "series that began long ago": Case((*three_years_ago(0, "09:00"), WEEKLY), [hour(0, "09:00"), hour(7, "09:00")]),
     "series in another zone": Case(
-        (*began(1, "09:00", NEW_YORK), WEEKLY), [hour(1, "09:00", NEW_YORK), hour(8, "09:00", NEW_YORK)]
+        (*three_years_ago(1, "09:00", NEW_YORK), WEEKLY), [hour(1, "09:00", NEW_YORK), hour(8, "09:00", NEW_YORK)]
     ),
-    "series that has ended": Case((*began(1, "10:00"), f"{WEEKLY};COUNT=5"), []),
-    "series of dates": Case((*began(2, "08:00"), write("RDATE", at(2, "08:00"))), [hour(2, "08:00")]),
+    "series that has ended": Case((*three_years_ago(1, "10:00"), f"{WEEKLY};COUNT=5"), []),
+    "series of dates": Case((*three_years_ago(2, "08:00"), write("RDATE", at(2, "08:00"))), [hour(2, "08:00")]),
     "series without an occurrence": Case(
-        (*began(2, "10:00"), WEEKLY, write("EXDATE", at(2, "10:00"))), [hour(9, "10:00")]
+        (*three_years_ago(2, "10:00"), WEEKLY, write("EXDATE", at(2, "10:00"))), [hour(9, "10:00")]
     ),
     "series with a moved occurrence": Case(
-        (*began(2, "12:00"), WEEKLY),
+        (*three_years_ago(2, "12:00"), WEEKLY),
         [hour(3, "12:30"), hour(9, "12:00")],
         (write("RECURRENCE-ID", at(2, "12:00")), *lasts(at(3, "12:30"))),
     ),
     "series with a declined occurrence": Case(
-        (*began(3, "14:00"), WEEKLY, *invited("ACCEPTED")),
+        (*three_years_ago(3, "14:00"), WEEKLY, *invited("ACCEPTED")),
         [hour(10, "14:00")],
         (write("RECURRENCE-ID", at(3, "14:00")), *lasts(at(3, "14:00")), *invited("DECLINED")),
     ),
@@ -185,7 +185,7 @@ def test_same_events_make_the_same_busy_time(server: CalDAVServer, ann: Ann) -> 
     assert busy == {interval for case in CASES.values() for interval in case.busy}
 
     number = [*CASES].index("series that began long ago")
-    server.put("work", str(number), *began(0, "20:00"), WEEKLY)
+    server.put("work", str(number), *three_years_ago(0, "20:00"), WEEKLY)
     server.delete("work", str([*CASES].index("once")))
     busy -= {hour(0, "07:00"), hour(0, "09:00"), hour(7, "09:00")}
     busy |= {hour(0, "20:00"), hour(7, "20:00")}

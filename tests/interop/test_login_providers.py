@@ -20,12 +20,12 @@ pytestmark = pytest.mark.outside
 
 ANN, BOSS, EVE, NEW = (f"{name}@example.org" for name in ("ann", "boss", "eve", "new"))
 PASSWORD = "Secret-123"
-PATIENCE_MILLISECONDS = 20_000
+TIMEOUT_MILLISECONDS = 20_000
 MEMORY = Path("/dev/shm")  # Gitea writes hundreds of files when it starts
 
 Open = Callable[[str], Page]
 
-expect.set_options(timeout=PATIENCE_MILLISECONDS)
+expect.set_options(timeout=TIMEOUT_MILLISECONDS)
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +43,7 @@ def open_page(browser: Browser) -> Iterator[Open]:
 
     def open_page(address: str) -> Page:
         devices.append(browser.new_context(locale="en-GB"))
-        devices[-1].set_default_timeout(PATIENCE_MILLISECONDS)
+        devices[-1].set_default_timeout(TIMEOUT_MILLISECONDS)
         page = devices[-1].new_page()
         page.goto(address)
         return page

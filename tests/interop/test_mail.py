@@ -37,7 +37,7 @@ SENT_SECONDS = 600  # the lease of a killed process, and the pause after several
 
 
 class Worker(Server):
-    """The worker, which sends mail."""
+    """The worker, which sends emails."""
 
     def ready(self) -> bool:
         return True
@@ -62,7 +62,7 @@ class Office(Service):
         body = {"title": name, "attendees": [EMAILS[0]], "invite": invite, "if_free": False, **times, **extra}
         requests.put(f"{self.url}/bookings/{name}", json=body, timeout=60).raise_for_status()
 
-    def wait_for_mail(self) -> None:
+    def wait_for_email(self) -> None:
         """Wait until the metric reports no pending notifications."""
         eventually(
             lambda: "\nw2meet_mail_waiting 0.0\n" in requests.get(f"{self.url}/metrics", timeout=60).text,
@@ -118,8 +118,8 @@ def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) ->
     text = mail.get_body(("plain",)).get_content()
 
     for read in READERS:
-        clocks = [time.strftime("%m-%d %H", time.gmtime(start)) for start in read(read_invitation(mail))]
-        assert (len(clocks), clocks[:2], clocks[-1]) == (13, ["01-07 09", "01-21 09"], "04-08 08")
+        utc_starts = [time.strftime("%m-%d %H", time.gmtime(start)) for start in read(read_invitation(mail))]
+        assert (len(utc_starts), utc_starts[:2], utc_starts[-1]) == (13, ["01-07 09", "01-21 09"], "04-08 08")
     assert "Mon 7 Jan, 10:00 to 11:00, then every week until Mon 8 Apr (Europe/Berlin)" in text
     assert "No meeting on Mon 14 Jan" in text
 
@@ -137,7 +137,7 @@ def find_sequence(invitation: str) -> int:
     return int(event["SEQUENCE"])
 
 
-def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server_is_away(
+def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server_is_down(
     office: Office, tmp_path: Path, program: Callable[[str], str]
 ) -> None:
     program("/usr/libexec/evolution-calendar-factory")

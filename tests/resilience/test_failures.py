@@ -24,7 +24,7 @@ from tests.support.redis_data import stored_emails
 from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, Server, Service, System, eventually
 
 ANN = factories.email("ann")
-CLOCKS = ROOT / "tests" / "clocks"
+CLOCK_SHIFT_DIR = ROOT / "tests" / "clocks"
 
 
 def read(connection: http.client.HTTPConnection, name: str) -> None:
@@ -195,9 +195,9 @@ def test_stopping_service_serves_the_connections_in_its_backlog(redis: Redis) ->
 def test_stopping_service_refuses_connections_during_a_slow_upload(redis: Redis) -> None:
     """Otherwise clients would wait for a worker that accepts no more requests."""
     body = json.dumps({"email": ANN, "name": "Ann"}).encode()
-    patient = {"GUNICORN_CMD_ARGS": f"--graceful-timeout {TIMEOUT_SECONDS}"}
+    long_grace_period = {"GUNICORN_CMD_ARGS": f"--graceful-timeout {TIMEOUT_SECONDS}"}
     with (
-        Service("user-service", None, REDIS_URL=redis.url, **patient) as users,
+        Service("user-service", None, REDIS_URL=redis.url, **long_grace_period) as users,
         closing(http.client.HTTPConnection(urlsplit(users.url).netloc, timeout=TIMEOUT_SECONDS)) as upload,
     ):
         upload.putrequest("POST", "/users")
@@ -276,7 +276,7 @@ def test_services_may_start_in_any_order(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_default_window_is_the_same_in_services_with_different_clocks(users: Service) -> None:
     factories.create_user(users.url, "ann", *factories.ALWAYS)
-    ahead = {"PYTHONPATH": str(CLOCKS), "CLOCK_AHEAD_HOURS": "72"}
+    ahead = {"PYTHONPATH": str(CLOCK_SHIFT_DIR), "CLOCK_AHEAD_HOURS": "72"}
     with (
         Service("availability-service", None, USER_SERVICE_URL=users.url, **ahead) as availability,
         Service("suggestion-service", AVAILABILITY_SERVICE_URL=availability.url) as service,

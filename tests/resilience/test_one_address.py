@@ -56,12 +56,12 @@ def test_each_path_leads_to_its_service(gateway: Gateway, service: str) -> None:
     if service != SERVICES[0]:
         own -= paths_of(SERVICES[0])  # those that all services have, such as /health and /login
 
-    answering = {
+    service_by_path = {
         path: requests.get(gateway.url + path, timeout=30).json().get("service") for path in own - {"/metrics"}
     }
 
-    assert len(answering) > 2
-    assert set(answering.values()) == {service}, answering
+    assert len(service_by_path) > 2
+    assert set(service_by_path.values()) == {service}, service_by_path
 
 
 def send_request(

@@ -37,7 +37,7 @@ def redis(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Redis]:
 
 
 @pytest.fixture(scope="module")
-def small(redis: Redis) -> Iterator[Service]:
+def small_service(redis: Redis) -> Iterator[Service]:
     """A user-service that handles few requests at once."""
     env = {"REDIS_URL": redis.url, "HEALTH_SECONDS": "1", "WEB_CONCURRENCY": "1", "MAX_IN_FLIGHT": str(LIMIT)}
     with Service("user-service", None, **env) as service:
@@ -45,7 +45,7 @@ def small(redis: Redis) -> Iterator[Service]:
 
 
 @pytest.fixture(scope="module")
-def usual(redis: Redis) -> Iterator[Service]:
+def default_service(redis: Redis) -> Iterator[Service]:
     """A user-service with one worker and the default limit."""
     with Service("user-service", REDIS_URL=redis.url, WEB_CONCURRENCY="1") as service:
         yield service
@@ -75,29 +75,31 @@ def resident_bytes(process: int) -> int:
 
 
 def test_incomplete_head_is_disconnected(redis: Redis) -> None:
-    with Service("user-service", None, REDIS_URL=redis.url, GUNICORN_CMD_ARGS="--keep-alive 1") as impatient:
-        with socket.create_connection((HOST, urlsplit(impatient.url).port or 0), timeout=30) as half:
+    with Service(
+        "user-service", None, REDIS_URL=redis.url, GUNICORN_CMD_ARGS="--keep-alive 1"
+    ) as short_timeout_service:
+        with socket.create_connection((HOST, urlsplit(short_timeout_service.url).port or 0), timeout=30) as half:
             half.sendall(b"GET /users HTTP/1.1\r\nHo")
             assert half.recv(1) == b""
-        assert "Traceback" not in impatient.log
+        assert "Traceback" not in short_timeout_service.log
 
 
-def test_aborted_upload_leaves_no_traceback(usual: Service) -> None:
-    upload = begin_upload(usual)
+def test_aborted_upload_leaves_no_traceback(default_service: Service) -> None:
+    upload = begin_upload(default_service)
     upload.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # close it with a reset
     upload.close()
 
-    eventually(lambda: "POST /users 400" in usual.log, "the upload in the log")
-    assert "Traceback" not in usual.log
+    eventually(lambda: "POST /users 400" in default_service.log, "the upload in the log")
+    assert "Traceback" not in default_service.log
 
 
-def test_requests_above_the_limit_are_rejected_immediately(small: Service, redis: Redis) -> None:
+def test_requests_above_the_limit_are_rejected_immediately(small_service: Service, redis: Redis) -> None:
     with ThreadPoolExecutor(10 * LIMIT) as pool:
         redis.freeze()
         try:
-            futures = [pool.submit(get, small) for _ in range(10 * LIMIT)]
+            futures = [pool.submit(get, small_service) for _ in range(10 * LIMIT)]
             eventually(lambda: sum(future.done() for future in futures) >= 9 * LIMIT, "rejected requests")
-            operation = [get(small, path).status_code for path in ("/health/live", "/health", "/metrics")]
+            operation = [get(small_service, path).status_code for path in ("/health/live", "/health", "/metrics")]
         finally:
             redis.thaw()
         responses = sorted((future.result() for future in futures), key=lambda response: response.status_code)
@@ -108,34 +110,37 @@ def test_requests_above_the_limit_are_rejected_immediately(small: Service, redis
         assert_problem(response, 503, TOO_MUCH)
         assert response.json()["type"] == "urn:w2meet:problem:overloaded"
         assert int(response.headers["Retry-After"]) > 0
-    eventually(lambda: get(small).status_code == 200, "a response")
+    eventually(lambda: get(small_service).status_code == 200, "a response")
 
 
-def test_browser_above_the_limit_gets_a_page(small: Service, redis: Redis) -> None:
+def test_browser_above_the_limit_gets_a_page(small_service: Service, redis: Redis) -> None:
     def read() -> str:
         browser = {"Accept": BROWSER, "Accept-Language": "de"}
-        return requests.get(f"{small.url}/start", headers=browser, timeout=30).text
+        return requests.get(f"{small_service.url}/start", headers=browser, timeout=30).text
 
     with ThreadPoolExecutor(LIMIT) as pool:
         redis.freeze()
         try:
-            futures = [pool.submit(get, small) for _ in range(LIMIT)]
+            futures = [pool.submit(get, small_service) for _ in range(LIMIT)]
             eventually(lambda: "Gerade ist zu viel los." in read(), "a page")
         finally:
             redis.thaw()
     assert {future.result().status_code for future in futures} <= {200, 503}
 
 
-def test_short_burst_is_served(usual: Service) -> None:
+def test_short_burst_is_served(default_service: Service) -> None:
     with ThreadPoolExecutor(60) as pool:
-        responses = list(pool.map(lambda _: get(usual), range(240)))
+        responses = list(pool.map(lambda _: get(default_service), range(240)))
 
     assert {response.status_code for response in responses} == {200}
 
 
-def test_overload_of_user_service_is_reported_by_availability_service(small: Service, redis: Redis) -> None:
+def test_overload_of_user_service_is_reported_by_availability_service(small_service: Service, redis: Redis) -> None:
     path = f"/availability/common?attendees={factories.email('ann')}"
-    with Service("availability-service", USER_SERVICE_URL=small.url) as above, ThreadPoolExecutor(3 * LIMIT) as pool:
+    with (
+        Service("availability-service", USER_SERVICE_URL=small_service.url) as above,
+        ThreadPoolExecutor(3 * LIMIT) as pool,
+    ):
         redis.freeze()
         try:
             futures = [pool.submit(get, above, path) for _ in range(3 * LIMIT)]
@@ -167,23 +172,23 @@ def test_many_heat_maps_do_not_block_other_requests(redis: Redis) -> None:
         assert service.workers == before
 
 
-def test_memory_for_large_bodies_is_bounded(usual: Service) -> None:
-    (worker,) = usual.workers
+def test_memory_for_large_bodies_is_bounded(default_service: Service) -> None:
+    (worker,) = default_service.workers
     before = resident_bytes(worker)
     with ExitStack() as stack:
-        first = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
-        extra = [stack.enter_context(begin_upload(usual)) for _ in range(BODIES)]
+        first = [stack.enter_context(begin_upload(default_service)) for _ in range(BODIES)]
+        extra = [stack.enter_context(begin_upload(default_service)) for _ in range(BODIES)]
         assert {status(connection) for connection in extra} == {503}
         assert resident_bytes(worker) - before < 3 * BODIES * BODY_BYTES
-        page = requests.post(f"{usual.url}/week", "x" * BODY_BYTES, headers=FORM, timeout=30)
+        page = requests.post(f"{default_service.url}/week", "x" * BODY_BYTES, headers=FORM, timeout=30)
         assert (page.status_code, page.headers["Retry-After"], "Too much is going on" in page.text) == (503, "1", True)
-        assert get(usual).status_code == 200
+        assert get(default_service).status_code == 200
 
         for connection in first:
             connection.sendall(b" ")
             assert status(connection) == 400
 
-    assert get(usual).status_code == 200
+    assert get(default_service).status_code == 200
 
 
 def send_request(service: Service) -> int:

@@ -21,7 +21,7 @@ AUTUMN = {"start": "2026-10-25", "end": "2026-10-27", "timezone": "Europe/Berlin
 
 
 @pytest.fixture
-def two(store_user: StoreUser, availability: Service) -> list[str]:
+def two_attendees(store_user: StoreUser, availability: Service) -> list[str]:
     """Return two attendees who can meet on Monday from 9 to 11."""
     return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")]
 
@@ -37,10 +37,12 @@ def attendee_roles(event: Any) -> dict[str, str]:
     return {unquote(item.value): item.params["ROLE"][0] for item in getattr(event, "attendee_list", [])}
 
 
-def test_suggestion_is_an_event_that_other_programs_read(two, client):
+def test_suggestion_is_an_event_that_other_programs_read(two_attendees, client):
     before = datetime.now(UTC).replace(microsecond=0)
 
-    response = client.get("/suggestions", {"attendees": two, "timezone": "Europe/Berlin", "format": "ics", **WEEK})
+    response = client.get(
+        "/suggestions", {"attendees": two_attendees, "timezone": "Europe/Berlin", "format": "ics", **WEEK}
+    )
 
     assert response.status_code == 200
     assert response["Content-Type"] == "text/calendar; charset=utf-8"
@@ -57,8 +59,8 @@ def test_suggestion_is_an_event_that_other_programs_read(two, client):
     assert not hasattr(event, "organizer")
 
 
-def test_index_picks_one_suggestion(two, client):
-    query: dict[str, Any] = {"attendees": two, "limit": 2, "format": "ics", **WEEK}
+def test_index_picks_one_suggestion(two_attendees, client):
+    query: dict[str, Any] = {"attendees": two_attendees, "limit": 2, "format": "ics", **WEEK}
 
     both = events(client.get("/suggestions", query).text)
     second = events(client.get("/suggestions", {**query, "index": 1}).text)
@@ -69,22 +71,32 @@ def test_index_picks_one_suggestion(two, client):
 
 
 @pytest.mark.parametrize("method", ["get", "post"])
-def test_organizer_sends_an_invitation(two, client, method):
-    query = {"attendees": two, "title": "Lunch, at noon; \u00fcber\\all", "organizer": two[1].upper(), **WEEK}
+def test_organizer_sends_an_invitation(two_attendees, client, method):
+    query = {
+        "attendees": two_attendees,
+        "title": "Lunch, at noon; \u00fcber\\all",
+        "organizer": two_attendees[1].upper(),
+        **WEEK,
+    }
 
     response = getattr(client, method)("/suggestions", query, format="json", headers={"Accept": ICS})
 
     (event,) = events(response.text)
     assert "METHOD:REQUEST\r\n" in response.text
     assert event.summary.value == "Lunch, at noon; \u00fcber\\all"
-    assert event.organizer.value == f"mailto:{two[1]}"
-    assert attendee_roles(event) == {f"mailto:{email}": "REQ-PARTICIPANT" for email in two}
-    params = {item.value: (item.params["PARTSTAT"], item.params.get("RSVP")) for item in event.attendee_list}
-    assert params == {f"mailto:{two[0]}": (["NEEDS-ACTION"], ["TRUE"]), f"mailto:{two[1]}": (["ACCEPTED"], None)}
+    assert event.organizer.value == f"mailto:{two_attendees[1]}"
+    assert attendee_roles(event) == {f"mailto:{email}": "REQ-PARTICIPANT" for email in two_attendees}
+    participation = {item.value: (item.params["PARTSTAT"], item.params.get("RSVP")) for item in event.attendee_list}
+    assert participation == {
+        f"mailto:{two_attendees[0]}": (["NEEDS-ACTION"], ["TRUE"]),
+        f"mailto:{two_attendees[1]}": (["ACCEPTED"], None),
+    }
 
 
-def test_several_suggestions_are_not_an_invitation(two, client):
-    response = client.get("/suggestions", {"attendees": two, "organizer": two[0], "limit": 2, "format": "ics", **WEEK})
+def test_several_suggestions_are_not_an_invitation(two_attendees, client):
+    response = client.get(
+        "/suggestions", {"attendees": two_attendees, "organizer": two_attendees[0], "limit": 2, "format": "ics", **WEEK}
+    )
 
     assert response.text.count("BEGIN:VEVENT") == 2
     assert "METHOD:" not in response.text
@@ -122,8 +134,8 @@ def test_bad_title_or_organizer_returns_400(client, extra, errors):
     assert [(error["field"], error["code"]) for error in response.json()["errors"]] == errors
 
 
-def test_post_returns_an_event_for_each_suggestion(two, client):
-    query = {"attendees": two, "limit": 5, "step": 30, **WEEK}
+def test_post_returns_an_event_for_each_suggestion(two_attendees, client):
+    query = {"attendees": two_attendees, "limit": 5, "step": 30, **WEEK}
 
     response = client.post("/suggestions", query, format="json", headers={"Accept": ICS})
 
@@ -135,9 +147,9 @@ def test_post_returns_an_event_for_each_suggestion(two, client):
     assert "TZID=" not in response.text
 
 
-def test_uid_depends_on_the_attendees_and_the_time(two, client):
+def test_uid_depends_on_the_attendees_and_the_time(two_attendees, client):
     def uids(**params: Any) -> list[str]:
-        response = client.get("/suggestions", {"attendees": two, "format": "ics", **WEEK, **params})
+        response = client.get("/suggestions", {"attendees": two_attendees, "format": "ics", **WEEK, **params})
         return [event.uid.value for event in events(response.text)]
 
     first, second = uids(limit=2)
@@ -145,13 +157,13 @@ def test_uid_depends_on_the_attendees_and_the_time(two, client):
     assert uids() == uids(timezone="Asia/Kathmandu") == uids(names="false") == [first]
     assert uids(prefer="last") == [second]
     assert uids(duration=30) != [first]
-    assert uids(attendees=two[:1], start="2026-11-23T09:00:00Z") != [first]
+    assert uids(attendees=two_attendees[:1], start="2026-11-23T09:00:00Z") != [first]
 
 
-def test_event_names_optional_and_missing_attendees(two, store_user, client):
+def test_event_names_optional_and_missing_attendees(two_attendees, store_user, client):
     guest = store_user("o'neil+a/b%", "monday 11-12")
     query: dict[str, Any] = {
-        "attendees": two,
+        "attendees": two_attendees,
         "optional_attendees": guest,
         "organizer": guest,
         "min_attendees": 1,
@@ -161,27 +173,30 @@ def test_event_names_optional_and_missing_attendees(two, store_user, client):
 
     (event,) = events(client.get("/suggestions", {**query, "format": "ics"}).text)
 
-    assert attendee_roles(event) == {f"mailto:{email}": "REQ-PARTICIPANT" for email in two} | {
+    assert attendee_roles(event) == {f"mailto:{email}": "REQ-PARTICIPANT" for email in two_attendees} | {
         f"mailto:{guest}": "OPT-PARTICIPANT"
     }
     assert event.summary.value == "Meeting with Ann"
     assert event.description.value == "Not free: bob@example.org"
 
 
-def test_names_false_omits_all_attendees(two, client):
+def test_names_false_omits_all_attendees(two_attendees, client):
     response = client.get(
-        "/suggestions", {"attendees": two, "organizer": two[0], "names": "false", "format": "ics", **WEEK}
+        "/suggestions",
+        {"attendees": two_attendees, "organizer": two_attendees[0], "names": "false", "format": "ics", **WEEK},
     )
 
     assert attendee_roles(*events(response.text)) == {}
     assert "@" not in response.text
 
 
-def test_calendar_without_suggestions_gives_the_reason(two, store_user, client):
-    query: dict[str, Any] = {"attendees": [*two, store_user("cyd", "monday 20-21")], "format": "ics", **WEEK}
+def test_calendar_without_suggestions_gives_the_reason(two_attendees, store_user, client):
+    query: dict[str, Any] = {"attendees": [*two_attendees, store_user("cyd", "monday 20-21")], "format": "ics", **WEEK}
 
     apart = ical_parsers.parse_calendar(client.get("/suggestions", query).text)
-    short = ical_parsers.parse_calendar(client.get("/suggestions", {**query, "attendees": two, "duration": 600}).text)
+    short = ical_parsers.parse_calendar(
+        client.get("/suggestions", {**query, "attendees": two_attendees, "duration": 600}).text
+    )
 
     assert not hasattr(apart, "vevent")
     assert apart.x_w2meet_empty_reason.value == "no_overlap"

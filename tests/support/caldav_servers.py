@@ -88,8 +88,8 @@ class Radicale(CalDAVServer):
         port = free_port()
         users_in = ["--auth-type", "htpasswd", "--auth-htpasswd-filename", str(users)]
         options = ["--auth-htpasswd-encryption", "plain", "--auth-delay", "0.01", "--no-ssl"]
-        where = ["--storage-filesystem-folder", f"{self._folder.name}/data", "--hosts", f"{HOST}:{port}"]
-        super().__init__([sys.executable, "-m", "radicale", "-C", "", *users_in, *options, *where], port)
+        server_args = ["--storage-filesystem-folder", f"{self._folder.name}/data", "--hosts", f"{HOST}:{port}"]
+        super().__init__([sys.executable, "-m", "radicale", "-C", "", *users_in, *options, *server_args], port)
 
     def close(self) -> None:
         super().close()
@@ -105,9 +105,9 @@ class Xandikos(CalDAVServer):
     def __init__(self) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="w2meet-test-")
         port = free_port()
-        where = ["--defaults", "--current-user-principal", f"/{USERNAME}/", "-l", HOST, "-p", str(port)]
+        server_args = ["--defaults", "--current-user-principal", f"/{USERNAME}/", "-l", HOST, "-p", str(port)]
         env = {"XDG_DATA_HOME": f"{self._folder.name}/state"}
-        super().__init__([*self.start_with, "-d", f"{self._folder.name}/data", *where], port, env)
+        super().__init__([*self.start_with, "-d", f"{self._folder.name}/data", *server_args], port, env)
 
     def close(self) -> None:
         super().close()
@@ -146,8 +146,8 @@ class Postgres(Server):
         options = ["--username=postgres", "--auth=trust", "--no-sync", "--encoding=UTF8", "--locale=C"]
         create = [*start, str(programs / "initdb"), *options, data]
         subprocess.run(create, cwd=self._folder.name, check=True, capture_output=True)
-        where = ["-D", data, "-h", HOST, "-p", str(self.port), "-k", "", "-F"]
-        super().__init__([*start, str(programs / "postgres"), *where])
+        server_args = ["-D", data, "-h", HOST, "-p", str(self.port), "-k", "", "-F"]
+        super().__init__([*start, str(programs / "postgres"), *server_args])
         self.login = {"PGHOST": HOST, "PGPORT": str(self.port), "PGUSER": "postgres"}
 
     def ready(self) -> bool:
@@ -309,8 +309,8 @@ class Cyrus(CalDAVServer):
         if is_root:
             subprocess.run(["chown", "-R", "nobody", folder], check=True)
         start = ["setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups"] if is_root else []
-        where = ["-C", f"{folder}/imapd.conf", "-M", f"{folder}/cyrus.conf", "-p", f"{folder}/pid", "-D"]
-        super().__init__([*start, str(programs / "master"), *where], port, env)
+        server_args = ["-C", f"{folder}/imapd.conf", "-M", f"{folder}/cyrus.conf", "-p", f"{folder}/pid", "-D"]
+        super().__init__([*start, str(programs / "master"), *server_args], port, env)
 
     def _write_zone(self, folder: Path, name: str) -> None:
         """Cyrus does not start without the definition of a time zone."""
@@ -351,7 +351,7 @@ def find_php() -> tuple[Path, list[str], dict[str, str]]:
 
 
 class SabreDAV(CalDAVServer):
-    """sabre/dav, on which Nextcloud and Baikal are built. It wants Digest authentication."""
+    """sabre/dav, on which Nextcloud and Baikal are built. It requires Digest authentication."""
 
     home = f"/calendars/{USERNAME}/"
     auth = HTTPDigestAuth(USERNAME, PASSWORD)

@@ -83,8 +83,8 @@ def emulate_ios_15(context: BrowserContext) -> None:
         context.add_init_script(f"for (const name of '{names}'.split(' ')) delete {owner}[name]")
 
     def drop(route: Route) -> None:
-        sheet = requests.get(route.request.url, timeout=30).text
-        route.fulfill(body=_CSS_MISSING_IN_IOS_15.sub("-unknown", sheet), content_type="text/css")
+        stylesheet = requests.get(route.request.url, timeout=30).text
+        route.fulfill(body=_CSS_MISSING_IN_IOS_15.sub("-unknown", stylesheet), content_type="text/css")
 
     context.route("**/*.css", drop)
 

@@ -99,7 +99,7 @@ class Compose:
         finally:
             docker("network", "connect", "--alias", service, network, container)
 
-    def left(self) -> list[str]:
+    def list_resources(self) -> list[str]:
         """Return the IDs of all containers, volumes and networks of the project."""
         label = f"label=com.docker.compose.project={self.project}"
         kinds = (["ps", "--all"], ["volume", "ls"], ["network", "ls"])

@@ -43,11 +43,11 @@ def is_healthy(system: System) -> bool:
 
 def assert_group_gets_its_meeting(system: System, group: list[str]) -> None:
     """Check the common time and the suggestion for the users of `create_group`."""
-    response = fetch_suggestions(system, group).json()
+    data = fetch_suggestions(system, group).json()
 
     assert fetch_common_time(system, group).json()["common"] == [
         {"start": "2030-01-07T09:00:00+01:00", "end": "2030-01-07T10:15:00+01:00", "day": "monday", "minutes": 75}
     ]
-    (meeting,) = response["suggestions"]
+    (meeting,) = data["suggestions"]
     assert (meeting["start"], meeting["end"]) == ("2030-01-07T09:00:00+01:00", "2030-01-07T10:00:00+01:00")
     assert meeting["available"] == group

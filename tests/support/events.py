@@ -53,7 +53,7 @@ MEETINGS = [
 
 
 def busy_starts(api_request: Any) -> list[datetime]:
-    """Return the start of interval interval in which Ann is busy during SERIES."""
+    """Return the start of each interval in which Ann is busy during SERIES."""
     busy = api_request("GET", "/users/ann@example.org/busy?start=2030-03-01&end=2030-05-01").json()["busy"]
     return [datetime.fromisoformat(interval["start"]) for interval in busy]
 

@@ -107,7 +107,7 @@ def before_call(context: HookContext, case: Case[Any], kwargs: dict[str, Any]) -
 
 
 def _fix_texts(value: Any) -> Any:
-    """Replace texts that cannot be seen, or have control characters."""
+    """Replace strings that are invisible or have control characters."""
     if isinstance(value, dict):
         return {name: _fix_texts(inner) for name, inner in value.items()}
     if isinstance(value, list):

@@ -47,8 +47,8 @@ class _SMTPHandler(socketserver.StreamRequestHandler):
         """Reply to commands until the client sends QUIT."""
         self.wfile.write(b"220 test\r\n")
         while line := self.rfile.readline().decode().strip():
-            usual = {"data": "354 go on", "quit": "221 bye"}.get(line.lower(), "250 ok")
-            reply = self._reply(line, usual)
+            default_reply = {"data": "354 go on", "quit": "221 bye"}.get(line.lower(), "250 ok")
+            reply = self._reply(line, default_reply)
             if not reply:
                 return
             if reply.startswith("354"):
@@ -57,10 +57,11 @@ class _SMTPHandler(socketserver.StreamRequestHandler):
                 if not self._reply(".", "250 taken"):
                     return
 
-    def _reply(self, line: str, usual: str) -> str:
+    def _reply(self, line: str, default_reply: str) -> str:
         """Send a reply and return it. Return "" if the session is over."""
         reply = next(
-            (reply for start, reply in self.server.replies.items() if line.lower().startswith(start.lower())), usual
+            (reply for start, reply in self.server.replies.items() if line.lower().startswith(start.lower())),
+            default_reply,
         )
         if line == ".":
             self.server.is_responsive.wait(60)

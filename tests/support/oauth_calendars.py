@@ -255,7 +255,7 @@ class Microsoft(OAuthCalendars):
         others = [
             {"id": calendar_id, "name": calendar_id.title(), "isDefaultCalendar": False} for calendar_id in self.others
         ]
-        return self.cut([main, *others], self.list_path, query)
+        return self.paginate([main, *others], self.list_path, query)
 
     def handle_api_request(self, grant: Grant, path: str, query: Query) -> Behavior:
         if not any(scope.endswith("Calendars.ReadBasic") for scope in grant.scope.split()):
@@ -273,9 +273,9 @@ class Microsoft(OAuthCalendars):
         shown = [
             event for event in views[path] if event["start"]["dateTime"] < end and event["end"]["dateTime"] > start
         ]
-        return self.cut(shown, path, query)
+        return self.paginate(shown, path, query)
 
-    def cut(self, shown: list[dict[str, Any]], path: str, query: Query) -> Behavior:
+    def paginate(self, shown: list[dict[str, Any]], path: str, query: Query) -> Behavior:
         """Return one page of a list, and where the next one is."""
         first, size = int(query.get("$skip", 0)), min(int(query.get("$top", 10)), self.max_page_size)
         page: dict[str, Any] = {"@odata.context": "...", "value": shown[first : first + size]}

@@ -13,8 +13,8 @@ DAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 UTC_ZONE = timezones.get_timezone(timezones.DEFAULT_TIMEZONE)
 
 
-def format_value(moment: date) -> str:
-    return moment.strftime("%Y%m%dT%H%M%S" if isinstance(moment, datetime) else "%Y%m%d")
+def format_value(value: date) -> str:
+    return value.strftime("%Y%m%dT%H%M%S" if isinstance(value, datetime) else "%Y%m%d")
 
 
 def assert_busy(content: bytes, home: ZoneInfo, window: tuple[int, int], expected: set[int]) -> None:
@@ -27,7 +27,7 @@ def assert_busy(content: bytes, home: ZoneInfo, window: tuple[int, int], expecte
     assert sorted(found ^ (expected & {*range(*window)}))[:9] == []
 
 
-def covered_minutes(shown_there: datetime, zone: ZoneInfo, length: int) -> range:
+def covered_minutes(local_start: datetime, zone: ZoneInfo, length: int) -> range:
     """Return the minutes that an event of this length touches: one more if the UTC offset has seconds."""
-    seconds = int((shown_there.replace(tzinfo=zone) - EPOCH).total_seconds())
+    seconds = int((local_start.replace(tzinfo=zone) - EPOCH).total_seconds())
     return range(seconds // 60, -(-(seconds + length * 60) // 60))

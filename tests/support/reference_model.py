@@ -44,10 +44,10 @@ Run = tuple[int, int, frozenset[str]]
 
 
 class Attendee(NamedTuple):
-    """An attendee, with fields in the order of the product's Person. The week has one bit per slot."""
+    """An attendee, with the fields of the service's Attendee, in order. The week has one bit per slot."""
 
     email: str
-    zone: ZoneInfo
+    tz: ZoneInfo
     week: int
     slots: int = SLOTS
     overrides: Mapping[date, int] = MappingProxyType({})
@@ -59,14 +59,14 @@ def minute(text: str) -> int:
     return int(datetime.fromisoformat(text).timestamp()) // 60
 
 
-def local_time(at: int, where: ZoneInfo) -> datetime:
+def local_time(at: int, tz: ZoneInfo) -> datetime:
     """Return the local time at which a minute begins."""
-    return datetime.fromtimestamp(at * 60, where).replace(tzinfo=None, fold=0)
+    return datetime.fromtimestamp(at * 60, tz).replace(tzinfo=None, fold=0)
 
 
-def quarters(where: ZoneInfo, start: int, end: int) -> list[int]:
+def quarters(tz: ZoneInfo, start: int, end: int) -> list[int]:
     """Return the quarter of the week, 0 to 671, of each minute."""
-    local = [datetime.fromtimestamp(at * 60, where) for at in range(start, end)]
+    local = [datetime.fromtimestamp(at * 60, tz) for at in range(start, end)]
     return [time.weekday() * 96 + time.hour * 4 + time.minute // 15 for time in local]
 
 
@@ -85,12 +85,12 @@ def presence(attendees: Sequence[Attendee], start: int, end: int) -> list[frozen
 
 
 def free_minutes(attendee: Attendee, start: int, end: int) -> list[bool]:
-    """Return whether a attendee is free in each minute: by override, or else by week, and not busy."""
+    """Return whether an attendee is free in each minute: by override, or else by week, and not busy."""
     week = [is_free(attendee.week, quarter * attendee.slots // QUARTERS, attendee.slots) for quarter in range(QUARTERS)]
     days = {day: [is_free(row, quarter, 96) for quarter in range(96)] for day, row in attendee.overrides.items()}
     free = []
-    for at, quarter in zip(range(start, end), quarters(attendee.zone, start, end), strict=True):
-        row = days.get(datetime.fromtimestamp(at * 60, attendee.zone).date()) if days else None
+    for at, quarter in zip(range(start, end), quarters(attendee.tz, start, end), strict=True):
+        row = days.get(datetime.fromtimestamp(at * 60, attendee.tz).date()) if days else None
         free.append(row[quarter % 96] if row else week[quarter])
     for begin, until in attendee.busy:
         inside = range(max(begin, start), min(until, end))
@@ -117,14 +117,14 @@ def meetings(
     before: int,
     *,
     align: int = 1,
-    shows: Sequence[int] = (),
+    local_minutes: Sequence[int] = (),
 ) -> list[Run]:
     """Return the meetings that start before a minute, with those who can stay, by trying each minute.
 
-    `free` has the free attendees of each minute from 0 on, and `shows` the minute of the hour in local time.
+    `free` has the free attendees of each minute from 0 on, and `local_minutes` the minute of the hour in local time.
     """
     enough = [len(group & required) >= quorum for group in free]
-    aligned = [align == 1 or shows[at] % align == 0 for at in range(len(free))]
+    aligned = [align == 1 or local_minutes[at] % align == 0 for at in range(len(free))]
     stride = next(minutes for minutes in count(step, step) if minutes % align == 0)
     candidates = set()
     for origin in (at for at in range(len(free)) if enough[at]):
@@ -136,29 +136,29 @@ def meetings(
                     expected = at + stride
     feasible = []
     for start in sorted(at for at in candidates if at < before and at + duration <= len(free)):
-        staying = frozenset.intersection(*free[start : start + duration])
-        if len(staying & required) >= quorum:
-            feasible.append((start, start + duration, staying))
+        present = frozenset.intersection(*free[start : start + duration])
+        if len(present & required) >= quorum:
+            feasible.append((start, start + duration, present))
     return feasible
 
 
 @cache
 def offset_transitions(name: str) -> tuple[int, ...]:
     """Return the minutes at which the UTC offset of a zone changes, in all supported years."""
-    where = get_timezone(name)
+    tz = get_timezone(name)
     transitions = []
     for before in range(FIRST_MINUTE, LAST_MINUTE - DAY, DAY):
         low, high = before, before + DAY
-        if _offset(low, where) != (after := _offset(high, where)):
+        if _offset(low, tz) != (after := _offset(high, tz)):
             while high - low > 1:
                 middle = (low + high) // 2
-                low, high = (low, middle) if _offset(middle, where) == after else (middle, high)
+                low, high = (low, middle) if _offset(middle, tz) == after else (middle, high)
             transitions.append(high)
     return tuple(transitions)
 
 
-def _offset(at: int, where: ZoneInfo) -> object:
-    return datetime.fromtimestamp(at * 60, where).utcoffset()
+def _offset(at: int, tz: ZoneInfo) -> object:
+    return datetime.fromtimestamp(at * 60, tz).utcoffset()
 
 
 @st.composite
@@ -195,10 +195,10 @@ def weeks(slots: int = QUARTERS) -> st.SearchStrategy[int]:
 @st.composite
 def queries(draw: st.DrawFn, max_days: int = 10) -> tuple[list[Attendee], int, int]:
     """Draw one to five attendees, and a window that usually contains, touches or just misses a DST change."""
-    where, change = draw(dst_transitions())
+    tz, change = draw(dst_transitions())
     near = draw(st.sets(st.sampled_from(ZONES), min_size=1, max_size=3))
-    others = st.sampled_from([where, *map(get_timezone, sorted(near))])
-    zones = [where] + [draw(others) for _ in range(draw(st.sampled_from(range(5))))]
+    others = st.sampled_from([tz, *map(get_timezone, sorted(near))])
+    zones = [tz] + [draw(others) for _ in range(draw(st.sampled_from(range(5))))]
     sizes = [draw(st.sampled_from([SLOTS, QUARTERS])) for _ in zones]
     length = draw(st.sampled_from(range(max_days))) * DAY + draw(st.integers(1, DAY))
     # Hypothesis prefers small integers, which would make most windows begin at the change.
@@ -213,8 +213,8 @@ def queries(draw: st.DrawFn, max_days: int = 10) -> tuple[list[Attendee], int, i
         case _:
             start = draw(supported_minutes())
     attendees = [
-        Attendee(name, of, draw(weeks(size)), size, draw(overrides(start, length)), draw(busy(start, length)))
-        for name, of, size in zip("abcde", zones, sizes, strict=False)
+        Attendee(name, attendee_tz, draw(weeks(size)), size, draw(overrides(start, length)), draw(busy(start, length)))
+        for name, attendee_tz, size in zip("abcde", zones, sizes, strict=False)
     ]
     return attendees, start, start + length
 
@@ -230,5 +230,5 @@ def overrides(start: int, length: int) -> st.SearchStrategy[dict[date, int]]:
 def busy(start: int, length: int) -> st.SearchStrategy[list[tuple[int, int]]]:
     """Draw sorted, separate busy intervals in and around a window, often none."""
     minutes = st.integers(start - DAY, start + length + DAY)
-    borders = st.sets(minutes, max_size=12).map(sorted)
-    return st.just([]) | borders.map(lambda found: list(zip(found[::2], found[1::2], strict=False)))
+    boundaries = st.sets(minutes, max_size=12).map(sorted)
+    return st.just([]) | boundaries.map(lambda points: list(zip(points[::2], points[1::2], strict=False)))

@@ -122,7 +122,7 @@ class _Server(socketserver.ThreadingTCPServer):
     request_queue_size = 64
 
     def __init__(self, stub_server: StubServer, address: tuple[str, int]) -> None:
-        self.neighbour = stub_server
+        self.stub_server = stub_server
         self.connections = 0
         super().__init__(address, _Handler)
 
@@ -143,5 +143,5 @@ class _Handler(socketserver.StreamRequestHandler):
         while line := self.rfile.readline():
             headers = parse_headers(self.rfile)
             body = self.rfile.read(int(headers.get("Content-Length", 0)))
-            self.server.neighbour.received.append(ReceivedRequest(line.decode().strip(), headers, body, number))
-            self.server.neighbour.behave(self.connection)
+            self.server.stub_server.received.append(ReceivedRequest(line.decode().strip(), headers, body, number))
+            self.server.stub_server.behave(self.connection)

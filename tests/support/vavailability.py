@@ -23,13 +23,13 @@ def available_calendar(*lines: str) -> str:
     """Return a calendar with one AVAILABLE that has these lines and the required ones."""
     present = {line.partition(":")[0].partition(";")[0] for line in lines}
     present |= {"DTEND"} if "DURATION" in present else set()
-    usual = {
+    defaults = {
         "DTSTART": "DTSTART;TZID=Europe/Berlin:20240101T090000",
         "DTEND": "DTEND;TZID=Europe/Berlin:20240101T120000",
         "RRULE": "RRULE:FREQ=WEEKLY",
     }
     return vavailability_calendar(
-        "BEGIN:AVAILABLE", *lines, *(line for name, line in usual.items() if name not in present), "END:AVAILABLE"
+        "BEGIN:AVAILABLE", *lines, *(line for name, line in defaults.items() if name not in present), "END:AVAILABLE"
     )
 
 
@@ -51,8 +51,8 @@ def damaged_calendars(draw: st.DrawFn, calendar: str) -> bytes:
     """Draw a calendar in which one to three lines have been damaged."""
     lines = calendar.splitlines()
     for _ in range(draw(st.integers(1, 3))):
-        place = draw(st.integers(0, len(lines) - 1))
-        cut = draw(st.integers(0, len(lines[place])))
+        index = draw(st.integers(0, len(lines) - 1))
+        cut = draw(st.integers(0, len(lines[index])))
         inserted = draw(st.one_of(st.sampled_from(lines), st.text(max_size=8), st.sampled_from(':;="\\,\n0129')))
-        lines[place] = lines[place][:cut] + inserted + lines[place][cut + draw(st.integers(0, 4)) :]
+        lines[index] = lines[index][:cut] + inserted + lines[index][cut + draw(st.integers(0, 4)) :]
     return "\n".join(lines).encode(errors="surrogatepass")

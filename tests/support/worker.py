@@ -31,7 +31,7 @@ class Worker(Server):
         super().__init__(command, settings | {"CALENDAR_LEASE_SECONDS": str(LEASE_SECONDS)} | env)
 
     def ready(self) -> bool:
-        """Return whether it runs: it listens on no port."""
+        """Return whether the process is running. It has no port to check."""
         return self.running
 
 

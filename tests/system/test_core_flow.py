@@ -44,9 +44,9 @@ def test_users_in_two_time_zones_get_a_meeting(system: System, group: list[str])
 
 
 def test_request_id_is_in_the_logs_of_all_services(system: System, group: list[str]) -> None:
-    params = fetch_suggestions(system, group, **{"X-Request-ID": "from-the-caller/1"})
+    response = fetch_suggestions(system, group, **{"X-Request-ID": "from-the-caller/1"})
 
-    assert params.headers["X-Request-ID"] == "from-the-caller/1"
+    assert response.headers["X-Request-ID"] == "from-the-caller/1"
     line = re.compile(r"^(\S+) +\| .* \[from-the-caller/1\] access: ", re.MULTILINE)
     eventually(lambda: sorted(line.findall(system.log)) == sorted(system.urls), "a line of each service")
 

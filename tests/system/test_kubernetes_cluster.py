@@ -84,7 +84,7 @@ class NetworkPlugin(Thread):
 
 
 class Visitor(Thread):
-    """Stores and reads all the time, and remembers what was acknowledged and what failed."""
+    """Writes and reads continuously, and records acknowledged writes and failures."""
 
     def __init__(self, browser: requests.Session) -> None:
         super().__init__()

@@ -168,7 +168,7 @@ def make_run_in(folder: Path, python: Path) -> "subprocess.CompletedProcess[str]
 
 
 def script(folder: Path, text: str) -> Path:
-    """Create a Python that does what the script says."""
+    """Create a fake Python interpreter that runs the script."""
     python = folder / "python3"
     python.write_text(text)
     python.chmod(0o755)

@@ -66,8 +66,8 @@ def test_killed_workers_neither_lose_nor_duplicate_calendars(store: Redis) -> No
 
 def fetch_sync_state(session: requests.Session, users: Service, email: str) -> str:
     """Return the state of the user's calendar."""
-    response = session.get(f"{users.url}/users/{email}/calendars/work", timeout=30).json()
-    return str(response["state"])
+    data = session.get(f"{users.url}/users/{email}/calendars/work", timeout=30).json()
+    return str(data["state"])
 
 
 def test_idle_worker_stops_immediately(store: Redis) -> None:

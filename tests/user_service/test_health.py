@@ -111,18 +111,18 @@ def test_without_redis_the_service_is_unhealthy_but_alive(service: Service, redi
 @pytest.mark.long
 @pytest.mark.usefixtures("service")
 def test_frozen_redis_is_reported_after_the_timeout(redis: Redis) -> None:
-    with build_service(redis, REDIS_SECONDS="1", HEALTH_SECONDS="0.5") as impatient:
+    with build_service(redis, REDIS_SECONDS="1", HEALTH_SECONDS="0.5") as short_timeout_service:
         redis.freeze()
-        result, response = health(impatient), send(impatient, "GET", "/users")
-        live = requests.get(f"{impatient.url}/health/live", timeout=30)
+        result, response = health(short_timeout_service), send(short_timeout_service, "GET", "/users")
+        live = requests.get(f"{short_timeout_service.url}/health/live", timeout=30)
         redis.thaw()
 
         late = "Redis does not answer in time."
         assert (result.status_code, result.json()["dependencies"]["redis"]["error"]) == (503, late)
         assert assert_problem(response, 503, code="unavailable")["detail"] == late
         assert live.status_code == 200
-        eventually(lambda: health(impatient).status_code == 200, "health")
-        assert send(impatient, "GET", ANN).json()["name"] == "Ann", "the response to the earlier request"
+        eventually(lambda: health(short_timeout_service).status_code == 200, "health")
+        assert send(short_timeout_service, "GET", ANN).json()["name"] == "Ann", "the response to the earlier request"
 
 
 def test_invalid_input_returns_400_even_without_redis(service: Service, redis: Redis) -> None:

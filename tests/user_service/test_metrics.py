@@ -20,7 +20,7 @@ ROUTE = "/users/<path:email>"
 
 
 @pytest.fixture
-def fresh() -> Iterator[Service]:
+def fresh_service() -> Iterator[Service]:
     """A new user-service with two workers, which have only served health checks."""
     with Service("user-service", WEB_CONCURRENCY="2") as service:
         yield service
@@ -40,29 +40,29 @@ def count(service: Service, method: str, route: str, status: int) -> float:
 
 
 @pytest.mark.long
-def test_requests_of_all_workers_are_counted(fresh: Service) -> None:
+def test_requests_of_all_workers_are_counted(fresh_service: Service) -> None:
     def send_request(number: int) -> requests.Response:
-        return requests.get(f"{fresh.url}/users/nobody{number}@example.org", timeout=30)
+        return requests.get(f"{fresh_service.url}/users/nobody{number}@example.org", timeout=30)
 
     with ThreadPoolExecutor(8) as pool:
         assert {response.status_code for response in pool.map(send_request, range(40))} == {404}
-    requests.put(f"{fresh.url}/users", timeout=30)
-    requests.get(f"{fresh.url}/no/such/path", timeout=30)
+    requests.put(f"{fresh_service.url}/users", timeout=30)
+    requests.get(f"{fresh_service.url}/no/such/path", timeout=30)
 
-    assert count(fresh, "GET", ROUTE, 404) == 40
-    assert count(fresh, "PUT", "/users", 405) == 1
-    assert count(fresh, "GET", "/.*", 404) == 1
-    assert all("nobody" not in str(value) for _, value in samples(fresh.url))
+    assert count(fresh_service, "GET", ROUTE, 404) == 40
+    assert count(fresh_service, "PUT", "/users", 405) == 1
+    assert count(fresh_service, "GET", "/.*", 404) == 1
+    assert all("nobody" not in str(value) for _, value in samples(fresh_service.url))
 
 
 @pytest.mark.long
-def test_requests_and_redis_commands_are_timed(fresh: Service) -> None:
-    requests.post(f"{fresh.url}/users", json={"email": "ann@example.org", "name": "Ann"}, timeout=30)
-    before = samples(fresh.url)["w2meet_downstream_seconds_count", labels(service="redis")]
+def test_requests_and_redis_commands_are_timed(fresh_service: Service) -> None:
+    requests.post(f"{fresh_service.url}/users", json={"email": "ann@example.org", "name": "Ann"}, timeout=30)
+    before = samples(fresh_service.url)["w2meet_downstream_seconds_count", labels(service="redis")]
     for _ in range(20):
-        requests.get(f"{fresh.url}/users/ann@example.org", timeout=30)
+        requests.get(f"{fresh_service.url}/users/ann@example.org", timeout=30)
 
-    metrics = samples(fresh.url)
+    metrics = samples(fresh_service.url)
     seconds = sum(value for (name, _), value in metrics.items() if name == "w2meet_request_seconds_sum")
     in_redis = metrics["w2meet_downstream_seconds_sum", labels(service="redis")]
     # One command reads the user. The metrics themselves and the periodic check for old data make a few more.
@@ -72,11 +72,11 @@ def test_requests_and_redis_commands_are_timed(fresh: Service) -> None:
 
 
 @pytest.mark.long
-def test_unknown_methods_are_counted_together(fresh: Service) -> None:
+def test_unknown_methods_are_counted_together(fresh_service: Service) -> None:
     for word in ("PROPFIND", "LINK"):
-        requests.request(word, f"{fresh.url}/users", timeout=30)
+        requests.request(word, f"{fresh_service.url}/users", timeout=30)
 
-    assert count(fresh, "OTHER", "/users", 405) == 2
+    assert count(fresh_service, "OTHER", "/users", 405) == 2
 
 
 def test_users_are_counted(client: APIClient, ann: dict[str, Any], create_user: Callable[..., Any]) -> None:
@@ -98,15 +98,15 @@ def test_all_other_metrics_work_without_redis() -> None:
 
 
 @pytest.mark.long
-def test_counts_include_workers_that_have_ended(fresh: Service) -> None:
-    requests.get(f"{fresh.url}/users/nobody@example.org", timeout=30)
-    before = set(fresh.workers)
+def test_counts_include_workers_that_have_ended(fresh_service: Service) -> None:
+    requests.get(f"{fresh_service.url}/users/nobody@example.org", timeout=30)
+    before = set(fresh_service.workers)
     for worker in before:
         os.kill(worker, signal.SIGKILL)
-    eventually(lambda: len(set(fresh.workers) - before) == 2, "two other workers")
-    fresh.wait_until_ready()
+    eventually(lambda: len(set(fresh_service.workers) - before) == 2, "two other workers")
+    fresh_service.wait_until_ready()
 
-    assert count(fresh, "GET", ROUTE, 404) == 1
+    assert count(fresh_service, "GET", ROUTE, 404) == 1
 
 
 @pytest.mark.long

@@ -1,1 +1,1 @@
-"""Tests of additions: without the folder of an addition, its folder here can go, too."""
+"""Tests of the optional apps. If you delete an app, delete its folder here too."""

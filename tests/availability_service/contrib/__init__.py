@@ -1,1 +1,1 @@
-"""Tests of optional apps. If an app is removed, its folder here can be removed too."""
+"""Tests of the optional apps. If you delete an app, delete its folder here too."""

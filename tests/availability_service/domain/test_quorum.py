@@ -57,7 +57,7 @@ def as_segments(groups: Groups) -> list[Segment]:
     return [Segment(start, end, bits(groups[start])) for start, end in zip(starts, ends, strict=True)]
 
 
-def soonest(groups: Groups, required: frozenset[int], quorum: int) -> int | None:
+def find_first_minute(groups: Groups, required: frozenset[int], quorum: int) -> int | None:
     """Return the first minute at which a quorum is free, or None."""
     return next((at for at, group in enumerate(groups) if len(group & required) >= quorum), None)
 
@@ -65,7 +65,7 @@ def soonest(groups: Groups, required: frozenset[int], quorum: int) -> int | None
 def empty_results(groups: Groups, required: frozenset[int]) -> Iterator[tuple[int, EmptyReason]]:
     """Yield each quorum without common time, and the reason."""
     for quorum in range(1, len(required) + 1):
-        if soonest(groups, required, quorum) is None:
+        if find_first_minute(groups, required, quorum) is None:
             yield quorum, reason(as_segments(groups), bits(required), quorum)
 
 
@@ -128,9 +128,9 @@ def test_reason_is_about_the_first_quorum_that_is_missing(history: History, must
 
     common, empty_reason = filter_by_quorum(segments, quorums)
 
-    with_musts = [segment for segment in segments if segment.present & must == must]
-    assert common == [segment for segment in with_musts if segment.present & bits(required) == bits(required)]
-    assert common or empty_reason == filter_by_quorum(with_musts or segments, quorums[bool(with_musts) :])[1]
+    with_required = [segment for segment in segments if segment.present & must == must]
+    assert common == [segment for segment in with_required if segment.present & bits(required) == bits(required)]
+    assert common or empty_reason == filter_by_quorum(with_required or segments, quorums[bool(with_required) :])[1]
 
 
 @given(histories())
@@ -155,7 +155,7 @@ def test_blockers_of_no_overlap_match_a_check_of_every_subset(history: History) 
     for quorum, blockers in blocked:
         size = blockers.bit_count()
         times = {
-            bits(frozenset(without)): soonest(groups, required.difference(without), quorum - subset)
+            bits(frozenset(without)): find_first_minute(groups, required.difference(without), quorum - subset)
             for subset in range(1, size + 1)
             for without in combinations(sorted(required), subset)
         }

@@ -42,9 +42,9 @@ def hours(day: str, start: int, end: int) -> int:
 
 def named_segments(attendees: list[ModelAttendee], start: int, end: int) -> list[Run]:
     """Return the segments of the timeline, with names."""
-    order, segments = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
-    assert sorted(order.emails) == sorted(attendee.email for attendee in attendees)
-    return [(segment.start, segment.end, frozenset(order.to_emails(segment.present))) for segment in segments]
+    attendee_index, segments = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
+    assert sorted(attendee_index.emails) == sorted(attendee.email for attendee in attendees)
+    return [(segment.start, segment.end, frozenset(attendee_index.to_emails(segment.present))) for segment in segments]
 
 
 def free_minutes(name: str, week: int, start: str, end: str) -> int:
@@ -58,9 +58,9 @@ def test_hours_in_berlin_and_kathmandu_overlap_by_quarters() -> None:
     ann = Attendee("ann@example.org", BERLIN, hours("monday", 9, 12), QUARTERS)
     bob = Attendee("bob@example.org", KATHMANDU, hours("monday", 13, 15), QUARTERS)
 
-    order, segments = build_timeline([ann, bob], minute("2026-11-23T00:00Z"), minute("2026-11-24T00:00Z"))
+    attendee_index, segments = build_timeline([ann, bob], minute("2026-11-23T00:00Z"), minute("2026-11-24T00:00Z"))
 
-    assert [(segment.start, segment.end, order.to_emails(segment.present)) for segment in segments] == [
+    assert [(segment.start, segment.end, attendee_index.to_emails(segment.present)) for segment in segments] == [
         (minute("2026-11-23T00:00Z"), minute("2026-11-23T07:15Z"), []),
         (minute("2026-11-23T07:15Z"), minute("2026-11-23T08:00Z"), ["bob@example.org"]),
         (minute("2026-11-23T08:00Z"), minute("2026-11-23T09:15Z"), ["ann@example.org", "bob@example.org"]),
@@ -263,10 +263,11 @@ def test_overrides_and_busy_time_stay_with_their_owner_in_large_groups(size: int
     for index in override_indexes:
         attendees[index] = attendees[index]._replace(overrides={date(2026, 11, 24): from_run(0, 4)})
 
-    order, segments = build_timeline(attendees, start, start + 2 * DAY)
+    attendee_index, segments = build_timeline(attendees, start, start + 2 * DAY)
 
     missing = [
-        (item.start - start, item.end - start, order.to_emails(order.everyone & ~item.present)) for item in segments
+        (item.start - start, item.end - start, attendee_index.to_emails(attendee_index.everyone & ~item.present))
+        for item in segments
     ]
     assert missing == [
         *((offset, offset + 1, [emails[index]]) for offset, index in enumerate(busy_indexes)),

@@ -11,7 +11,7 @@ from tests.support.queries import WEEK, SendQuery, list_common_intervals
 
 
 @pytest.fixture
-def three(store_user: StoreUser) -> list[str]:
+def three_attendees(store_user: StoreUser) -> list[str]:
     """Ann is free from 9 to 12, Bob from 8 to 11, Cyd from 10 to 13."""
     return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11"), store_user("cyd", "monday 10-13")]
 
@@ -28,8 +28,10 @@ def present(result: Any) -> list[tuple[str, str, str]]:
     ]
 
 
-def test_intervals_with_a_quorum_are_split_where_attendees_change(three: list[str], common: SendQuery) -> None:
-    result = common(*three, min_attendees=2, **WEEK)
+def test_intervals_with_a_quorum_are_split_where_attendees_change(
+    three_attendees: list[str], common: SendQuery
+) -> None:
+    result = common(*three_attendees, min_attendees=2, **WEEK)
 
     assert result["common"][0] == {
         "start": "2026-11-23T09:00:00+00:00",
@@ -44,22 +46,22 @@ def test_intervals_with_a_quorum_are_split_where_attendees_change(three: list[st
     assert result["empty_reason"] is None
 
 
-def test_intervals_have_no_names_if_everyone_is_required(three: list[str], common: SendQuery) -> None:
-    (interval,) = common(*three, names="true", **WEEK)["common"]
+def test_intervals_have_no_names_if_everyone_is_required(three_attendees: list[str], common: SendQuery) -> None:
+    (interval,) = common(*three_attendees, names="true", **WEEK)["common"]
 
     assert interval.keys() == {"start", "end", "day", "minutes"}
 
 
-def test_optional_attendees_are_listed_but_not_needed(three: list[str], common: SendQuery) -> None:
-    result = common(three[0], optional_attendees=three[1:], **WEEK)
+def test_optional_attendees_are_listed_but_not_needed(three_attendees: list[str], common: SendQuery) -> None:
+    result = common(three_attendees[0], optional_attendees=three_attendees[1:], **WEEK)
 
     assert result["attendees"] == [email("ann")]
     assert result["optional_attendees"] == [email("bob"), email("cyd")]
     assert present(result) == [("09-10", "ab", "c"), ("10-11", "abc", ""), ("11-12", "ac", "b")]
 
 
-def test_optional_attendees_do_not_count_towards_the_quorum(three: list[str], common: SendQuery) -> None:
-    result = common(*three[:2], optional_attendees=three[2], min_attendees=1, **WEEK)
+def test_optional_attendees_do_not_count_towards_the_quorum(three_attendees: list[str], common: SendQuery) -> None:
+    result = common(*three_attendees[:2], optional_attendees=three_attendees[2], min_attendees=1, **WEEK)
 
     assert present(result) == [
         ("08-09", "b", "ac"),
@@ -69,10 +71,10 @@ def test_optional_attendees_do_not_count_towards_the_quorum(three: list[str], co
     ]
 
 
-def test_attendee_in_both_lists_is_required(three: list[str], common: SendQuery) -> None:
-    result = common(*three[:2], optional_attendees=[" ANN@example.org", three[1]], **WEEK)
+def test_attendee_in_both_lists_is_required(three_attendees: list[str], common: SendQuery) -> None:
+    result = common(*three_attendees[:2], optional_attendees=[" ANN@example.org", three_attendees[1]], **WEEK)
 
-    assert result == common(*three[:2], **WEEK)
+    assert result == common(*three_attendees[:2], **WEEK)
 
 
 def test_adjacent_intervals_of_the_same_attendees_are_merged(store_user: StoreUser, common: SendQuery) -> None:
@@ -83,8 +85,8 @@ def test_adjacent_intervals_of_the_same_attendees_are_merged(store_user: StoreUs
     assert list_common_intervals(result)[-1] == ("2026-11-23T22:00:00+00:00", "2026-11-24T02:00:00+00:00")
 
 
-def test_names_false_omits_names(three: list[str], common: SendQuery) -> None:
-    result = common(*three, min_attendees=2, names="false", **WEEK)
+def test_names_false_omits_names(three_attendees: list[str], common: SendQuery) -> None:
+    result = common(*three_attendees, min_attendees=2, names="false", **WEEK)
 
     assert [interval["available_count"] for interval in result["common"]] == [2, 3, 2]
     assert all(interval.keys().isdisjoint({"available", "missing"}) for interval in result["common"])

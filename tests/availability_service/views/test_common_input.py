@@ -113,12 +113,12 @@ def test_10000_attendees_are_fetched_with_one_redis_command(store_user: StoreUse
 
 
 def test_more_than_10000_attendees_are_rejected_before_fetching(users: Service, client: APIClient) -> None:
-    fine, too_many = secrets.token_hex(8), secrets.token_hex(8)
+    accepted_id, rejected_id = secrets.token_hex(8), secrets.token_hex(8)
 
-    rejected = client.post(PATH, {"attendees": emails(10_001)}, format="json", headers={"X-Request-ID": too_many})
-    params = client.post(PATH, {"attendees": emails(10_000)}, format="json", headers={"X-Request-ID": fine})
+    rejected = client.post(PATH, {"attendees": emails(10_001)}, format="json", headers={"X-Request-ID": rejected_id})
+    at_limit = client.post(PATH, {"attendees": emails(10_000)}, format="json", headers={"X-Request-ID": accepted_id})
 
-    assert (rejected.status_code, params.status_code) == (400, 404)
+    assert (rejected.status_code, at_limit.status_code) == (400, 404)
     assert rejected.json()["errors"][0]["message"] == "At most 10000 attendees, optional ones included."
-    eventually(lambda: fine in users.log, "the second request in the log")
-    assert too_many not in users.log
+    eventually(lambda: accepted_id in users.log, "the second request in the log")
+    assert rejected_id not in users.log

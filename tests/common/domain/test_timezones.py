@@ -158,7 +158,7 @@ ABBREVIATIONS = {
 }
 
 
-def test_abbreviations_offsets_and_nonsense_get_no_suggestion() -> None:
+def test_abbreviations_offsets_and_unknown_names_get_no_suggestion() -> None:
     offsets = [f"{clock}{hours:+d}" for clock in ("", "UTC", "GMT", "utc ") for hours in range(-12, 15) if hours]
     long_offsets = [f"{offset}:00" for offset in offsets]
 

@@ -1,4 +1,4 @@
-"""Heavy requests need a permit, and large responses survive the memory limit's bookkeeping."""
+"""Heavy requests need a permit, and the memory limit leaves large responses intact."""
 
 import threading
 from collections.abc import Iterator

@@ -130,7 +130,7 @@ def test_candidates_match_a_search_of_every_start(
         options.step,
         before,
         align=options.align or 1,
-        shows=[local_time(origin + at, tz).minute for at in range(len(free))],
+        local_minutes=[local_time(origin + at, tz).minute for at in range(len(free))],
     )
 
 

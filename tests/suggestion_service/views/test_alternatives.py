@@ -14,7 +14,7 @@ from tests.support.queries import WEEK, SendQuery, summarize_alternatives
 
 
 @pytest.fixture
-def three(store_user: StoreUser) -> list[str]:
+def three_attendees(store_user: StoreUser) -> list[str]:
     """Ann and Bob share an hour on Monday, Ann and Fay one on Tuesday."""
     return [
         store_user("ann", "monday 09-12", "tuesday 14-16"),
@@ -23,8 +23,8 @@ def three(store_user: StoreUser) -> list[str]:
     ]
 
 
-def test_an_empty_result_has_alternatives(three: list[str], suggest: SendQuery) -> None:
-    result = suggest(*three, **WEEK)
+def test_an_empty_result_has_alternatives(three_attendees: list[str], suggest: SendQuery) -> None:
+    result = suggest(*three_attendees, **WEEK)
 
     assert (result["suggestions"], result["empty_reason"]) == ([], "no_overlap")
     assert summarize_alternatives(result) == [
@@ -41,8 +41,10 @@ def test_an_empty_result_has_alternatives(three: list[str], suggest: SendQuery) 
     }
 
 
-def test_a_shorter_meeting_is_an_alternative(three: list[str], suggest: SendQuery, store_user: StoreUser) -> None:
-    ann, bob, _ = three
+def test_a_shorter_meeting_is_an_alternative(
+    three_attendees: list[str], suggest: SendQuery, store_user: StoreUser
+) -> None:
+    ann, bob, _ = three_attendees
     dan = store_user("dan", "monday 11:30-15")
 
     assert summarize_alternatives(suggest(ann, bob, duration=180, **WEEK)) == [("monday 10:00-12:00", [])]
@@ -52,28 +54,30 @@ def test_a_shorter_meeting_is_an_alternative(three: list[str], suggest: SendQuer
     ]
 
 
-def test_no_second_request_is_sent_after_the_deadline(three: list[str], suggest: SendQuery, settings: Any) -> None:
+def test_no_second_request_is_sent_after_the_deadline(
+    three_attendees: list[str], suggest: SendQuery, settings: Any
+) -> None:
     settings.AVAILABILITY_SERVICE_SECONDS = 1e-6
 
-    assert suggest(*three, **WEEK)["alternatives"] == []
+    assert suggest(*three_attendees, **WEEK)["alternatives"] == []
 
 
-def test_a_result_with_suggestions_has_no_alternatives(three: list[str], suggest: SendQuery) -> None:
-    assert "alternatives" not in suggest(*three[:2], **WEEK)
+def test_a_result_with_suggestions_has_no_alternatives(three_attendees: list[str], suggest: SendQuery) -> None:
+    assert "alternatives" not in suggest(*three_attendees[:2], **WEEK)
 
 
-def test_two_attendees_without_common_time_have_no_alternative(three: list[str], suggest: SendQuery) -> None:
-    assert suggest(*three[1:], **WEEK)["alternatives"] == []
+def test_two_attendees_without_common_time_have_no_alternative(three_attendees: list[str], suggest: SendQuery) -> None:
+    assert suggest(*three_attendees[1:], **WEEK)["alternatives"] == []
 
 
-def test_an_alternative_without_names_has_counts(three: list[str], suggest: SendQuery) -> None:
-    first, _ = suggest(*three, names="false", **WEEK)["alternatives"]
+def test_an_alternative_without_names_has_counts(three_attendees: list[str], suggest: SendQuery) -> None:
+    first, _ = suggest(*three_attendees, names="false", **WEEK)["alternatives"]
 
     assert first.keys() == {"start", "end", "day", "available_count"}
 
 
-def test_the_command_prints_alternatives(three: list[str]) -> None:
-    output = call("suggest", *three, "--start", "2026-11-23", "--end", "2026-11-30")
+def test_the_command_prints_alternatives(three_attendees: list[str]) -> None:
+    output = call("suggest", *three_attendees, "--start", "2026-11-23", "--end", "2026-11-30")
 
     assert output.out.splitlines()[-2:] == [
         "Without fay@example.org: Monday, 2026-11-23T10:00+00:00",

@@ -76,11 +76,11 @@ def search(
     """Return the first starts of the best series, one for each day of the week, fortnight or month."""
     free = reference_model.presence(attendees, window.start, window.end)
     hours = range(window.start, window.end, 30)
-    local_times = {attendee.email: tuple(local_time(at, attendee.zone) for at in hours) for attendee in attendees}
-    same = {
-        local_times[attendee.email]: attendee.zone for attendee in attendees
+    local_times = {attendee.email: tuple(local_time(at, attendee.tz) for at in hours) for attendee in attendees}
+    tz_by_local_times = {
+        local_times[attendee.email]: attendee.tz for attendee in attendees
     }  # one zone for each sequence of UTC offsets
-    zones_by_email = {email: same[times] for email, times in local_times.items()}
+    zones_by_email = {email: tz_by_local_times[times] for email, times in local_times.items()}
     series = defaultdict(dict)
     for start in range(window.start, window.end - duration + 1):
         local = local_time(start, window.tz).replace(second=0)  # Monrovia was 44 minutes and 30 seconds behind
@@ -97,12 +97,14 @@ def search(
             continue
         count = len(coming)
         squares = sum((count - sum(attendee.email in item for item in held.values())) ** 2 for attendee in attendees)
-        hardest = defaultdict(int)
+        worst_inconvenience = defaultdict(int)
         for start, present in held.items():
             for zone, minutes in inconvenience(start, [zones_by_email[email] for email in present], duration).items():
-                hardest[zone] += minutes
+                worst_inconvenience[zone] += minutes
         share = floor(50 * sqrt(squares / len(attendees)) / count + 1e-9)
-        ranked[key].append((share, max(hardest.values()) / count, squares / count**2, min(held), min(coming)))
+        ranked[key].append(
+            (share, max(worst_inconvenience.values()) / count, squares / count**2, min(held), min(coming))
+        )
     best = sorted(min(item, key=lambda rank: (*rank[:3], rank[4])) for item in ranked.values())
     return sorted(rank[3] for rank in best)
 
@@ -112,18 +114,18 @@ def search(
 @given(groups(), st.sampled_from(REPEATS), st.sampled_from([30, 60]), st.sampled_from([45, 60, 90]), st.integers(1, 2))
 def test_best_series_are_those_of_a_search_of_every_minute(group, repeat, align, duration, quorum) -> None:
     attendees, window = group
-    order = AttendeeIndex(tuple(attendee.email for attendee in attendees))
+    attendee_index = AttendeeIndex(tuple(attendee.email for attendee in attendees))
     runs = reference_model.runs(reference_model.presence(attendees, window.start, window.end), window.start)
     common_time = CommonTime(
         query=ResolvedQuery(
-            list(order.emails), [], quorum, window, include_names=True, include_attendance=False, repeat=repeat
+            list(attendee_index.emails), [], quorum, window, include_names=True, include_attendance=False, repeat=repeat
         ),
-        attendee_index=order,
-        segments=[Segment(start, end, order.to_bitmask(present)) for start, end, present in runs],
+        attendee_index=attendee_index,
+        segments=[Segment(start, end, attendee_index.to_bitmask(present)) for start, end, present in runs],
         empty_reason=None,
         calendars=None,
         attendees_by_tz={
-            attendee.zone: order.to_bitmask(item.email for item in attendees if item.zone == attendee.zone)
+            attendee.tz: attendee_index.to_bitmask(item.email for item in attendees if item.tz == attendee.tz)
             for attendee in attendees
         },
     )

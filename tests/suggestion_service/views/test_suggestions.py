@@ -15,13 +15,13 @@ from tests.support.servers import Service
 
 
 @pytest.fixture
-def two(store_user: StoreUser) -> list[str]:
+def two_attendees(store_user: StoreUser) -> list[str]:
     """Ann and Bob can meet on Monday from 9 to 11 and on Wednesday from 14 to 16."""
     return [store_user("ann", "monday 09-12", "wednesday 14-16"), store_user("bob", "monday 08-11", "wednesday 13-18")]
 
 
 @pytest.fixture
-def three(store_user: StoreUser) -> list[str]:
+def three_attendees(store_user: StoreUser) -> list[str]:
     """Ann is free from 9 to 12, Bob from 8 to 11, Cyd from 10 to 13."""
     return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11"), store_user("cyd", "monday 10-13")]
 
@@ -31,9 +31,9 @@ def starts(result: Any) -> list[str]:
     return [suggestion["start"][8:16].replace("T", " ") for suggestion in result["suggestions"]]
 
 
-def test_the_first_common_hour_is_suggested(two: list[str], suggest: SendQuery) -> None:
-    assert suggest(*two, timezone="Europe/Berlin", **WEEK) == {
-        "attendees": two,
+def test_the_first_common_hour_is_suggested(two_attendees: list[str], suggest: SendQuery) -> None:
+    assert suggest(*two_attendees, timezone="Europe/Berlin", **WEEK) == {
+        "attendees": two_attendees,
         "timezone": "Europe/Berlin",
         "start": "2026-11-23T00:00:00+01:00",
         "end": "2026-11-30T00:00:00+01:00",
@@ -45,7 +45,7 @@ def test_the_first_common_hour_is_suggested(two: list[str], suggest: SendQuery) 
                 "end": "2026-11-23T11:00:00+01:00",
                 "day": "monday",
                 "available_count": 2,
-                "available": two,
+                "available": two_attendees,
                 "missing": [],
             }
         ],
@@ -54,10 +54,10 @@ def test_the_first_common_hour_is_suggested(two: list[str], suggest: SendQuery) 
     }
 
 
-def test_get_and_post_return_the_same(three: list[str], client: APIClient, availability: Service) -> None:
+def test_get_and_post_return_the_same(three_attendees: list[str], client: APIClient, availability: Service) -> None:
     query: dict[str, Any] = {
-        "attendees": three[:2],
-        "optional_attendees": three[2:],
+        "attendees": three_attendees[:2],
+        "optional_attendees": three_attendees[2:],
         "min_attendees": 1,
         "duration": 90,
         "prefer": "random",
@@ -100,9 +100,9 @@ def test_get_and_post_return_the_same(three: list[str], client: APIClient, avail
     ],
 )
 def test_duration_step_limit_and_prefer_take_effect(
-    two: list[str], suggest: SendQuery, params: dict[str, Any], expected: list[str]
+    two_attendees: list[str], suggest: SendQuery, params: dict[str, Any], expected: list[str]
 ) -> None:
-    assert starts(suggest(*two, **WEEK, **params)) == expected
+    assert starts(suggest(*two_attendees, **WEEK, **params)) == expected
 
 
 def test_all_half_hours_of_a_week_fit_into_one_response(store_user: StoreUser, suggest: SendQuery) -> None:
@@ -217,12 +217,12 @@ def test_different_seeds_give_different_suggestions(store_user: StoreUser, sugge
     assert len({result["seed"] for result in drawn}) == 3
 
 
-def test_a_seed_only_affects_random(two: list[str], suggest: SendQuery) -> None:
-    assert suggest(*two, seed=1, **WEEK) == suggest(*two, **WEEK)
+def test_a_seed_only_affects_random(two_attendees: list[str], suggest: SendQuery) -> None:
+    assert suggest(*two_attendees, seed=1, **WEEK) == suggest(*two_attendees, **WEEK)
 
 
-def test_best_counts_optional_attendees(three: list[str], suggest: SendQuery) -> None:
-    ann, bob, cyd = three
+def test_best_counts_optional_attendees(three_attendees: list[str], suggest: SendQuery) -> None:
+    ann, bob, cyd = three_attendees
 
     result = suggest(ann, optional_attendees=[bob, cyd], prefer="best", limit=3, **DAY)
 
@@ -231,25 +231,25 @@ def test_best_counts_optional_attendees(three: list[str], suggest: SendQuery) ->
     assert result["suggestions"][1]["missing"] == [cyd]
 
 
-def test_the_order_of_attendees_does_not_matter(three: list[str], suggest: SendQuery) -> None:
+def test_the_order_of_attendees_does_not_matter(three_attendees: list[str], suggest: SendQuery) -> None:
     first, *others = [
         suggest(*order, min_attendees=2, step=15, limit=50, prefer="random", seed=1, **DAY)
-        for order in permutations(three)
+        for order in permutations(three_attendees)
     ]
 
     assert len(first["suggestions"]) > 1
     assert all(other == first for other in others)
 
 
-def test_names_false_returns_only_counts(three: list[str], suggest: SendQuery) -> None:
-    (suggestion,) = suggest(*three, names="false", **DAY)["suggestions"]
+def test_names_false_returns_only_counts(three_attendees: list[str], suggest: SendQuery) -> None:
+    (suggestion,) = suggest(*three_attendees, names="false", **DAY)["suggestions"]
 
     assert suggestion.keys() == {"start", "end", "day", "available_count"}
     assert suggestion["available_count"] == 3
 
 
-def test_too_short_includes_the_longest_minutes(two: list[str], suggest: SendQuery) -> None:
-    result = suggest(*two, duration=121, **WEEK)
+def test_too_short_includes_the_longest_minutes(two_attendees: list[str], suggest: SendQuery) -> None:
+    result = suggest(*two_attendees, duration=121, **WEEK)
 
     assert result["suggestions"] == []
     assert result["empty_reason"] == "too_short"

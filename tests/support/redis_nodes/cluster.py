@@ -120,10 +120,12 @@ class Cluster(Nodes):
         """Return the replicas of a master."""
         return [node for node in self.nodes if node.execute("ROLE")[:3] == [b"slave", HOST.encode(), master.port]]
 
-    def wait_for_another_master(self, key: str, than: DataNode) -> None:
+    def wait_for_another_master(self, key: str, old_master: DataNode) -> None:
         """Wait until all other nodes know a new master for the slot of a key."""
-        others = [node for node in self.nodes if node is not than]
-        eventually(lambda: all(self._master_as_seen_by(node, key) is not than for node in others), "another master")
+        others = [node for node in self.nodes if node is not old_master]
+        eventually(
+            lambda: all(self._master_as_seen_by(node, key) is not old_master for node in others), "another master"
+        )
 
     def move_keys(self, key: str, to: ClusterNode) -> None:
         """Move the slot of a key to another master, a few keys at a time."""

@@ -82,13 +82,13 @@ class Load:
         """The number of writes by status."""
         return Counter(write.status for write in list(self.writes))
 
-    def count_since(self, since: float, is_concerned: Callable[[str], bool]) -> int:
+    def count_since(self, since: float, is_affected: Callable[[str], bool]) -> int:
         """Return how many writes of these emails were acknowledged after `since`."""
-        return sum(write.at > since and is_concerned(write.email) for write in self.acknowledged)
+        return sum(write.at > since and is_affected(write.email) for write in self.acknowledged)
 
-    def seconds_without_writes(self, since: float, is_concerned: Callable[[str], bool]) -> float:
+    def seconds_without_writes(self, since: float, is_affected: Callable[[str], bool]) -> float:
         """Return the longest time after `since` without an acknowledged write of these emails."""
-        instants = [write.at for write in self.acknowledged if write.at > since and is_concerned(write.email)]
+        instants = [write.at for write in self.acknowledged if write.at > since and is_affected(write.email)]
         return max(after - before for before, after in pairwise([since, *instants, time.monotonic()]))
 
     def lost(self) -> list[str]:

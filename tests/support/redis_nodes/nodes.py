@@ -32,8 +32,8 @@ class Nodes:
     def url(self) -> str:
         """The value of REDIS_URL for these nodes."""
         scheme = self.scheme.replace("redis", "rediss") if self.is_secure else self.scheme
-        who = f"{USER}:{quote(PASSWORD, safe='')}@" if self.is_secure else ""
-        return f"{scheme}://{who}{','.join(f'{HOST}:{node.port}' for node in self.seed_nodes())}"
+        credentials = f"{USER}:{quote(PASSWORD, safe='')}@" if self.is_secure else ""
+        return f"{scheme}://{credentials}{','.join(f'{HOST}:{node.port}' for node in self.seed_nodes())}"
 
     @property
     def env(self) -> dict[str, str]:
@@ -60,7 +60,7 @@ class Nodes:
         """Return the replicas of a master."""
         raise NotImplementedError
 
-    def wait_for_another_master(self, key: str, than: DataNode) -> None:
+    def wait_for_another_master(self, key: str, old_master: DataNode) -> None:
         """Wait until the nodes agree on a new master for a key."""
         raise NotImplementedError
 

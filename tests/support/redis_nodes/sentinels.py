@@ -109,6 +109,6 @@ class RedisWithSentinels(Nodes):
         """Return the other nodes."""
         return [node for node in self.nodes if node is not master]
 
-    def wait_for_another_master(self, key: str, than: DataNode) -> None:
+    def wait_for_another_master(self, key: str, old_master: DataNode) -> None:
         """Wait until most Sentinels know another master."""
-        eventually(lambda: self.master_of(key) is not than, "another master")
+        eventually(lambda: self.master_of(key) is not old_master, "another master")

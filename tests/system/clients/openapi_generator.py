@@ -1,4 +1,4 @@
-"""The main job with clients made by OpenAPI Generator."""
+"""The core flow with clients made by OpenAPI Generator."""
 
 import sys
 from datetime import date

@@ -1,4 +1,4 @@
-"""The main job with clients made by openapi-python-client."""
+"""The core flow with clients made by openapi-python-client."""
 
 import sys
 from datetime import date

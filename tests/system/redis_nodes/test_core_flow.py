@@ -43,8 +43,8 @@ def test_users_get_a_suggestion(kind: str) -> None:
 
 def test_a_single_redis_can_need_a_user_a_password_and_tls() -> None:
     with RedisWithSentinels(is_secure=True) as nodes:
-        who = f"{USER}:{quote(PASSWORD, safe='')}"
-        url = f"rediss://{who}@{HOST}:{nodes.master_of('').port}/0"
+        credentials = f"{USER}:{quote(PASSWORD, safe='')}"
+        url = f"rediss://{credentials}@{HOST}:{nodes.master_of('').port}/0"
         with Service("user-service", None, **nodes.env | {"REDIS_URL": url}) as users:
             factories.create_user(users.url, "ann")
 

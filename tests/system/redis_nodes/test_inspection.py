@@ -1,4 +1,4 @@
-"""The commands that scan find the data on all nodes of a cluster."""
+"""The list commands find the data on all nodes of a cluster."""
 
 import json
 from typing import Any

@@ -30,20 +30,20 @@ FAILURES: dict[str, Failure] = {"killed": Nodes.killed, "frozen": Nodes.frozen, 
 def test_the_loss_of_a_master_loses_no_acknowledged_write(
     nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult], failure: str
 ) -> None:
-    master, is_concerned = choose_master(nodes, stored)
-    there = [Request("GET", f"/users/{email}") for email in stored if is_concerned(email)]
-    elsewhere = [Request("GET", f"/users/{email}") for email in stored if not is_concerned(email)]
-    with Load(users.url, there, *[elsewhere] if elsewhere else []).running() as load:
-        eventually(lambda: load.count_since(0, is_concerned) > WRITES, "writes")
+    master, is_affected = choose_master(nodes, stored)
+    affected = [Request("GET", f"/users/{email}") for email in stored if is_affected(email)]
+    unaffected = [Request("GET", f"/users/{email}") for email in stored if not is_affected(email)]
+    with Load(users.url, affected, *[unaffected] if unaffected else []).running() as load:
+        eventually(lambda: load.count_since(0, is_affected) > WRITES, "writes")
         with FAILURES[failure](nodes, master):
             started = time.monotonic()
             nodes.wait_for_another_master(FAILING_BUCKET, master)
             changed = time.monotonic()
-            eventually(lambda: load.count_since(changed, is_concerned) > WRITES, "writes on another master")
+            eventually(lambda: load.count_since(changed, is_affected) > WRITES, "writes on another master")
         nodes.wait_until_healthy()
         healed = time.monotonic()
-        eventually(lambda: load.count_since(healed, is_concerned) > WRITES, "writes after the recovery")
-        seconds = load.seconds_without_writes(started, is_concerned)
+        eventually(lambda: load.count_since(healed, is_affected) > WRITES, "writes after the recovery")
+        seconds = load.seconds_without_writes(started, is_affected)
     lost = load.lost()
     table.append(FailureResult(failure, engine, len(load.acknowledged), len(lost), seconds))
 
@@ -62,12 +62,12 @@ def test_users_on_other_nodes_never_wait_for_frozen_ones(cluster: Cluster) -> No
     master = cluster.master_of(FAILING_BUCKET)
     emails = [email for email in factories.emails(150) if cluster.master_of(get_hash_tag(email)) is not master]
     with Service("user-service", None, **cluster.env) as users, ExitStack() as frozen:
-        elsewhere = [
+        unaffected = [
             Request("GET", f"/users/{factories.create_user(users.url, email.partition('@')[0])}") for email in emails
         ]
         for node in (master, *cluster.replicas_of(master)):
             frozen.enter_context(cluster.frozen(node))
-        with Load(users.url, elsewhere).running() as load:
+        with Load(users.url, unaffected).running() as load:
             until = time.monotonic() + UPGRADE_INTERVAL_SECONDS + REDIS_SECONDS
             eventually(lambda: time.monotonic() > until, "all that is done from time to time", 30)
     (reads,) = load.reads

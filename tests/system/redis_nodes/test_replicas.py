@@ -18,18 +18,18 @@ pytestmark = pytest.mark.nodes
 def test_a_master_without_replicas_acknowledges_nothing(
     nodes: Nodes, engine: str, users: Service, stored: list[str], table: list[FailureResult]
 ) -> None:
-    master, is_concerned = choose_master(nodes, stored)
+    master, is_affected = choose_master(nodes, stored)
     with Load(users.url).running() as load:
-        eventually(lambda: load.count_since(0, is_concerned) > 20, "writes")
+        eventually(lambda: load.count_since(0, is_affected) > 20, "writes")
         with nodes.cut_off(*nodes.replicas_of(master)):
             started = time.monotonic()
             eventually(lambda: load.statuses[503] > 0, "a rejected request")
             rejected = time.monotonic()  # writes that the replicas already had are acknowledged by now
             eventually(lambda: load.statuses[503] > 10, "rejected requests")
-            assert load.count_since(rejected, is_concerned) == 0
+            assert load.count_since(rejected, is_affected) == 0
         healed = time.monotonic()
-        eventually(lambda: load.count_since(healed, is_concerned) > 20, "writes after the recovery")
-        seconds = load.seconds_without_writes(started, is_concerned)
+        eventually(lambda: load.count_since(healed, is_affected) > 20, "writes after the recovery")
+        seconds = load.seconds_without_writes(started, is_affected)
     lost = load.lost()
     table.append(FailureResult("replicas cut off", engine, len(load.acknowledged), len(lost), seconds))
 

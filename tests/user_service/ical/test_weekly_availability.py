@@ -140,10 +140,10 @@ def test_week_can_be_copied_to_another_user(client: APIClient, put: Callable[...
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("line_end", ["\n", "\r\n"])
 def test_calendar_of_another_program_is_read(put, line_end, encoding):
-    response = put(RFC_7953.replace("\n", line_end).encode(encoding)).json()
+    data = put(RFC_7953.replace("\n", line_end).encode(encoding)).json()
 
-    assert response["timezone"] == "America/Montreal"
-    assert response["intervals"] == [
+    assert data["timezone"] == "America/Montreal"
+    assert data["intervals"] == [
         *({"day": day, "start": "09:00", "end": "17:00"} for day in week.DAYS[:4]),
         {"day": "friday", "start": "09:00", "end": "12:00"},
     ]
@@ -169,15 +169,15 @@ def test_calendar_of_another_program_is_read(put, line_end, encoding):
     ],
 )
 def test_weekly_times_are_stored(put: Callable[..., Any], lines: list[str], expected: list[str]) -> None:
-    response = put(available_calendar(*lines)).json()
+    data = put(available_calendar(*lines)).json()
 
-    assert [f"{item['day']} {item['start']}-{item['end']}" for item in response["intervals"]] == expected
+    assert [f"{item['day']} {item['start']}-{item['end']}" for item in data["intervals"]] == expected
 
 
 def test_calendar_without_a_time_zone_keeps_that_of_the_user(put: Callable[..., Any]) -> None:
-    response = put(vavailability_calendar()).json()
+    data = put(vavailability_calendar()).json()
 
-    assert (response["timezone"], response["intervals"]) == ("Europe/Berlin", [])
+    assert (data["timezone"], data["intervals"]) == ("Europe/Berlin", [])
 
 
 @pytest.mark.parametrize(
@@ -297,12 +297,12 @@ def test_time_zone_names_of_other_programs_are_understood(put: Callable[..., Any
 
 def test_time_zone_is_taken_from_the_location_of_its_definition(put: Callable[..., Any]) -> None:
     definition = join_lines("BEGIN:VTIMEZONE", "TZID:Custom", "X-LIC-LOCATION:Asia/Tokyo", "END:VTIMEZONE")
-    week_there = available_calendar("DTSTART;TZID=Custom:20240101T090000", "DURATION:PT3H")
+    custom_tz_week = available_calendar("DTSTART;TZID=Custom:20240101T090000", "DURATION:PT3H")
 
-    located = put(week_there.replace("BEGIN:VAVAIL", f"{definition}BEGIN:VAVAIL"))
+    located = put(custom_tz_week.replace("BEGIN:VAVAIL", f"{definition}BEGIN:VAVAIL"))
 
     assert located.json()["timezone"] == "Asia/Tokyo"
-    assert "'Custom' is not an IANA time zone" in put(week_there).json()["detail"]
+    assert "'Custom' is not an IANA time zone" in put(custom_tz_week).json()["detail"]
 
 
 def test_date_without_an_end_lasts_a_day(put: Callable[..., Any]) -> None:
@@ -337,9 +337,9 @@ def priority(number: int | None, hour: int) -> str:
     ],
 )
 def test_highest_priority_wins(put: Callable[..., Any], parts: list[tuple[int | None, int]], starts: list[str]) -> None:
-    response = put(f"BEGIN:VCALENDAR\n{''.join(priority(*part) for part in parts)}END:VCALENDAR").json()
+    data = put(f"BEGIN:VCALENDAR\n{''.join(priority(*part) for part in parts)}END:VCALENDAR").json()
 
-    assert [interval["start"] for interval in response["intervals"]] == starts
+    assert [interval["start"] for interval in data["intervals"]] == starts
 
 
 @pytest.mark.parametrize(
@@ -359,10 +359,10 @@ def test_times_without_a_zone_use_that_of_the_calendar_or_the_user(
     if display:
         calendar = calendar.replace("BEGIN:VAVAIL", f"X-WR-TIMEZONE:{display}\r\nBEGIN:VAVAIL")
 
-    response = put(calendar).json()
+    data = put(calendar).json()
 
-    assert response["timezone"] == timezone
-    assert response["intervals"] == [{"day": "monday", "start": "09:00", "end": "10:00"}]
+    assert data["timezone"] == timezone
+    assert data["intervals"] == [{"day": "monday", "start": "09:00", "end": "10:00"}]
 
 
 @pytest.mark.parametrize("display", ["", "X-WR-TIMEZONE:Europe/Berlin\r\n"])
@@ -470,9 +470,9 @@ def test_calendar_has_its_own_etag_and_both_etags_allow_writing(client: APIClien
     assert put(calendar.content, **{"If-Match": written["ETag"]}).status_code == 200
 
 
-@pytest.mark.parametrize("asked", [{"query_params": {"format": "ics"}}, {"headers": {"Accept": ICS}}])
-def test_errors_stay_json_when_a_calendar_was_requested(client: APIClient, asked: dict[str, Any]) -> None:
-    response = client.get("/users/nobody@example.org/availability", **asked)
+@pytest.mark.parametrize("request_kwargs", [{"query_params": {"format": "ics"}}, {"headers": {"Accept": ICS}}])
+def test_errors_stay_json_when_a_calendar_was_requested(client: APIClient, request_kwargs: dict[str, Any]) -> None:
+    response = client.get("/users/nobody@example.org/availability", **request_kwargs)
 
     assert (response.status_code, response["Content-Type"]) == (404, CONTENT_TYPE)
     assert response.json()["status"] == 404

@@ -1,4 +1,4 @@
-"""Helpers of the commands that scan."""
+"""Helpers of the commands that list and show stored data."""
 
 import tracemalloc
 

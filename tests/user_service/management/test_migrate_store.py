@@ -33,7 +33,7 @@ def look_again() -> None:
 
 
 @pytest.fixture
-def old() -> redis.Redis:
+def legacy_redis() -> redis.Redis:
     """A Redis with data of the first release."""
     client = django_redis.get_redis_connection()
     stores.load("afa9168", client)
@@ -42,14 +42,14 @@ def old() -> redis.Redis:
 
 
 @pytest.fixture
-def old_service(old: redis.Redis) -> Iterator[None]:
+def legacy_service(legacy_redis: redis.Redis) -> Iterator[None]:
     """An open connection, like that of a running user-service of the first release."""
     with redis.Redis.from_url(os.environ["REDIS_URL"]) as connection:
         connection.get("user:ann@example.org")
         yield
 
 
-def test_legacy_and_new_users_are_listed_and_counted_together(old: redis.Redis, client: APIClient) -> None:
+def test_legacy_and_new_users_are_listed_and_counted_together(legacy_redis: redis.Redis, client: APIClient) -> None:
     assert client.post("/users", {"email": "aaron@example.org", "name": "Aaron"}, format="json").status_code == 201
 
     assert f"w2meet_users_stored {COUNT + 1}.0".encode() in client.get("/metrics").content
@@ -59,21 +59,23 @@ def test_legacy_and_new_users_are_listed_and_counted_together(old: redis.Redis, 
 
 
 @pytest.mark.parametrize("email", [ANN, BOOKS, "bob@xn--bcher-kva.example"])
-def test_email_of_an_legacy_user_is_taken(old: redis.Redis, client: APIClient, email: str) -> None:
+def test_email_of_a_legacy_user_is_taken(legacy_redis: redis.Redis, client: APIClient, email: str) -> None:
     again = client.post("/users", {"email": email, "name": "Another"}, format="json")
 
     assert_problem(again, 409, code="email-taken")
 
 
-def test_deleted_legacy_user_leaves_nothing_behind(old: redis.Redis, client: APIClient) -> None:
+def test_deleted_legacy_user_leaves_nothing_behind(legacy_redis: redis.Redis, client: APIClient) -> None:
     for email in (ANN, BOOKS, "eva@bücher.example"):
         assert client.delete(user_path(email)).status_code == 204
         assert client.get(user_path(email)).status_code == 404
 
-    assert not [key for key in old.scan_iter() if key.endswith((b"ann@example.org", b"bob@b\xc3\xbccher.example"))]
+    assert not [
+        key for key in legacy_redis.scan_iter() if key.endswith((b"ann@example.org", b"bob@b\xc3\xbccher.example"))
+    ]
 
 
-def test_weeks_of_legacy_users_with_invalid_emails_can_be_queried(old: redis.Redis, client: APIClient) -> None:
+def test_weeks_of_legacy_users_with_invalid_emails_can_be_queried(legacy_redis: redis.Redis, client: APIClient) -> None:
     emails = ["ann@i♥u.example", ANN, "nobody@example.org"]
 
     batch = client.post(QUERY, {"emails": emails, "encoding": "compact"}, format="json").json()
@@ -82,21 +84,21 @@ def test_weeks_of_legacy_users_with_invalid_emails_can_be_queried(old: redis.Red
     assert batch["timezones"]["UTC"].keys() == {"ann@i♥u.example"}
 
 
-def test_legacy_users_whose_emails_are_now_equal_are_both_kept(old: redis.Redis, client: APIClient) -> None:
+def test_legacy_users_whose_emails_are_now_equal_are_both_kept(legacy_redis: redis.Redis, client: APIClient) -> None:
     assert client.get(user_path("both@bücher.example")).json()["name"] == "Both, in Unicode"
 
     names = [user["name"] for user in client.get("/users").json()["results"]]
     assert names.count("Both, in ASCII") == names.count("Both, in Unicode") == 1
 
 
-def test_nothing_is_moved_while_an_legacy_service_is_connected(
-    old: redis.Redis, old_service: None, client: APIClient
+def test_nothing_is_moved_while_a_legacy_service_is_connected(
+    legacy_redis: redis.Redis, legacy_service: None, client: APIClient
 ) -> None:
-    before = sorted(old.scan_iter())
+    before = sorted(legacy_redis.scan_iter())
     assert_problem(client.get(user_path(ANN)), 503, "A user-service of an earlier version", code="old-service-running")
     assert client.post("/users", {"email": "new@example.org", "name": "New"}, format="json").status_code == 503
     assert "Stop it first" in call("migrate_store").err
-    assert sorted(old.scan_iter()) == before
+    assert sorted(legacy_redis.scan_iter()) == before
 
     assert call("migrate_store", "--force").code == 0
 
@@ -104,7 +106,9 @@ def test_nothing_is_moved_while_an_legacy_service_is_connected(
 
 
 @pytest.mark.long
-def test_service_does_not_start_while_an_legacy_one_is_connected(old: redis.Redis, old_service: None) -> None:
+def test_service_does_not_start_while_a_legacy_one_is_connected(
+    legacy_redis: redis.Redis, legacy_service: None
+) -> None:
     started = subprocess.run(
         Service("user-service").command, check=False, cwd=ROOT, capture_output=True, text=True, timeout=30
     )
@@ -113,15 +117,15 @@ def test_service_does_not_start_while_an_legacy_one_is_connected(old: redis.Redi
     assert "This service does not start: A user-service of an earlier version is connected to Redis" in started.stderr
 
 
-def test_command_moves_all_users(old: redis.Redis, client: APIClient) -> None:
+def test_command_moves_all_users(legacy_redis: redis.Redis, client: APIClient) -> None:
     assert "old, to be moved by migrate_store" in call("check_health").out
-    record = old.get(f"user:{ANN}")
+    record = legacy_redis.get(f"user:{ANN}")
 
     moved = call("migrate_store")
 
     assert (moved.code, moved.out, moved.err) == (0, f"moved {COUNT}\n", "")
-    assert old.get(keys.user(ANN)) == record
-    assert {key for key in old.scan_iter() if b"{" not in key} == {keys.EMAILS_NORMALIZED.encode()}
+    assert legacy_redis.get(keys.user(ANN)) == record
+    assert {key for key in legacy_redis.scan_iter() if b"{" not in key} == {keys.EMAILS_NORMALIZED.encode()}
     look_again()
     assert "\tbuckets\t" in call("check_health").out
     assert call("migrate_store", "--json").out == '{"moved": 0}\n'
@@ -136,17 +140,17 @@ def fill(store: redis.Redis, record: bytes) -> list[str]:
 
 
 @pytest.mark.long
-def test_killing_the_command_neither_loses_nor_duplicates_users(old: redis.Redis) -> None:
-    record = old.get(f"user:{BOB}")
-    old.flushdb()
-    many = fill(old, record)
+def test_killing_the_command_neither_loses_nor_duplicates_users(legacy_redis: redis.Redis) -> None:
+    record = legacy_redis.get(f"user:{BOB}")
+    legacy_redis.flushdb()
+    many = fill(legacy_redis, record)
     rng = random.Random(1)
-    while left := old.zcard("users"):
+    while left := legacy_redis.zcard("users"):
         with subprocess.Popen(command("user_service", "migrate_store"), cwd=ROOT) as process:
-            eventually(partial(has_moved_or_ended, process, old, left), "a moved user")
+            eventually(partial(has_moved_or_ended, process, legacy_redis, left), "a moved user")
             process.kill() if rng.random() < 0.8 else process.wait()
 
-    assert stored_emails(old) == set(many)
+    assert stored_emails(legacy_redis) == set(many)
     exported = run("user_service", "export_users").out.splitlines()
     assert {user["email"]: user["name"] for user in map(json.loads, exported)} == dict.fromkeys(many, "Bob")
 
@@ -156,11 +160,11 @@ def has_moved_or_ended(process: subprocess.Popen[bytes], store: redis.Redis, lef
 
 
 @pytest.mark.long
-def test_requests_wait_until_all_users_are_moved(old: redis.Redis) -> None:
-    record = old.get(f"user:{BOB}")
-    old.flushdb()
+def test_requests_wait_until_all_users_are_moved(legacy_redis: redis.Redis) -> None:
+    record = legacy_redis.get(f"user:{BOB}")
+    legacy_redis.flushdb()
     with Service("user-service", WEB_CONCURRENCY="1") as service:
-        paths = [user_path(email) for email in fill(old, record)[::-300]]
+        paths = [user_path(email) for email in fill(legacy_redis, record)[::-300]]
         eventually(lambda: b"old" in requests.get(f"{service.url}/health", timeout=30).content, "a look at the layout")
 
         with ThreadPoolExecutor(16) as pool:

@@ -48,7 +48,7 @@ def other(tmp_path: Path) -> Iterator[Redis]:
 
 
 @pytest.fixture
-def full(store: redis.Redis, create_user: Callable[..., Any]) -> redis.Redis:
+def source_redis(store: redis.Redis, create_user: Callable[..., Any]) -> redis.Redis:
     """A Redis with everything that a release stored, and with users of odd emails."""
     stores.load("e898f72", store)
     for email in UNUSUAL_EMAILS:
@@ -61,21 +61,21 @@ def full(store: redis.Redis, create_user: Callable[..., Any]) -> redis.Redis:
 
 
 @pytest.fixture
-def token(full: redis.Redis) -> str:
+def token(source_redis: redis.Redis) -> str:
     """The key of Dee's token."""
-    [key] = full.scan_iter("token:*")
+    [key] = source_redis.scan_iter("token:*")
     return str(key.decode())
 
 
 @pytest.mark.long
 def test_everything_is_copied_and_the_source_becomes_read_only(
-    full: redis.Redis, token: str, other: Redis, client: APIClient
+    source_redis: redis.Redis, token: str, other: Redis, client: APIClient
 ) -> None:
     copied = run("user_service", "migrate_store", "--to", other.url, "--json")
 
-    assert (copied.code, json.loads(copied.out)) == (0, {"moved": 0, "copied": len(stored_emails(full))})
+    assert (copied.code, json.loads(copied.out)) == (0, {"moved": 0, "copied": len(stored_emails(source_redis))})
     with other.client() as target:
-        assert dump_transferred_data(target) == dump_transferred_data(full)
+        assert dump_transferred_data(target) == dump_transferred_data(source_redis)
         assert target.ttl(token) > 3000
         assert target.ttl(keys.token_index(DEE)) > 3000
     assert client.get(user_path(CYD)).status_code == 200
@@ -91,7 +91,7 @@ def test_everything_is_copied_and_the_source_becomes_read_only(
 
 @pytest.mark.long
 def test_users_and_tokens_deleted_during_the_copy_are_not_copied(
-    full: redis.Redis, token: str, other: Redis, client: APIClient
+    source_redis: redis.Redis, token: str, other: Redis, client: APIClient
 ) -> None:
     interrupted = subprocess.Popen(command("user_service", "migrate_store", "--to", other.url), cwd=ROOT)
     with other.client() as target:
@@ -104,7 +104,7 @@ def test_users_and_tokens_deleted_during_the_copy_are_not_copied(
 
         assert run("user_service", "migrate_store", "--to", other.url).code == 0
 
-        assert dump_transferred_data(target) == dump_transferred_data(full)
+        assert dump_transferred_data(target) == dump_transferred_data(source_redis)
         assert not target.hexists(token, "email")
 
 
@@ -128,7 +128,7 @@ def test_no_acknowledged_change_is_lost(store: redis.Redis, server: Service, oth
 
 
 @pytest.mark.long
-def test_reopen_accepts_changes_again(full: redis.Redis, other: Redis, client: APIClient) -> None:
+def test_reopen_accepts_changes_again(source_redis: redis.Redis, other: Redis, client: APIClient) -> None:
     assert run("user_service", "migrate_store", "--to", other.url).code == 0
 
     assert call("migrate_store", "--reopen").out == "This Redis accepts changes again.\n"
@@ -137,7 +137,7 @@ def test_reopen_accepts_changes_again(full: redis.Redis, other: Redis, client: A
 
 
 @pytest.mark.long
-def test_redis_with_other_users_is_rejected(full: redis.Redis, other: Redis, client: APIClient) -> None:
+def test_redis_with_other_users_is_rejected(source_redis: redis.Redis, other: Redis, client: APIClient) -> None:
     with Service("user-service", REDIS_URL=other.url) as service:
         requests.post(f"{service.url}/users", json={"email": "eve@example.org", "name": "Eve"}, timeout=30)
 
@@ -150,7 +150,7 @@ def test_redis_with_other_users_is_rejected(full: redis.Redis, other: Redis, cli
 
 
 @pytest.mark.long
-def test_second_copy_is_rejected(full: redis.Redis, other: Redis) -> None:
+def test_second_copy_is_rejected(source_redis: redis.Redis, other: Redis) -> None:
     assert run("user_service", "migrate_store", "--to", other.url).code == 0
 
     again = run("user_service", "migrate_store", "--to", other.url)
@@ -160,7 +160,7 @@ def test_second_copy_is_rejected(full: redis.Redis, other: Redis) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("url", "fault"),
+    ("url", "error"),
     [
         ("http://:correct-horse@host", "{} is not a valid Redis URL: it must be like one of these"),
         ("redis://:correct-horse@127.0.0.1:1?db=nine", "{} has an option with an invalid value."),
@@ -171,33 +171,35 @@ def test_second_copy_is_rejected(full: redis.Redis, other: Redis) -> None:
     ],
 )
 def test_errors_about_the_address_never_show_its_password(
-    full: redis.Redis, client: APIClient, url: str, fault: str
+    source_redis: redis.Redis, client: APIClient, url: str, error: str
 ) -> None:
     by_option = run("user_service", "migrate_store", "--to", url)
     by_variable = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
 
     for rejected, source in ((by_option, "--to"), (by_variable, "OTHER_REDIS_URL")):
         assert rejected.code == 1
-        assert rejected.err.startswith(f"CommandError: {fault.format(source)}")
+        assert rejected.err.startswith(f"CommandError: {error.format(source)}")
         assert "correct-horse" not in rejected.err
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
 
 
 @pytest.mark.long
-def test_address_can_come_from_the_environment(full: redis.Redis, other: Redis) -> None:
+def test_address_can_come_from_the_environment(source_redis: redis.Redis, other: Redis) -> None:
     with other.client() as target:
         target.config_set("requirepass", "correct-horse")
         url = other.url.replace("redis://", "redis://:correct-horse@")
 
         result = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
 
-        assert (result.code, result.out.split(".")[0]) == (0, f"moved 0, copied {len(stored_emails(full))}"), result.err
+        assert (result.code, result.out.split(".")[0]) == (0, f"moved 0, copied {len(stored_emails(source_redis))}"), (
+            result.err
+        )
         assert dump_transferred_data(target).keys() >= {keys.user(CYD), keys.user(DEE)}
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("options", [["--to"], ["--to", ""], ["--to", "redis://127.0.0.1:1", "--reopen"]])
-def test_copy_without_an_address_fails(full: redis.Redis, client: APIClient, options: list[str]) -> None:
+def test_copy_without_an_address_fails(source_redis: redis.Redis, client: APIClient, options: list[str]) -> None:
     rejected = run("user_service", "migrate_store", *options, OTHER_REDIS_URL="")
 
     assert rejected.code != 0
@@ -206,8 +208,8 @@ def test_copy_without_an_address_fails(full: redis.Redis, client: APIClient, opt
 
 
 @pytest.mark.long
-def test_copying_a_redis_to_itself_is_rejected(full: redis.Redis) -> None:
-    here = full.connection_pool.connection_kwargs
+def test_copying_a_redis_to_itself_is_rejected(source_redis: redis.Redis) -> None:
+    here = source_redis.connection_pool.connection_kwargs
 
     rejected = run("user_service", "migrate_store", "--to", f"redis://{here['host']}:{here['port']}/{here['db']}")
 
@@ -226,7 +228,7 @@ def test_partly_closed_redis_is_closed_before_the_last_copy(store: redis.Redis, 
 
 
 @pytest.mark.long
-def test_stalled_copy_does_not_overwrite_newer_data(full: redis.Redis, other: Redis) -> None:
+def test_stalled_copy_does_not_overwrite_newer_data(source_redis: redis.Redis, other: Redis) -> None:
     frozen = subprocess.Popen(
         command("user_service", "migrate_store", "--to", other.url), cwd=ROOT, stderr=subprocess.PIPE, text=True
     )

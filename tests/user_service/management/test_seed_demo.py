@@ -15,7 +15,7 @@ FIVE = ["ann@example.org", "bob@example.org", "cyd@example.org", "dee@example.or
 
 @pytest.fixture(autouse=True)
 def _noon() -> Iterator[None]:
-    """Let no day end between two runs of the command."""
+    """Freeze time at noon, so that the date cannot change between two runs."""
     with time_machine.travel(datetime(2030, 5, 6, 12, tzinfo=UTC)):
         yield
 

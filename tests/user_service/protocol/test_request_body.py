@@ -28,7 +28,7 @@ CHUNKED = CREATE + b"Transfer-Encoding: chunked\r\n"
 
 
 @pytest.fixture(scope="module")
-def impatient() -> Iterator[Service]:
+def short_timeout_service() -> Iterator[Service]:
     with Service("user-service", BODY_SECONDS=str(BODY_SECONDS)) as service:
         yield service
 
@@ -128,15 +128,15 @@ def test_unread_body_is_not_parsed_as_a_request(server: Service) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("sent", [b"", b'{"email":', b" " * 100_000])
-def test_missing_body_returns_408(impatient: Service, sent: bytes) -> None:
-    with connect(impatient) as connection:
+def test_missing_body_returns_408(short_timeout_service: Service, sent: bytes) -> None:
+    with connect(short_timeout_service) as connection:
         connection.sendall(CREATE + b"Content-Length: 200000\r\n\r\n" + sent)
 
         assert_problem_sent(read_until_closed(connection), 408, LATE)
 
 
-def test_slow_body_returns_408(impatient: Service) -> None:
-    with connect(impatient) as connection:
+def test_slow_body_returns_408(short_timeout_service: Service) -> None:
+    with connect(short_timeout_service) as connection:
         connection.sendall(CHUNKED + b"\r\n")
         with suppress(ConnectionError):
             while not select.select([connection], [], [], 0.05)[0]:
@@ -168,8 +168,8 @@ def test_trusted_proxy_sets_the_scheme(server: Service) -> None:
 
 
 @pytest.mark.parametrize(("head", "status"), UNREADABLE_BODIES)
-def test_browser_gets_a_page_for_an_unreadable_body(impatient: Service, head: bytes, status: int) -> None:
-    response = send_raw(impatient, CREATE + b"Accept: text/html\r\n" + head + END, b"1")
+def test_browser_gets_a_page_for_an_unreadable_body(short_timeout_service: Service, head: bytes, status: int) -> None:
+    response = send_raw(short_timeout_service, CREATE + b"Accept: text/html\r\n" + head + END, b"1")
 
     assert statuses(response) == [status]
     assert b"\r\nContent-Type: text/html; charset=utf-8\r\n" in response

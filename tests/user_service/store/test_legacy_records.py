@@ -55,7 +55,7 @@ def test_legacy_and_new_records_are_listed_together(client: APIClient) -> None:
 
 
 @each_user
-def test_changing_an_legacy_user_writes_a_new_record(client: APIClient, email: str) -> None:
+def test_changing_a_legacy_user_writes_a_new_record(client: APIClient, email: str) -> None:
     path = user_path(email)
     before = client.get(path)
 
@@ -69,7 +69,7 @@ def test_changing_an_legacy_user_writes_a_new_record(client: APIClient, email: s
 
 
 @each_user
-def test_week_of_an_legacy_user_can_be_replaced(client: APIClient, email: str) -> None:
+def test_week_of_a_legacy_user_can_be_replaced(client: APIClient, email: str) -> None:
     path = f"{user_path(email)}/availability"
     tag = client.get(path)["ETag"]
 

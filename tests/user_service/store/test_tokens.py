@@ -15,9 +15,9 @@ ANN = "ann@example.org"
 DIGEST = "0" * 64
 
 
-@pytest.mark.parametrize("is_vouched_for", [False, True])
+@pytest.mark.parametrize("is_provider_verified", [False, True])
 def test_session_ends_with_its_user_even_if_it_cannot_be_deleted(
-    create_user: CreateUser, *, is_vouched_for: bool
+    create_user: CreateUser, *, is_provider_verified: bool
 ) -> None:
     create_user(ANN)
     now = datetime.now(UTC)
@@ -30,7 +30,7 @@ def test_session_ends_with_its_user_even_if_it_cannot_be_deleted(
         created_at=now,
         expires_at=now + timedelta(hours=1),
         is_session=True,
-        is_provider_verified=is_vouched_for,
+        is_provider_verified=is_provider_verified,
     )
     tokens.create(session, DIGEST)
     assert tokens.look_up(DIGEST, 600)

@@ -25,10 +25,10 @@ def test_several_users_are_returned_in_one_response(
 
 
 def test_unknown_emails_are_listed(client: APIClient, ann: dict[str, Any]) -> None:
-    response = client.get(PATH, {"email": ["z@example.org", "ann@example.org", "b@example.org"]}).json()
+    data = client.get(PATH, {"email": ["z@example.org", "ann@example.org", "b@example.org"]}).json()
 
-    assert [week["email"] for week in response["results"]] == ["ann@example.org"]
-    assert response["unknown"] == ["b@example.org", "z@example.org"]
+    assert [week["email"] for week in data["results"]] == ["ann@example.org"]
+    assert data["unknown"] == ["b@example.org", "z@example.org"]
 
 
 def test_duplicate_emails_are_ignored(client: APIClient, ann: dict[str, Any]) -> None:

@@ -171,15 +171,15 @@ def test_stale_etag_changes_nothing(client: APIClient, ann: dict[str, Any]) -> N
 
 
 def test_if_none_match_creates_only_new_overrides(client: APIClient, ann: dict[str, Any]) -> None:
-    unless_there, if_there = {"If-None-Match": "*"}, {"If-Match": "*"}
+    if_absent, if_present = {"If-None-Match": "*"}, {"If-Match": "*"}
 
-    assert_problem(put_json(client, CHRISTMAS_EVE_PATH, AWAY, **if_there), 412)
+    assert_problem(put_json(client, CHRISTMAS_EVE_PATH, AWAY, **if_present), 412)
     assert dates(client) == []
-    assert put_json(client, CHRISTMAS_EVE_PATH, AWAY, **unless_there).status_code == 201
-    assert_problem(put_json(client, CHRISTMAS_EVE_PATH, MORNING, **unless_there), 412)
-    assert put_json(client, CHRISTMAS_EVE_PATH, MORNING, **if_there).status_code == 200
+    assert put_json(client, CHRISTMAS_EVE_PATH, AWAY, **if_absent).status_code == 201
+    assert_problem(put_json(client, CHRISTMAS_EVE_PATH, MORNING, **if_absent), 412)
+    assert put_json(client, CHRISTMAS_EVE_PATH, MORNING, **if_present).status_code == 200
     assert client.get(OVERRIDES_PATH).json()["overrides"][0]["intervals"]
-    assert client.delete(CHRISTMAS_EVE_PATH, headers=if_there).status_code == 204
+    assert client.delete(CHRISTMAS_EVE_PATH, headers=if_present).status_code == 204
 
 
 def test_unknown_users_return_404(client: APIClient) -> None:

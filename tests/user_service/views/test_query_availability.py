@@ -44,13 +44,13 @@ def test_weeks_are_hexadecimal_and_grouped_by_time_zone(
 def test_plain_encoding_adds_results_as_for_get(
     client: APIClient, ann: dict[str, Any], extra: dict[str, object], has_results: bool
 ) -> None:
-    response = query_availability(client, "ann@example.org", "nobody@example.org", **extra).json()
+    data = query_availability(client, "ann@example.org", "nobody@example.org", **extra).json()
 
-    assert response["timezones"] == {"Europe/Berlin": {"ann@example.org": f"{'007':0<42}"}}
-    assert ("results" in response) == has_results
+    assert data["timezones"] == {"Europe/Berlin": {"ann@example.org": f"{'007':0<42}"}}
+    assert ("results" in data) == has_results
     if has_results:
         looked_up = client.get("/users/availability", {"email": ["ann@example.org", "nobody@example.org"]}).json()
-        assert {name: response[name] for name in looked_up} == looked_up
+        assert {name: data[name] for name in looked_up} == looked_up
 
 
 def test_10000_users_take_two_round_trips_to_redis(

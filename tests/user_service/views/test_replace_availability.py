@@ -76,11 +76,11 @@ def test_overlapping_and_adjacent_intervals_are_merged(
     free = {(day, hour) for day, start, end in spans_to_send for hour in range(start, end)}
     intervals = [interval(DAYS[day], f"{start:02}:00", f"{end:02}:00") for day, start, end in spans_to_send]
 
-    response = put(client, {"intervals": intervals}).json()
+    data = put(client, {"intervals": intervals}).json()
 
-    assert response["grid"] == grid(*free)
-    ends = [(item["day"], item["end"]) for item in response["intervals"]]
-    assert not {(item["day"], item["start"]) for item in response["intervals"]} & set(ends)
+    assert data["grid"] == grid(*free)
+    ends = [(item["day"], item["end"]) for item in data["intervals"]]
+    assert not {(item["day"], item["start"]) for item in data["intervals"]} & set(ends)
     assert len(ends) == sum(
         (day, hour) in free and (day, hour + 1) not in free for day in range(7) for hour in range(24)
     )
@@ -90,17 +90,17 @@ def test_overlapping_and_adjacent_intervals_are_merged(
     "body", [{"grid": [[1] * 24] * 7}, {"intervals": [interval(d, "00:00", "24:00") for d in DAYS]}]
 )
 def test_user_can_always_be_available(client: APIClient, ann: dict[str, Any], body: dict[str, Any]) -> None:
-    response = put(client, body).json()
+    data = put(client, body).json()
 
-    assert response["grid"] == [[1] * 24] * 7
-    assert response["intervals"] == [interval(day, "00:00", "24:00") for day in DAYS]
+    assert data["grid"] == [[1] * 24] * 7
+    assert data["intervals"] == [interval(day, "00:00", "24:00") for day in DAYS]
 
 
 @pytest.mark.parametrize("day", ["Monday", "MONDAY"])
 def test_days_are_case_insensitive(client: APIClient, ann: dict[str, Any], day: str) -> None:
-    response = put(client, {"intervals": [interval(day, "09:00", "12:00")]}).json()
+    data = put(client, {"intervals": [interval(day, "09:00", "12:00")]}).json()
 
-    assert response["intervals"] == [interval("monday", "09:00", "12:00")]
+    assert data["intervals"] == [interval("monday", "09:00", "12:00")]
 
 
 @pytest.mark.parametrize("day", ["mon", "", 1, None, ["monday"], "x" * 100_000])
@@ -117,16 +117,16 @@ def test_unknown_day_lists_the_valid_ones(client: APIClient, ann: dict[str, Any]
     [("9:00", "17:00"), (" 09:00", "17:00:00"), ("9am", "5pm"), ("9:00 a.m.", "5 PM"), ("9.00", "17h00")],
 )
 def test_times_may_be_written_in_other_ways(client: APIClient, ann: dict[str, Any], start: str, end: str) -> None:
-    response = put(client, {"intervals": [interval("monday", start, end)]}).json()
+    data = put(client, {"intervals": [interval("monday", start, end)]}).json()
 
-    assert response["intervals"] == [interval("monday", "09:00", "17:00")]
+    assert data["intervals"] == [interval("monday", "09:00", "17:00")]
 
 
 @pytest.mark.parametrize("body", [{"grid": NEVER}, {"intervals": []}])
 def test_user_can_never_be_available(client: APIClient, ann: dict[str, Any], body: dict[str, Any]) -> None:
-    response = put(client, body).json()
+    data = put(client, body).json()
 
-    assert (response["grid"], response["intervals"]) == (NEVER, [])
+    assert (data["grid"], data["intervals"]) == (NEVER, [])
 
 
 def test_up_to_1000_intervals_are_merged(client: APIClient, ann: dict[str, Any]) -> None:

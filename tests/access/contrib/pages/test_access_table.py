@@ -125,9 +125,9 @@ def is_permitted(session: requests.Session, url: str, call: str, values: dict[st
         query = {name: value} if name else {}
         response = session.get(url + path, params=query, timeout=30, allow_redirects=False, **sent)
     session.cookies.clear()
-    is_refused = response.status_code in (401, 403, 404) or response.headers.get("Location", "").startswith("/login")
-    assert is_refused or response.status_code in (200, 302), (call, response.status_code, response.text)
-    return not is_refused
+    is_denied = response.status_code in (401, 403, 404) or response.headers.get("Location", "").startswith("/login")
+    assert is_denied or response.status_code in (200, 302), (call, response.status_code, response.text)
+    return not is_denied
 
 
 @pytest.mark.long

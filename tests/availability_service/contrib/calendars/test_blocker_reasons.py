@@ -1,4 +1,4 @@
-"""Busy time in calendars is a reason, and calendars may be out of date."""
+"""Busy time as a blocker reason, and warnings about outdated calendars."""
 
 from datetime import UTC, datetime, timedelta
 

@@ -36,8 +36,8 @@ CELL = re.compile(r'<a class="h\d[^"]*" href="#([^"]+)"')
 DETAILS = re.compile(r'<a id="(who-\d+)" hidden></a>\s*<section>(.*?)</section>')
 
 
-def words(page: str) -> list[str]:
-    """Return the text about each hour."""
+def get_labels(page: str) -> list[str]:
+    """Return the label of each hour."""
     return [
         " ".join(unescape(re.sub("</?(b|p)>", " ", text)).replace(" :", ":").split())
         for _, text in DETAILS.findall(page)
@@ -138,7 +138,7 @@ def test_hours_with_the_same_attendees_share_their_text(store_user: StoreUser, c
 
     cells = CELL.findall(page)
     assert {name for name, _ in DETAILS.findall(page)} == set(cells)
-    assert words(page) == [
+    assert get_labels(page) == [
         "0 of 2 free Not free: Ann, Bob",
         "1 of 2 free: Ann Not free: Bob",
         "2 of 2 free: Ann, Bob",
@@ -154,7 +154,7 @@ def test_attendees_who_are_free_for_part_of_an_hour_are_listed_with_minutes(
     page = client.get(PATH, {"attendees": raj, **MONDAY}).text
 
     expected = "0 of 1 free 1 for a part of the hour: Raj (45 minutes)"
-    assert expected in words(page)
+    assert expected in get_labels(page)
 
 
 def test_the_legend_shows_the_attendee_counts_of_each_color(store_user: StoreUser, client: APIClient) -> None:
@@ -237,7 +237,7 @@ def test_the_query_is_kept_while_user_service_is_down() -> None:
 
 
 def test_the_number_of_names_on_a_page_is_limited() -> None:
-    def most_names(hours: int) -> int:
+    def max_names(hours: int) -> int:
         emails = [f"p{number:04}@example.org" for number in range(100)]
         window = Window(0, 60 * hours, get_timezone("UTC"))
         query = ResolvedQuery(emails, [], 100, window, include_names=True, include_attendance=False)
@@ -251,8 +251,8 @@ def test_the_number_of_names_on_a_page_is_limited() -> None:
         assert (absent.names, absent.omitted_count) == (emails[: len(absent.names)], 100 - len(absent.names))
         return len(absent.names)
 
-    assert (most_names(1), most_names(2208)) == (MAX_NAMES_PER_LIST, MIN_NAMES_PER_LIST)
-    assert most_names(500) == MAX_NAMES_PER_PAGE // 1000
+    assert (max_names(1), max_names(2208)) == (MAX_NAMES_PER_LIST, MIN_NAMES_PER_LIST)
+    assert max_names(500) == MAX_NAMES_PER_PAGE // 1000
 
 
 def test_a_page_of_92_days_has_less_than_500_kb(store_user: StoreUser, client: APIClient) -> None:
@@ -288,8 +288,8 @@ def test_names_false_hides_names_on_the_page(store_user: StoreUser, client: APIC
 
     page = client.get(API, {**query, "format": "html"}).text
 
-    assert ("1 of 1 free: Ann" in words(page)) == (names == "true")
-    assert ("1 of 1 free" in words(page)) == (names == "false")
+    assert ("1 of 1 free: Ann" in get_labels(page)) == (names == "true")
+    assert ("1 of 1 free" in get_labels(page)) == (names == "false")
 
 
 def test_errors_of_the_api_are_shown_on_the_page(store_user: StoreUser, client: APIClient) -> None:
@@ -314,7 +314,7 @@ def test_options_has_no_image(client: APIClient, representation: str) -> None:
 
 
 def test_names_are_in_alphabetical_order(store_user: StoreUser, client: APIClient, users: Service) -> None:
-    """Whatever the order of the emails is, and with accents and small letters."""
+    """The order depends neither on the emails, nor on accents or case."""
     group = [store_user(name, "monday 09-12") for name in ("a", "b", "c", "d")]
     for item, name in zip(group, ("Zoe", "Élodie", "anna", "Ben"), strict=True):
         assert requests.patch(f"{users.url}/users/{item}", json={"name": name}, timeout=30).status_code == 200
@@ -322,4 +322,4 @@ def test_names_are_in_alphabetical_order(store_user: StoreUser, client: APIClien
     page = client.get(PATH, {"attendees": group, **MONDAY}).text
 
     assert "anna, Ben, Élodie and Zoe" in page
-    assert "4 of 4 free: anna, Ben, Élodie, Zoe" in words(page)
+    assert "4 of 4 free: anna, Ben, Élodie, Zoe" in get_labels(page)

@@ -75,11 +75,11 @@ def test_hours_match_a_count_of_every_minute(
     emails = [attendee.email for attendee in attendees]
     required = frozenset(data.draw(st.sets(st.sampled_from(emails), min_size=1)))
     quorum = data.draw(st.integers(1, len(required)))
-    order, segments = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
+    attendee_index, segments = build_timeline([Attendee(*attendee) for attendee in attendees], start, end)
     free = presence(attendees, start, end)
 
     actual = split_into_hours(
-        segments, Window(start, end, get_timezone(name)), [Quorum(order.to_bitmask(required), quorum)]
+        segments, Window(start, end, get_timezone(name)), [Quorum(attendee_index.to_bitmask(required), quorum)]
     )
 
     assert [cell.start for cell in actual] == [start, *(cell.end for cell in actual[:-1])]
@@ -87,9 +87,9 @@ def test_hours_match_a_count_of_every_minute(
     for cell in actual:
         minutes = free[cell.start - start : cell.end - start]
         counts = {email: sum(email in group for group in minutes) for email in emails}
-        assert order.to_emails(cell.throughout) == sorted(e for e in emails if counts[e] == len(minutes))
-        assert order.to_emails(cell.partly) == sorted(e for e in emails if 0 < counts[e] < len(minutes))
-        assert cell.count_minutes(order, order.everyone) == Counter(counts)
+        assert attendee_index.to_emails(cell.throughout) == sorted(e for e in emails if counts[e] == len(minutes))
+        assert attendee_index.to_emails(cell.partly) == sorted(e for e in emails if 0 < counts[e] < len(minutes))
+        assert cell.count_minutes(attendee_index, attendee_index.everyone) == Counter(counts)
         assert cell.quorum_minutes == sum(len(group & required) >= quorum for group in minutes)
 
 

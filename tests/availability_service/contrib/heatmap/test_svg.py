@@ -1,4 +1,4 @@
-"""The heat map as a image, compared with the JSON."""
+"""The heat map as an image, compared with the JSON."""
 
 import re
 from collections import Counter
@@ -39,7 +39,7 @@ def draw(client: APIClient, users: Service) -> Draw:
 
 
 def hours(drawn: ET.Element) -> list[ET.Element]:
-    """Return the hours of a image, without its legend."""
+    """Return the hours of an image, without its legend."""
     return [group for group in drawn.iter("g") if group.find("title") is not None]
 
 
@@ -194,7 +194,7 @@ def test_accept_header_or_format_selects_the_image(store_user: StoreUser, client
         assert response.text.startswith("<svg ")
 
 
-def test_invalid_request_returns_json_instead_of_a_image(client: APIClient) -> None:
+def test_invalid_request_returns_json_instead_of_an_image(client: APIClient) -> None:
     response = client.get(PATH, {"format": "svg"})
 
     assert (response.status_code, response["Content-Type"]) == (400, "application/problem+json")
@@ -211,11 +211,11 @@ def lightness(color: str) -> float:
 def test_colors_differ_in_lightness_and_have_readable_numbers(scheme: str) -> None:
     light, dark = STYLE.read_text().split("@media (prefers-color-scheme: dark)")
     colors = COLORS.findall(light if scheme == "light" else dark)
-    grounds = [lightness(ground) for _, ground, _ in colors]
+    backgrounds = [lightness(background) for _, background, _ in colors]
 
-    assert grounds == sorted(grounds, reverse=scheme == "light")
-    assert len(set(grounds)) == 10
+    assert backgrounds == sorted(backgrounds, reverse=scheme == "light")
+    assert len(set(backgrounds)) == 10
     assert [int(level) for level, _, _ in colors] == list(range(10))
-    for level, ground, text in colors:
-        darker, lighter = sorted((lightness(ground), lightness(text)))
+    for level, background, text in colors:
+        darker, lighter = sorted((lightness(background), lightness(text)))
         assert (lighter + 0.05) / (darker + 0.05) >= 4.5, level

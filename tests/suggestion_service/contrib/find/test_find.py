@@ -44,7 +44,7 @@ def find() -> Find:
 
 
 @pytest.fixture
-def two(store_user: StoreUser, availability: Service) -> list[str]:
+def two_attendees(store_user: StoreUser, availability: Service) -> list[str]:
     """Store Ann and Bob, who can meet on Monday from 9 to 11 UTC."""
     return [store_user("ann", "monday 09-12"), store_user("bob", "monday 08-11")]
 
@@ -80,7 +80,7 @@ def test_a_first_visit_shows_the_form_without_errors() -> None:
     assert not [item for item in ("data-asked", 'role="alert"', "errorlist") if item in markup]
 
 
-def test_the_best_times_are_shown_in_the_chosen_time_zone(two: list[str], find: Find) -> None:
+def test_the_best_times_are_shown_in_the_chosen_time_zone(two_attendees: list[str], find: Find) -> None:
     page = find(attendees=f"Ann Albers <{ANN}>; {BOB}", duration=60, **WEEK)
 
     assert rows(page) == [["Mon 7 Jan, 10:00 to 12:00", "Both can come"]]
@@ -105,7 +105,7 @@ def test_times_near_a_dst_change_include_their_offset(store_user: StoreUser, ava
     ]
 
 
-def test_the_form_redirects_to_a_url_with_the_parameters_of_the_api(two: list[str]) -> None:
+def test_the_form_redirects_to_a_url_with_the_parameters_of_the_api(two_attendees: list[str]) -> None:
     sent = {"attendees": f"{BOB}, {ANN}\n{BOB}", "min_attendees": "", "optional_attendees": "", "duration": "30"}
     response = Client().get("/find", sent | WEEK)
 
@@ -121,11 +121,11 @@ def test_the_form_redirects_to_a_url_with_the_parameters_of_the_api(two: list[st
     assert 'value="2030-01-13"' in page.text
 
 
-def test_buffer_of_a_link_counts(two: list[str], users: Service, find: Find) -> None:
+def test_buffer_of_a_link_counts(two_attendees: list[str], users: Service, find: Find) -> None:
     call = {"kind": "busy", "intervals": [{"start": "2030-01-07T08:00:00Z", "end": "2030-01-07T09:00:00Z"}]}
     assert requests.put(f"{users.url}/users/{ANN}/calendars/calls", json=call, timeout=30).status_code == 201
 
-    page = find(attendees=two, duration=60, buffer=30, **WEEK)
+    page = find(attendees=two_attendees, duration=60, buffer=30, **WEEK)
 
     assert rows(page) == [["Mon 7 Jan, 10:30 to 12:00", "Both can come"]]
     assert "buffer=30" in query_string_of(page)
@@ -135,9 +135,11 @@ def test_buffer_of_a_link_counts(two: list[str], users: Service, find: Find) -> 
     ("align", "starts"),
     [(None, ["11:00"]), ("", ["10:50"]), ("10", ["10:50"]), ("15", ["11:00"]), ("60", ["11:00"])],
 )
-def test_meetings_start_at_quarters_of_an_hour_by_default(two: list[str], align: str | None, starts: list[str]) -> None:
+def test_meetings_start_at_quarters_of_an_hour_by_default(
+    two_attendees: list[str], align: str | None, starts: list[str]
+) -> None:
     window = {"start": "2030-01-07T10:50:00+01:00", "end": "2030-01-14", "timezone": "Europe/Berlin"}
-    page = Client().get("/find", {"attendees": two, **window} | ({} if align is None else {"align": align}))
+    page = Client().get("/find", {"attendees": two_attendees, **window} | ({} if align is None else {"align": align}))
 
     assert [row[0][11:16] for row in rows(page)] == starts
     chosen = "15" if align is None else align
@@ -146,15 +148,15 @@ def test_meetings_start_at_quarters_of_an_hour_by_default(two: list[str], align:
     assert f"T{starts[0].replace(':', '')}00" in Client().get(link).text
 
 
-def test_the_url_keeps_the_choice_of_any_minute(two: list[str], find: Find) -> None:
-    page = find(attendees=two, align="", **WEEK)
+def test_the_url_keeps_the_choice_of_any_minute(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=two_attendees, align="", **WEEK)
 
     assert query_string_of(page).endswith("&align=")
     assert Client().get(f"/find?{query_string_of(page)}").text == page.text
 
 
-def test_the_longest_meeting_begins_at_an_aligned_start(two: list[str], find: Find) -> None:
-    page = find(attendees=two, align=60, duration=120, **WEEK | {"timezone": "Asia/Kathmandu"})
+def test_the_longest_meeting_begins_at_an_aligned_start(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=two_attendees, align=60, duration=120, **WEEK | {"timezone": "Asia/Kathmandu"})
 
     assert "counted from a start on a multiple of 60 minutes, the longest common time, 105 minutes, is" in page_text(
         page
@@ -163,10 +165,14 @@ def test_the_longest_meeting_begins_at_an_aligned_start(two: list[str], find: Fi
     assert [row[0] for row in rows(Client().get(f"/find{link}"))] == ["Mon 7 Jan, 15:00 to 16:45"]
 
 
-def test_meetings_with_the_most_attendees_come_first(two: list[str], store_user: StoreUser, find: Find) -> None:
+def test_meetings_with_the_most_attendees_come_first(
+    two_attendees: list[str], store_user: StoreUser, find: Find
+) -> None:
     cyd = store_user("cyd", "monday 10-13")
 
-    page = find(attendees=" ".join(two), optional_attendees=cyd, min_attendees=1, **WEEK | {"timezone": "UTC"})
+    page = find(
+        attendees=" ".join(two_attendees), optional_attendees=cyd, min_attendees=1, **WEEK | {"timezone": "UTC"}
+    )
 
     actual = rows(page)
     assert actual[0] == ["Mon 7 Jan, 10:00 to 11:00", "All 3 can come"]
@@ -177,8 +183,8 @@ def test_meetings_with_the_most_attendees_come_first(two: list[str], store_user:
     assert "60 minutes, with at least 1 of them, optional: Cyd" in page_text(page)
 
 
-def test_each_suggestion_has_a_calendar_file_of_its_own(two: list[str], find: Find) -> None:
-    page = find(attendees=",".join(two), min_attendees=1, **WEEK)
+def test_each_suggestion_has_a_calendar_file_of_its_own(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=",".join(two_attendees), min_attendees=1, **WEEK)
 
     calendars = links(page, "Add to my calendar")
     assert len(calendars) == 3
@@ -202,7 +208,9 @@ def test_a_meeting_past_the_default_window_has_a_calendar_file(
         assert "DTSTART:20300114T090000Z" in Client().get(link).text
 
 
-def test_the_calendar_file_is_empty_if_the_time_is_no_longer_free(two: list[str], users: Service, find: Find) -> None:
+def test_the_calendar_file_is_empty_if_the_time_is_no_longer_free(
+    two_attendees: list[str], users: Service, find: Find
+) -> None:
     link = links(find(attendees=ANN, **WEEK), "Add to my calendar")[0]
     requests.put(f"{users.url}/users/{ANN}/availability", json={"intervals": []}, timeout=30).raise_for_status()
 
@@ -210,7 +218,7 @@ def test_the_calendar_file_is_empty_if_the_time_is_no_longer_free(two: list[str]
 
 
 def test_unknown_attendees_get_a_link_that_leads_back_to_the_query(
-    two: list[str], find: Find, settings: Settings
+    two_attendees: list[str], find: Find, settings: Settings
 ) -> None:
     settings.PUBLIC_URLS = PUBLIC
     odd = "o'neill+x@example.org"
@@ -257,16 +265,16 @@ def test_one_of_six_has_not_joined_and_one_is_never_free(
         ("en-AU", "Mon 7 Jan, 1:00 PM to 3:00 PM"),
     ],
 )
-def test_times_follow_the_language_of_the_visitor(two: list[str], language: str, when: str) -> None:
-    query = {"attendees": two, "start": "2030-01-07", "end": "2030-01-08", "timezone": "Etc/GMT-4"}
+def test_times_follow_the_language_of_the_visitor(two_attendees: list[str], language: str, when: str) -> None:
+    query = {"attendees": two_attendees, "start": "2030-01-07", "end": "2030-01-08", "timezone": "Etc/GMT-4"}
 
     page = Client().get("/find", query, headers={"Accept-Language": language})
 
     assert rows(page)[0][0] == when
 
 
-def test_link_previews_have_no_names(two: list[str], find: Find) -> None:
-    page = find(attendees=two, **WEEK)
+def test_link_previews_have_no_names(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=two_attendees, **WEEK)
 
     displayed = dict(re.findall(r'<meta property="og:(\w+)" content="(.*?)">', page.text))
     assert displayed["title"] == "Find a time that suits everyone"
@@ -275,43 +283,43 @@ def test_link_previews_have_no_names(two: list[str], find: Find) -> None:
     assert not {"Ann", "Bob", "example.org"} & set(re.split(r"[^\w.]", " ".join(displayed.values())))
 
 
-def test_only_some_of_many_unknown_attendees_are_listed(two: list[str], find: Find) -> None:
+def test_only_some_of_many_unknown_attendees_are_listed(two_attendees: list[str], find: Find) -> None:
     page = find(404, attendees=" ".join(emails(500)), **WEEK)
 
     assert "and 480 more" in page_text(page)
 
 
-def test_links_to_other_pages_carry_the_query(two: list[str], find: Find, settings: Settings) -> None:
+def test_links_to_other_pages_carry_the_query(two_attendees: list[str], find: Find, settings: Settings) -> None:
     settings.PUBLIC_URLS = PUBLIC
 
-    page = find(attendees=" ".join(two), **WEEK)
+    page = find(attendees=" ".join(two_attendees), **WEEK)
 
     (link,) = links(page, "Heat map")
     assert link == f"https://map.example.org/heatmap?{query_string_of(page)}"
     assert links(page, "My week") == ["https://users.example.org/week"]
 
 
-def test_pages_without_a_public_url_are_not_linked(two: list[str], find: Find) -> None:
-    page = find(attendees=" ".join(two), **WEEK)
+def test_pages_without_a_public_url_are_not_linked(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=" ".join(two_attendees), **WEEK)
 
     assert not links(page, "Heat map") + links(page, "My week")
 
 
 def test_the_page_lists_blockers_with_their_reasons(
-    two: list[str], store_user: StoreUser, find: Find, settings: Settings
+    two_attendees: list[str], store_user: StoreUser, find: Find, settings: Settings
 ) -> None:
     settings.PUBLIC_URLS = PUBLIC
     cyd = store_user("cyd")
 
-    page = find(attendees=[*two, cyd], **WEEK)
+    page = find(attendees=[*two_attendees, cyd], **WEEK)
 
     assert "No common time: Ann, Bob and Cyd" in page_text(page)
     assert "Cyd: usually not free then" in page_text(page)
     assert not links(page, "Add to my calendar")
 
 
-def test_a_shorter_meeting_is_offered(two: list[str], find: Find) -> None:
-    page = find(attendees=two, duration=180, **WEEK)
+def test_a_shorter_meeting_is_offered(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=two_attendees, duration=180, **WEEK)
 
     assert "the longest common time, 120 minutes, is too short" in page_text(page)
     (link,) = links(page, "For 120 minutes: Mon 7 Jan, 10:00")
@@ -329,13 +337,13 @@ def test_random_suggestions_stay_the_same_at_their_url(
     assert 'name="seed"' not in page.text
 
 
-def test_times_in_the_past_are_omitted(two: list[str], find: Find) -> None:
+def test_times_in_the_past_are_omitted(two_attendees: list[str], find: Find) -> None:
     with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
-        page = find(attendees=two, **WEEK)
+        page = find(attendees=two_attendees, **WEEK)
         assert [row[0] for row in rows(page)] == ["Mon 7 Jan, 11:00 to 12:00"]
         assert "Mon 7 Jan 2030 – Sun 13 Jan 2030" in page_text(page)
 
-        over = find(400, attendees=two, **WEEK | {"start": "2030-01-01", "last_day": "2030-01-06"})
+        over = find(400, attendees=two_attendees, **WEEK | {"start": "2030-01-01", "last_day": "2030-01-06"})
         assert "That day is over. Choose another one." in over.text
 
 
@@ -360,8 +368,8 @@ def test_errors_are_shown_at_their_fields_and_input_is_kept() -> None:
 
 
 @pytest.mark.parametrize("days", [{}, {"start": "2030-01-07", "end": "2030-01-14"}])
-def test_a_query_without_a_time_zone_is_marked_for_the_script(two: list[str], days: dict[str, str]) -> None:
-    page = Client().get("/find", {"attendees": two, **days})
+def test_a_query_without_a_time_zone_is_marked_for_the_script(two_attendees: list[str], days: dict[str, str]) -> None:
+    page = Client().get("/find", {"attendees": two_attendees, **days})
 
     assert page.status_code == 200
     assert "data-own-zone" in read_markup(page)
@@ -403,7 +411,7 @@ def test_the_page_loads_only_own_files() -> None:
     assert all(address.startswith("/static/") for address in find_loaded_urls(Client().get("/find").text))
 
 
-def test_one_attendee_only_fills_in_the_form(two: list[str]) -> None:
+def test_one_attendee_only_fills_in_the_form(two_attendees: list[str]) -> None:
     page = Client().get("/find", {"attendees": ANN})
 
     assert "Who else is coming?" in page_text(page)
@@ -418,15 +426,17 @@ def test_the_form_starts_with_the_email_in_the_cookie() -> None:
     assert f"{ANN}\n</textarea>" in browser.get("/find").text
 
 
-def test_a_suggestion_can_be_booked_for_those_who_can_come(two: list[str], find: Find, settings: Settings) -> None:
-    assert not links(find(attendees=two, **WEEK), "Book"), "the address of that page is unknown"
+def test_a_suggestion_can_be_booked_for_those_who_can_come(
+    two_attendees: list[str], find: Find, settings: Settings
+) -> None:
+    assert not links(find(attendees=two_attendees, **WEEK), "Book"), "the address of that page is unknown"
     settings.PUBLIC_URLS = PUBLIC
 
-    together, alone = links(find(attendees=two, min_attendees=1, **WEEK), "Book")[:2]
+    together, alone = links(find(attendees=two_attendees, min_attendees=1, **WEEK), "Book")[:2]
 
     assert together.startswith("https://users.example.org/event/book?")
     assert parse_qs(urlsplit(together).query) == {
-        "attendees": two,
+        "attendees": two_attendees,
         "start": ["2030-01-07T10:00:00+01:00"],
         "end": ["2030-01-07T11:00:00+01:00"],
         "timezone": ["Europe/Berlin"],
@@ -437,12 +447,12 @@ def test_a_suggestion_can_be_booked_for_those_who_can_come(two: list[str], find:
 
 @pytest.mark.parametrize("extra", [{}, {"repeat": "weekly"}])
 def test_title_in_a_link_names_the_booking_and_the_calendar_file(
-    two: list[str], find: Find, settings: Settings, extra: dict[str, str]
+    two_attendees: list[str], find: Find, settings: Settings, extra: dict[str, str]
 ) -> None:
-    without_booking = find(attendees=two, title="Lunch & more", **WEEK, **extra)
+    without_booking = find(attendees=two_attendees, title="Lunch & more", **WEEK, **extra)
     settings.PUBLIC_URLS = PUBLIC
 
-    page = find(attendees=two, title="Lunch & more", **WEEK, **extra)
+    page = find(attendees=two_attendees, title="Lunch & more", **WEEK, **extra)
 
     for link in (links(page, "Book")[0], links(without_booking, "Add to my calendar")[0]):
         assert parse_qs(urlsplit(link).query)["title"] == ["Lunch & more"]
@@ -465,7 +475,7 @@ def test_result_uses_the_language_of_the_browser(store_user: StoreUser, availabi
 def test_names_are_in_alphabetical_order(
     store_user: StoreUser, users: Service, availability: Service, find: Find
 ) -> None:
-    """Whatever the order of the emails is, and with accents and small letters."""
+    """The order depends neither on the emails, nor on accents or case."""
     group = [store_user(name, "monday 09-12") for name in ("a", "b", "c", "d")]
     for item, name in zip(group, ("Zoe", "Élodie", "anna", "Ben"), strict=True):
         assert requests.patch(f"{users.url}/users/{item}", json={"name": name}, timeout=30).status_code == 200

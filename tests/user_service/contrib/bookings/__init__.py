@@ -1,1 +1,1 @@
-"""Tests of bookings, and of mail."""
+"""Tests of bookings."""

@@ -112,7 +112,7 @@ def test_no_op_update_keeps_the_version(
 
 
 def test_day_on_which_dst_ends_can_be_booked(book: Any) -> None:
-    """It may have a part of three days in UTC."""
+    """It can span three dates in UTC."""
     day = {"start": "2030-10-26T23:30:00Z", "end": "2030-10-28T00:30:00Z"}
 
     assert book("day", day, ANN).status_code == 201
@@ -347,7 +347,7 @@ def test_user_who_is_booked_despite_a_conflict_stays_busy(api_request: Any, book
 
 
 def list_bookings(api_request: Any, query: str) -> list[Any]:
-    """Return what is in each page of a list."""
+    """Return the results of each page of the list."""
     pages = []
     path: str | None = f"/bookings?{query}"
     while path:

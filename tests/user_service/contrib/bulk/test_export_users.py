@@ -16,7 +16,7 @@ from tests.support.servers import ROOT, TIMEOUT_SECONDS
 
 
 @pytest.fixture
-def many(tmp_path: Path) -> None:
+def many_users(tmp_path: Path) -> None:
     """More users than a page, and more bytes than a pipe holds."""
     file = tmp_path / "many"
     file.write_text("".join(f'{{"email": "user{number}@example.org", "name": "User"}}\n' for number in range(1500)))
@@ -70,7 +70,7 @@ def test_users_without_a_week_have_zeros_and_stay_without_one(client: APIClient,
 
 
 @pytest.mark.long
-@pytest.mark.usefixtures("many")
+@pytest.mark.usefixtures("many_users")
 def test_many_users_are_exported_in_order() -> None:
     exported = call("export_users").out.splitlines()
 
@@ -81,7 +81,7 @@ def test_many_users_are_exported_in_order() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.usefixtures("many")
+@pytest.mark.usefixtures("many_users")
 def test_a_closed_pipe_ends_the_export_silently() -> None:
     with subprocess.Popen(
         command("user_service", "export_users"), cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE

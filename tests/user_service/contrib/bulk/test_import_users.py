@@ -207,7 +207,7 @@ def test_json_output_has_bad_lines_and_a_summary(import_lines: Import) -> None:
     assert result.code == 1
 
 
-def test_a_second_run_changes_only_what_the_file_says(
+def test_a_second_run_changes_only_values_in_the_file(
     import_lines: Import, client: APIClient, ann: dict[str, Any]
 ) -> None:
     same = {"email": "ann@example.org", "name": "Ann", "timezone": "Europe/Berlin"}

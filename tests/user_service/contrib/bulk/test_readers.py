@@ -317,7 +317,7 @@ GROUP = (
 
 
 def test_members_of_a_google_group_may_have_no_name_and_have_no_time_zone() -> None:
-    """The time zone there is that of the time at which they have joined."""
+    """Its time zone column belongs to the join time, not to the member."""
     joined = "member,,email,allowed,2024,1,5,9,30,0,America/Los_Angeles"
 
     rows = read_users(f"{GROUP}\nann@example.org,Ann Albers,{joined}\nbob@example.org,,{joined}\n")

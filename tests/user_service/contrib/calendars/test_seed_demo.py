@@ -15,7 +15,7 @@ HANA = "hana@example.org"
 
 @pytest.fixture(autouse=True)
 def _noon() -> Iterator[None]:
-    """Let no day end between two runs of the command."""
+    """Freeze time at noon, so that the date cannot change between two runs."""
     with time_machine.travel(datetime(2030, 5, 6, 12, tzinfo=UTC)):
         yield
 

@@ -1,4 +1,4 @@
-"""The next two weeks of a user with a calendar, as the command show_user draws them."""
+"""The next two weeks of a user with a calendar, as the command show_user prints them."""
 
 import json
 from collections.abc import Iterator

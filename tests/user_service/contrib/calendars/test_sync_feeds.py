@@ -105,7 +105,7 @@ def test_time_of_the_request_is_no_change(feed: Feed, parsed: list[str]) -> None
     assert parsed == ["work"]
 
 
-def test_changed_event_is_noticed(feed: Feed) -> None:
+def test_changed_event_is_detected(feed: Feed) -> None:
     feed.add()
 
     feed.events = [event(0, 2)]
@@ -114,7 +114,7 @@ def test_changed_event_is_noticed(feed: Feed) -> None:
 
 
 @pytest.mark.long
-def test_new_time_zone_of_the_user_is_noticed(client: APIClient, versioned: Feed) -> None:
+def test_new_time_zone_of_the_user_is_detected(client: APIClient, versioned: Feed) -> None:
     first = versioned.add()
 
     client.patch("/users/ann@example.org", {"timezone": "Europe/London"}, format="json")
@@ -126,7 +126,7 @@ def test_new_time_zone_of_the_user_is_noticed(client: APIClient, versioned: Feed
 
 
 @pytest.mark.long
-def test_new_settings_are_noticed(versioned: Feed) -> None:
+def test_new_settings_are_detected(versioned: Feed) -> None:
     declined = "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@work.example"
     versioned.events = [event(0, 1, TENTATIVE), event(2, 3, declined)]
 

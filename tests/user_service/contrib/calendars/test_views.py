@@ -139,11 +139,11 @@ BAD: list[tuple[dict[str, Any], tuple[str, str]]] = [
 ]
 
 
-@pytest.mark.parametrize(("body", "fault"), BAD)
+@pytest.mark.parametrize(("body", "error"), BAD)
 def test_invalid_input_creates_no_calendar(
-    client: APIClient, ann: dict[str, Any], body: dict[str, Any], fault: tuple[str, str]
+    client: APIClient, ann: dict[str, Any], body: dict[str, Any], error: tuple[str, str]
 ) -> None:
-    assert get_field_errors(put(client, WORK, body)) == [fault]
+    assert get_field_errors(put(client, WORK, body)) == [error]
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
@@ -318,9 +318,9 @@ def test_many_calendars_of_one_user_do_not_delay_those_of_others(client: APIClie
 
         sync_due()
 
-        asked = [received.line.split()[1] for received in server.received]
-    assert asked.count("/ann") == 5
-    assert all(asked.index(f"/{email}") <= len(others) for email in others), asked
+        requested = [received.line.split()[1] for received in server.received]
+    assert requested.count("/ann") == 5
+    assert all(requested.index(f"/{email}") <= len(others) for email in others), requested
 
 
 @pytest.mark.usefixtures("calendar_keys", "ann")

@@ -432,12 +432,12 @@ TOKEN_RESPONSES: dict[str, tuple[Behavior, type[APIProblem]]] = {
 }
 
 
-@pytest.mark.parametrize(("behaviour", "problem"), TOKEN_RESPONSES.values(), ids=TOKEN_RESPONSES.keys())
+@pytest.mark.parametrize(("behavior", "problem"), TOKEN_RESPONSES.values(), ids=TOKEN_RESPONSES.keys())
 def test_errors_of_the_token_endpoint(
-    provider: Provider, browser: Client, behaviour: Behavior, problem: type[APIProblem]
+    provider: Provider, browser: Client, behavior: Behavior, problem: type[APIProblem]
 ) -> None:
     callback = grant(provider, begin_login(browser))
-    provider.path_behaviors[TOKEN] = behaviour
+    provider.path_behaviors[TOKEN] = behavior
 
     assert get_error_type(browser, callback) is problem
     assert "/elsewhere" not in provider.requested

@@ -158,7 +158,7 @@ def by_secret(secret: bytes) -> Callable[[bytes], bytes]:
     return lambda content: bytes(jwt.get_algorithm_by_name("HS256").sign(content, secret))
 
 
-def spelled_none(alg: str) -> Callable[[Provider], str]:
+def unsigned_token(alg: str) -> Callable[[Provider], str]:
     return lambda p: build_jwt({"typ": "at+jwt", "alg": alg, "kid": p.key.id}, p.claims(), unsigned)
 
 
@@ -194,10 +194,10 @@ def other_algorithm(algorithm: str) -> Callable[[Provider], str]:
 
 
 FORGED: dict[str, Callable[[Provider], str]] = {
-    "none": spelled_none("none"),
-    "None": spelled_none("None"),
-    "NONE": spelled_none("NONE"),
-    "nOnE": spelled_none("nOnE"),
+    "none": unsigned_token("none"),
+    "None": unsigned_token("None"),
+    "NONE": unsigned_token("NONE"),
+    "nOnE": unsigned_token("nOnE"),
     "no algorithm": lambda p: p.sign(p.claims(), alg=None),
     "an algorithm in a list": lambda p: p.sign(p.claims(), alg=["RS256"]),
     "HS256 with the PEM as secret": lambda p: build_jwt(
@@ -306,7 +306,7 @@ def test_token_of_200_kb_is_rejected_at_once(provider: Provider) -> None:
 
 
 def test_invalid_token_causes_no_request_to_the_provider(provider: Provider) -> None:
-    assert_rejected(spelled_none("none")(provider))
+    assert_rejected(unsigned_token("none")(provider))
     assert_rejected(provider.sign(provider.claims(nonce="1"), typ="JWT"))
 
     assert provider.requested == []
@@ -376,7 +376,7 @@ def test_200_unknown_key_ids_cause_one_fetch(provider: Provider) -> None:
     assert provider.requested == [DISCOVERY, KEYS]
 
 
-def breaks_off(connection: Any) -> None:
+def send_truncated_response(connection: Any) -> None:
     connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 999\r\n\r\n{")
     close_connection(connection)
 
@@ -395,7 +395,7 @@ OUTAGES: dict[str, Behavior] = {
     ),
     "a key for no algorithm": respond_with({"keys": [{"kty": "RSA", "alg": "none"}]}),
     "deep nesting": respond_with(b"[" * 100_000),
-    "half of the body": breaks_off,
+    "half of the body": send_truncated_response,
     "gzip": respond_with(b"\x1f\x8b\x08", "200 OK", "application/json", "Content-Encoding: gzip"),
 }
 

@@ -156,11 +156,11 @@ def test_link_reveals_availability_during_the_meeting_only(organizer: Client, at
 
     query = {"event": path.rpartition("/")[2], "start": "2030-01-07T00:00:00Z", "end": "2030-01-09T00:00:00Z"}
 
-    response = api_request("POST", "/events/query", query).json()
+    data = api_request("POST", "/events/query", query).json()
 
     ten = (datetime.fromisoformat(TEN["start"]) - EPOCH) // MINUTE
-    assert response["hours"] == [[ten, ten + 60]]
-    assert response["busy"] == {"Ann": [], "Ben": [], "Cleo": []}
+    assert data["hours"] == [[ten, ten + 60]]
+    assert data["busy"] == {"Ann": [], "Ben": [], "Cleo": []}
 
 
 def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(

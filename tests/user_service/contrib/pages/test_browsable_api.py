@@ -136,9 +136,11 @@ def test_page_shows_the_curl_command(client: APIClient, ann: dict[str, Any]) -> 
 
 
 def test_breadcrumbs_lead_to_existing_pages(client: APIClient, ann: dict[str, Any]) -> None:
-    crumbs = browse(client, f"{ANN}/availability").content.decode().partition("breadcrumb")[2].partition("</ul>")[0]
+    breadcrumbs = (
+        browse(client, f"{ANN}/availability").content.decode().partition("breadcrumb")[2].partition("</ul>")[0]
+    )
 
-    links = re.findall(r'href="([^"]+)"', crumbs)
+    links = re.findall(r'href="([^"]+)"', breadcrumbs)
     assert len(links) == 4
     assert [client.get(link, headers={"Accept": BROWSER}, follow=True).status_code for link in links] == [200] * 4
 

@@ -78,15 +78,15 @@ def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) 
     path = create(organizer, min_attendees="5")
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
-    questions = ["5 people are needed", "Who must come", 'name="required"', "Who is missing?"]
+    poll_texts = ["5 people are needed", "Who must come", 'name="required"', "Who is missing?"]
     before = read(organizer, path)
-    assert [text for text in questions if text not in before] == []
+    assert [text for text in poll_texts if text not in before] == []
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
 
     for browser in (organizer, guest):
         page = read(browser, path)
-        assert [text for text in questions if text in page] == []
+        assert [text for text in poll_texts if text in page] == []
         assert (
             f'Agreed: <span class="phrase">{DAY:%a %-d %b},</span> <span class="phrase">12:30 to 13:30</span>' in page
         )
@@ -483,9 +483,9 @@ def test_submitting_twice_changes_nothing_and_needs_no_confirmation(organizer: C
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
-    agree = read_form(organizer.get(path)) | {"begin": f"{DAY}T09:00", "timezone": "Europe/Berlin"}
+    schedule_form = read_form(organizer.get(path)) | {"begin": f"{DAY}T09:00", "timezone": "Europe/Berlin"}
     remove = read_form(guest.get(path)) | {"remove": "Ben", "sure": "remove"}
 
-    for browser, action, form in ((organizer, "slot", agree), (guest, "people", remove)):
+    for browser, action, form in ((organizer, "slot", schedule_form), (guest, "people", remove)):
         clicks = [browser.post(f"{path}/{action}", form) for _ in range(2)]
         assert [click.status_code for click in clicks] == [302, 302]

@@ -271,9 +271,9 @@ def test_organizer_schedules_and_reschedules(organizer: Client, guest: Client, a
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
 
-    agreed = confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
+    scheduled = confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
 
-    assert agreed.status_code == 302
+    assert scheduled.status_code == 302
     page = guest.get(path).content.decode()
     assert f"{DAY:%a %-d %b}, 12:30 to 13:30" in page
     assert 'name="free"' not in page
@@ -341,8 +341,8 @@ def test_start_page_lists_the_events_that_this_browser_has_opened(organizer: Cli
     assert links == [(lunch, "Lunch"), (dinner, "Dinner")]
     cookie = opened.cookies["w2meet_events"]  # ids alone, so that twenty events fit
     assert (cookie.value, cookie["httponly"]) == (f"{lunch[-16:]}.{dinner[-16:]}", True)
-    agreed = {"begin": f"{DAY}T12:30", "timezone": "Europe/Berlin"}
-    assert organizer.post(f"{dinner}/slot", read_form(organizer.get(dinner)) | agreed).status_code == 302
+    scheduled = {"begin": f"{DAY}T12:30", "timezone": "Europe/Berlin"}
+    assert organizer.post(f"{dinner}/slot", read_form(organizer.get(dinner)) | scheduled).status_code == 302
     assert f"<bdi>Dinner</bdi> <span>{DAY:%a %-d %b}, 12:30 to 13:30</span>" in guest.get("/start").content.decode()
     confirm(organizer, f"{dinner}/change", delete="1")
     assert dinner not in guest.get("/start").content.decode()

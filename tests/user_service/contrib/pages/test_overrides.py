@@ -186,7 +186,7 @@ def test_too_many_overrides_are_rejected_atomically(visitor: Client, client: API
 
 def test_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client: APIClient) -> None:
     shown = read_form(visitor.get(PAGE))
-    mine = {
+    own_form = {
         "csrfmiddlewaretoken": shown["csrfmiddlewaretoken"][0],
         "version": shown["version"][0],
         "first": day(0),
@@ -194,15 +194,15 @@ def test_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client
     }
     client.put(f"{OVERRIDES}/{day(0)}", {"intervals": [{"start": "09:00", "end": "10:00"}]}, format="json")
 
-    stale = visitor.post(PAGE, mine)
+    stale = visitor.post(PAGE, own_form)
 
     assert stale.status_code == HTTPStatus.PRECONDITION_FAILED
     assert "Your exceptions were changed after you opened this page." in stale.content.decode()
     assert lines(stale) == [f"{format_range(0)} Free 09:00 to 10:00"]
     assert f'name="first" value="{day(0)}"' in stale.content.decode()
-    assert visitor.post(PAGE, mine | {"version": read_form(stale)["version"][0]}).status_code == HTTPStatus.FOUND
+    assert visitor.post(PAGE, own_form | {"version": read_form(stale)["version"][0]}).status_code == HTTPStatus.FOUND
     assert stored(client) == {day(0): ""}
-    assert visitor.post(PAGE, mine).status_code == HTTPStatus.FOUND  # a second submit changes nothing
+    assert visitor.post(PAGE, own_form).status_code == HTTPStatus.FOUND  # a second submit changes nothing
 
 
 @pytest.mark.parametrize("headers", [{"Origin": "http://evil.example"}, {"Cookie": ""}])
@@ -238,8 +238,8 @@ def test_overrides_of_an_unknown_user_return_404(visitor: Client) -> None:
 def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
     session = requests.Session()
     token = FormReader(session.get(f"{without_redis.url}/week", timeout=30).text).fields["csrfmiddlewaretoken"]
-    mine = {"csrfmiddlewaretoken": token, "version": '"1"', "first": day(0), "choice": "away"}
-    saved = session.post(without_redis.url + PAGE, mine, headers={"Origin": without_redis.url}, timeout=30)
+    own_form = {"csrfmiddlewaretoken": token, "version": '"1"', "first": day(0), "choice": "away"}
+    saved = session.post(without_redis.url + PAGE, own_form, headers={"Origin": without_redis.url}, timeout=30)
     read = session.get(without_redis.url + PAGE, timeout=30)
 
     for page in saved, read:
@@ -252,15 +252,17 @@ def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
 @pytest.mark.long
 def test_page_warns_that_a_change_may_be_saved_after_a_redis_timeout() -> None:
     redis = django_redis.get_redis_connection()
-    with Service("user-service", REDIS_SECONDS="2") as impatient, requests.Session() as session:
-        shown = FormReader(session.get(impatient.url + PAGE, timeout=30).text).fields
+    with Service("user-service", REDIS_SECONDS="2") as short_timeout_service, requests.Session() as session:
+        shown = FormReader(session.get(short_timeout_service.url + PAGE, timeout=30).text).fields
         fields = {name: shown[name] for name in ("csrfmiddlewaretoken", "version")} | {
             "first": day(0),
             "choice": "away",
         }
         redis.execute_command("CLIENT", "PAUSE", 60_000, "WRITE")
         try:
-            saved = session.post(impatient.url + PAGE, fields, headers={"Origin": impatient.url}, timeout=30)
+            saved = session.post(
+                short_timeout_service.url + PAGE, fields, headers={"Origin": short_timeout_service.url}, timeout=30
+            )
         finally:
             redis.execute_command("CLIENT", "UNPAUSE")
 

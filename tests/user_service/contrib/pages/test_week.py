@@ -341,17 +341,17 @@ def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
     assert "data-unsaved" in read_markup(saved)
 
 
-QUESTION = "https://find.example/find?attendees=ann@example.org&attendees=eve@example.org"
+FIND_URL = "https://find.example/find?attendees=ann@example.org&attendees=eve@example.org"
 
 
 def test_guest_creates_a_week_and_returns_to_the_query(visitor: Client, settings: Any) -> None:
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example"}
-    invitation = visitor.get("/week", {"email": "eve@example.org", "next": QUESTION})["Location"]
+    invitation = visitor.get("/week", {"email": "eve@example.org", "next": FIND_URL})["Location"]
     fields = read_form(visitor.get(invitation)) | {"name": "Eve"}
 
-    week = visitor.post(f"/week?next={quote(QUESTION)}", fields)["Location"]
+    week = visitor.post(f"/week?next={quote(FIND_URL)}", fields)["Location"]
 
-    assert save(visitor, week, hours=["0.9"])["Location"] == QUESTION
+    assert save(visitor, week, hours=["0.9"])["Location"] == FIND_URL
 
 
 def test_saving_does_not_redirect_to_other_sites(visitor: Client, ann: dict[str, Any]) -> None:

@@ -113,7 +113,7 @@ def test_series_with_added_and_changed_dates_match_the_reference(
     data: st.DataObject, zone: str, length: int, has_change: bool
 ) -> None:
     rule, start = data.draw(series(zone))
-    where = timezones.get_timezone(zone)
+    tz = timezones.get_timezone(zone)
     days = [day for day in rule.walk(start.date()) if day.toordinal() - start.toordinal() < WALKED_DAYS - 40]
     named = f"TZID={zone}:"
     added = data.draw(
@@ -136,9 +136,9 @@ def test_series_with_added_and_changed_dates_match_the_reference(
         )
         changed = {begin for begin in begins if begin >= since}
 
-    first = min(covered_minutes(start, where, length)) - 2 * 24 * 60
+    first = min(covered_minutes(start, tz, length)) - 2 * 24 * 60
     last = first + (WALKED_DAYS - 60) * 24 * 60
-    expected = {minute for begin in begins if begin not in changed for minute in covered_minutes(begin, where, length)}
-    expected |= {minute for begin in changed for minute in covered_minutes(begin + later, where, 7)}
+    expected = {minute for begin in begins if begin not in changed for minute in covered_minutes(begin, tz, length)}
+    expected |= {minute for begin in changed for minute in covered_minutes(begin + later, tz, 7)}
 
     assert_busy(calendar(*parts), UTC_ZONE, (first, last), expected)

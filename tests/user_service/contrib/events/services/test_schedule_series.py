@@ -213,12 +213,12 @@ def test_event_on_weekdays_can_repeat(organizer: Client, guest: Client, time_mac
     endless = organizer.post(f"{path}/slot", form | {"until": ""}).content.decode()
     rejected = organizer.post(f"{path}/slot", form | {"until": "2030-03-01"})
     save(guest, path, "Ben")
-    query = organizer.post(f"{path}/slot", form | {"until": "2030-04-09"})
-    scheduled = organizer.post(f"{path}/slot", read_form(query))
+    confirmation = organizer.post(f"{path}/slot", form | {"until": "2030-04-09"})
+    scheduled = organizer.post(f"{path}/slot", read_form(confirmation))
 
     assert "Until: A series needs its last date." in endless
     assert f'<a class="button" href="{path}">Go back</a>' in endless
-    assert "Without Ben: Tue 12 Mar, Tue 19 Mar," in query.content.decode()
+    assert "Without Ben: Tue 12 Mar, Tue 19 Mar," in confirmation.content.decode()
     assert "The last date must be after the start" in rejected.content.decode()
     assert scheduled.status_code == 302
     page = guest.get(path).content.decode()
@@ -246,9 +246,9 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
     form = read_form(organizer.get(path)) | {"begin": "2030-03-04T09:00", "until": "2030-03-31"}
     event = path.replace("event", "events")
 
-    query = organizer.post(f"{path}/slot", form)
-    assert "Without Ann: Mon 4 Mar and Mon 18 Mar" in query.content.decode()
-    press(organizer, f"{path}/slot", query, "Leave these dates out")
+    confirmation = organizer.post(f"{path}/slot", form)
+    assert "Without Ann: Mon 4 Mar and Mon 18 Mar" in confirmation.content.decode()
+    press(organizer, f"{path}/slot", confirmation, "Leave these dates out")
     scheduled = api_request("GET", event).json()
     assert (scheduled["slot"]["start"][:10], scheduled["series"]["skipped"]) == (
         "2030-03-11",

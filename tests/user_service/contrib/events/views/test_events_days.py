@@ -109,13 +109,13 @@ def test_commands_print_absolute_urls(lunch: Any) -> None:
 
 def test_event_id_is_case_insensitive(api_request: Any, lunch: Any, respond: Any) -> None:
     respond(lunch, "Ben")
-    shouted = lunch.path[8:].upper()
+    upper_case_id = lunch.path[8:].upper()
 
-    assert api_request("GET", f"/events/{shouted}").json()["id"] == lunch.path[8:]
-    assert api_request("POST", "/events/query", {"event": shouted}).status_code == 200
+    assert api_request("GET", f"/events/{upper_case_id}").json()["id"] == lunch.path[8:]
+    assert api_request("POST", "/events/query", {"event": upper_case_id}).status_code == 200
     # The visitor's key cookie belongs to the lower-case path.
-    assert api_request("GET", f"/event/{shouted}")["Location"] == f"/event/{lunch.path[8:]}"
-    assert call_command("show_event", shouted).code == 0
+    assert api_request("GET", f"/event/{upper_case_id}")["Location"] == f"/event/{lunch.path[8:]}"
+    assert call_command("show_event", upper_case_id).code == 0
 
 
 def test_link_may_have_trailing_punctuation(api_request: Any, lunch: Any) -> None:

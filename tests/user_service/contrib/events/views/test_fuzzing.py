@@ -53,7 +53,7 @@ NEW_EVENT = ("title", "kind", "dates", "weekdays", "start", "end", "timezone", "
 
 
 class Inputs:
-    """What can be sent to an event on these days."""
+    """Hypothesis strategies for requests to an event on these days."""
 
     def __init__(self, days: list[str]) -> None:
         kind = "weekdays" if days[0] in DAYS else "dates"
@@ -71,7 +71,7 @@ class Inputs:
         required = st.lists(NAMES, max_size=2)
         self.event = almost(fields | {kind: st.just(days)}, **optional)
         self.changes = almost({}, **fields, **optional, **others, required_people=required)
-        self.answer = st.one_of(
+        self.response = st.one_of(
             almost(
                 {"intervals": st.lists(almost(hours, if_needed=st.booleans()), max_size=3)}, timezone=ZONES, name=NAMES
             ),
@@ -136,7 +136,7 @@ def test_no_input_causes_a_500(visitor: Visitor, days: list[str], data: st.DataO
     page = path.replace("events", "event")
     for _ in range(2):
         name, tz = quote(data.draw(NAMES), safe=""), data.draw(ZONES)
-        visitor.request_api("PUT", f"{path}/people/{name}", data.draw(inputs.answer), key)
+        visitor.request_api("PUT", f"{path}/people/{name}", data.draw(inputs.response), key)
         visitor.open(page, key, tz, data.draw(inputs.answer_form))
         visitor.request_api("PATCH", path, data.draw(inputs.changes), key)
         visitor.request_api("PUT", f"{path}/slot", data.draw(inputs.slot), key)
