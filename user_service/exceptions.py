@@ -116,3 +116,18 @@ class InvalidTransferTarget(Conflict):
     """The data cannot be transferred to this Redis."""
 
     default_code = "bad-target"
+
+
+class CannotChangeEmail(Conflict):
+    """The email of a user cannot be changed, for the reason in the message."""
+
+    default_code = "cannot-change-email"
+
+
+class UnfinishedEmailChange(Conflict):
+    """`change_email` is running or was interrupted, so the user exists under two emails."""
+
+    default_code = "unfinished-email-change"
+
+    def __init__(self, old_email: str, new_email: str) -> None:
+        super().__init__(f"This user's email is being changed. Finish that first: change_email {old_email} {new_email}")

@@ -5,7 +5,7 @@ records, so these names must not change when an attribute is renamed.
 """
 
 import secrets
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, timedelta
 from enum import StrEnum
@@ -54,6 +54,13 @@ class Sharing(NamedTuple):
     def to_json(self) -> dict[str, Any]:
         return {"rule": self.rule, "people": list(self.emails)}
 
+    def without(self, emails: Collection[str]) -> Self:
+        """Return the settings without these entries of the list."""
+        return self._replace(
+            emails=tuple(email for email in self.emails if email not in emails),
+            user_ids={email: user_id for email, user_id in self.user_ids.items() if email not in emails},
+        )
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class User:
@@ -69,6 +76,7 @@ class User:
         calendars: The combined sync status of these calendars.
         accounts: The accounts at OpenID providers that can log in as this user.
         feed: The secret in the URL of the user's bookings feed.
+        new_email: The email to which `change_email` is moving the user.
         unknown_fields: Fields that a later release has stored. They are written back, but never shown.
     """
 
@@ -86,6 +94,7 @@ class User:
     calendars: Mapping[str, Any] = field(default_factory=dict)
     accounts: tuple[str, ...] = ()
     feed: str = ""
+    new_email: str = ""
     unknown_fields: Mapping[str, Any] = field(default_factory=dict)
 
     def to_json(self) -> dict[str, Any]:
@@ -123,6 +132,8 @@ class User:
             data["accounts"] = self.accounts
         if self.feed:
             data["feed"] = self.feed
+        if self.new_email:
+            data["new_email"] = self.new_email
         data.update(self.unknown_fields)
         return orjson.dumps(data)
 
@@ -164,6 +175,7 @@ def decode_user(email: str, record: bytes) -> User:
         calendars=data.pop("calendars", {}),
         accounts=tuple(data.pop("accounts", ())),
         feed=data.pop("feed", ""),
+        new_email=data.pop("new_email", ""),
         unknown_fields=data,
     )
 

@@ -1,12 +1,45 @@
-"""Signals for optional apps."""
+"""Signals for optional apps.
+
+Deleting a user and changing an email take several writes. An interrupted attempt is completed by repeating it, so the
+receivers of these signals must be idempotent.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Protocol, TypeVar
 
 from django.dispatch import Signal
+
+_Item = TypeVar("_Item")
+
+
+class ProgressTracker(Protocol):
+    """Yields the items of a scan, and shows its progress."""
+
+    def __call__(self, pages: Iterable[Sequence[_Item]], label: str, total: int | None = None) -> Iterator[_Item]: ...
+
+
+# A caller who was verified by an OpenID provider has created their own user. Arguments: `caller`, `user`.
+user_signed_up = Signal()
+
+# A user is about to be deleted. Receivers remove the references that have an index. Argument: `user`.
+user_deleting = Signal()
 
 # A user has been deleted. Arguments: `user`, and `calendars`, the stored records of their calendars.
 user_deleted = Signal()
 
-# A caller who was verified by an OpenID provider has created their own user. Arguments: `caller`, `user`.
-user_signed_up = Signal()
+# A command is about to delete users. Receivers scan for the references that have no index. Arguments:
+# `users`, by email, with None for an email that has no user any more; `track`, a ProgressTracker; and `report`, a
+# function that takes the email of one of these users and the URL of something that continues without them.
+deletion_scan_due = Signal()
+
+# An email is about to change, and nothing has been written yet. Receivers may raise to prevent it. Argument: `user`.
+email_change_requested = Signal()
+
+# A user exists under both emails. Receivers move the data that has an index. Arguments: `old_user`, `new_user`.
+email_changing = Signal()
+
+# Like `email_changing`, for the references that need a scan. It also has the argument `track`, a ProgressTracker.
+email_change_scan_due = Signal()
 
 # `seed_demo` needs a calendar for a demo user. Arguments: `email`, the calendar's `name`, and `busy`, its intervals in
 # minutes since the Unix epoch. A receiver returns whether it has changed anything.

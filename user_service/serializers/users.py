@@ -35,7 +35,7 @@ _TIMESTAMP_EXAMPLE = "2026-11-23T09:30:00.125000Z"
 class UserCreateSerializer(StrictSerializer):
     """A new user."""
 
-    email = EmailField(help_text="Stored in lower case. It cannot be changed later.")
+    email = EmailField(help_text="Stored in lower case. Only the command `change_email` changes it.")
     name = TextField(min_length=1, max_length=NAME_MAX_LENGTH)
     timezone = TimeZoneField(default=timezones.DEFAULT_TIMEZONE)
     availability = AvailabilityInputSerializer(

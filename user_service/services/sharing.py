@@ -1,12 +1,19 @@
 """Sharing settings, which decide who may see a user's availability."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
 
 from django.conf import settings
 
 from user_service.access.models import Caller, Scope
+from user_service.exceptions import UnknownUser
 from user_service.models import Availability, Sharing, SharingRule, User
+from user_service.signals import ProgressTracker
 from user_service.store import users
+
+SCAN_PAGE_SIZE = 1000  # users
 
 
 def build_sharing(rule: str, emails: Sequence[str]) -> Sharing:
@@ -21,10 +28,37 @@ def get_effective_sharing(user: User | Availability) -> Sharing:
 
 def get_current_sharing(user: User) -> Sharing:
     """Like `get_effective_sharing`, but without listed users who have since been deleted. This reads from Redis."""
-    sharing = get_effective_sharing(user)
-    current_ids = users.get_ids(list(sharing.user_ids))
-    emails = tuple(email for email in sharing.emails if sharing.user_ids.get(email) == current_ids.get(email))
-    return Sharing(sharing.rule, emails, current_ids)
+    [current] = hide_deleted_users([user])
+    return get_effective_sharing(current)
+
+
+def hide_deleted_users(owners: Sequence[User]) -> list[User]:
+    """Return these users without the entries of their lists whose user has since been deleted."""
+    listed_emails = {email for owner in owners if owner.sharing for email in owner.sharing.user_ids}
+    current_ids = users.get_ids(list(listed_emails))
+
+    def hide(sharing: Sharing) -> Sharing:
+        return sharing.without([email for email, id_ in sharing.user_ids.items() if current_ids.get(email) != id_])
+
+    return [_edit_list(hide, owner) for owner in owners]
+
+
+def edit_all_lists(edit: Callable[[Sharing], Sharing], track: ProgressTracker) -> None:
+    """Scan all users, and replace their sharing settings by the result of `edit`."""
+    for user in track(users.iter_pages(SCAN_PAGE_SIZE), "Sharing lists", users.count()):
+        if user.sharing and edit(user.sharing) != user.sharing:
+            with suppress(UnknownUser):  # deleted since the page was read
+                users.transform(user.email, partial(_edit_list, edit))
+
+
+def bind_to_current_users(sharing: Sharing) -> Sharing:
+    """Tie the entries that had no user when the list was saved to the users who have these emails now."""
+    user_ids = users.get_ids([email for email in sharing.emails if email not in sharing.user_ids])
+    return sharing._replace(user_ids={**sharing.user_ids, **user_ids})
+
+
+def _edit_list(edit: Callable[[Sharing], Sharing], user: User) -> User:
+    return replace(user, sharing=edit(user.sharing)) if user.sharing else user
 
 
 def is_visible(caller: Caller, user: User | Availability) -> bool:

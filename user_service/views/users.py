@@ -14,6 +14,7 @@ from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.etags import sharing_etag, user_etag
+from user_service.models import User
 from user_service.pagination import PageQuerySerializer, UserPagination
 from user_service.serializers.availability import WEEK_EXAMPLE
 from user_service.serializers.users import (
@@ -24,7 +25,8 @@ from user_service.serializers.users import (
     UserSerializer,
     UserUpdateSerializer,
 )
-from user_service.services.sharing import build_sharing, get_current_sharing
+from user_service.services.deletion import delete_user
+from user_service.services.sharing import build_sharing, get_current_sharing, hide_deleted_users
 from user_service.services.users import create_user, update_user
 from user_service.store import users
 
@@ -105,11 +107,10 @@ class UserDetailView(ServiceView):
         """Delete a user.
 
         This also deletes the user's availability, overrides, calendars, tokens and sessions, and revokes W2Meet's
-        access to their Google calendars.
+        access to their Google calendars. The user is first removed from their scheduled meetings and bookings, and a
+        booking without attendees is canceled. If the request fails, repeat it to complete the deletion.
         """
-        users.delete(
-            normalize_email(email), precondition=lambda stored: check_preconditions(request, user_etag(stored))
-        )
+        delete_user(normalize_email(email), precondition=lambda stored: check_preconditions(request, user_etag(stored)))
         return Response(status=status.HTTP_204_NO_CONTENT)
 
 
@@ -124,7 +125,9 @@ class SharingView(ServiceView):
     def get(self, request: Request, email: str) -> Response:
         """Return who may see a user's availability."""
         user = users.get(normalize_email(email))
-        return Response(SharingSerializer(get_current_sharing(user)).data, headers={"ETag": sharing_etag(user)})
+        return Response(
+            SharingSerializer(get_current_sharing(user)).data, headers={"ETag": _current_sharing_etag(user)}
+        )
 
     @extend_schema(operation_id="replace_sharing", responses=SharingSerializer)
     def put(self, request: Request, email: str) -> Response:
@@ -138,6 +141,14 @@ class SharingView(ServiceView):
         user = update_user(
             normalize_email(email),
             {"sharing": sharing},
-            precondition=lambda stored: check_preconditions(request, sharing_etag(stored)),
+            precondition=lambda stored: check_preconditions(request, _current_sharing_etag(stored)),
         )
-        return Response(SharingSerializer(get_current_sharing(user)).data, headers={"ETag": sharing_etag(user)})
+        return Response(
+            SharingSerializer(get_current_sharing(user)).data, headers={"ETag": _current_sharing_etag(user)}
+        )
+
+
+def _current_sharing_etag(user: User) -> str:
+    """Return the ETag of the list as it is shown, so that it changes when a listed user is deleted."""
+    [current] = hide_deleted_users([user])
+    return sharing_etag(current)

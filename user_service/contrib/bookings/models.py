@@ -74,5 +74,5 @@ class ETags(NamedTuple):
 
 def get_etags(aggregate: EventAggregate) -> ETags:
     # Revisions start again if a canceled booking's id is reused, so the tags include the time of creation.
-    version = f"{aggregate.revision}-{aggregate.event.created_at.timestamp()}"
+    version = f"{aggregate.version}-{aggregate.event.created_at.timestamp()}"
     return ETags(json=f'"{version}"', ical=f'"{version}-ics"')

@@ -1,6 +1,7 @@
 """Import and export users in batches."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
@@ -10,7 +11,7 @@ from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, CalendarKind, PushedCalendar
 from user_service.exceptions import UnknownUser
 from user_service.models import User, apply_changes, generate_user_id
-from user_service.services.sharing import build_sharing
+from user_service.services.sharing import build_sharing, hide_deleted_users
 from user_service.store import users
 
 BATCH_SIZE = 1000  # users per round trip to Redis
@@ -21,7 +22,8 @@ _REPORTED_FIELDS = ("name", "timezone", "week", "overrides", "sharing")
 def iter_exports() -> Iterator[UserExport]:
     """Yield all users, ordered by email."""
     for page in users.iter_pages(BATCH_SIZE):
-        for user in page:
+        # An export has no ids, so an import would give a deleted user's entry to the next owner of the email.
+        for user in hide_deleted_users(page):
             if not user.calendars:
                 yield UserExport(user, {})
                 continue
@@ -31,7 +33,7 @@ def iter_exports() -> Iterator[UserExport]:
                 continue
             calendars.pop(RESERVATIONS_CALENDAR, None)  # derived from events, which are not exported
             pushed = {name: content for name, content in _get_contents(calendars).items() if content is not None}
-            yield UserExport(current_user, pushed)
+            yield UserExport(replace(current_user, sharing=user.sharing), pushed)
 
 
 def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
@@ -70,6 +72,8 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
 
     for email, upsert in upserts.items():
         result.changed_fields.update(upsert.changed_fields)
+        if sharing := upsert.fields.get("sharing"):
+            result.has_unbound_lists |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides
         calendars_changed = _import_calendars(upsert.row, old_calendars.get(email, {}), dry_run_state)
         if calendars_changed and result.outcomes[email] != "created":

@@ -21,6 +21,9 @@ class CalendarsConfig(AppConfig):
 
         register(check_settings)
         signals.user_deleted.connect(on_user_deleted)
+        signals.email_change_requested.connect(on_email_change_requested)
+        signals.email_changing.connect(on_email_changing)
+
         signals.demo_calendar_requested.connect(on_demo_calendar_requested)
         worker.repair_due.connect(on_repair_due)
 
@@ -33,6 +36,18 @@ def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None
     from user_service.contrib.calendars.connect import services  # noqa: PLC0415
 
     services.revoke_access(user=user, calendars=map(Calendar.decode, calendars))
+
+
+def on_email_change_requested(*, user: Any, **kwargs: Any) -> None:
+    from user_service.contrib.calendars import email_change  # noqa: PLC0415
+
+    email_change.check_credentials(user)
+
+
+def on_email_changing(*, old_user: Any, new_user: Any, **kwargs: Any) -> None:
+    from user_service.contrib.calendars import email_change  # noqa: PLC0415
+
+    email_change.copy_calendars(old_user, new_user)
 
 
 def on_demo_calendar_requested(*, email: str, name: str, busy: Intervals, **kwargs: Any) -> bool:

@@ -33,7 +33,7 @@ from user_service.store.connection import (
     write,
     write_all,
 )
-from user_service.store.users import MAX_ATTEMPTS
+from user_service.store.users import MAX_ATTEMPTS, get_record
 
 CalendarsByName = dict[str, Calendar]
 
@@ -291,3 +291,24 @@ def _build_queue_commands(email: str, name: str, next_sync: int | None) -> list[
 
 def _build_queue_member(email: str, name: str) -> str:
     return f"{email}\n{name}"
+
+
+def get_calendars_with_caches(email: str) -> CalendarsByName:
+    """Return all calendars of a user, each with its sync cache."""
+    records, caches = run_all([command("HGETALL", keys.calendars(email)), command("HGETALL", keys.sync_cache(email))])
+    return {name.decode(): Calendar.decode(record, caches.get(name)) for name, record in records.items()}
+
+
+def replace_calendars(email: str, edit: Callable[[CalendarsByName], CalendarsByName]) -> None:
+    """Atomically replace all calendars of a user by the result of `edit`, without a limit. Raise UnknownUser."""
+    for _ in range(MAX_ATTEMPTS):
+        record = get_record(email)
+        user = decode_user(email, record)
+        current = get_calendars_with_caches(email)
+        calendars = edit(current)
+        commands = []
+        for name in {**current, **calendars}:
+            commands += _build_change_commands(user, calendars, name, calendars.get(name))
+        if write(compare_and_set({command("GET", keys.user(email)): record}, commands)):
+            return
+    raise TooManyChanges

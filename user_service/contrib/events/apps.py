@@ -4,6 +4,8 @@ from django.apps import AppConfig
 from django.urls import register_converter
 from django.urls.converters import StringConverter
 
+from user_service import signals
+
 
 class EventConverter(StringConverter):
     """The id of an event, case-insensitive: some programs convert links to upper case."""
@@ -18,8 +20,12 @@ class EventsConfig(AppConfig):
 
     def ready(self) -> None:
         register_converter(EventConverter, "event")
-        from user_service.contrib.events import tasks  # noqa: PLC0415  needs the settings
+        from user_service.contrib.events import receivers, tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
+        signals.user_deleting.connect(receivers.remove_from_meetings)
+        signals.deletion_scan_due.connect(receivers.remove_from_all_events)
+        signals.email_changing.connect(receivers.move_meetings)
+        signals.email_change_scan_due.connect(receivers.move_in_all_events)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_due.connect(tasks.release_orphaned_reservations)

@@ -12,6 +12,7 @@ _ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz"
 ID_LENGTH = 16  # characters: 80 bits
 KEY_LENGTH = 24  # characters: 120 bits
 NO_KEY = "-"  # prefix of the key digest of a participant who was booked by someone else, and so has no key
+REVOKED_KEY = "revoked"  # in place of a digest, so that no key matches
 BOOKING_ID_PREFIX = "B"  # of the ids of events that store an API booking
 
 # Unicode's Default_Ignorable_Code_Point characters, and characters that look like a space.

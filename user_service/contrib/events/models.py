@@ -155,6 +155,7 @@ _EVENT_KEYS = {
     "creator": "creator_id",
     "left": "withdrawn_names",
     "earlier": "past_schedules",
+    "deleted": "deleted_attendees",
     "declined": "declined_participants",
 }
 
@@ -181,6 +182,7 @@ class Event:
         withdrawn_names: Participants who removed their response after the event was scheduled.
         declined_participants: The records of those participants, so that they can return. Earlier releases stored
             only the names.
+        deleted_attendees: How many users were deleted while they had an upcoming meeting of this event.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -210,12 +212,14 @@ class Event:
     creator_id: str | None = None
     withdrawn_names: tuple[str, ...] = ()
     past_schedules: tuple[PastSchedule, ...] = ()
+    deleted_attendees: int = 0
     declined_participants: tuple["Participant", ...] = ()
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
         """Return the stored JSON. It omits empty fields, and the id, which is part of the Redis key."""
         data = {key: getattr(self, attribute) for key, attribute in _EVENT_KEYS.items()}
+        data["deleted"] = self.deleted_attendees or None
         # orjson does not serialize named tuples.
         data["series"] = tuple(self.series) if self.series else None
         data["earlier"] = tuple(tuple(schedule) for schedule in self.past_schedules)
@@ -511,12 +515,19 @@ class EventAggregate:
         participants: By normalized name, in alphabetical order.
         revision: Counts the changes of the event and its participants. 0 until it is saved.
         changed_at: The time of the last change, in seconds since the epoch.
+        hidden_count: The number of stored participants who are omitted, because their user was deleted.
     """
 
     event: Event
     participants: Mapping[str, Participant] = field(default_factory=dict)
     revision: int = 0
     changed_at: int = 0
+    hidden_count: int = 0
+
+    @property
+    def version(self) -> str:
+        """The revision, for entity tags. It also changes when a participant becomes hidden, which is not a write."""
+        return f"{self.revision}.{self.hidden_count}" if self.hidden_count else str(self.revision)
 
     @property
     def is_saved(self) -> bool:
@@ -552,7 +563,7 @@ class EventAggregate:
 
     def etag(self, now: datetime) -> str:
         """Return the entity tag. It changes with every response, and when the event closes."""
-        return f'"{self.revision}-{self.event.state(now)}"'
+        return f'"{self.version}-{self.event.state(now)}"'
 
     def resolve_name(self, name: str) -> str:
         """Return the normalized name under which this participant is stored, or would be.

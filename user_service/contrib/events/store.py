@@ -13,6 +13,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+import orjson
 from django.conf import settings
 
 from common.api.exceptions import UnknownEvent
@@ -30,7 +31,18 @@ from user_service.contrib.events.models import (
     compute_expiry,
 )
 from user_service.store import keys, users
-from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, run_all, scan, write
+from user_service.store.connection import (
+    Command,
+    Transaction,
+    command,
+    compare_and_set,
+    get_due_entries,
+    run,
+    run_all,
+    scan,
+    script,
+    write,
+)
 from user_service.store.users import MAX_ATTEMPTS
 
 # A lease that makes no progress for this long is taken over by the worker.
@@ -46,6 +58,15 @@ _PARTICIPANT_PREFIX = "person:"
 _CREATOR = "creator"  # with _REVISION, in the hash of a canceled meeting
 # The field for the lease token in the hash of emails whose reservations need a sync.
 _LEASE = "turn"
+
+# Returns 1 if a value of the hash contains one of the arguments.
+_CONTAINS_SCRIPT = """
+local text = table.concat(redis.call('HVALS', KEYS[1]))
+for _, argument in ipairs(ARGV) do
+    if string.find(text, argument, 1, true) then return 1 end
+end
+return 0
+"""
 
 # The replies that Redis commands must have for a write to proceed.
 Conditions = dict[Command, Any]
@@ -139,7 +160,7 @@ def update(
         if write(compare_and_set(conditions, _update_commands(old, new, changed_fields))):
             _forget_unsubscribed(old, new)
             participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
-            return replace(new, participants=participants)
+            return replace(new, participants=participants, hidden_count=0)
         if lease_token and not run(compare_and_set(_if_lease_is(event_id, lease_token), [])):
             raise LeaseLost
     raise TooManyEventChanges
@@ -162,6 +183,51 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
             commands.append(_enqueue_notifications(event_id, due_at=0))
         if write(compare_and_set(_if_revision_is(event_id, aggregate.revision), commands)):
             return
+    raise TooManyEventChanges
+
+
+def find_containing(event_ids: Sequence[str], values: Collection[str]) -> set[str]:
+    """Return those events in which any stored string equals one of `values`. Redis searches, so this loads no event."""
+    json_strings = [orjson.dumps(value) for value in values]
+    replies = run_all([script(_CONTAINS_SCRIPT, [keys.event(event_id)], *json_strings) for event_id in event_ids])
+    return {event_id for event_id, is_found in zip(event_ids, replies, strict=True) if is_found}
+
+
+def rewrite(
+    event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, Sequence[Transaction]]]
+) -> EventAggregate | None:
+    """Like `update`, for changes of users. Return the result, or None if the event does not exist any more.
+
+    `edit` also sees the participants of deleted users, and returns transactions that are part of the same write.
+    Removed participants keep their reservations. A booking that loses its last attendee is deleted.
+
+    Raises:
+        TooManyEventChanges: Every attempt conflicted with another change.
+    """
+    for _ in range(MAX_ATTEMPTS):
+        [fields] = _fetch_hashes(keys.event(event_id))
+        if not fields:
+            return None
+        old = _decode(event_id, fields, None)
+        new, transactions = edit(old)
+        has_lost_attendees = new.event.is_booking and len(new.participants) < len(old.participants)
+        is_abandoned = has_lost_attendees and not _without_deleted_users(new).participants
+        commands = []
+        if is_abandoned:
+            commands = [command("DEL", keys.event(event_id)), *_mark_as_canceled(old)]
+        elif new != old:
+            new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
+            added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
+            commands = _save_commands(old, new, _diff(old, new)) + _enqueue_sync(event_id, added_emails)
+        if commands and old.recipients:
+            commands.append(_enqueue_notifications(event_id, due_at=int(time.time())))
+
+        conditions = _if_revision_is(event_id, old.revision)
+        for transaction in transactions:
+            conditions |= transaction.conditions
+            commands += transaction.changes
+        if not commands or write(compare_and_set(conditions, commands)):
+            return None if is_abandoned else new
     raise TooManyEventChanges
 
 
@@ -262,7 +328,8 @@ def _without_deleted_users(aggregate: EventAggregate) -> EventAggregate:
         return aggregate
     required_names = tuple(name for name in aggregate.event.required_names if name in participants)
     event = replace(aggregate.event, required_names=required_names)
-    return replace(aggregate, event=event, participants=participants)
+    hidden_count = len(aggregate.participants) - len(participants)
+    return replace(aggregate, event=event, participants=participants, hidden_count=hidden_count)
 
 
 def _get_last_revision(aggregate: EventAggregate) -> int:
@@ -296,7 +363,8 @@ def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAgg
     if new.event.slot == old.event.slot and not attendees_changed:
         return new
     user_ids = sorted(participant.user_id for participant in new.user_participants) if new.event.slot else []
-    return new.with_event(replace(new.event, scheduled_user_ids=tuple(user_ids)))
+    deleted_attendees = new.event.deleted_attendees if new.event.slot else 0
+    return new.with_event(replace(new.event, scheduled_user_ids=tuple(user_ids), deleted_attendees=deleted_attendees))
 
 
 def _diff(old: EventAggregate, new: EventAggregate) -> dict[str, bytes | None]:
@@ -328,20 +396,26 @@ def _update_commands(
 ) -> list[Command]:
     """Return the commands that save an update, and queue the notifications and the reservation sync for it."""
     event_id = old.event.id
-    key = keys.event(event_id)
-    commands = [command("HDEL", key, name) for name, value in changed_fields.items() if value is None]
-    commands += [command("HSET", key, name, value) for name, value in changed_fields.items() if value is not None]
-    commands += [
-        command("HINCRBY", key, _REVISION, new.revision - old.revision),
-        command("HSET", key, _CHANGED_AT, new.changed_at),
-        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at)),
-    ]
+    commands = _save_commands(old, new, changed_fields)
     if not old.is_saved and new.revision > 1:
         commands.append(command("DEL", keys.canceled_meeting(event_id)))
     if old.recipients or new.recipients or new.event.response_thresholds:
         commands.append(_enqueue_notifications(event_id, due_at=new.changed_at))
     changed_attendances = _get_attendances(old) ^ _get_attendances(new)
     return commands + _enqueue_sync(event_id, {attendance.email for attendance in changed_attendances})
+
+
+def _save_commands(
+    old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
+) -> list[Command]:
+    key = keys.event(old.event.id)
+    return [
+        *(command("HDEL", key, name) for name, value in changed_fields.items() if value is None),
+        *(command("HSET", key, name, value) for name, value in changed_fields.items() if value is not None),
+        command("HINCRBY", key, _REVISION, new.revision - old.revision),
+        command("HSET", key, _CHANGED_AT, new.changed_at),
+        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at)),
+    ]
 
 
 def _forget_unsubscribed(old: EventAggregate, new: EventAggregate) -> None:

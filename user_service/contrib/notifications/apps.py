@@ -4,6 +4,8 @@ from django.apps import AppConfig
 from django.conf import settings
 from django.core.checks import register
 
+from user_service import signals
+from user_service.contrib.events.signals import event_users_changing
 from user_service.contrib.notifications.checks import check_sender
 
 
@@ -13,7 +15,13 @@ class NotificationsConfig(AppConfig):
     name = "user_service.contrib.notifications"
 
     def ready(self) -> None:
+        from user_service.contrib.notifications import receivers  # noqa: PLC0415  needs the app registry
+
         register(check_sender)
+        # Also without MAIL_URL: delivery logs may be left from a time with it, or the worker alone may have it.
+        event_users_changing.connect(receivers.build_log_transaction)
+        signals.deletion_scan_due.connect(receivers.remove_from_all_logs)
+        signals.email_change_scan_due.connect(receivers.move_in_all_logs)
         if not settings.MAIL_URL:
             return
 

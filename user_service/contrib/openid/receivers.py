@@ -14,3 +14,8 @@ def link_account_on_sign_up(*, caller: Caller, user: User, **kwargs: Any) -> Non
 
 def unlink_accounts_on_delete(*, user: User, **kwargs: Any) -> None:
     store.unlink_accounts(user)
+
+
+def move_accounts_on_email_change(*, old_user: User, new_user: User, **kwargs: Any) -> None:
+    store.index_accounts(new_user)
+    store.unlink_accounts(old_user)

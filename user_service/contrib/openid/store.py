@@ -50,8 +50,14 @@ def link_account(account: str, email: str, *, allow_multiple: bool = False) -> U
     return users.transform(email, add_account)
 
 
+def index_accounts(user: User) -> None:
+    """Add the accounts in a user's record to the account index."""
+    additions = [command("ZADD", _index_key(account), 0, f"{account} {user.email}") for account in user.accounts]
+    write_all([compare_and_set({}, [addition]) for addition in additions])
+
+
 def unlink_accounts(user: User) -> None:
-    """Remove a deleted user from the account index."""
+    """Remove a user's email from the account index."""
     write_all([command("ZREM", _index_key(account), f"{account} {user.email}") for account in user.accounts])
 
 

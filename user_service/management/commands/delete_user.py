@@ -7,15 +7,18 @@ from django.core.management.base import CommandError, CommandParser
 
 from common.api.emails import normalize_email
 from common.management.base import ServiceCommand
+from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser
-from user_service.store import users
+from user_service.services.deletion import delete_user, remove_references
 
 
 class Command(ServiceCommand):
-    """Like DELETE /users/{email}, for several users."""
+    """Like DELETE /users/{email}, for several users. It also scans for the references that have no index."""
 
     help = (
         "Delete users, with their availability, overrides, calendars, tokens and sessions.\n"
+        "It scans all events and users, to remove them from meetings, polls and sharing lists. It prints the links of\n"
+        "events that continue without their organizer. If it is interrupted, run it again.\n"
         "On a terminal, it prompts for confirmation.\n\n"
         "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
@@ -31,23 +34,34 @@ class Command(ServiceCommand):
         if not options["yes"]:
             self._confirm(emails)
 
+        self.as_json = options["json"]
+        self.organized: dict[str, str] = {}  # the organizer's email, by URL
+        remove_references(emails, track=self.track_pages, report=self._report_organized)
+
         deleted = []
         unknown = []
         for email in emails:
             try:
-                users.delete(email)
+                user = delete_user(email)
             except UnknownUser:
                 unknown.append(email)
             else:
                 deleted.append(email)
+                self.log_change("deleted", identify_user(user.id))
 
-        if options["json"]:
-            self.write_json({"deleted": deleted, "unknown": unknown})
+        if self.as_json:
+            organized = [{"organizer": email, "url": url} for url, email in self.organized.items()]
+            self.write_json({"deleted": deleted, "unknown": unknown, "organized": organized})
         else:
             for email in deleted:
                 self.write(f"deleted {email}")
         if unknown:
             raise CommandError(f"There is no user with the email {', '.join(unknown)}.")
+
+    def _report_organized(self, email: str, url: str) -> None:
+        if not self.as_json and url not in self.organized:
+            self.write(f"continues without its organizer {email}: {url}")
+        self.organized[url] = email
 
     def _confirm(self, emails: list[str]) -> None:
         if not sys.stdin.isatty():

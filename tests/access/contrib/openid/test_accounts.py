@@ -18,6 +18,7 @@ from user_service.access.services import start_session
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.exceptions import AccountMismatch
 from user_service.contrib.openid.models import Claims
+from user_service.services.deletion import delete_user
 from user_service.store import keys, users
 
 NEW = "new@example.org"
@@ -131,7 +132,7 @@ def test_a_deleted_user_leaves_no_account(create_user: Callable[..., None]) -> N
     log_in(B, ANN)
     assert index() == {f"{account} {ANN}".encode() for account in (A, B)}
 
-    users.delete(ANN)
+    delete_user(ANN)
 
     assert index() == set()
     assert log_in(OTHER_A, ANN).user_id == ""

@@ -98,6 +98,7 @@ def _get_attendance_updates(log: Notifications, aggregate: EventAggregate, now: 
             with override(language):
                 updates += _get_withdrawal_updates(log, aggregate, email, language)
                 updates += _get_absence_updates(log, aggregate, email, language, now)
+                updates += _get_deletion_updates(aggregate, email, language)
     return updates
 
 
@@ -113,6 +114,14 @@ def _get_withdrawal_updates(
             yield Update(key, language, [gettext("Can’t come any more:") + f" {name}"])
         elif key in log and name not in declined_names:
             yield Update(key, language, [gettext("Can come after all: %(name)s") % {"name": name}], is_accepted=True)
+
+
+def _get_deletion_updates(aggregate: EventAggregate, email: str, language: str) -> Iterator[Update]:
+    """Report each deleted attendee without their name, which must not stay in the delivery log."""
+    if count := aggregate.event.deleted_attendees:
+        key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
+        text = gettext("An attendee or a room was deleted, and is no longer part of this meeting.")
+        yield Update(key, language, [text])
 
 
 def _get_absence_updates(

@@ -69,7 +69,8 @@ class EventCreateView(PageView):
         def create() -> EventWithKey:
             credentials = Credentials(caller=self.caller, address=get_client_address(request))
             credentials.check_rate_limit(RateLimit.CREATE)
-            return create_event(form.event_input)
+            creator_id = self.caller.user_id if self.caller else ""
+            return create_event(form.event_input, creator_id or None)
 
         created = form.save(create)
         if created is None:

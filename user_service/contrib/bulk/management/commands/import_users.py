@@ -24,6 +24,7 @@ from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
 from user_service.contrib.calendars.exceptions import TooManyCalendars
+from user_service.services.sharing import bind_to_current_users, edit_all_lists
 
 STDIN = "-"
 OUTCOMES = ("created", "updated", "unchanged", "bad")
@@ -102,6 +103,7 @@ class Command(ServiceCommand):
         dry_run_state = DryRunState() if self.dry_run else None
         file_status = os.fstat(file.fileno())
         file_size = file_status.st_size if stat.S_ISREG(file_status.st_mode) else None  # unknown for a pipe
+        has_unbound_lists = False
         with self.progress() as progress:
             task = progress.add_task("Users", total=file_size)
             for batch in services.iter_batches(self._filter_valid_rows(import_file.rows)):
@@ -110,12 +112,16 @@ class Command(ServiceCommand):
                     self.counts.update(result.outcomes.values())
                     self.changed_fields.update(result.changed_fields)
                     self.removed_overrides += result.removed_overrides
+                has_unbound_lists |= result.has_unbound_lists
                 for row in result.too_many_calendars:
                     exc = TooManyCalendars()
                     error = {"field": "calendars", "message": str(exc.detail), "code": exc.default_code}
                     self._report_errors(row.line, [error])
                 if file_size is not None:
                     progress.update(task, completed=os.lseek(file.fileno(), 0, os.SEEK_CUR))
+        if has_unbound_lists and not self.dry_run:
+            # A list can name users from later rows. Without their ids, it would admit the next owners of their emails.
+            edit_all_lists(bind_to_current_users, self.track_pages)
 
     def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
         """Yield the rows to import. Report or count the others."""

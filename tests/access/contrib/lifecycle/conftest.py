@@ -1,0 +1,78 @@
+"""Fixtures: each kind of Redis, a mail server, and a team whose member Bob is referenced in every possible way."""
+
+import os
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from datetime import UTC, datetime, timedelta
+from typing import Any
+from urllib.parse import urlsplit
+
+import pytest
+import redis
+from cryptography.fernet import Fernet
+
+from common.redis_url import parse_redis_url
+from tests.access.contrib.lifecycle.team import Team
+from tests.support.crashes import Primaries
+from tests.support.mail_server import MailServer
+from tests.support.redis_nodes.cluster import Cluster
+from user_service.contrib.notifications import store as outbox
+from user_service.contrib.notifications import tasks
+from user_service.store import connection
+from user_service.store.config import build_cache_config
+
+
+@pytest.fixture(scope="package")
+def cluster() -> Iterator[Cluster]:
+    with Cluster(replicas=0) as running:
+        yield running
+
+
+@pytest.fixture(
+    autouse=True,
+    params=[pytest.param("single", marks=pytest.mark.long), pytest.param("cluster", marks=pytest.mark.nodes)],
+)
+def primaries(request: pytest.FixtureRequest, settings: Any) -> Iterator[Primaries]:
+    """Connect user-service in this process to an empty Redis of each kind."""
+    with ExitStack() as stack:
+        if request.param == "single":
+            clients = [redis.Redis.from_url(os.environ["REDIS_URL"])]
+        else:
+            cluster = request.getfixturevalue("cluster")
+            clients = [node.client() for node in cluster.nodes]
+            settings.REDIS = parse_redis_url(cluster.url)
+            config = build_cache_config(settings.REDIS, password="", sentinel_password="", seconds=30)
+            connection.add_connection(connection.DEFAULT_ALIAS, config)
+            stack.callback(connection.add_connection, connection.DEFAULT_ALIAS, settings.CACHES["default"])
+        primaries = Primaries([stack.enter_context(client) for client in clients])
+        primaries.flush()
+        yield primaries
+
+
+@pytest.fixture
+def receive_emails(settings: Any, time_machine: Any) -> Iterator[Callable[[], list[tuple[str, str, str]]]]:
+    """Return a function that sends all pending emails, and returns the recipient, subject and text of each."""
+
+    def receive_emails() -> list[tuple[str, str, str]]:
+        time_machine.move_to(datetime.now(UTC) + timedelta(seconds=tasks.DEBOUNCE_SECONDS + 1))
+        while outbox.get_due_event_ids():
+            tasks.send_due(threading.Event())
+        return sorted(
+            (str(email["To"]), str(email["Subject"]), email.get_body(("plain",)).get_content())
+            for email in mail_server.take()
+        )
+
+    with MailServer() as mail_server:
+        settings.MAIL_URL, settings.MAIL_FROM = urlsplit(mail_server.url), "W2Meet <meetings@example.org>"
+        settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+        yield receive_emails
+
+
+@pytest.fixture
+def team(primaries: Primaries, api_request: Any, create_user: Any, create_token: Any, receive_emails: Any) -> Team:
+    team = Team(api_request, create_user, create_token)
+    receive_emails()
+    team.decline_as_bob()
+    receive_emails()
+    return team

@@ -1,0 +1,179 @@
+"""The command change_email."""
+
+import json
+from itertools import count
+from typing import Any
+
+import pytest
+from cryptography.fernet import Fernet
+
+from tests.access.contrib.lifecycle.team import (
+    BOB_NAME,
+    CYD,
+    ROBERT,
+    Team,
+    at,
+    decrypt_calendar,
+    log_in_at_provider,
+    read_comparable_data,
+)
+from tests.support.access import ANN, BOB, ROOT
+from tests.support.commands import call
+from tests.support.crashes import Primaries, run_until_write
+from user_service import signals
+from user_service.store import keys, users
+
+
+def change_email() -> None:
+    assert call("change_email", BOB, ROBERT)[:2] == (0, f"changed {BOB} to {ROBERT}\n")
+
+
+def test_user_keeps_their_id_calendars_and_reservations(team: Team, primaries: Primaries) -> None:
+    busy = team.busy(BOB)
+
+    result = call("change_email", "Bob@Example.org", "Robert@Example.com", "--json")
+
+    assert json.loads(result.out) == {"old": BOB, "new": ROBERT}
+    assert users.get(ROBERT).id == team.bob_id
+    assert team.busy(ROBERT) == busy != []
+    assert decrypt_calendar(ROBERT) == ("secret", {"/home/": "Home"})
+    assert f"{ROBERT}\nwork".encode() in primaries.read_all()[keys.sync_queue(keys.bucket_tag(ROBERT))]
+    # The calendar keeps the old address, under which the user may have declined invitations.
+    assert team.get(f"/users/{ROBERT}/calendars/work")["owner"] == BOB
+    assert primaries.find(BOB) == [keys.calendars(ROBERT)]
+
+
+def test_user_keeps_their_meetings_and_access_but_not_their_tokens(
+    team: Team, api_request: Any, create_token: Any
+) -> None:
+    change_email()
+
+    assert api_request("GET", f"/users/{ROBERT}", team.bob).status_code == 401
+    robert = create_token(ROBERT)
+    assert team.get(team.api_booking)["attendees"] == [ANN, ROBERT]
+    assert team.get(team.api_booking)["invite"] == [ROBERT]
+    assert team.names(team.open_poll) == [BOB_NAME]
+    assert team.get(f"/users/{CYD}/sharing")["people"] == [ROBERT, ROOT]
+    team.send("GET", f"/users/{CYD}/availability", token=robert)
+    team.send("DELETE", f"{team.by_ann}/people/{BOB_NAME}", token=robert)
+    for path in (team.by_bob, team.only_organized):
+        team.send("DELETE", path, token=robert)
+    for path in (team.api_booking, team.bob_alone):
+        team.send("DELETE", path)
+    assert team.busy(ROBERT) == []
+
+
+@pytest.mark.parametrize("email_at_provider", [BOB, ROBERT])
+def test_openid_account_logs_in_as_the_moved_user(team: Team, email_at_provider: str) -> None:
+    change_email()
+
+    caller = log_in_at_provider(email_at_provider)
+
+    assert (caller.email, caller.user_id) == (ROBERT, team.bob_id)
+
+
+def test_nothing_is_sent_and_later_changes_go_to_the_new_address(team: Team, receive_emails: Any) -> None:
+    change_email()
+    assert receive_emails() == []
+
+    team.send("DELETE", team.api_booking)
+
+    assert [email[:2] for email in receive_emails()] == [(ROBERT, "Canceled: Interview")]
+
+
+def test_entry_for_an_earlier_owner_of_the_old_email_gives_no_access(
+    team: Team, api_request: Any, create_user: Any, create_token: Any
+) -> None:
+    team.send("DELETE", f"/users/{BOB}")
+    create_user(BOB)
+
+    change_email()
+
+    assert api_request("GET", f"/users/{CYD}/availability", create_token(ROBERT)).status_code == 404
+    assert team.names(team.open_poll) == []
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "code", "message"),
+    [
+        (BOB, ANN, 1, f"There is already a user with the email {ANN}."),
+        (BOB, BOB.upper(), 1, f"The user already has the email {BOB}."),
+        (ROBERT, "new@example.org", 1, f"There is no user with the email {ROBERT}."),
+        (BOB, "robert", 2, "NEW: "),
+    ],
+)
+def test_invalid_arguments_change_nothing(
+    team: Team, primaries: Primaries, old: str, new: str, code: int, message: str
+) -> None:
+    before = primaries.read_all()
+
+    result = call("change_email", old, new)
+
+    assert result.code == code
+    assert message in result.err
+    assert primaries.read_all() == before
+
+
+def test_wrong_calendar_key_changes_nothing(team: Team, primaries: Primaries, settings: Any) -> None:
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+    before = primaries.read_all()
+
+    assert "Set CALENDAR_KEYS as for user-service" in call("change_email", BOB, ROBERT).err
+
+    assert primaries.read_all() == before
+
+
+@pytest.mark.parametrize("signal", [signals.email_change_scan_due, signals.email_changing])
+def test_concurrent_changes_of_the_old_user_are_not_lost(team: Team, signal: Any) -> None:
+    """With `email_changing`, the second change comes after the last copy, just before the deletion."""
+    hours = iter([15, 16])
+
+    def change_old_user(**kwargs: Any) -> None:
+        if hour := next(hours, None):
+            team.send("PATCH", f"/users/{BOB}", {"name": f"Bob {hour}"})
+            team.send("PUT", f"/bookings/late-{hour}", {"title": "Late", "attendees": [BOB], **at(hour)})
+            changed_hours.append(hour)
+
+    changed_hours: list[int] = []
+    signal.connect(change_old_user)
+    try:
+        change_email()
+    finally:
+        signal.disconnect(change_old_user)
+
+    last_hour = changed_hours[-1]
+    assert users.get(ROBERT).name == f"Bob {last_hour}"
+    assert team.get(f"/bookings/late-{last_hour}")["attendees"] == [ROBERT]
+    assert ("2030-01-07T15", f"2030-01-07T{last_hour + 1}") in [(a[:13], b[:13]) for a, b in team.busy(ROBERT)]
+
+
+def test_interrupted_change_must_be_finished_or_undone_first(team: Team, api_request: Any) -> None:
+    busy = team.busy(BOB)
+    assert run_until_write(change_email, 12)
+
+    remedy = f"Finish that first: change_email {BOB} {ROBERT}"
+    assert remedy in call("change_email", BOB, "other@example.org").err
+    assert remedy in call("delete_user", BOB, "--yes").err
+    assert api_request("DELETE", f"/users/{BOB}", team.root).status_code == 409
+
+    assert call("change_email", ROBERT, BOB).code == 0
+    assert (team.busy(BOB), team.get(team.api_booking)["attendees"]) == (busy, [ANN, BOB])
+    assert call("delete_user", BOB, "--yes").code == 0
+
+
+@pytest.mark.extended
+def test_change_that_is_killed_at_any_step_is_completed_by_repeating_it(team: Team, primaries: Primaries) -> None:
+    restore = primaries.snapshot()
+    change_email()
+    expected = read_comparable_data(primaries)
+
+    for step in count(1):
+        restore()
+        if not run_until_write(change_email, step):
+            break
+        # In the meantime, no meeting may hide the user.
+        assert len(team.get(team.api_booking)["attendees"]) == 2
+        assert BOB_NAME in team.names(team.by_ann)
+        change_email()
+        assert read_comparable_data(primaries) == expected, f"killed before write {step}"
+    assert step > 20

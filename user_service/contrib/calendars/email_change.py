@@ -1,0 +1,63 @@
+"""Move calendars to a user's new email, to which their credentials are bound."""
+
+from dataclasses import replace
+
+from user_service.contrib.calendars import store
+from user_service.contrib.calendars.crypto import decrypt, encrypt
+from user_service.contrib.calendars.fields import MAX_OWNER_EMAILS
+from user_service.contrib.calendars.models import (
+    RESERVATIONS_CALENDAR,
+    Calendar,
+    CalendarKind,
+    is_reservations_calendar,
+)
+from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
+from user_service.exceptions import CannotChangeEmail
+from user_service.models import User
+
+# These find the invitations that the user has declined by the user's address.
+_KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
+
+
+def check_credentials(user: User) -> None:
+    """Raise CannotChangeEmail unless the credentials of all calendars can be encrypted for another email."""
+    for calendar in store.get_calendars_with_caches(user.email).values():
+        _move(calendar, user, user)
+
+
+def copy_calendars(old_user: User, new_user: User) -> None:
+    """Replace the calendars under the new email by those under the old one."""
+    originals = store.get_calendars_with_caches(old_user.email)
+    copies = {name: _move(calendar, old_user, new_user) for name, calendar in originals.items()}
+
+    def edit(current: store.CalendarsByName) -> store.CalendarsByName:
+        # Events that have already moved keep their reservations up to date only under the new email.
+        reservations = current.get(RESERVATIONS_CALENDAR)
+        if reservations and is_reservations_calendar(reservations):
+            return {**copies, RESERVATIONS_CALENDAR: reservations}
+        return copies
+
+    store.replace_calendars(new_user.email, edit)
+
+
+def _move(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
+    def encrypt_again(ciphertext: str) -> str:
+        try:
+            return encrypt(decrypt(ciphertext, calendar, old_user), calendar, new_user)
+        except UserActionRequired:
+            raise CannotChangeEmail(
+                f"The credentials of the calendar {calendar.name} cannot be decrypted. "
+                "Set CALENDAR_KEYS as for user-service, or delete this calendar."
+            ) from None
+
+    if calendar.secret:
+        calendar = replace(calendar, secret=encrypt_again(calendar.secret))
+    sync_state = calendar.sync_state
+    if sync_state.encrypted_names:
+        encrypted_names = encrypt_again(sync_state.encrypted_names)
+        calendar = calendar.with_sync_state(replace(sync_state, encrypted_names=encrypted_names))
+    if calendar.kind in _KINDS_WITH_OWNER:
+        addresses = dict.fromkeys([*calendar.owner.split(","), old_user.email])
+        others = [address for address in addresses if address not in ("", new_user.email)]
+        calendar = replace(calendar, owner=",".join(others[:MAX_OWNER_EMAILS]))
+    return calendar

@@ -1,0 +1,242 @@
+"""Remove deleted users from events, and move users to their new email.
+
+The reservations of a deleted user, or of an old email, are not released. They are the index from which an interrupted
+attempt continues, and they are deleted together with the user.
+"""
+
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import TypeVar, cast
+
+from django.conf import settings
+from django.utils import timezone
+from django.utils.translation import gettext, override
+
+from common.domain.intervals import FOREVER
+from user_service.contrib.events import store
+from user_service.contrib.events.formatting import format_truncated_list
+from user_service.contrib.events.identifiers import REVOKED_KEY, normalize_name
+from user_service.contrib.events.models import Event, EventAggregate, EventKind, Participant
+from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations
+from user_service.contrib.events.signals import event_users_changing
+from user_service.models import User
+from user_service.signals import ProgressTracker
+from user_service.store.connection import Transaction
+
+# Users who are being deleted, by email. None stands for an email whose user has already been deleted.
+DeletedUsers = Mapping[str, User | None]
+
+_Value = TypeVar("_Value")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class UserChange:
+    """What a deletion or a new email changes in an event.
+
+    Attributes:
+        emails: The replacement of each email, or None if it is removed.
+        names: Likewise, for the names of participants.
+        titles: The replacement of a title that contained one of these names.
+    """
+
+    emails: Mapping[str, str | None]
+    names: Mapping[str, str | None] = field(default_factory=dict)
+    titles: Mapping[str, str] = field(default_factory=dict)
+
+
+def remove_from_meetings(user: User) -> None:
+    """Remove a user from all events in which they have a reservation."""
+    for event_id in get_reserved_events([user.email], 0, FOREVER):
+        _rewrite(event_id, partial(_remove_users, {user.email: user}))
+
+
+def remove_from_all_events(users: DeletedUsers, track: ProgressTracker) -> Iterator[tuple[User, Event]]:
+    """Remove users from all events. Yield each event that continues without its organizer, and that organizer."""
+    users_by_id = {user.id: user for user in users.values() if user and user.id}
+    for event_id in _find_events([*users, *users_by_id], track):
+        aggregate = _rewrite(event_id, partial(_remove_users, users))
+        if aggregate is None:
+            continue
+        event = aggregate.event
+        organizer = users_by_id.get(event.creator_id or "")
+        if organizer and (event.slot is None or event.upcoming_meetings(timezone.now())):
+            yield organizer, event
+
+
+def move_meetings(old_user: User, new_email: str) -> None:
+    """Move a user to their new email in all events in which they have a reservation."""
+    for event_id in get_reserved_events([old_user.email, new_email], 0, FOREVER):
+        _rewrite(event_id, partial(_move_user, old_user, new_email))
+        # The reservations under the new email are a copy, and the event may have changed since it was made.
+        sync_reservations(event_id, [new_email])
+
+
+def move_in_all_events(old_user: User, new_email: str, track: ProgressTracker) -> None:
+    """Move a user to their new email in all events."""
+    for event_id in _find_events([old_user.email], track):
+        aggregate = _rewrite(event_id, partial(_move_user, old_user, new_email))
+        if aggregate and aggregate.event.slot:
+            sync_reservations(event_id)
+
+
+def _find_events(values: Collection[str], track: ProgressTracker) -> Iterator[str]:
+    """Yield the ids of the events that contain one of these emails or user ids."""
+
+    def iter_pages() -> Iterator[list[str | None]]:
+        for event_ids in store.iter_id_pages():
+            matches = store.find_containing(event_ids, values)
+            yield [event_id if event_id in matches else None for event_id in event_ids]  # progress counts all of them
+
+    return filter(None, track(iter_pages(), "Events"))
+
+
+def _rewrite(
+    event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, UserChange]]
+) -> EventAggregate | None:
+    def edit_with_related_data(stored: EventAggregate) -> tuple[EventAggregate, list[Transaction]]:
+        aggregate, change = edit(stored)
+        responses = event_users_changing.send(Event, event_id=event_id, change=change)
+        return aggregate, [cast("Transaction", response) for _receiver, response in responses]
+
+    return store.rewrite(event_id, edit_with_related_data)
+
+
+def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+    event = aggregate.event
+    records = _get_all_participants(aggregate)
+    removed = [participant for participant in records if participant.email in users]
+    # An address without a user may be that of a guest, unless a participant shows that it was a user's.
+    emails = {email for email, user in users.items() if user} | {participant.email for participant in removed}
+    names = {participant.name for participant in removed}
+    # Another participant may have taken the name of one who declined.
+    names -= {participant.name for participant in records if participant.email not in users}
+    change = UserChange(emails=dict.fromkeys(emails), names=dict.fromkeys(names))
+
+    for user in filter(None, users.values()):
+        if _is_organizer(user, aggregate):
+            aggregate = _revoke_organizer_key(aggregate, user)
+    if event.upcoming_meetings(timezone.now()):
+        count = sum(participant.email in users for participant in aggregate.user_participants)
+        aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendees=event.deleted_attendees + count))
+    return _apply(aggregate, change, lambda participant: None if participant.email in users else participant)
+
+
+def _move_user(user: User, new_email: str, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+    def is_user(participant: Participant) -> bool:
+        return (participant.email, participant.user_id) == (user.email, user.id)
+
+    # In API bookings, and for namesakes on pages, the email is also the name.
+    is_named_by_email = any(
+        is_user(participant) and participant.name == user.email for participant in _get_all_participants(aggregate)
+    )
+    namesake = aggregate.get_participant(new_email)
+    # In an API booking the namesake is a deleted user, or this user's copy. Elsewhere it can be anyone.
+    can_rename = is_named_by_email and (namesake is None or aggregate.event.kind is EventKind.API_BOOKING)
+    change = UserChange(emails={user.email: new_email}, names={user.email: new_email} if can_rename else {})
+
+    def move(participant: Participant) -> Participant | None:
+        if can_rename and participant is namesake:
+            return None
+        if not is_user(participant):
+            return participant
+        return replace(participant, email=new_email, name=new_email if can_rename else participant.name)
+
+    return _apply(aggregate, change, move)
+
+
+def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
+    return [*aggregate.participants.values(), *aggregate.event.declined_participants]
+
+
+def _is_organizer(user: User, aggregate: EventAggregate) -> bool:
+    """Return whether the user created the event or, if that is not stored, responded with the organizer's key."""
+    event = aggregate.event
+    if event.creator_id:
+        return event.creator_id == user.id
+    # With ACCESS=open, an API client can use the organizer's key to add any user to a poll.
+    if event.kind is EventKind.API_BOOKING or (event.kind is EventKind.POLL and settings.IS_OPEN):
+        return False
+    return any(
+        (participant.user_id, participant.key_digest) == (user.id, event.key_digest)
+        for participant in aggregate.user_participants
+    )
+
+
+def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAggregate:
+    """Revoke the key, also for the responses that were saved with it. `creator_id` lets a later scan find the event."""
+    event = aggregate.event
+
+    def revoke(participant: Participant) -> Participant:
+        has_key = participant.key_digest == event.key_digest
+        return replace(participant, key_digest=REVOKED_KEY) if has_key else participant
+
+    participants = {name: revoke(participant) for name, participant in aggregate.participants.items()}
+    declined = tuple(map(revoke, event.declined_participants))
+    revoked = replace(event, key_digest=REVOKED_KEY, creator_id=organizer.id, declined_participants=declined)
+    return replace(aggregate, event=revoked, participants=participants)
+
+
+def _apply(
+    aggregate: EventAggregate, change: UserChange, edit: Callable[[Participant], Participant | None]
+) -> tuple[EventAggregate, UserChange]:
+    """Apply a change to an event, and `edit` to each participant. Return it, and the change with the new title."""
+    event = aggregate.event
+
+    def update(participant: Participant) -> Participant | None:
+        edited = edit(participant)
+        if edited is None or edited.notification_email not in change.emails:
+            return edited
+        email = change.emails[edited.notification_email]
+        return replace(edited, notification_email=email or "", language=edited.language if email else "")
+
+    participants = {}
+    stored_names = {}  # the new normalized name, by the old one
+    for old_name, participant in aggregate.participants.items():
+        if updated := update(participant):
+            if updated.name == participant.name:
+                new_name = old_name
+            else:
+                new_name = updated.name if event.kind is EventKind.API_BOOKING else normalize_name(updated.name)
+            participants[new_name] = updated
+            stored_names[old_name] = new_name
+
+    title = event.title
+    if event.kind is EventKind.PAGE_BOOKING and participants:
+        for name, replacement in change.names.items():
+            title = _replace_list_item(title, name, replacement)
+        title = title or format_truncated_list([participant.name for participant in participants.values()])
+
+    new_event = replace(
+        event,
+        title=title,
+        required_names=tuple(sorted(stored_names[name] for name in event.required_names if name in stored_names)),
+        subscribers=_replace_keys(event.subscribers, change.emails),
+        response_thresholds=_replace_keys(event.response_thresholds, change.emails),
+        withdrawn_names=tuple(_replace_keys(dict.fromkeys(event.withdrawn_names), change.names)),
+        declined_participants=tuple(filter(None, map(update, event.declined_participants))),
+    )
+    if title != event.title:
+        change = replace(change, titles={event.title: title})
+    return replace(aggregate, event=new_event, participants=participants), change
+
+
+def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str | None]) -> dict[str, _Value]:
+    return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
+
+
+def _replace_list_item(title: str, name: str, replacement: str | None) -> str:
+    """Replace or remove a name in a title such as `Ann, Ben and Cleo`, which is the default title of a booking."""
+    conjunctions = {"e"}  # see `join_words`
+    for language, _label in settings.LANGUAGES:
+        with override(language):
+            conjunctions.add(gettext("and"))
+    separator = "|".join([", ", *(f" {re.escape(conjunction)} " for conjunction in conjunctions)])
+    match = re.search(rf"(^|{separator})({re.escape(name)})($|{separator})", title)
+    if match is None:
+        return title
+    before, after = title[: match.start()], title[match.end() :]
+    if replacement:
+        return f"{before}{match[1]}{replacement}{match[3]}{after}"
+    return f"{before}{match[3] if before else ''}{after}"

@@ -1,0 +1,60 @@
+"""Remove deleted users from delivery logs, and move entries to a user's new email.
+
+The logs change together with their events, so the send loop sees no difference between the two: it sends neither a
+cancellation to the old address nor a second invitation to the new one.
+"""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import partial
+
+from user_service.contrib.events.services.users import UserChange
+from user_service.contrib.notifications import log_store
+from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
+from user_service.signals import ProgressTracker
+from user_service.store.connection import Transaction
+
+_KINDS_WITH_NAME = (NotificationKind.WITHDRAWAL, NotificationKind.NEW_DATES)
+
+
+def build_log_transaction(event_id: str, change: UserChange) -> Transaction:
+    """Return the transaction that applies a change to the delivery log of an event."""
+    return log_store.build_transaction(event_id, partial(_apply, change))
+
+
+def change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) -> None:
+    """Replace or remove recipients in all delivery logs. A log can outlive its event, or a recipient's part in it."""
+    for event_id, recipients in track(log_store.iter_recipient_pages(), "Delivery logs"):
+        if not recipients.isdisjoint(emails):
+            log_store.edit(event_id, partial(_apply, UserChange(emails=emails)))
+
+
+def _apply(change: UserChange, key: NotificationKey, notification: Notification) -> log_store.Entry | None:
+    """Return the changed entry, or None to remove it."""
+    recipient = change.emails.get(key.recipient, key.recipient)
+    detail = change.names.get(key.detail, key.detail) if key.kind in _KINDS_WITH_NAME else key.detail
+    if recipient is None or detail is None:
+        return None
+
+    if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES):
+        lines = notification.text.splitlines()
+        for name, replacement in change.names.items():
+            if replacement:
+                lines = [line.replace(name, replacement) for line in lines]
+            elif key.kind is NotificationKind.ABSENCES:
+                lines = [line for line in lines if name not in line]
+        notification = replace(notification, text="\n".join(lines))
+    if change.titles:
+        notification = _replace_titles(notification, change.titles)
+    return replace(key, recipient=recipient, detail=detail), notification
+
+
+def _replace_titles(notification: Notification, titles: Mapping[str, str]) -> Notification:
+    previous = notification.previous_details
+    if previous:
+        previous = replace(previous, title=titles.get(previous.title, previous.title))
+    summary = notification.change_summary
+    for old_title, new_title in titles.items():
+        summary = summary.replace(old_title, new_title)
+    title = titles.get(notification.title, notification.title)
+    return replace(notification, title=title, previous_details=previous, change_summary=summary)

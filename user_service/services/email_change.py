@@ -1,0 +1,106 @@
+"""Change the email of a user, and keep their id.
+
+The email is part of the user's Redis keys, so the old and the new keys can be on different nodes of a cluster. The user
+is therefore copied to the new email, all references are moved, and the old user is deleted last. Until then the old
+user is the original, and every step can be repeated.
+"""
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+
+from django.utils import timezone
+
+from common.optional_apps import is_enabled
+from user_service import signals
+from user_service.exceptions import CannotChangeEmail, EmailTaken, UnfinishedEmailChange, UnknownUser
+from user_service.models import Sharing, User
+from user_service.services.sharing import edit_all_lists
+from user_service.store import keys, tokens, users
+from user_service.store.connection import scan
+
+
+def change_email(old_email: str, new_email: str, *, track: signals.ProgressTracker) -> User:
+    """Move a user with all their data to another email, revoke their tokens, and return the moved user.
+
+    Raises:
+        UnknownUser: There is no user with the old email.
+        EmailTaken: Another user has the new email.
+        UnfinishedEmailChange: An interrupted change of this user had a different new email.
+        CannotChangeEmail: The emails are the same, or some data would be lost.
+    """
+    _validate(users.get(old_email), new_email)
+    user_id = users.get_with_id(old_email).id
+    old_user = users.transform(old_email, lambda user: replace(user, new_email=new_email))
+    tokens.revoke_all(old_email)
+
+    new_user = _copy(old_user, new_email)
+    signals.email_change_scan_due.send(User, old_user=old_user, new_user=new_user, track=track)
+    edit_all_lists(partial(_replace_in_list, old_user, new_email), track)
+
+    def copy_latest(user: User) -> None:
+        if user.id != user_id:  # deleted and created again during the scans
+            raise UnknownUser(old_email)
+        _copy(user, new_email)
+
+    # This deletes the old user only in the state that was copied. After any change, it copies again.
+    users.delete(old_email, copy_latest)
+    return users.get(new_email)
+
+
+def check_no_unfinished_change(user: User) -> None:
+    """Raise UnfinishedEmailChange if this user has been copied to a new email, but not yet deleted."""
+    if user.new_email and users.get_ids([user.new_email]).get(user.new_email) == user.id:
+        raise UnfinishedEmailChange(user.email, user.new_email)
+
+
+def _validate(user: User, new_email: str) -> None:
+    if new_email == user.email:
+        raise CannotChangeEmail(f"The user already has the email {new_email}.")
+    if new_email != user.new_email:
+        check_no_unfinished_change(user)
+    [record] = users.get_records([new_email])
+    if record and users.get_ids([new_email]).get(new_email) != user.id:
+        raise EmailTaken(new_email)
+    if disabled_apps := _get_disabled_apps_with_data(user):
+        raise CannotChangeEmail(
+            f"The data of disabled apps would be lost. Add {', '.join(disabled_apps)} to ADDITIONS for this command."
+        )
+    signals.email_change_requested.send(User, user=user)
+
+
+def _get_disabled_apps_with_data(user: User) -> list[str]:
+    """Return the optional apps that may have data of this user, but would not receive the signals."""
+    has_data: dict[str, Callable[[], object]] = {
+        "openid": lambda: user.accounts,
+        "calendars": lambda: user.calendars,
+        "events": lambda: any(scan(keys.EVENT_PATTERN)),
+        "notifications": lambda: any(scan(keys.DELIVERY_LOG_PATTERN)),
+    }
+    return [name for name, check in has_data.items() if not is_enabled(name) and check()]
+
+
+def _copy(old_user: User, new_email: str) -> User:
+    """Create or update the user under the new email, and let the optional apps move their indexed data."""
+    new_user = replace(old_user, email=new_email, new_email="", updated_at=timezone.now())
+
+    def upsert(earlier_copy: User | None) -> User:
+        if earlier_copy is None:
+            return new_user
+        if earlier_copy.id != old_user.id:
+            raise EmailTaken(new_email)
+        # These fields summarize the calendars of the copy, and must change together with them.
+        return replace(new_user, busy=earlier_copy.busy, calendars=earlier_copy.calendars)
+
+    users.upsert_many({new_email: upsert})
+    signals.email_changing.send(User, old_user=old_user, new_user=new_user)
+    return new_user
+
+
+def _replace_in_list(user: User, new_email: str, sharing: Sharing) -> Sharing:
+    # An entry with another id is for an earlier owner of the email.
+    if user.email not in sharing.emails or sharing.user_ids.get(user.email, user.id) != user.id:
+        return sharing
+    emails = dict.fromkeys(new_email if email == user.email else email for email in sharing.emails)
+    user_ids = {**sharing.without([user.email]).user_ids, new_email: user.id}
+    return Sharing(sharing.rule, tuple(emails), user_ids)
