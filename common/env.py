@@ -45,11 +45,11 @@ def seconds(name: str, default: float) -> float:
     return number
 
 
-def integer(name: str, default: int, *, least: int = 1) -> int:
-    """Return an integer of at least `least`."""
+def integer(name: str, default: int, *, min_value: int = 1) -> int:
+    """Return an integer of at least `min_value`."""
     value = string(name, str(default))
-    if not value.isdecimal() or int(value) < least:
-        raise ImproperlyConfigured(f"{name} must be a whole number above {least - 1}, not {value!r}.")
+    if not value.isdecimal() or int(value) < min_value:
+        raise ImproperlyConfigured(f"{name} must be a whole number above {min_value - 1}, not {value!r}.")
     return int(value)
 
 

@@ -97,7 +97,7 @@ PAGES: dict[str, tuple[str, str]] = {}
 # The domain of the session cookie. By default, a session is valid on one host name, on all its ports.
 SESSION_DOMAIN = env.string("SESSION_DOMAIN", "") or None
 # The name of the setting that has the URL of the downstream service or Redis, and the dotted path of its client.
-DOWNSTREAM = ""
+DOWNSTREAM_URL_SETTING = ""
 DOWNSTREAM_CLIENT = ""
 # Dotted paths of additional Prometheus collectors.
 METRICS_COLLECTORS: list[str] = []

@@ -20,7 +20,7 @@ BERLIN = ZoneInfo("Europe/Berlin")
 
 
 def get_weekly_starts(first: str, last: date) -> list[str]:
-    first_start = to_minute(parse_date_or_datetime(first), BERLIN, up=False)
+    first_start = to_minute(parse_date_or_datetime(first), BERLIN, round_up=False)
     return [format_rfc3339(start, BERLIN) for start in iter_series_starts(first_start, last, WEEKLY, BERLIN)]
 
 

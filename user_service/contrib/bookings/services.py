@@ -164,8 +164,8 @@ def resolve_window(booking_filter: BookingFilter) -> Window:
     """
     attendees = _get_attendees(booking_filter.attendees)
     tz = timezones.get_timezone(booking_filter.timezone or _get_shared_timezone(attendees))
-    start = to_minute(booking_filter.start or timezone.now(), tz, up=False)
-    end = to_minute(booking_filter.end, tz, up=True) if booking_filter.end else FOREVER
+    start = to_minute(booking_filter.start or timezone.now(), tz, round_up=False)
+    end = to_minute(booking_filter.end, tz, round_up=True) if booking_filter.end else FOREVER
     if errors := get_order_errors({"start": start, "end": end}, code="invalid_window"):
         raise ValidationError(errors)
     return Window(start, end, tz)
