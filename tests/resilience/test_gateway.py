@@ -44,7 +44,7 @@ def gateway(users: Service) -> Iterator[Gateway]:
 
 
 @pytest.fixture(scope="module")
-def impatient(users: Service) -> Iterator[Gateway]:
+def short_timeout_gateway(users: Service) -> Iterator[Gateway]:
     with Gateway(users.url, **SHORT_TIMEOUTS) as running:
         yield running
 
@@ -71,15 +71,15 @@ def test_request_reaches_the_service(gateway: Gateway) -> None:
     assert requests.get(f"{gateway.url}/users/ann@example.org", timeout=30).json()["name"] == "Ann"
 
 
-def test_incomplete_head_is_disconnected(impatient: Gateway) -> None:
-    with impatient.connect() as connection:
+def test_incomplete_head_is_disconnected(short_timeout_gateway: Gateway) -> None:
+    with short_timeout_gateway.connect() as connection:
         connection.sendall(b"GET /users HTTP/1.1\r\nHost: localhost\r\n")
         read_all(connection)  # fails if the connection stays open
 
 
 @pytest.mark.parametrize("part", [b"", b"{"], ids=["nothing", "a part"])
-def test_incomplete_body_returns_408(impatient: Gateway, part: bytes) -> None:
-    with impatient.connect() as connection:
+def test_incomplete_body_returns_408(short_timeout_gateway: Gateway, part: bytes) -> None:
+    with short_timeout_gateway.connect() as connection:
         connection.sendall(UNFINISHED + part)
         response = read_all(connection)
 
@@ -181,9 +181,9 @@ def test_long_request_line_reaches_the_service(gateway: Gateway) -> None:
 
 
 @pytest.mark.parametrize(("content_type", "mebibytes"), [("application/json", 2), ("text/calendar", 10)])
-def test_body_above_the_limit_returns_413(content_type: str, mebibytes: int, impatient: Gateway) -> None:
+def test_body_above_the_limit_returns_413(content_type: str, mebibytes: int, short_timeout_gateway: Gateway) -> None:
     def send_head(length: int) -> bytes:
-        with impatient.connect() as connection:
+        with short_timeout_gateway.connect() as connection:
             head = f"POST /users HTTP/1.1\r\nHost: localhost\r\nContent-Type: {content_type}\r\n"
             connection.sendall(f"{head}Content-Length: {length}\r\n\r\n".encode())
             return connection.recv(65536)

@@ -32,7 +32,7 @@ def log_in(account: str, email: str) -> Caller:
 
 
 def index() -> set[bytes]:
-    """Return what finds users by their accounts."""
+    """Return the entries of the account index."""
     redis = django_redis.get_redis_connection()
     return {entry for key in redis.scan_iter("accounts:*") for entry in redis.zrange(key, 0, -1)}
 
@@ -97,7 +97,7 @@ def test_the_next_owner_of_an_email_is_rejected(create_user: Callable[..., None]
 
 
 def test_each_kind_of_token_sets_its_own_account(create_user: Callable[..., None]) -> None:
-    """Some providers have another subject for each audience, and all have for another issuer."""
+    """The subject differs between issuers and, at some providers, between audiences."""
     create_user(ANN)
 
     assert log_in(A, ANN).email == log_in(B, ANN).email == ANN

@@ -74,13 +74,13 @@ def get_warnings(client: APIClient) -> set[str]:
     """Return the sync warnings that an availability query reports for Ann."""
     start = int(NINE.timestamp()) // 60
     window = {"emails": ["ann@example.org"], "start": start, "end": start + 1440}
-    response = client.post("/users/availability/query", window, format="json").json()
-    _, is_stale, is_unread, until = response["calendars"]["ann@example.org"]
+    data = client.post("/users/availability/query", window, format="json").json()
+    _, is_stale, is_unread, until = data["calendars"]["ann@example.org"]
     warnings = {
         "stale": is_stale,
         "unread": is_unread,
         "beyond": until < start,
-        "partial": bool(response.get("partial")),
+        "partial": bool(data.get("partial")),
     }
     return {name for name, is_set in warnings.items() if is_set}
 
@@ -336,12 +336,12 @@ DAV_ERRORS = [400, 401, 403, 404, 405, 406, 409, 410, 412, 415, 423, 424, 429, 5
 
 
 @contextmanager
-def says(dav: DAV, asked: str, behavior: Behavior) -> Iterator[None]:
+def override_route(dav: DAV, route: str, behavior: Behavior) -> Iterator[None]:
     """Temporarily replace the response to a request."""
-    usual = dav.routes[asked]
-    dav.routes[asked] = behavior
+    original = dav.routes[route]
+    dav.routes[route] = behavior
     yield
-    dav.routes[asked] = usual
+    dav.routes[route] = original
 
 
 @pytest.mark.long
@@ -350,12 +350,12 @@ def test_caldav_error_is_reported_and_recovers(client: APIClient, dav: DAV) -> N
     for number, status in enumerate(DAV_ERRORS):
         for name in ("work", "team"):
             dav.listed[name] = response(f"/ann/{name}/", properties(displayname(name), version=f"v{number}"))
-        with says(dav, "REPORT /ann/team/", respond_with(b"", f"{status} Oops")):
+        with override_route(dav, "REPORT /ann/team/", respond_with(b"", f"{status} Oops")):
             during = sync_again(client)
             assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", ["Team"])
             assert get_warnings(client) == {"partial"}
             assert len(busy(client)) == 3
-        with says(dav, "PROPFIND /ann/", respond_with(b"", f"{status} Oops")):
+        with override_route(dav, "PROPFIND /ann/", respond_with(b"", f"{status} Oops")):
             during = sync_again(client)
             assert during["state"] == ("refused" if status == 401 else "failing"), during
             assert get_warnings(client) >= {"stale"}
@@ -367,16 +367,16 @@ def test_caldav_error_is_reported_and_recovers(client: APIClient, dav: DAV) -> N
 
 
 def test_calendar_that_a_caldav_server_cannot_describe_is_not_gone(client: APIClient, dav: DAV) -> None:
-    usual = dav.listed["team"]
+    original = dav.listed["team"]
     dav.listed["team"] = "<response><href>/ann/team/</href><status>HTTP/1.1 500 Oops</status></response>"
-    with says(dav, "REPORT /ann/team/", respond_with(b"", "500 Oops")):
+    with override_route(dav, "REPORT /ann/team/", respond_with(b"", "500 Oops")):
         assert [item["name"] for item in sync_again(client)["missing"]] == ["team"]
         assert len(busy(client)) == 3
 
     del dav.listed["team"]
     assert sync_again(client)["missing"] == []
     assert busy(client) == [interval(0, 1)]
-    dav.listed["team"] = usual
+    dav.listed["team"] = original
     sync_again(client)
     assert len(busy(client)) == 3
 
@@ -413,7 +413,7 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
 
 def test_event_that_a_caldav_server_cannot_send_hides_no_other(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
-    with says(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):
+    with override_route(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):
         during = sync_again(client)
 
     assert (during["state"], during["unread_events"], during["missing"]) == ("ok", 1, [])
@@ -423,7 +423,7 @@ def test_event_that_a_caldav_server_cannot_send_hides_no_other(client: APIClient
 
 def test_broken_calendar_of_an_account_hides_no_other(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
-    with says(dav, "REPORT /ann/team/", events(["BEGIN:VEVENT"])):
+    with override_route(dav, "REPORT /ann/team/", events(["BEGIN:VEVENT"])):
         assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
         assert len(busy(client)) == 3
     assert sync_again(client)["missing"] == []
@@ -432,7 +432,7 @@ def test_broken_calendar_of_an_account_hides_no_other(client: APIClient, dav: DA
 @pytest.mark.long
 def test_calendar_that_times_out_hides_no_other(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
-    with says(dav, "REPORT /ann/team/", dav.hang):
+    with override_route(dav, "REPORT /ann/team/", dav.hang):
         during = sync_again(client)
 
     assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", ["Team"])
@@ -458,7 +458,7 @@ def test_calendars_that_always_time_out_do_not_starve_others(client: APIClient) 
 @pytest.mark.long
 def test_feed_error_is_reported_and_recovers(client: APIClient) -> None:
     whole = calendar(event(0, 1), event(2, 3))
-    usual = respond_with(whole, "200 OK", "text/calendar")
+    original = respond_with(whole, "200 OK", "text/calendar")
     errors = [respond_with(b"", f"{status} Oops") for status in DAV_ERRORS]
     errors += [
         close_connection,
@@ -466,11 +466,11 @@ def test_feed_error_is_reported_and_recovers(client: APIClient) -> None:
         respond_with(whole[:-30], "200 OK"),
     ]
     with StubServer() as feed:
-        feed.behave = usual
+        feed.behave = original
         put(client, WORK, {"kind": "feed", "url": feed.url})
         sync_due()
         for exc_info in errors:
-            feed.behave = in_sequence(exc_info, usual)
+            feed.behave = in_sequence(exc_info, original)
 
             fail_and_recover(client, {"stale"})
 

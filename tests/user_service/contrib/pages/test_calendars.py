@@ -327,9 +327,9 @@ def test_file_over_the_body_limit_returns_a_page_with_413(server: Service) -> No
 def test_input_is_kept_while_redis_is_down(without_redis: Service) -> None:
     session = requests.Session()
     token = FormReader(session.get(f"{without_redis.url}/week", timeout=30).text).fields["csrfmiddlewaretoken"]
-    mine = {"csrfmiddlewaretoken": token, "add": "upload", "name": "Old"}
+    form = {"csrfmiddlewaretoken": token, "add": "upload", "name": "Old"}
     files = {"file": ("my.ics", file(BUSY).read())}
-    saved = session.post(without_redis.url + PAGE, mine, files=files, headers={"Origin": without_redis.url}, timeout=30)
+    saved = session.post(without_redis.url + PAGE, form, files=files, headers={"Origin": without_redis.url}, timeout=30)
 
     assert saved.status_code == HTTPStatus.SERVICE_UNAVAILABLE
     assert saved.headers["Retry-After"] == "1"

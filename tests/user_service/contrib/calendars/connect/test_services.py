@@ -499,7 +499,7 @@ def test_missing_settings_of_a_provider_are_named(client: APIClient, settings: A
 
 
 @pytest.mark.parametrize(
-    ("body", "fault"),
+    ("body", "error"),
     [
         ({"kind": "google", "tentative": "free"}, ("tentative", "unsupported")),
         ({"kind": "google", "calendars": []}, ("calendars", "min_length")),
@@ -508,8 +508,8 @@ def test_missing_settings_of_a_provider_are_named(client: APIClient, settings: A
         ({"kind": "google", "url": "https://calendar.example.org"}, ("url", "unknown")),
     ],
 )
-def test_invalid_input_creates_no_calendar(client: APIClient, body: dict[str, Any], fault: tuple[str, str]) -> None:
-    assert get_field_errors(client.put(WORK, body, format="json")) == [fault]
+def test_invalid_input_creates_no_calendar(client: APIClient, body: dict[str, Any], error: tuple[str, str]) -> None:
+    assert get_field_errors(client.put(WORK, body, format="json")) == [error]
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 

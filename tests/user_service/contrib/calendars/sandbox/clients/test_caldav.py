@@ -81,9 +81,9 @@ def is_same(account: Account) -> bool:
 def test_only_changes_are_synced_again(server: CalDAVServer) -> None:
     server.put("work", "1", *MORNING)
     first = fetch(server.url)
-    same = fetch(server.url, first.state)
+    unchanged = fetch(server.url, first.state)
     server.put("work", "2", *EVENING)
-    second = fetch(server.url, same.state)
+    second = fetch(server.url, unchanged.state)
     server.put("work", "1", *EVENING)
     third = fetch(server.url, second.state)
     server.delete("work", "1")
@@ -92,8 +92,8 @@ def test_only_changes_are_synced_again(server: CalDAVServer) -> None:
 
     assert "20270302T090000Z" in text(first)
     assert "20270302T180000Z" not in text(first)
-    assert is_same(same)
-    assert same.state == first.state
+    assert is_same(unchanged)
+    assert unchanged.state == first.state
     assert "20270302T090000Z" in text(second)
     assert "20270302T180000Z" in text(second)
     assert "20270302T090000Z" not in text(third)
@@ -124,13 +124,13 @@ def test_address_of_one_calendar_reads_that_calendar(server: CalDAVServer) -> No
     server.put("work", "1", *MORNING)
     server.put("home", "1", *EVENING)
     named = fetch(f"{server.url}{server.home}work/")
-    same = fetch(f"{server.url}{server.home}work/", named.state)
+    unchanged = fetch(f"{server.url}{server.home}work/", named.state)
     other = fetch(f"{server.url}{server.home}home/", named.state)
     server.delete_calendar("home")
 
     assert "20270302T090000Z" in text(named)
     assert "20270302T180000Z" not in text(named)
-    assert is_same(same)
+    assert is_same(unchanged)
     assert "20270302T180000Z" in text(other)
 
 
@@ -198,7 +198,7 @@ class Hostile(StubServer):
         respond(connection)
 
     @property
-    def asked(self) -> list[str]:
+    def requested(self) -> list[str]:
         """Methods and paths of all requests."""
         return [received.line.removesuffix(" HTTP/1.1") for received in self.received]
 
@@ -346,9 +346,9 @@ def test_events_are_listed_if_queries_find_nothing(hostile: Hostile) -> None:
 
 
 def test_events_are_fetched_if_queries_find_addresses(hostile: Hostile) -> None:
-    answer = multistatus(response("/dav/team/0.ics", f"<C:calendar-data>{SERIES}</C:calendar-data>"))
+    multiget = multistatus(response("/dav/team/0.ics", f"<C:calendar-data>{SERIES}</C:calendar-data>"))
     hostile.routes["REPORT /dav/team/"] = respond_by_body(
-        hostile, calendar_multiget=answer, calendar_query=multistatus(ETAG)
+        hostile, calendar_multiget=multiget, calendar_query=multistatus(ETAG)
     )
 
     assert texts(fetch(hostile.url)) == [SERIES.encode()]
@@ -366,9 +366,9 @@ def test_archive_is_not_fetched(hostile: Hostile) -> None:
 
 def test_failed_query_for_missed_series_only_counts_an_unread_event(hostile: Hostile) -> None:
     for event, unread in (("BEGIN:VCALENDAR", 1), (SERIES, 0)):
-        for refusal, warnings in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
+        for error_status, warnings in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
             hostile.routes["REPORT /dav/team/"] = respond_by_body(
-                hostile, prop_filter=respond_with(b"", refusal), calendar_query=stored(event)
+                hostile, prop_filter=respond_with(b"", error_status), calendar_query=stored(event)
             )
 
             assert len(texts(fetch(hostile.url))) == 1 + warnings
