@@ -7,7 +7,7 @@ from typing import Any
 import django_redis
 import pytest
 
-from tests.support.commands import call, get_audit_lines, run_on_terminal
+from tests.support.commands import call, get_audit_lines, run, run_on_terminal
 from tests.support.events import ANN, BEN, MONDAY, RED, hour
 from user_service.contrib.events import store
 from user_service.contrib.events.identifiers import derive_booking_event_id
@@ -83,6 +83,19 @@ def test_show_user_explains_a_reservation_whose_event_is_gone(poll_id: str) -> N
     last_line = call("show_user", RED, *FROM_MONDAY).out.splitlines()[-1]
 
     assert last_line == "Mon 2030-01-07 12:00-13:00\ta booking or a cancellation is in progress"
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("poll_id")
+@pytest.mark.parametrize(
+    ("apps", "explanation"),
+    [("calendars", "Mon 2030-01-07 12:00-13:00\tw2meet-events"), ("none", "Enable the app `calendars` to see them.")],
+)
+def test_show_user_explains_busy_times_of_disabled_apps(apps: str, explanation: str) -> None:
+    shown = run("user_service", "show_user", RED, *FROM_MONDAY, ADDITIONS=apps)
+
+    assert shown.code == 0
+    assert explanation in shown.out + shown.err
 
 
 def test_list_events_pages_through_all_kinds_oldest_first(poll_id: str, lunch: Any) -> None:

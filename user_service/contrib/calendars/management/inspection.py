@@ -6,6 +6,7 @@ from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Interval
 from common.domain.timezones import format_rfc3339, get_timezone
+from common.optional_apps import is_enabled
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, is_reservations_calendar
 from user_service.management.inspection import EMPTY_CELL, Section, format_interval, serialize_interval
@@ -13,9 +14,11 @@ from user_service.models import User
 
 
 def build_sections(user: User, window: Interval) -> list[Section]:
-    """Return the state of each calendar, and the busy times in a window. The events app explains reservations."""
+    """Return the state of each calendar, and the busy times in a window."""
     _, calendars_by_name = store.get_user_calendars(user.email, with_cache_of=RESERVATIONS_CALENDAR)
-    calendars = [calendar for calendar in calendars_by_name.values() if not is_reservations_calendar(calendar)]
+    calendars = list(calendars_by_name.values())
+    if is_enabled("events"):  # it lists the meetings behind the reservations
+        calendars = [calendar for calendar in calendars if not is_reservations_calendar(calendar)]
     tz = get_timezone(user.timezone)
     return [_build_states(calendars, tz), _build_busy_times(calendars, window, tz)]
 
