@@ -238,10 +238,10 @@ def test_meeting_is_booked_and_an_attendee_declines(
     url = visitor.read(field("Your personal link")).partition("#")[0]
 
     ben.open(url)
-    ben.click(button("I can’t come"))
+    ben.click(button("Decline"))
     ben.see(text("You are free again then"))
-    ben.click(button("I can’t come"))
-    ben.see(text("The organizer sees that you can’t come."))
+    ben.click(button("Decline"))
+    ben.see(text("You declined this meeting."))
 
     visitor.open(url)
     visitor.see(text("Can’t come any more:"))

@@ -2,7 +2,6 @@
 
 from http.cookies import Morsel
 from itertools import islice
-from urllib.parse import quote
 
 from django.http import HttpRequest, HttpResponse
 
@@ -11,7 +10,6 @@ from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
 _OTHER_KEYS_COOKIE = "w2meet_event_others"  # the keys of others who have used this browser
-_WITHDRAWN_COOKIE = "w2meet_event_left"  # the URL-encoded name of the last participant who was removed here
 _TIMEZONE_CHOICE_COOKIE = "w2meet_event_clock"  # "event" selects the event's time zone instead of the visitor's
 _SAVED_COOKIE = "w2meet_event_saved"  # a flash message
 # Not in localStorage, which Safari clears after a week without a visit.
@@ -60,22 +58,13 @@ def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str
 def forget_events(request: HttpRequest, response: HttpResponse) -> None:
     """Delete the list of recent events, and the cookies of each of them."""
     for event_id in get_recent_event_ids(request):
-        for name in (KEY_COOKIE, _OTHER_KEYS_COOKIE, _WITHDRAWN_COOKIE, _TIMEZONE_CHOICE_COOKIE):
+        for name in (KEY_COOKIE, _OTHER_KEYS_COOKIE, _TIMEZONE_CHOICE_COOKIE):
             # delete_cookie() keeps one cookie per name, but these differ only in their path.
             expired: Morsel[str] = Morsel()
             expired.set(name, "", "")
             expired.update({"path": event_path(event_id), "max-age": "0", "samesite": "Lax"})
             response.cookies[f"{name} {event_id}"] = expired
     response.delete_cookie(_RECENT_EVENTS_COOKIE, samesite="Lax")
-
-
-def has_withdrawn(request: HttpRequest, name: str) -> bool:
-    """Return whether this participant is the last one who was removed in this browser."""
-    return request.COOKIES.get(_WITHDRAWN_COOKIE, "") == quote(name)
-
-
-def set_withdrawn(request: HttpRequest, response: HttpResponse, event_id: str, name: str) -> None:
-    _set_cookie(request, response, _WITHDRAWN_COOKIE, quote(name), event_path(event_id))
 
 
 def prefers_event_timezone(request: HttpRequest) -> bool:

@@ -109,7 +109,7 @@ def test_organizer_needs_no_key_on_another_device(ann: str, bob: str) -> None:
     page = laptop.get(path)
     moved = read_form(laptop.get(f"{path}?another")) | {"begin": "2030-01-07T10:30", "timezone": "UTC"}
 
-    assert "Choose another time" in page.text
+    assert f'href="{path}/reschedule"' in page.text
     assert f"{path}#" not in page.text, "there is no personal link to show"
     assert laptop.post(f"{path}/slot", moved).status_code == 302
     assert laptop.post(f"{path}/change", read_form(page) | {"delete": "1", "sure": "delete"}).status_code == 302
@@ -215,3 +215,21 @@ def test_booking_is_denied_if_creating_events_is_disabled(ann: str, bob: str, se
 @pytest.mark.long
 def test_find_a_time_identifies_the_logged_in_user(ann: str, suggestions: Service) -> None:
     assert f"{ANN}\n</textarea>" in http_get(suggestions, "/find", ann).text
+
+
+def test_page_names_the_organizer_who_cannot_decline(ann: str, bob: str) -> None:
+    organizer = browse(ann)
+    path = book(organizer, BOB)
+
+    assert "Organized by Ann" in browse().get(path).text
+    assert 'name="remove" value="Ann"' not in organizer.get(path).text
+    assert 'name="remove" value="Bob">Decline<' in browse(bob).get(path).text
+
+
+def test_logged_in_users_are_offered_no_personal_link(ann: str, bob: str) -> None:
+    organizer = browse(ann)
+    path = book(organizer, BOB)
+
+    for browser in (organizer, browse(bob)):
+        assert "<details>" not in browser.get(path).text
+        assert 'id="personal"' not in browser.get(path).text

@@ -41,7 +41,7 @@ def test_booking_reserves_all_attendees_and_redirects_to_its_page(
     assert "Room 5" in page
     assert f'<p class="time">{SHOWN}</p>' in page
     assert "Who is invited" in page
-    assert "Choose another time" in page
+    assert ">Reschedule</a>" in page
     assert [get_busy_times(api_request, email) for email in attendees] == 3 * [["07 09:00"]]
 
 
@@ -169,13 +169,13 @@ def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(
     path = book(organizer, attendees)
     assert "Tell the organizer" in guest.get(path).text
     guest.cookies["w2meet_email"] = BEN
-    assert "Can’t come?" in guest.get(path).text
+    assert ">Decline</button>" in guest.get(path).text
 
     decline(guest, path, "Ben")
 
     assert (get_busy_times(api_request, BEN), get_busy_times(api_request, ANN)) == ([], ["07 09:00"])
     assert re.search(r"Can’t come any more:</b>\s*Ben", organizer.get(path).text)
-    assert "The organizer sees that you can’t come." in guest.get(path).text
+    assert "You declined this meeting." in guest.get(path).text
 
 
 def test_visitor_cookie_does_not_identify_participants_of_polls(
@@ -369,7 +369,7 @@ def test_attendees_get_an_invitation_with_a_link_to_decline(
     }
     assert notifications.keys() == {(BEN, True), (ANN, False)}
     assert "Can’t come any more: Ben" in notifications[ANN, False]
-    assert "Ben</bdi>" not in organizer.get(path).text
+    assert re.search(r"Ben</bdi> <span[^>]*>Declined<", organizer.get(path).text)
 
 
 def test_unsubscribing_keeps_the_meeting(organizer: Client, guest: Client, attendees: Any, receive_emails: Any) -> None:
@@ -412,3 +412,19 @@ def test_attendees_are_notified_of_rescheduling_and_cancellation(
     confirmation = organizer.post(f"{path}/change", read_form(organizer.get(path)) | {"delete": "1"})
     organizer.post(f"{path}/change", read_form(confirmation))
     assert [("METHOD:CANCEL" in message.as_string()) for message, _ in receive_emails()] == 3 * [True]
+
+
+def test_declining_can_be_undone_on_the_page(
+    organizer: Client, guest: Client, attendees: Any, api_request: Any
+) -> None:
+    path = book(organizer, attendees)
+    guest.cookies["w2meet_email"] = BEN
+    decline(guest, path, "Ben")
+    page = guest.get(path)
+    assert 'name="rejoin" value="Ben"' in page.text
+    assert "Declined" not in Client().get(path).text.partition("<main")[2]
+
+    assert guest.post(f"{path}/people", read_form(page) | {"rejoin": "Ben"}).status_code == 302
+
+    assert get_busy_times(api_request, BEN) == ["07 09:00"]
+    assert "Declined" not in organizer.get(path).text.partition("<main")[2]

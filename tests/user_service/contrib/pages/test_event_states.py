@@ -194,7 +194,7 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
     confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": ["monday"]})
     assert "1 person has answered about other days" in confirmation.content.decode()
     assert organizer.post(change, read_form(confirmation)).status_code == 302
-    assert "Monday · 1 hour" in read(guest, path)
+    assert 'Monday · <span class="phrase">1 hour' in read(guest, path)
     assert "you haven’t answered yet" in read(guest, path)
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
@@ -210,7 +210,7 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
     save(organizer, path, "Ann", f"{DAY}.12")
     save(guest, path, "Ben", f"{DAY}.12")
     organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": f"{DAY}T12:00"})
-    assert "and the organizer sees it here." in read(guest, path)
+    assert ">Decline</button>" in read(guest, path)
     assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
 
     for browser, title in ((guest, "Decline Lunch?"), (organizer, "Remove Ben?")):
@@ -221,7 +221,7 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
 
     assert "<b>Can’t come any more:</b> Ben" in read(organizer, path)
     assert "any more" not in read(guest, path)
-    assert "The organizer sees that you can’t come." in read(guest, path)
+    assert "You declined this meeting." in read(guest, path)
     assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
 
 

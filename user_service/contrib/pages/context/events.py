@@ -35,9 +35,10 @@ from user_service.contrib.events.formatting import (
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, EventState, Participant
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.events.services.participants import get_organizer
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication, cookies, grid
+from user_service.contrib.pages.context.participants import build_participant_rows
 from user_service.contrib.pages.forms.participants import ResponseFormState
 
 
@@ -47,19 +48,6 @@ class UtcOffset(NamedTuple):
     since: int
     minutes: int
     abbreviation: str
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ParticipantRow:
-    """An entry in the list of participants."""
-
-    name: str
-    edit_query: str
-    uses_weekly_availability: bool
-    is_outdated: bool  # the event has hours that the participant has not responded to
-    is_required: bool
-    is_visitor: bool
-    can_edit: bool
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -177,46 +165,48 @@ class EventPageContext:
     def _build_participants_context(self) -> dict[str, Any]:
         """Who has responded, who has to respond again, and who cannot attend."""
         aggregate = self.aggregate
-        rows = self._build_participant_rows()
+        rows = build_participant_rows(aggregate, self.credentials, self.tz, self.now, self.language)
         outdated_names = [row.name for row in rows if row.is_outdated and not row.is_visitor]
-        withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
         shown_name = self.participant.name if self.participant else None
+        own_declined = None if self.participant else self.credentials.get_own_declined(aggregate)
+        withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
         return {
             "participants": rows,
+            "organizer": get_organizer(aggregate),
             "participant_names": format_truncated_list([row.name for row in rows]) if rows else "",
             "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
             "is_response_outdated": any(row.is_outdated for row in rows if row.name == shown_name),
             "is_alone": len(rows) <= (1 if self.participant else 0),
             "is_below_quorum": len(rows) < (self.event.min_attendees or 0),
             "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
-            "withdrawn_names": withdrawn_names,
-            "has_withdrawn": any(cookies.has_withdrawn(self.request, name) for name in withdrawn_names),
+            "own_declined": own_declined,
+            "withdrawn_names": withdrawn_names if self.is_organizer else [],
             "absences": format_absences(aggregate, self.tz, self.now, self.language) if self.is_organizer else [],
         }
 
-    def _build_participant_rows(self) -> list[ParticipantRow]:
-        outdated = get_unconfirmed_names(self.aggregate, self.now)
-        visitor = self.credentials.get_own_participant(self.aggregate)
-        return [
-            ParticipantRow(
-                name=participant.name,
-                edit_query=urlencode({"person": participant.name}),
-                uses_weekly_availability=participant.is_user and not self.event.is_booking,
-                is_outdated=normalized_name in outdated,
-                is_required=normalized_name in self.event.required_names,
-                is_visitor=participant is visitor,
-                can_edit=self.is_organizer or self.credentials.is_participant(participant),
-            )
-            for normalized_name, participant in self.aggregate.participants.items()
-        ]
-
     def _build_links_context(self) -> dict[str, Any]:
-        key = self.credentials.key
-        has_personal_link = authentication.is_valid_key(self.aggregate, key)  # a logged-in user may have no key
+        """The personal link and the subscriptions. A logged-in user only gets what the login does not provide."""
+        aggregate, caller, key = self.aggregate, self.credentials.caller, self.credentials.key
+        is_logged_in = bool(caller and caller.email)
+        user_participant = Credentials(caller=caller).get_own_participant(aggregate)
+        if self.event.is_booking:
+            needs_personal_link = not is_logged_in
+        else:  # on pages, only the key identifies the organizer of a poll
+            needs_personal_link = self.is_organizer or user_participant is None or user_participant != self.participant
+        gets_email = bool(user_participant and user_participant.notification_email)
+        # Without a login, any visitor of a booking may be one of its attendees.
+        takes_part = bool(self.participant) or self.is_organizer or (self.event.is_booking and not is_logged_in)
+        can_email = subscriptions.is_available()
+        has_personal_link = needs_personal_link and authentication.is_valid_key(aggregate, key)
+        others = [participant for participant in aggregate.participants.values() if participant != self.participant]
         feed_query = urlencode({"format": ical.FORMAT, "language": get_language()})
         return {
+            "is_logged_in": is_logged_in,
+            "sends_email": can_email,
+            "needs_personal_link": needs_personal_link,
             "personal_link": f"{self.event_url}#{key}" if has_personal_link else "",
-            "can_subscribe": subscriptions.is_available(),
+            "can_subscribe": can_email and takes_part and not gets_email,
+            "is_everyone_emailed": can_email and bool(others) and all(other.notification_email for other in others),
             "subscription": links.build_subscription_links(
                 urljoin(self.event_url, f"/events/{self.event.id}?{feed_query}")
             ),

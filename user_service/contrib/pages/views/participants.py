@@ -51,9 +51,7 @@ class ManageParticipantsView(ConfirmView):
 
         remove_participant(event.id, name, credentials)
         anchor = "outcome" if event.slot else "people"
-        response = HttpResponseRedirect(f"{event_path(event.id)}#{anchor}")
-        cookies.set_withdrawn(self.request, response, event.id, participant.name)
-        return response
+        return HttpResponseRedirect(f"{event_path(event.id)}#{anchor}")
 
     def _renew_link(self, event: Event, name: str, credentials: Credentials) -> HttpResponse:
         if not self.is_confirmed("renew"):

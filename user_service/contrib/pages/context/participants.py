@@ -1,0 +1,74 @@
+"""The list of participants on the event page."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from urllib.parse import urlencode
+from zoneinfo import ZoneInfo
+
+from django.utils.translation import gettext
+
+from user_service.contrib.events.formatting import format_truncated_list, get_upcoming_dates
+from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.events.services.participants import get_organizer
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ParticipantRow:
+    """An entry in the list of participants. `states` are short labels, such as "Organizer"."""
+
+    name: str
+    states: list[str]
+    edit_query: str
+    is_outdated: bool  # the event has hours that the participant has not responded to
+    is_required: bool
+    is_visitor: bool
+    can_edit: bool
+
+
+def build_participant_rows(
+    aggregate: EventAggregate, credentials: Credentials, tz: ZoneInfo, now: datetime, language: str
+) -> list[ParticipantRow]:
+    """Return a row for each participant. Only they and the organizer see which dates of a series they declined."""
+    event = aggregate.event
+    outdated_names = get_unconfirmed_names(aggregate, now)
+    visitor = credentials.get_own_participant(aggregate)
+    organizer = get_organizer(aggregate)
+    is_organizer = credentials.is_organizer(event)
+    dates = [day for day in get_upcoming_dates(event, tz, now, language) if day.has_meeting] if event.series else []
+
+    rows = []
+    for normalized_name, participant in aggregate.participants.items():
+        is_visitor = participant is visitor
+        is_outdated = normalized_name in outdated_names
+        is_required = normalized_name in event.required_names
+        can_edit = is_organizer or credentials.is_participant(participant)
+        absences = {day.isoformat() for day in participant.absences} if can_edit else set()
+        declined_dates = [day.label for day in dates if day.value in absences]
+
+        states = []
+        if participant is organizer:
+            states.append(gettext("Organizer"))
+        elif event.is_booking and not declined_dates and not (is_visitor and is_organizer):
+            states.append(gettext("Invited"))
+        if declined_dates:
+            states.append(gettext("Declined %(dates)s") % {"dates": format_truncated_list(declined_dates)})
+        if is_required:
+            states.append(gettext("must come"))
+        if participant.is_user and not event.is_booking and not is_visitor:
+            states.append(gettext("by their week"))
+        if is_outdated and not is_visitor:
+            states.append(gettext("hasn’t seen all hours"))
+        rows.append(
+            ParticipantRow(
+                name=participant.name,
+                states=states,
+                edit_query=urlencode({"person": participant.name}),
+                is_outdated=is_outdated,
+                is_required=is_required,
+                is_visitor=is_visitor,
+                can_edit=can_edit,
+            )
+        )
+    return rows
