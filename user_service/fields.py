@@ -87,11 +87,17 @@ class TimeOfDayField(serializers.CharField):
         "invalid_time": gettext_lazy("Write a quarter of an hour between 00:00 and 24:00, such as 08:30.")
     }
 
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self.validators = []  # those of CharField look for invalid characters, which a number cannot have
+
     def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
-        quarter = _QUARTERS_BY_TIME.get(normalize_time(data)) if isinstance(data, str) else None
-        if quarter is None:
+        if not isinstance(data, str):
             self.fail("invalid_time")
-        return quarter
+        time = data if data in _QUARTERS_BY_TIME else normalize_time(data)
+        if time not in _QUARTERS_BY_TIME:
+            self.fail("invalid_time")
+        return _QUARTERS_BY_TIME[time]
 
 
 @extend_schema_field({"type": "string", "pattern": "^([01][0-9]|2[0-3]):(00|15|30|45)$"})
