@@ -20,7 +20,7 @@ CORRECTED = {
 }
 # This address now belongs to the user both@bücher.example, so only the list shows both users.
 AMBIGUOUS = "both@xn--bcher-kva.example"
-NEWEST = "fd754581"
+NEWEST = "f66af603"
 
 
 def correct(value: Any) -> Any:

@@ -327,7 +327,8 @@ def test_interrupt_waits_for_the_current_batch_and_prints_the_numbers() -> None:
         redis.client_unpause()
         out, err = process.communicate(timeout=TIMEOUT_SECONDS)
 
-    assert (process.returncode, err) == (130, "Interrupted.\n")
+    assert process.returncode == 130
+    assert err.endswith("audit: command import_users created 1000, updated 0\nInterrupted.\n")
     assert out == "created 1000, updated 0, unchanged 0, bad 0\n"
     assert len(stored_emails(redis)) == 1000
 
