@@ -100,10 +100,10 @@ class RedisRejected(ServiceUnavailable):
 
     is_outage = False
 
-    def __init__(self, reason: str, detail: str, advice: str) -> None:
+    def __init__(self, reason: str, detail: str, page_message: str) -> None:
         super().__init__(detail)
         self.reason = reason
-        self.advice = advice
+        self.page_message = page_message
 
 
 class LegacyServiceRunning(ServiceUnavailable):

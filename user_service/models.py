@@ -109,7 +109,7 @@ class User:
         if self.has_week:
             digits = week.to_hex(self.week)
             # In an export, 42 digits mean one bit per hour. Any other week needs the long form.
-            data["week"] = digits if len(digits) == week.HOURS_PER_WEEK // 4 else week.to_digits(self.week)
+            data["week"] = digits if len(digits) == week.HOURS_PER_WEEK // 4 else week.to_binary(self.week)
         if self.sharing:
             data["sharing"] = self.sharing.to_json()
         if self.overrides:

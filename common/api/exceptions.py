@@ -83,7 +83,7 @@ class BodyTooLarge(APIProblem):
 
     status_code = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
     default_code = "body-too-large"
-    advice = gettext_lazy("This is too large to be sent. Choose a smaller file, or write less.")
+    page_message = gettext_lazy("This is too large to be sent. Choose a smaller file, or write less.")
 
 
 class BadGateway(APIProblem):
@@ -96,10 +96,10 @@ class BadGateway(APIProblem):
 class ServiceUnavailable(APIProblem):
     """Redis or the downstream service cannot be reached. The client should retry.
 
-    If `advice` is set, pages show it instead of the detail and the retry delay.
+    If `page_message` is set, pages show it instead of the detail and the retry delay.
     """
 
-    advice: str | Promise = ""
+    page_message: str | Promise = ""
     status_code = HTTPStatus.SERVICE_UNAVAILABLE
     default_code = "unavailable"
     headers = {"Retry-After": "1"}
@@ -110,7 +110,7 @@ class Overloaded(ServiceUnavailable):
 
     default_code = "overloaded"
     default_detail = "The server is overloaded. Try again shortly."
-    advice = gettext_lazy("Too much is going on at the moment. Reload the page in a few seconds.")
+    page_message = gettext_lazy("Too much is going on at the moment. Reload the page in a few seconds.")
 
 
 class GatewayTimeout(APIProblem):

@@ -78,9 +78,9 @@ def _redirect_to_login(request: HttpRequest) -> HttpResponse:
 
 
 def format_exception(exc: APIException) -> str:
-    """Return a translated message for the visitor: the exception's advice, or its detail and when to retry."""
-    if advice := getattr(exc, "advice", ""):
-        return str(advice)
+    """Return a translated message for the visitor: the exception's `page_message`, or its detail and when to retry."""
+    if page_message := getattr(exc, "page_message", ""):
+        return str(page_message)
     if exc.status_code == HTTPStatus.TOO_MANY_REQUESTS:
         message = gettext("You have sent too many requests in a minute.")
     else:

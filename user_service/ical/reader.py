@@ -308,7 +308,7 @@ def _parse_free_time(available: Component) -> FreeTime:
         midnight = day * week.QUARTERS_PER_DAY
         day_start = max(first_quarter - midnight, 0)
         day_end = min(end_quarter - midnight, week.QUARTERS_PER_DAY)
-        bitmasks.append(week.from_run(day_start, day_end))
+        bitmasks.append(week.day_from_range(day_start, day_end))
     return FreeTime(start.value.date(), frozenset(weekdays), tuple(bitmasks), start.timezone)
 
 

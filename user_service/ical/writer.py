@@ -32,7 +32,7 @@ _QUARTER = timedelta(minutes=week.QUARTER_MINUTES)
 
 def validate_size(overrides: Overrides) -> None:
     """Raise TooManyIntervals if these overrides are too large to export."""
-    if sum(len(week.to_runs(free)) for free in overrides.values()) > MAX_OVERRIDE_INTERVALS:
+    if sum(len(week.day_to_ranges(free)) for free in overrides.values()) > MAX_OVERRIDE_INTERVALS:
         raise TooManyIntervals(MAX_OVERRIDE_INTERVALS)
 
 
@@ -70,7 +70,7 @@ def _build_overrides(user: User, tz: ZoneInfo, dates: list[date]) -> Availabilit
     vavailability.add("PRIORITY", 1)
     vavailability.add("BUSYTYPE", "BUSY-UNAVAILABLE")
     for day in dates:
-        for start, end in week.to_runs(user.overrides[day]):
+        for start, end in week.day_to_ranges(user.overrides[day]):
             vavailability.add_component(_build_available(user, tz, day, start, end, str(day)))
     return vavailability
 

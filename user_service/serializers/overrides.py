@@ -63,7 +63,7 @@ class DayIntervalsField(ListField):
     def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
         free = 0
         for interval in super().to_internal_value(data):
-            free |= week.from_run(interval["start"], interval["end"])
+            free |= week.day_from_range(interval["start"], interval["end"])
         return free
 
 
@@ -113,7 +113,7 @@ class OverrideSerializer(ServiceSerializer):
     def to_representation(self, instance: Override) -> dict[str, Any]:
         intervals = [
             {"start": week.format_time(start), "end": week.format_time(end)}
-            for start, end in week.to_runs(instance.free)
+            for start, end in week.day_to_ranges(instance.free)
         ]
         return {"date": instance.date.isoformat(), "row": week.to_row(instance.free), "intervals": intervals}
 

@@ -8,7 +8,7 @@ from common.domain.intervals import Intervals, get_utc_offsets, intersect, subtr
 from common.domain.timezones import DAY, EPOCH, from_local
 from user_service.models import User
 
-_HOUR_BITMASKS = [week.from_run(4 * hour, 4 * (hour + 1)) for hour in range(week.HOURS_PER_DAY)]
+_HOUR_BITMASKS = [week.day_from_range(4 * hour, 4 * (hour + 1)) for hour in range(week.HOURS_PER_DAY)]
 
 
 class AgendaDay(NamedTuple):

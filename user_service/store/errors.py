@@ -68,7 +68,7 @@ def translate_error(exc: Exception) -> ServiceUnavailable:
 
 def _build_rejection(reason: RedisWarning, detail: str) -> RedisRejected:
     if reason == RedisWarning.REPLICAS:
-        advice = str(MAYBE_SAVED_MESSAGE)
+        page_message = str(MAYBE_SAVED_MESSAGE)
     else:
-        advice = gettext("Nothing can be saved at the moment. Please tell the people who run this site.")
-    return RedisRejected(reason.value, detail, advice)
+        page_message = gettext("Nothing can be saved at the moment. Please tell the people who run this site.")
+    return RedisRejected(reason.value, detail, page_message)

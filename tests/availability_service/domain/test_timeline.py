@@ -14,7 +14,7 @@ from availability_service.models import Attendee
 from common.domain.group import AttendeeIndex, Segment
 from common.domain.intervals import get_utc_offsets
 from common.domain.timezones import get_timezone, get_timezone_names
-from common.domain.week import DAYS, NEVER, DayInterval, from_intervals, from_run
+from common.domain.week import DAYS, NEVER, DayInterval, day_from_range, from_intervals
 from tests.support.reference_model import (
     ALWAYS,
     DAY,
@@ -261,7 +261,7 @@ def test_overrides_and_busy_time_stay_with_their_owner_in_large_groups(size: int
     for offset, index in enumerate(busy_indexes):
         attendees[index] = attendees[index]._replace(busy=((start + offset, start + offset + 1),))
     for index in override_indexes:
-        attendees[index] = attendees[index]._replace(overrides={date(2026, 11, 24): from_run(0, 4)})
+        attendees[index] = attendees[index]._replace(overrides={date(2026, 11, 24): day_from_range(0, 4)})
 
     attendee_index, segments = build_timeline(attendees, start, start + 2 * DAY)
 

@@ -51,9 +51,9 @@ def test_free_monday_morning_in_every_format() -> None:
     assert week.to_grid(free) == grid
     assert week.to_intervals(free) == [DayInterval(day=0, start=36, end=48)]
     assert week.from_intervals([DayInterval(0, 36, 48)]) == free
-    assert week.to_digits(free) == "0" * 36 + "1" * 12 + "0" * 624
+    assert week.to_binary(free) == "0" * 36 + "1" * 12 + "0" * 624
     assert week.to_hex(free) == "007" + "0" * 39
-    assert week.from_digits("000000000111" + "0" * 156) == free
+    assert week.from_binary("000000000111" + "0" * 156) == free
 
 
 def test_single_quarters_are_missing_only_in_the_grid() -> None:
@@ -84,7 +84,7 @@ def test_grid_survives_a_round_trip(grid: week.Grid) -> None:
 
     assert restored == grid
     assert is_grid(restored)
-    assert week.to_digits(week.from_grid(grid)) == "".join(4 * str(slot) for row in grid for slot in row)
+    assert week.to_binary(week.from_grid(grid)) == "".join(4 * str(slot) for row in grid for slot in row)
 
 
 @given(weeks() | grids.map(week.from_grid))
@@ -94,13 +94,13 @@ def test_week_survives_a_round_trip_and_its_grid_has_the_whole_hours(free: int) 
     assert [week.to_row(day) for day in week.to_days(free)] == week.to_grid(free)
     assert week.from_intervals(week.to_intervals(free)) == free
     assert week.from_hex(week.to_hex(free)) == free
-    assert int(week.to_digits(free), 2) == free
+    assert int(week.to_binary(free), 2) == free
 
 
 @given(weeks() | grids.map(week.from_grid))
 def test_formats_have_a_fixed_length(free: int) -> None:
     is_of_hours = week.from_grid(week.to_grid(free)) == free
-    assert len(week.to_digits(free)) == 672
+    assert len(week.to_binary(free)) == 672
     assert len(week.to_hex(free)) == (42 if is_of_hours else 168)
 
 
@@ -122,7 +122,7 @@ def test_overlapping_and_touching_intervals_are_merged(spans: list[tuple[int, in
     intervals = [DayInterval(day, start, min(96, start + length)) for day, start, length in spans]
     free = {(day, quarter) for day, start, end in intervals for quarter in range(start, end)}
 
-    digits = week.to_digits(week.from_intervals(intervals))
+    digits = week.to_binary(week.from_intervals(intervals))
 
     assert {divmod(position, 96) for position, digit in enumerate(digits) if digit == "1"} == free
 

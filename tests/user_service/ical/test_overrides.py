@@ -275,7 +275,7 @@ def test_longest_written_calendar_can_be_read() -> None:
 
     written = build_calendar(largest).to_ical()
 
-    assert sum(len(week.to_runs(row)) for row in dates.values()) == MAX_OVERRIDE_INTERVALS
+    assert sum(len(week.day_to_ranges(row)) for row in dates.values()) == MAX_OVERRIDE_INTERVALS
     assert len(written) < MAX_ICAL_BYTES
     assert parse_availability(written) == ParsedAvailability(largest.week, timezone, dates)
 

@@ -95,7 +95,7 @@ def test_calendar_repeats_the_quarters_of_the_week(free: int, timezone: str) -> 
     calendar = ical_parsers.parse_calendar(build_calendar(build_user(free, timezone)).to_ical().decode())
     monday = datetime.fromisoformat("2026-11-23")
     quarter = timedelta(minutes=15)
-    expected = [monday + slot * quarter for slot, bit in enumerate(week.to_digits(free)) if bit == "1"]
+    expected = [monday + slot * quarter for slot, bit in enumerate(week.to_binary(free)) if bit == "1"]
 
     exported = (
         time

@@ -36,15 +36,15 @@ def test_errors_of_all_redis_versions_are_explained(text: str, detail: str) -> N
 
 
 @pytest.mark.parametrize(
-    ("text", "advice"),
+    ("text", "page_message"),
     [
         ("OOM command not allowed when used memory > 'maxmemory'.", "Nothing can be saved at the moment. Please tell"),
         ("READONLY You can't write against a read only replica.", "Nothing can be saved at the moment. Please tell"),
         ("NOREPLICAS Not enough good replicas to write.", "It may have been saved. Reload the page to see."),
     ],
 )
-def test_pages_show_advice_for_a_rejected_write(text: str, advice: str) -> None:
-    assert format_exception(translate_error(ResponseError(text))).startswith(advice)
+def test_pages_show_a_message_for_a_rejected_write(text: str, page_message: str) -> None:
+    assert format_exception(translate_error(ResponseError(text))).startswith(page_message)
 
 
 @pytest.mark.long

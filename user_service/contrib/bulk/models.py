@@ -45,7 +45,7 @@ class ImportFile:
 
 
 @dataclass(frozen=True, slots=True)
-class ColumnOverrides:
+class ColumnChoices:
     """The CSV columns that the user has chosen, each by its header or its number. "" means to detect it."""
 
     email: str = ""

@@ -69,7 +69,7 @@ class NotFree(Conflict):
     default_code = "not-free"
 
     @property
-    def advice(self) -> str:
+    def page_message(self) -> str:
         """The message that pages show."""
         return gettext("%(names)s can’t come then") % {"names": format_truncated_list(self.extra["people"])}
 

@@ -121,7 +121,7 @@ def format_day_hours(quarters: int) -> str:
     template = gettext("%(start)s to %(end)s")
     return ", ".join(
         template % {"start": week.format_time(start), "end": week.format_time(end)}
-        for start, end in week.to_runs(quarters)
+        for start, end in week.day_to_ranges(quarters)
     )
 
 

@@ -283,10 +283,10 @@ class Event:
         for day, next_day in zip(self.days, next_days, strict=True):
             start, end = self.other_hours.get(day, (self.start, self.end))
             if start < end:
-                hours[day] = hours.get(day, 0) | week.from_run(start, end)
+                hours[day] = hours.get(day, 0) | week.day_from_range(start, end)
             else:
-                hours[day] = hours.get(day, 0) | week.from_run(start, week.QUARTERS_PER_DAY)
-                hours[next_day] = hours.get(next_day, 0) | week.from_run(0, end)
+                hours[day] = hours.get(day, 0) | week.day_from_range(start, week.QUARTERS_PER_DAY)
+                hours[next_day] = hours.get(next_day, 0) | week.day_from_range(0, end)
         return hours
 
     @property
@@ -359,8 +359,8 @@ class Event:
         """Return the start of the first hour and the end of the last hour of an event with dates."""
         hours = self.hours
         first_day, last_day = min(hours), max(hours)
-        start_quarter, _ = week.to_runs(hours[first_day])[0]
-        _, end_quarter = week.to_runs(hours[last_day])[-1]
+        start_quarter, _ = week.day_to_ranges(hours[first_day])[0]
+        _, end_quarter = week.day_to_ranges(hours[last_day])[-1]
         return self._to_minute(first_day, start_quarter), self._to_minute(last_day, end_quarter)
 
     def _to_minute(self, day: str, quarter: int) -> int:

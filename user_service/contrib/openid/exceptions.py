@@ -36,7 +36,7 @@ class ProviderMisconfigured(ServiceUnavailable):
     """The provider does not accept the values of the named settings."""
 
     def __init__(self, setting_names: str) -> None:
-        self.advice = gettext(
+        self.page_message = gettext(
             "Logging in is not set up correctly here. Ask the people who run this site to check %(settings)s."
         ) % {"settings": setting_names}
-        super().__init__(self.advice)
+        super().__init__(self.page_message)

@@ -288,7 +288,7 @@ def _to_local_hours(event: Event, intervals: Intervals, tz: ZoneInfo) -> dict[st
             last_quarter = (end - 1 + offset_seconds // 60) // week.QUARTER_MINUTES
             for day_number in range(first_quarter // week.QUARTERS_PER_DAY, last_quarter // week.QUARTERS_PER_DAY + 1):
                 midnight = day_number * week.QUARTERS_PER_DAY
-                run = week.from_run(
+                run = week.day_from_range(
                     max(first_quarter - midnight, 0), min(last_quarter + 1 - midnight, week.QUARTERS_PER_DAY)
                 )
                 key = _format_day(event, (EPOCH + day_number * DAY).date())
@@ -305,7 +305,7 @@ def _encode_shown_hours(event: Event, tz: ZoneInfo, days: Sequence[str], first_h
     for event_day, quarters in event.hours.items():
         column_day = days[0]
         if event.dates:
-            first_quarter, _ = week.to_runs(quarters)[0]
+            first_quarter, _ = week.day_to_ranges(quarters)[0]
             event_start = datetime.fromisoformat(event_day) + first_quarter * week.QUARTER_MINUTES * MINUTE
             local_start = to_local(from_local(event_start, event_tz), tz)
             local_date = local_start.date() - DAY if local_start.hour < first_hour else local_start.date()

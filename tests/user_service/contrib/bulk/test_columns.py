@@ -7,7 +7,7 @@ import re
 import pytest
 
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.models import ColumnOverrides
+from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
 
@@ -42,14 +42,14 @@ TABLES = {
 }
 
 
-def read(file, **overrides):
+def read(file, **choices):
     content = file.encode() if isinstance(file, str) else file
     text = decode_file(io.BufferedReader(io.BytesIO(content)))
-    return list(read_file(text, ColumnOverrides(**overrides) if overrides else None).rows)
+    return list(read_file(text, ColumnChoices(**choices) if choices else None).rows)
 
 
-def read_users(file, **overrides):
-    rows = read(file, **overrides)
+def read_users(file, **choices):
+    rows = read(file, **choices)
     assert [row.errors for row in rows if row.errors] == []
     return [row.values for row in rows]
 
@@ -126,17 +126,17 @@ def test_summary_table_about_the_host_is_skipped():
 
 
 @pytest.mark.parametrize(
-    "overrides",
+    "choices",
     [
         {"email": "guest EMAIL", "name": "Guest name"},
         {"email": "4", "name": "3"},
         {"email": "Guest email"},
     ],
 )
-def test_columns_can_be_chosen_by_header_or_number(overrides):
+def test_columns_can_be_chosen_by_header_or_number(choices):
     file = fill("Name,Email,Guest name,Guest email", "Hal,hal@example.org,{name},{email}")
 
-    assert read_users(file, **overrides) == [ANN, BOB]
+    assert read_users(file, **choices) == [ANN, BOB]
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from itertools import combinations
 from rest_framework.exceptions import ValidationError
 
 from user_service.contrib.bulk.exceptions import AmbiguousColumnsError, FileFormatError, MissingColumnError
-from user_service.contrib.bulk.models import ColumnOverrides
+from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.headers import (
     COLUMN_HEADERS,
     USERNAME_HEADERS,
@@ -73,7 +73,7 @@ class Layout:
         return any(re.search(r"\d", column.header.text) for column in self.selected["email"])
 
 
-def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], overrides: ColumnOverrides) -> Layout:
+def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], choices: ColumnChoices) -> Layout:
     """Choose the columns to import. `sample` has the cells of the first rows.
 
     Raises:
@@ -84,12 +84,12 @@ def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], over
         Column(index, parse_header(header), [row[index] for row in sample if index < len(row) and row[index]])
         for index, header in enumerate(headers)
     ]
-    emails = [_get_column(columns, overrides.email)] if overrides.email else _select_emails(columns)
-    if overrides.name:
-        names = {"name": [_get_column(columns, overrides.name)]}
+    emails = [_get_column(columns, choices.email)] if choices.email else _select_emails(columns)
+    if choices.name:
+        names = {"name": [_get_column(columns, choices.name)]}
     else:
-        names = _select_names(columns, emails[0], is_overridden=bool(overrides.email))
-    if not overrides.email:
+        names = _select_names(columns, emails[0], is_email_chosen=bool(choices.email))
+    if not choices.email:
         _reject_duplicates(emails, "--email-column")
         _reject_host_column(columns, emails[0], names)
     return Layout(columns, {"email": emails, **names, **_select_other_fields(columns, emails[0].header)})
@@ -151,7 +151,7 @@ def _find_email_column_by_values(columns: list[Column]) -> Column:
     )
 
 
-def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) -> dict[str, list[Column]]:
+def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool) -> dict[str, list[Column]]:
     """Return the name columns that describe the owner of the email, by kind."""
     names = [column for column in columns if _has_name_header(column)]
     own_names = [column for column in names if _is_same_party(column.header, email.header)]
@@ -160,7 +160,7 @@ def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) 
             if column.header.role == email.header.role and not column.header.key and not column.holds_emails:
                 return {"name": [column]}
     if not own_names:
-        own_names = _find_unqualified_names(columns, names, email, is_overridden=is_overridden)
+        own_names = _find_unqualified_names(columns, names, email, is_email_chosen=is_email_chosen)
     if not own_names:
         raise MissingColumnError(
             f"No column for the name was found. The columns are: {_format_columns(columns)}. "
@@ -177,7 +177,7 @@ def _select_names(columns: list[Column], email: Column, *, is_overridden: bool) 
 
 
 def _find_unqualified_names(
-    columns: list[Column], names: list[Column], email: Column, *, is_overridden: bool
+    columns: list[Column], names: list[Column], email: Column, *, is_email_chosen: bool
 ) -> list[Column]:
     """Return name columns such as "Name" beside "User email", unless they could belong to someone else."""
     if email.header.party == Party.STAFF:
@@ -187,7 +187,7 @@ def _find_unqualified_names(
             column.header.party in (Party.HOST, Party.STAFF) and (_has_name_header(column) or _has_email_header(column))
             for column in columns
         )
-    if is_guess and not is_overridden:
+    if is_guess and not is_email_chosen:
         return []
     parties = [Party.GUEST, Party.STAFF] if email.header.party == Party.SUBJECT else [Party.SUBJECT]
     for party in parties:

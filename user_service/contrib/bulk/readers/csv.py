@@ -8,7 +8,7 @@ from typing import Any
 from rest_framework.exceptions import ParseError, ValidationError
 
 from common.api.validators import validate_new_timezone
-from user_service.contrib.bulk.models import ColumnOverrides, ImportFile, ImportRow
+from user_service.contrib.bulk.models import ColumnChoices, ImportFile, ImportRow
 from user_service.contrib.bulk.readers.columns import NAME_KINDS, REAL_NAME_KINDS, Layout
 from user_service.contrib.bulk.readers.rows import reject_shared_emails, skip_rows_without_email, validate_row
 from user_service.contrib.bulk.readers.table import read_table
@@ -20,9 +20,9 @@ from user_service.timeparse import parse_ranges
 INTERVALS_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
 
 
-def read_csv(lines: Iterator[str], first_line_number: int, overrides: ColumnOverrides) -> ImportFile:
+def read_csv(lines: Iterator[str], first_line_number: int, choices: ColumnChoices) -> ImportFile:
     """Read a CSV file. Raise FileFormatError if it has no usable header."""
-    layout, csv_rows = read_table(lines, first_line_number, overrides)
+    layout, csv_rows = read_table(lines, first_line_number, choices)
     # A display name or nickname is often left empty.
     requires_name = any(kind in layout.selected for kind in REAL_NAME_KINDS)
     serializer_class = UserImportSerializer if requires_name else OptionalNameImportSerializer

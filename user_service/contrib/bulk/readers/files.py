@@ -3,7 +3,7 @@
 import io
 
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.models import ColumnOverrides, ImportFile
+from user_service.contrib.bulk.models import ColumnChoices, ImportFile
 from user_service.contrib.bulk.readers.csv import read_csv
 from user_service.contrib.bulk.readers.encoding import iter_lines, read_line
 from user_service.contrib.bulk.readers.json import read_json
@@ -13,11 +13,11 @@ _BOM = "\ufeff"
 _CALENDAR_OR_HTML_PREFIXES = ("BEGIN:", "<!", "<?", "<HTML", "<TABLE")
 
 
-def read_file(file: io.TextIOWrapper, overrides: ColumnOverrides | None = None) -> ImportFile:
+def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> ImportFile:
     """Read a JSON, vCard or CSV file. The first non-empty line determines the format.
 
     Raises:
-        FileFormatError: The file has another format, has no usable CSV header, or is not CSV but has `overrides`.
+        FileFormatError: The file has another format, has no usable CSV header, or is not CSV but has `choices`.
     """
     line_number, line = 1, read_line(file)
     while line and not line.strip(f"{_BOM} \t\r\n"):
@@ -27,7 +27,7 @@ def read_file(file: io.TextIOWrapper, overrides: ColumnOverrides | None = None) 
         return ImportFile(iter(()))
 
     content = line.strip().upper()
-    if overrides and content.startswith(("BEGIN:VCARD", "{", "[")):
+    if choices and content.startswith(("BEGIN:VCARD", "{", "[")):
         raise FileFormatError("Only CSV files have columns. Leave out --email-column and --name-column.")
     if content == "BEGIN:VCARD":
         return read_vcards(iter_lines(file, line), line_number)
@@ -35,4 +35,4 @@ def read_file(file: io.TextIOWrapper, overrides: ColumnOverrides | None = None) 
         raise FileFormatError("This is a calendar or a web page. Export the users as CSV.")
     if content.startswith(("{", "[")):
         return read_json(file, line, line_number)
-    return read_csv(iter_lines(file, line), line_number, overrides or ColumnOverrides())
+    return read_csv(iter_lines(file, line), line_number, choices or ColumnChoices())

@@ -9,7 +9,7 @@ from itertools import chain, islice
 from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import AmbiguousColumnsError, FileFormatError, MissingColumnError
-from user_service.contrib.bulk.models import ColumnOverrides
+from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.columns import Layout, select_columns
 from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
 from user_service.contrib.bulk.readers.values import is_email_list
@@ -48,27 +48,25 @@ class _Table:
     layout: Layout
 
 
-def read_table(
-    lines: Iterator[str], first_line_number: int, overrides: ColumnOverrides
-) -> tuple[Layout, Iterator[CSVRow]]:
+def read_table(lines: Iterator[str], first_line_number: int, choices: ColumnChoices) -> tuple[Layout, Iterator[CSVRow]]:
     """Return the layout of the file and the rows below its header. Raise FileFormatError without a usable header."""
     head = list(islice(lines, _HEADER_SEARCH_LINES + _SAMPLE_LINES))
     delimiters = _DELIMITERS
     if match := _DELIMITER_LINE.fullmatch(head[0]):
         delimiters, head, first_line_number = match[1], head[1:], first_line_number + 1
-    table = _find_table(head, delimiters, overrides)
+    table = _find_table(head, delimiters, choices)
     rows = _iter_rows(chain(head[table.index :], lines), table.dialect, first_line_number + table.index)
     next(rows)  # the header
     return table.layout, rows
 
 
-def _find_table(head: list[str], delimiters: str, overrides: ColumnOverrides) -> _Table:
+def _find_table(head: list[str], delimiters: str, choices: ColumnChoices) -> _Table:
     errors: list[MissingColumnError] = []
     for index, line in enumerate(head[:_HEADER_SEARCH_LINES]):
         if _UNDECODED_BYTE.search(line):
             raise FileFormatError(NOT_UTF_8_MESSAGE)
         try:
-            table = _parse_table(head, index, delimiters, overrides)
+            table = _parse_table(head, index, delimiters, choices)
         except MissingColumnError as exc:
             # A line with several cells that precedes all email addresses was probably meant as the header.
             is_plausible = any(delimiter in line for delimiter in delimiters) and "@" not in "".join(head[: index + 1])
@@ -79,7 +77,7 @@ def _find_table(head: list[str], delimiters: str, overrides: ColumnOverrides) ->
             continue
         if not any(error.has_email for error in errors) and _has_data_row(head[:index], table):
             raise FileFormatError(_NO_HEADER_MESSAGE)
-        return _skip_summary_table(head, table, delimiters, overrides)
+        return _skip_summary_table(head, table, delimiters, choices)
 
     if any(line.lstrip().startswith(("{", "[")) for line in head[:_HEADER_SEARCH_LINES]):
         raise FileFormatError(
@@ -88,7 +86,7 @@ def _find_table(head: list[str], delimiters: str, overrides: ColumnOverrides) ->
     raise errors[-1] if errors else FileFormatError(_NO_HEADER_MESSAGE)
 
 
-def _parse_table(head: list[str], index: int, delimiters: str, overrides: ColumnOverrides) -> _Table | None:
+def _parse_table(head: list[str], index: int, delimiters: str, choices: ColumnChoices) -> _Table | None:
     """Try one line as the header, with each delimiter. The delimiter that yields the most known columns wins.
 
     Return None if the line cannot be a header. Raise the error of `select_columns` if no delimiter works.
@@ -105,7 +103,7 @@ def _parse_table(head: list[str], index: int, delimiters: str, overrides: Column
         if not headers:
             continue
         try:
-            tables.append(_Table(index, dialect, select_columns(headers, sample, overrides)))
+            tables.append(_Table(index, dialect, select_columns(headers, sample, choices)))
         except (MissingColumnError, AmbiguousColumnsError) as exc:
             errors.append(exc)
     if errors and not tables:
@@ -139,12 +137,12 @@ def _has_data_row(lines: Sequence[str], table: _Table) -> bool:
     return False
 
 
-def _skip_summary_table(head: list[str], table: _Table, delimiters: str, overrides: ColumnOverrides) -> _Table:
+def _skip_summary_table(head: list[str], table: _Table, delimiters: str, choices: ColumnChoices) -> _Table:
     """Meeting reports start with a table of one row about the host, then an empty line, then the participants."""
     empty_line, next_header = table.index + 2, table.index + 3
     if next_header < len(head) and _is_empty(head[empty_line]):
         with suppress(MissingColumnError):
-            return _parse_table(head, next_header, delimiters, overrides) or table
+            return _parse_table(head, next_header, delimiters, choices) or table
     return table
 
 

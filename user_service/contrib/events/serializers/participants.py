@@ -147,8 +147,8 @@ def _serialize_intervals(event: Event, participant: Participant) -> list[dict[st
     intervals = []
     for day in days:
         if_needed = participant.if_needed.get(day, 0)
-        runs = [(start, end, False) for start, end in week.to_runs(participant.hours[day] & ~if_needed)]
-        runs += [(start, end, True) for start, end in week.to_runs(if_needed)]
+        runs = [(start, end, False) for start, end in week.day_to_ranges(participant.hours[day] & ~if_needed)]
+        runs += [(start, end, True) for start, end in week.day_to_ranges(if_needed)]
         intervals += [
             {day_field: day, "start": week.format_time(start), "end": week.format_time(end), "if_needed": is_if_needed}
             for start, end, is_if_needed in sorted(runs)

@@ -309,7 +309,7 @@ def _intervals_to_hours(event: Event, intervals: Sequence[ResponseInterval]) -> 
     for index, interval in enumerate(intervals):
         _validate_interval(event, interval, index)
         day = str(interval.day)
-        quarters = week.from_run(interval.start, interval.end)
+        quarters = week.day_from_range(interval.start, interval.end)
         hours[day] = hours.get(day, 0) | quarters
         if interval.if_needed:
             if_needed[day] = if_needed.get(day, 0) | quarters

@@ -53,7 +53,7 @@ class BookingCreateView(PageView):
         try:
             services.save_booking(booking)
         except NotFree as exc:
-            return self._render(booking, key, conflict=exc.advice, status=exc.status_code)
+            return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         response = HttpResponseRedirect(event_path(booking.event.id))
         cookies.set_key(request, response, booking.event.id, key)
         return response

@@ -81,7 +81,7 @@ class ScheduleView(ConfirmView):
         try:
             return self._schedule_if_free(aggregate, new_event, if_free)
         except NotFree as exc:
-            title, text = exc.advice, gettext("%(time)s: agree on it anyway?")
+            title, text = exc.page_message, gettext("%(time)s: agree on it anyway?")
         except OutsideHours:
             title = gettext("That’s outside the hours of this event")
             text = gettext("You asked about other hours than %(time)s. Agree on it anyway?")

@@ -19,7 +19,7 @@ from common.api.exceptions import format_error
 from common.management.base import ServiceCommand
 from user_service.contrib.bulk import services
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.models import ColumnOverrides, DryRunState, ImportRow
+from user_service.contrib.bulk.models import ColumnChoices, DryRunState, ImportRow
 from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
@@ -70,12 +70,12 @@ class Command(ServiceCommand):
         self.ignored_columns: list[str] = []
         self.skipped_contacts = 0
         self.removed_overrides = 0
-        overrides = None
+        choices = None
         if options["email_column"] or options["name_column"]:
-            overrides = ColumnOverrides(email=options["email_column"], name=options["name_column"])
+            choices = ColumnChoices(email=options["email_column"], name=options["name_column"])
         try:
             with _open(options["file"]) as file, decode_file(file, options["encoding"]) as text_file:
-                self._import_file(text_file, overrides)
+                self._import_file(text_file, choices)
         except FileFormatError as exc:
             raise CommandError(str(exc)) from None
         except UnicodeDecodeError as exc:
@@ -90,8 +90,8 @@ class Command(ServiceCommand):
         if not self.counts.total():
             self.warn("The file has no users.")
 
-    def _import_file(self, file: TextIOWrapper, overrides: ColumnOverrides | None) -> None:
-        import_file = read_file(file, overrides)
+    def _import_file(self, file: TextIOWrapper, choices: ColumnChoices | None) -> None:
+        import_file = read_file(file, choices)
         if import_file.used_columns:
             used = "; ".join(f"{field}: {', '.join(headers)}" for field, headers in import_file.used_columns.items())
             self.warn(f"Columns used: {used}.")
