@@ -55,7 +55,7 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
 
     if not is_about_caller and any(scope in _ADMIN_SCOPES for scope in granted):
         authentication.acts_on_other_user.set(True)
-        if owner is not None:
+        if owner is not None and not settings.IS_OPEN:  # with ACCESS=open, requests have no audit log
             add_request_object(look_up_user(owner))  # now, because the request may delete the user
 
 
