@@ -58,11 +58,11 @@ def booking_event_id(booking_id: str) -> str:
 
 
 def get_booking(booking_id: str) -> EventAggregate:
-    """Return a booking, or raise UnknownBooking."""
-    try:
-        return event_store.get(booking_event_id(booking_id))
-    except UnknownEvent:
-        raise UnknownBooking from None
+    """Return a booking, or raise UnknownBooking. A booking is hidden if all its attendees were deleted."""
+    aggregate = event_store.get_or_none(booking_event_id(booking_id))
+    if aggregate is None or not aggregate.participants:
+        raise UnknownBooking
+    return aggregate
 
 
 def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
@@ -110,7 +110,7 @@ def save_booking(
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         nonlocal created
-        created = not aggregate.is_saved
+        created = not aggregate.participants  # not saved yet, or hidden like in `get_booking`
         precondition(*get_etags(aggregate), exists=not created)
         event = replace(
             aggregate.event,
@@ -150,7 +150,9 @@ def save_booking(
 
 def cancel_booking(booking_id: str, precondition: Precondition = no_precondition) -> None:
     """Delete a booking, and release its reservations. Raise UnknownBooking, or PreconditionFailed."""
-    event_id = get_booking(booking_id).event.id
+    event_id = booking_event_id(booking_id)
+    if event_store.get_or_none(event_id) is None:  # a hidden booking can be canceled, because it may have invitees
+        raise UnknownBooking
     event_store.delete(event_id, lambda aggregate: precondition(*get_etags(aggregate)))
     sync_reservations(event_id)
 

@@ -205,7 +205,7 @@ def _apply(
     title = event.title
     if event.kind is EventKind.PAGE_BOOKING and participants:
         for name, replacement in change.names.items():
-            title = _replace_list_item(title, name, replacement)
+            title = replace_list_item(title, name, replacement)
         title = title or format_truncated_list([participant.name for participant in participants.values()])
 
     new_event = replace(
@@ -226,7 +226,7 @@ def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str |
     return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
 
 
-def _replace_list_item(title: str, name: str, replacement: str | None) -> str:
+def replace_list_item(title: str, name: str, replacement: str | None) -> str:
     """Replace or remove a name in a title such as `Ann, Ben and Cleo`, which is the default title of a booking."""
     conjunctions = {"e"}  # see `join_words`
     for language, _label in settings.LANGUAGES:
