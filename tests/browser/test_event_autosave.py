@@ -71,7 +71,7 @@ def test_closing_the_tab_saves_the_last_stroke(page: Page, event: Event) -> None
 
     page.close()
 
-    eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the answer")
+    eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the response")
 
 
 def test_change_to_a_large_response_fits_the_keepalive_limit(open_page: OpenPage, system: System) -> None:
@@ -97,7 +97,7 @@ def test_following_a_link_saves_the_last_stroke_without_a_prompt(page: Page, eve
 
     page.get_by_role("link", name="W2Meet").click()
 
-    eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the answer")
+    eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the response")
     page.go_back()
     expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "true")
     paint(page, "12:00")

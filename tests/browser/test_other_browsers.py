@@ -59,10 +59,10 @@ def open_visitor(request: pytest.FixtureRequest) -> OpenBrowser:
 
 def respond(visitor: Visitor, name: str, first: str, last: str) -> None:
     """Paint some hours, and save them under a name."""
-    visitor.write(field("Your name"), name)
+    visitor.fill(field("Your name"), name)
     assert visitor.drag(hour(first), hour(last)) == ""
     visitor.click(button("Save"))
-    visitor.see(text("Saved."))
+    visitor.wait_for(text("Saved."))
 
 
 def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) -> None:
@@ -72,20 +72,20 @@ def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) ->
     url = ann.read(field("Link for everyone"))
     respond(ann, "Ann", "10 AM", "12 PM")
     ben = open_visitor(url)
-    ben.write(field("Your name"), "Ben")
+    ben.fill(field("Your name"), "Ben")
     assert ben.drag(hour("11 AM"), hour("2 PM")) == ""
-    ben.see("//*[@data-state][normalize-space()='Saved']")  # autosaved
+    ben.wait_for("//*[@data-state][normalize-space()='Saved']")  # autosaved
 
     ann.open(url)
-    ann.see(text("Both people who answered can come"))
-    ann.see(f"//*[@id='heatmap']//table[.//button]//th[contains(., '{DAY:%b %-d}')]")
+    ann.wait_for(text("Both people who answered can come"))
+    ann.wait_for(f"//*[@id='heatmap']//table[.//button]//th[contains(., '{DAY:%b %-d}')]")
     ann.click(button("Agree"))
     scheduled = text(f"Agreed: {DAY:%a, %b %-d}, 11:00 AM to 12:00 PM")
-    ann.see(scheduled)
+    ann.wait_for(scheduled)
     ben.open(url)
-    ben.see(scheduled)
+    ben.wait_for(scheduled)
     ben.open(f"{system.users}/start")
-    ben.see(f"//*[@id='events']//a[@href='{url.removeprefix(system.users)}']")
+    ben.wait_for(f"//*[@id='events']//a[@href='{url.removeprefix(system.users)}']")
 
 
 def test_dragging_over_days_selects_no_text(open_visitor: OpenBrowser, system: System) -> None:
@@ -104,20 +104,20 @@ def test_grid_begins_at_half_past(open_visitor: OpenBrowser, system: System) -> 
 
     respond(ben, "Ben", "6:30 PM", "7 PM")
 
-    eventually(lambda: event.hours("Ben") == ["18:30-19:30"], "the answer")
+    eventually(lambda: event.hours("Ben") == ["18:30-19:30"], "the response")
 
 
 def test_different_name_needs_confirmation(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
     ann = open_visitor(event.link)
     respond(ann, "Ann", "10 AM", "12 PM")
-    ann.write(field("Your name"), "Carl")
+    ann.fill(field("Your name"), "Carl")
     ann.click(hour("9 AM"))
-    ann.see(text("Is Ann now called Carl?"))
+    ann.wait_for(text("Is Ann now called Carl?"))
     ann.click(button("No, I’m someone else"))
 
-    ann.see(button("I’m Ann"))
-    ann.see("//*[@data-state][normalize-space()='Not saved yet']")
+    ann.wait_for(button("I’m Ann"))
+    ann.wait_for("//*[@data-state][normalize-space()='Not saved yet']")
     assert ann.read(field("Your name")) == "Carl"
     assert event.participant_names == ["Ann"]
     assert event.hours("Ann") == ["10:00-13:00"]
@@ -129,23 +129,23 @@ def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: Op
     respond(ann, "Ann", "10 AM", "12 PM")
     with ann.use_tab(event.link):
         ann.click(button("Answer as someone else"))
-        ann.see(button("I’m Ann"))
-        ann.write(field("Your name"), "Carl")
+        ann.wait_for(button("I’m Ann"))
+        ann.fill(field("Your name"), "Carl")
         ann.click(hour("2 PM"))
         ann.click(button("Save"))
-        ann.see(text("Not Carl?"))
+        ann.wait_for(text("Not Carl?"))
         ann.click(button("I’m Ann"))
         ann.click(button("Remove my answer"))
-        ann.see(text("Your answer is deleted"))
+        ann.wait_for(text("Your answer is deleted"))
         ann.click(button("Remove my answer"))
         ann.click(button("I’m Carl"))
-        ann.see(text("Not Carl?"))
+        ann.wait_for(text("Not Carl?"))
 
-    ann.see(f"{hour('10 AM')}[@aria-selected='false']")
+    ann.wait_for(f"{hour('10 AM')}[@aria-selected='false']")
     assert ann.read(field("Your name")) == ""
     respond(ann, "Ann", "11 AM", "12 PM")
 
-    eventually(lambda: event.participant_names == ["Ann", "Carl"], "a new answer of Ann")
+    eventually(lambda: event.participant_names == ["Ann", "Carl"], "Ann's new response")
     assert event.hours("Ann") == ["11:00-13:00"]
     assert event.hours("Carl") == ["14:00-15:00"]
 
@@ -153,15 +153,15 @@ def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: Op
 def test_response_is_intact_after_the_back_button(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
     ann = open_visitor(event.link)
-    ann.write(field("Your name"), "Ann")
+    ann.fill(field("Your name"), "Ann")
     assert ann.drag(hour("10 AM"), hour("12 PM")) == ""
     ann.click("//nav//a[normalize-space()='New event']")
-    ann.see(button("Create the link"))
+    ann.wait_for(button("Create the link"))
     ann.back()
-    ann.see(f"{hour('10 AM')}[@aria-selected='true']")
+    ann.wait_for(f"{hour('10 AM')}[@aria-selected='true']")
     assert ann.read(field("Your name")) == "Ann"
     ann.click(hour("9 AM"))
-    ann.see("//*[@data-state][normalize-space()='Saved']")
+    ann.wait_for("//*[@data-state][normalize-space()='Saved']")
 
     ann.open(event.link)
 
@@ -174,9 +174,9 @@ def test_back_button_leads_to_a_list_with_the_new_event(open_visitor: OpenBrowse
     ann = open_visitor(f"{system.users}/start")
     ann.click(f"//input[@aria-label='{DAY:%A %-d %B}']")
     ann.click(button("Create the link"))
-    ann.see(field("Link for everyone"))
+    ann.wait_for(field("Link for everyone"))
     ann.back()
-    ann.see("//*[@id='events']//a")
+    ann.wait_for("//*[@id='events']//a")
 
 
 @pytest.fixture
@@ -191,17 +191,17 @@ def test_new_user_paints_a_week_and_finds_a_time(
     open_visitor: OpenBrowser, system: System, bob: str, newcomer: str
 ) -> None:
     cyd = open_visitor(f"{system.users}/week")
-    cyd.write(field("Email"), newcomer)
-    cyd.write(field("Name"), "Cyd")
+    cyd.fill(field("Email"), newcomer)
+    cyd.fill(field("Name"), "Cyd")
     cyd.click(button("Continue"))
     assert cyd.drag("//td[@aria-label='Monday 09:00']", "//td[@aria-label='Tuesday 11:00']") == ""
     cyd.click(button("Save"))
     cyd.click(link("Find a time with others"))
-    cyd.write(field("Who must come?"), f"{newcomer}, {bob}")
+    cyd.fill(field("Who must come?"), f"{newcomer}, {bob}")
     cyd.click(button("Find a time"))
 
-    cyd.see(text("Both can come"))
-    cyd.see("//h2[starts-with(normalize-space(), 'Mon, ')]")
+    cyd.wait_for(text("Both can come"))
+    cyd.wait_for("//h2[starts-with(normalize-space(), 'Mon, ')]")
 
 
 def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(
@@ -212,14 +212,14 @@ def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(
     carl = open_visitor(week)
     carl.click(sunday)
     carl.confirm(link("Not Ann?"))
-    carl.see(text("New here?"))
+    carl.wait_for(text("New here?"))
 
     carl.open(week)
-    carl.see(f"{sunday}[@aria-selected='false']")
+    carl.wait_for(f"{sunday}[@aria-selected='false']")
     carl.click(sunday)
     carl.click(button("Save"))
-    carl.see(text("Your week is saved."))
-    carl.see("//*[@data-away][@hidden]/parent::form")
+    carl.wait_for(text("Your week is saved."))
+    carl.wait_for("//*[@data-away][@hidden]/parent::form")
 
 
 def test_meeting_is_booked_and_an_attendee_declines(
@@ -228,20 +228,20 @@ def test_meeting_is_booked_and_an_attendee_declines(
     ben = open_visitor(f"{system.users}/week/{bob}")
     ben.click(button("Save"))  # this browser is Bob's now
     visitor = open_visitor(f"{system.suggestions}/find")
-    visitor.write("//textarea[@name='attendees']", f"{ann.removeprefix('/users/')} {bob}")
+    visitor.fill("//textarea[@name='attendees']", f"{ann.removeprefix('/users/')} {bob}")
     visitor.click(button("Find a time"))
     visitor.click(link("Book"))
-    visitor.write(field("What for?"), "Plans")
+    visitor.fill(field("What for?"), "Plans")
     visitor.click(button("Book"))
-    visitor.see("//h2[normalize-space()='Who is invited']")
+    visitor.wait_for("//h2[normalize-space()='Who is invited']")
     visitor.click("//summary[normalize-space()='Your personal link']")
     url = visitor.read(field("Your personal link")).partition("#")[0]
 
     ben.open(url)
     ben.click(button("Decline"))
-    ben.see(text("You are free again then"))
+    ben.wait_for(text("You are free again then"))
     ben.click(button("Decline"))
-    ben.see(text("You declined this meeting."))
+    ben.wait_for(text("You declined this meeting."))
 
     visitor.open(url)
-    visitor.see(text("Can’t come any more:"))
+    visitor.wait_for(text("Can’t come any more:"))

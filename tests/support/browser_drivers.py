@@ -36,7 +36,7 @@ class Visitor(Protocol):
     def use_tab(self, url: str) -> AbstractContextManager[None]:
         """Run the block in a new tab, and then close it."""
 
-    def see(self, xpath: str) -> object:
+    def wait_for(self, xpath: str) -> object:
         """Wait until an element is visible."""
 
     def click(self, xpath: str) -> None:
@@ -45,7 +45,7 @@ class Visitor(Protocol):
     def confirm(self, xpath: str) -> None:
         """Click on an element, and accept the browser's confirmation dialog."""
 
-    def write(self, xpath: str, text: str) -> None:
+    def fill(self, xpath: str, text: str) -> None:
         """Replace the text of a field."""
 
     def read(self, xpath: str) -> str:
@@ -99,7 +99,7 @@ class SeleniumVisitor:
         self.browser.switch_to.window(previous_tab)
         self.browser.execute_script(SWITCH_TAB)
 
-    def see(self, xpath: str) -> WebElement:
+    def wait_for(self, xpath: str) -> WebElement:
         is_visible = expected_conditions.visibility_of_element_located((By.XPATH, xpath))
         return self._wait.until(is_visible, f"{xpath} is not visible")
 
@@ -115,21 +115,23 @@ class SeleniumVisitor:
     @contextmanager
     def _follow(self, xpath: str) -> Iterator[WebElement]:
         """Yield an element to click on. If it leads to another page, wait until that is loaded."""
-        element = self.see(xpath)
+        element = self.wait_for(xpath)
         self.browser.execute_script(f"document.isLeft = ({_NAVIGATES_SCRIPT})(arguments[0])", element)
         yield element
         is_loaded = "return !document.isLeft && document.readyState === 'complete'"
         self._wait.until(lambda browser: browser.execute_script(is_loaded), f"no page follows {xpath}")
 
-    def write(self, xpath: str, text: str) -> None:
-        self.see(xpath).clear()
-        self.see(xpath).send_keys(text)
+    def fill(self, xpath: str, text: str) -> None:
+        self.wait_for(xpath).clear()
+        self.wait_for(xpath).send_keys(text)
 
     def read(self, xpath: str) -> str:
-        return str(self.see(xpath).get_property("value"))
+        return str(self.wait_for(xpath).get_property("value"))
 
     def drag(self, start: str, end: str) -> str:
-        ActionChains(self.browser).click_and_hold(self.see(start)).move_to_element(self.see(end)).release().perform()
+        ActionChains(self.browser).click_and_hold(self.wait_for(start)).move_to_element(
+            self.wait_for(end)
+        ).release().perform()
         return str(self.browser.execute_script("return getSelection().toString()"))
 
 
@@ -149,7 +151,7 @@ class ChromiumVisitor:
         self.page = previous_tab
         self.page.evaluate(SWITCH_TAB)
 
-    def see(self, xpath: str) -> None:
+    def wait_for(self, xpath: str) -> None:
         self.page.locator(xpath).first.wait_for()
 
     def click(self, xpath: str) -> None:
@@ -163,7 +165,7 @@ class ChromiumVisitor:
             self.click(xpath)
         assert dialog_event.value.type == "confirm"
 
-    def write(self, xpath: str, text: str) -> None:
+    def fill(self, xpath: str, text: str) -> None:
         self.page.locator(xpath).first.fill(text)
 
     def read(self, xpath: str) -> str:
