@@ -1,6 +1,5 @@
 """Delete users."""
 
-import sys
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -32,7 +31,7 @@ class Command(ServiceCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         emails = list(dict.fromkeys(options["emails"]))
         if not options["yes"]:
-            self._confirm(emails)
+            self.confirm(f"Delete {', '.join(emails)} and everything that belongs to them?")
 
         self.as_json = options["json"]
         self.organized: dict[str, str] = {}  # the organizer's email, by URL
@@ -62,10 +61,3 @@ class Command(ServiceCommand):
         if not self.as_json and url not in self.organized:
             self.write(f"continues without its organizer {email}: {url}")
         self.organized[url] = email
-
-    def _confirm(self, emails: list[str]) -> None:
-        if not sys.stdin.isatty():
-            raise CommandError("Add --yes to delete without confirmation.", returncode=2)
-        prompt = f"Delete {', '.join(emails)} and everything that belongs to them? [y/N] "
-        if self.errors.input(prompt, markup=False).strip().lower() not in ("y", "yes"):
-            raise CommandError("Nothing was deleted.")
