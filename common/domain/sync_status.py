@@ -1,14 +1,16 @@
 """The sync status of calendars, which tells whether the busy time of a user or a group may be incomplete.
 
-A calendar is *stale* if its recent syncs failed, *unread* if it was never synced, and *partial* if one of its events,
-or one calendar of its account, could not be read. `as_of` is when it was last synced, and `until` is the end of the
-period for which its busy times are known.
+A calendar is *stale* if its recent syncs failed or did not run, *unread* if it was never synced, and *partial* if one
+of its events, or one calendar of its account, could not be read. `as_of` is when it was last synced, and `until` is the
+end of the period for which its busy times are known.
 """
 
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Self
 
 ANONYMOUS_PARTICIPANT = "/someone"  # stands for an event's participant between services; no name has a slash
+# Stored beside a user's CalendarSyncStatus: when the first of their feeds and accounts is due, or None without any.
+NEXT_SYNC_KEY = "next_sync"
 
 
 class CalendarSyncStatus(NamedTuple):

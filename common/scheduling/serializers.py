@@ -305,7 +305,7 @@ class CalendarsSerializer(ServiceSerializer):
     """How complete the busy time behind a result is."""
 
     as_of = serializers.DateTimeField(allow_null=True, help_text="The time of the oldest sync, if there is one.")
-    stale = AttendeesOrCountField(help_text="Attendees with a calendar whose recent syncs have failed.")
+    stale = AttendeesOrCountField(help_text="Attendees with a calendar whose recent syncs have failed or did not run.")
     unread = AttendeesOrCountField(help_text="Attendees with a calendar that has never been synced.")
     beyond = AttendeesOrCountField(help_text="Attendees with a calendar that is not synced to the end of the window.")
     partial = AttendeesOrCountField(  # type: ignore[assignment]  # the metaclass separates fields from attributes

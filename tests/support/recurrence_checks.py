@@ -6,8 +6,8 @@ from zoneinfo import ZoneInfo
 from common.domain import timezones
 from common.domain.timezones import EPOCH
 from tests.support.calendar_files import ANN
-from user_service.contrib.calendars.sandbox.files import extract_calendars
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
+from user_service.contrib.calendars.sandbox.reduction import extract_calendars
 
 DAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 UTC_ZONE = timezones.get_timezone(timezones.DEFAULT_TIMEZONE)

@@ -67,3 +67,4 @@ def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
     from user_service.contrib.calendars import tasks  # noqa: PLC0415
 
     tasks.resume_abandoned_calendars(page)
+    tasks.repair_sync_statuses(page)

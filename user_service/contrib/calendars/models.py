@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, Self, TypedDict
 import orjson
 
 from common.domain.intervals import Interval, Intervals, pack, unpack
-from common.domain.sync_status import CalendarSyncStatus
+from common.domain.sync_status import NEXT_SYNC_KEY, CalendarSyncStatus
 
 # The reserved name of the calendar that holds a user's reservations for events and bookings.
 RESERVATIONS_CALENDAR = "w2meet-events"
@@ -58,6 +58,8 @@ class TransparentPolicy(StrEnum):
 OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
 # Accounts contain several calendars, and the user can select which of them to sync.
 ACCOUNT_KINDS = (*OAUTH_KINDS, CalendarKind.CALDAV)
+# These can change at their source, so they become stale unless they are synced.
+REMOTE_KINDS = (*ACCOUNT_KINDS, CalendarKind.FEED)
 
 
 class CalendarCredentials(TypedDict, total=False):
@@ -312,14 +314,20 @@ def is_reservations_calendar(calendar: Calendar) -> bool:
 
 def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:
     """Return the combined sync status of a user's calendars in its stored form, or {} if there are none."""
-    # Reservations are always current, so they would hide how stale the other calendars are.
-    synced = [calendar for calendar in calendars if calendar.name != RESERVATIONS_CALENDAR] or calendars
-    if not synced:
+    if not calendars:
         return {}
-    return CalendarSyncStatus(
+    # Reservations are always current. Their `as_of` is only the time of the last booking.
+    synced = [
+        calendar
+        for calendar in calendars
+        if (calendar.name, calendar.kind) != (RESERVATIONS_CALENDAR, CalendarKind.BUSY)
+    ]
+    status = CalendarSyncStatus(
         as_of=min((calendar.as_of for calendar in synced if calendar.as_of is not None), default=None),
         is_stale=any(calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED) for calendar in synced),
         is_unread=any(calendar.as_of is None for calendar in synced),
         until=min((calendar.covers[1] for calendar in synced if calendar.covers), default=None),
         is_partial=any(calendar.unread_events or calendar.missing for calendar in synced),
-    )._asdict()
+    )
+    due_times = [calendar.next_sync for calendar in synced if calendar.kind in REMOTE_KINDS and calendar.next_sync]
+    return {**status._asdict(), NEXT_SYNC_KEY: min(due_times, default=None)}

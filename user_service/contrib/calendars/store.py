@@ -214,12 +214,15 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
             save_user,
             *_build_queue_commands(user.email, name, None),
         ]
-    return [
+    commands = [
         save_user,
         command("HSET", calendars_key, name, new.encode()),
         command("HSET", cache_key, name, new.encode_sync_cache()),
-        *_build_queue_commands(user.email, name, new.next_sync),
     ]
+    # Reservations are queued after a change of the time zone. Saving those of one event does not move the others.
+    if not is_reservations_calendar(new):
+        commands += _build_queue_commands(user.email, name, new.next_sync)
+    return commands
 
 
 def _carry_over_unknown_fields(new: Calendar, old: Calendar | None) -> Calendar:

@@ -31,6 +31,7 @@ from user_service.contrib.calendars.models import (
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
 from user_service.contrib.calendars.sandbox.exceptions import (
+    SIZE_REMEDY,
     CalendarParseError,
     OperatorActionRequired,
     RetryableSyncError,
@@ -110,7 +111,7 @@ def sync_upload(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     """Parse the stored file, and store its reduced form for the next sync."""
     synced = sync_file(calendar, user, start, end)
     if len(synced.cached_content) > MAX_STORED_FILE_BYTES:
-        raise CalendarParseError(f"It has too many times and rules to be stored. {files.SIZE_REMEDY}")
+        raise CalendarParseError(f"It has too many times and rules to be stored. {SIZE_REMEDY}")
     return synced
 
 

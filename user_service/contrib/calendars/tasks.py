@@ -10,11 +10,18 @@ from functools import partial
 
 from django.conf import settings
 
+from common.domain.sync_status import NEXT_SYNC_KEY
 from user_service import exceptions
 from user_service.contrib.calendars import store, sync
 from user_service.contrib.calendars.exceptions import UnknownCalendar
-from user_service.contrib.calendars.models import CalendarKind, SyncStatus
+from user_service.contrib.calendars.models import (
+    RESERVATIONS_CALENDAR,
+    CalendarKind,
+    SyncStatus,
+    is_reservations_calendar,
+)
 from user_service.contrib.calendars.services import refresh_calendar
+from user_service.contrib.calendars.signals import reservations_outdated
 from user_service.contrib.lib.worker import Job
 from user_service.models import User
 
@@ -35,7 +42,10 @@ def sync_calendar(claim: store.Claim) -> None:
         calendar = calendars.get(claim.name)
     except exceptions.UnknownUser:
         calendar = None
-    if calendar is None or calendar.kind == CalendarKind.BUSY:
+    # A change of the user's time zone queues all their calendars, also those that have nothing to sync.
+    if calendar and is_reservations_calendar(calendar):
+        reservations_outdated.send(User, user=user)
+    if calendar is None or calendar.kind == CalendarKind.BUSY or calendar.next_sync is None:
         store.dequeue(claim)
         return
     if calendar.kind not in sync.SYNC_FUNCTIONS:  # a later release stored it, and that release's worker will claim it
@@ -55,3 +65,15 @@ def resume_abandoned_calendars(page: Iterable[User]) -> None:
                 is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
                 if is_connected and calendar.state == SyncStatus.REFUSED and calendar.next_sync is None:
                     refresh_calendar(email, name)
+
+
+def repair_sync_statuses(page: Iterable[User]) -> None:
+    """Remove the time of the last booking, which releases up to 1.6 stored as `as_of` of users without calendars."""
+    emails = [
+        user.email
+        for user in page
+        if user.calendars.get("as_of") and not user.calendars.get("until") and NEXT_SYNC_KEY not in user.calendars
+    ]
+    if emails:
+        # Saving any calendar, even unchanged, computes the status again.
+        store.change_calendars(emails, RESERVATIONS_CALENDAR, lambda _, calendars: calendars.get(RESERVATIONS_CALENDAR))

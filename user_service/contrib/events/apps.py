@@ -20,6 +20,7 @@ class EventsConfig(AppConfig):
 
     def ready(self) -> None:
         register_converter(EventConverter, "event")
+        from user_service.contrib.calendars.signals import reservations_outdated  # noqa: PLC0415
         from user_service.contrib.events import receivers, tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
@@ -27,5 +28,6 @@ class EventsConfig(AppConfig):
         signals.deletion_scan_due.connect(receivers.remove_from_all_events)
         signals.email_changing.connect(receivers.move_meetings)
         signals.email_change_scan_due.connect(receivers.move_in_all_events)
+        reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_due.connect(tasks.release_orphaned_reservations)

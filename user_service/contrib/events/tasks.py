@@ -19,6 +19,11 @@ def sync_stalled_reservations(**kwargs: Any) -> None:
         sync_reservations(event_id)
 
 
+def move_all_day_reservations(user: User, **kwargs: Any) -> None:
+    """Move a user's all-day meetings to the days of their new time zone. Their old slots no longer match the event."""
+    release_orphaned_reservations([user])
+
+
 def release_orphaned_reservations(page: Sequence[User], **kwargs: Any) -> None:
     """Release reservations that no event accounts for. Releases up to 1.2 leave later meetings of a series behind."""
     now = int(time.time()) // 60

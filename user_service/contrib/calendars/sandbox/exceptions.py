@@ -80,6 +80,8 @@ _ERROR_CLASSES: dict[str, type[SyncError]] = {
 
 MAX_RETRY_AFTER = 24 * 60 * 60
 RECONNECT = "Connect it again."
+# The remedy for a calendar that is too large. Accounts are queried for the sync window only.
+SIZE_REMEDY = "Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
 # The key of the fallback in a table of error codes.
 DEFAULT_CODE = ""
 

@@ -30,7 +30,8 @@ from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
-from user_service.contrib.calendars.sandbox.files import MAX_EVENTS, PARSE_SECONDS
+from user_service.contrib.calendars.sandbox.files import PARSE_SECONDS
+from user_service.contrib.calendars.sandbox.reduction import MAX_EVENTS
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
 

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.calendar_files import ANN, CUSTOM_ZONE, NINE, NINE_IS_BUSY, START, calendar, event, minute, read_busy
-from user_service.contrib.calendars.sandbox.files import extract_calendars
+from user_service.contrib.calendars.sandbox.reduction import extract_calendars
 
 FIVE = "DTSTART;TZID=Europe/Berlin:20270105T100000"  # a Tuesday
 FIVE_IS_BUSY = "2027-01-05 09:00/10:00"
@@ -611,3 +611,9 @@ def test_past_event_with_a_duration_is_dropped_only_if_it_has_ended(duration, is
     [reduced] = extract_calendars(content, [], minute(START))
 
     assert bool(reduced.components) == is_kept
+
+
+def test_space_before_a_fold_does_not_hide_a_declined_invitation():
+    content = calendar(event(NINE, "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@exam  \n ple.org"))
+
+    assert read_busy(content) == ([], 0)

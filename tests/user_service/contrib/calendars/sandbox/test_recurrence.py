@@ -13,8 +13,8 @@ from common.domain.timezones import EPOCH, MINUTE
 from tests.support.calendar_files import ANN, calendar, event
 from tests.support.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
 from tests.support.reference_model import ZONES, local_time, offset_transitions
-from user_service.contrib.calendars.sandbox.files import extract_calendars
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
+from user_service.contrib.calendars.sandbox.reduction import extract_calendars
 
 pytestmark = pytest.mark.long
 

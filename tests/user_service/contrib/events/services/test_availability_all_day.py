@@ -10,6 +10,7 @@ import recurring_ical_events
 from icalendar import Calendar
 
 from common.domain.week import DAYS
+from user_service.contrib.calendars.tasks import claim_sync_job
 
 SATURDAY, SUNDAY = "2030-01-12", "2030-01-13"
 WEEKEND = {"dates": [SATURDAY, SUNDAY], "start": "00:00", "end": "24:00", "duration": 1440}
@@ -156,3 +157,33 @@ def test_meeting_of_24_hours_is_not_all_day(api_request: Any, create_event: Any)
     )
 
     assert "DTSTART:20300112T120000Z" in api_request("GET", f"{event.path}?format=ics").text
+
+
+@pytest.mark.parametrize("books_meanwhile", [False, True])
+def test_all_day_meeting_follows_its_user_to_a_new_time_zone(
+    api_request: Any, create_event: Any, create_user: Any, books_meanwhile: bool
+) -> None:
+    email = "lia@example.org"
+    create_user(email, timezone="Europe/Lisbon")
+
+    def schedule(day: str, next_day: str) -> None:
+        event = create_event(**WEEKEND | {"dates": [day]})
+        assert api_request("PUT", f"{event.path}/people/Lia", {"email": email}).status_code == 201
+        slot = {"start": f"{day}T00:00:00+01:00", "end": f"{next_day}T00:00:00+01:00"}
+        assert api_request("PUT", f"{event.path}/slot", slot, event.key).status_code == 200
+
+    def get_busy() -> Any:
+        return api_request("GET", f"/users/{email}/busy?start=2030-01-01&end=2030-01-20").json()["busy"]
+
+    schedule(SATURDAY, SUNDAY)
+    assert get_busy() == [{"start": "2030-01-12T00:00:00Z", "end": "2030-01-13T00:00:00Z"}]
+
+    assert api_request("PATCH", f"/users/{email}", {"timezone": "Pacific/Auckland"}).status_code == 200
+    if books_meanwhile:
+        schedule("2030-01-26", "2030-01-27")
+    job = claim_sync_job()  # as a running worker does. A new one would repair all reservations anyway
+    assert job
+    job()
+
+    assert get_busy() == [{"start": "2030-01-11T11:00:00Z", "end": "2030-01-12T11:00:00Z"}]
+    assert claim_sync_job() is None

@@ -21,12 +21,13 @@ from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, parse_url
 
 from user_service.contrib.calendars.sandbox.exceptions import (
+    SIZE_REMEDY,
     RetryableSyncError,
     SyncError,
     UserActionRequired,
     error_for_status,
 )
-from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES, SIZE_REMEDY
+from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES
 from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5

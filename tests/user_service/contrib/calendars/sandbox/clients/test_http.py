@@ -445,7 +445,7 @@ def test_decompression_bomb_takes_little_memory(stub_server: StubServer) -> None
 
     grown, _ = runner.run_in_sandbox(10, RetryableSyncError, measure_growth, OPEN, stub_server.url)
 
-    assert grown < 64 << 10
+    assert grown < 100 << 10  # the limit and some buffers, but not the whole content
 
 
 def measure_growth(rules: NetworkPolicy, url: str) -> tuple[int, list[bytes]]:

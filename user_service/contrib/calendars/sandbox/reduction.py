@@ -1,0 +1,277 @@
+"""Reduces a calendar file to what busy times depend on: times and rules, without titles, locations or people."""
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from datetime import date, timedelta
+from enum import Enum, auto
+from typing import NamedTuple
+from urllib.parse import unquote
+
+import idna
+
+from common.domain.timezones import EPOCH, MINUTE
+from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
+from user_service.contrib.calendars.sandbox.recurrence import TRAVEL_DURATION
+from user_service.ical import components as ical
+from user_service.ical import tzid
+from user_service.ical.components import CalendarError, Component, Property, parse_lines
+
+MAX_EVENTS = 60_000
+
+_OUTLOOK_BUSY_STATUS = "X-MICROSOFT-CDO-BUSYSTATUS"
+
+
+class _Allowlist(NamedTuple):
+    """The properties and subcomponents that remain in a reduced component."""
+
+    properties: tuple[str, ...]
+    components: tuple[str, ...] = ()
+
+
+_OBSERVANCE_PROPERTIES = ("DTSTART", "RRULE", "RDATE", "TZOFFSETFROM", "TZOFFSETTO")
+_RECURRENCE_PROPERTIES = ("RRULE", "RDATE", "EXDATE", "EXRULE", "RECURRENCE-ID")
+_ALLOWLISTS = {
+    "VCALENDAR": _Allowlist(
+        ("PRODID", ical.DEFAULT_TIMEZONE_PROPERTY, tzid.USED_TIMEZONES_PROPERTY),
+        (ical.VTIMEZONE, "VEVENT", "VFREEBUSY"),
+    ),
+    "VEVENT": _Allowlist(
+        (
+            "DTSTART",
+            "DTEND",
+            "DURATION",
+            *_RECURRENCE_PROPERTIES,
+            "SEQUENCE",
+            "UID",
+            TRAVEL_DURATION,
+            "STATUS",
+            "TRANSP",
+        )
+    ),
+    "VFREEBUSY": _Allowlist(("FREEBUSY",)),
+    ical.VTIMEZONE: _Allowlist(("TZID",), ("STANDARD", "DAYLIGHT")),
+    "STANDARD": _Allowlist(_OBSERVANCE_PROPERTIES),
+    "DAYLIGHT": _Allowlist(_OBSERVANCE_PROPERTIES),
+}
+_ALLOWED_PARAMETERS = {"TZID", "RANGE", "FBTYPE", "VALUE"}
+# The allowed properties, and those that are needed only during the reduction.
+_PARSED_NAMES = {"BEGIN", "END", "ATTENDEE", "X-LIC-LOCATION", "METHOD", _OUTLOOK_BUSY_STATUS}.union(
+    *(allowlist.properties for allowlist in _ALLOWLISTS.values())
+)
+# These patterns begin with a line feed, which is found much faster than ^.
+_RELEVANT_LINE = re.compile(rf"\n((?:{'|'.join(_PARSED_NAMES)})(?:[;:].*|$))".encode(), re.IGNORECASE | re.MULTILINE)
+# Google names a calendar after its owner's address. Outlook has a property for the owner.
+_OWNER_EMAIL = re.compile(
+    rb"\n(?:X-WR-CALNAME(?:;[^:\n]*)?:|X-OWNER[;:](?:.*:)?mailto:)([^\s:;<>]+@[^\s:;<>]+)[ \t]*$",
+    re.IGNORECASE | re.MULTILINE,
+)
+_UNTIL_DATE = re.compile(r"(?:^|;)UNTIL=(\d{8})", re.ASCII | re.IGNORECASE)
+_DATE_PREFIX = re.compile(r"\d{8}(?:T|$)", re.ASCII)
+_DURATION_UP_TO_A_DAY = re.compile(r"P1D|PT(?:1?\dH)?(?:\d{1,3}M)?(?:\d{1,4}S)?", re.ASCII)
+# This long after its last date, an event has ended in every time zone.
+_PAST_MARGIN = timedelta(days=3)
+# An override of a past occurrence still matters if the original lasted until today. This is the longest one assumed.
+_MAX_OVERRIDDEN_DURATION = timedelta(days=400)
+
+
+class _BusyStatus(Enum):
+    FREE = auto()
+    TENTATIVE = auto()
+    BUSY = auto()
+
+
+_OUTLOOK_STATUSES = {
+    "WORKINGELSEWHERE": _BusyStatus.FREE,
+    "TENTATIVE": _BusyStatus.TENTATIVE,
+    "BUSY": _BusyStatus.BUSY,
+    "OOF": _BusyStatus.BUSY,
+}
+# How a reduced event records its status. A busy one has neither property.
+_TRANSPARENT = [Property({}, "TRANSPARENT")]
+_STATUS_PROPERTIES = {
+    _BusyStatus.FREE: [Property({}, "CANCELLED")],  # TRANSP alone would count as busy with `transparent_is_busy`
+    _BusyStatus.TENTATIVE: [Property({}, "TENTATIVE")],
+    _BusyStatus.BUSY: [],
+}
+
+
+def extract_calendars(
+    content: bytes, emails: Iterable[str], start: int, *, transparent_is_busy: bool = False
+) -> list[Component]:
+    """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
+
+    `emails` are the owner's. In the result, TRANSP marks the events during which the owner is free, and STATUS the
+    tentative ones. Time zones have IANA names, and UIDs are numbers. Past events are dropped, and so are free ones that
+    override nothing. Serializing the result and parsing it again yields the same busy times.
+
+    Raises:
+        CalendarError: The file is not a calendar, or has too many events.
+    """
+    owner_emails = {spelling for email in emails for spelling in _get_spellings(email)}
+    reducer = _EventReducer(owner_emails, (EPOCH + start * MINUTE).date(), transparent_is_busy=transparent_is_busy)
+    top_level = parse_lines(_iter_relevant_lines(content, owner_emails), reducer.accept).components
+
+    calendars = [component for component in top_level if component.name == "VCALENDAR"]
+    if not calendars:
+        raise CalendarError("It has no line BEGIN:VCALENDAR.")
+    if orphans := [component for component in top_level if component.name in ("VEVENT", "VFREEBUSY")]:
+        calendars.append(Component("VCALENDAR", components=orphans))
+    for calendar in calendars:
+        if calendar.text("METHOD").upper() == "CANCEL":  # regardless of STATUS (RFC 5546, section 3.2.5)
+            for component in calendar.components:
+                _record_status(component, _BusyStatus.FREE)
+        _drop_free_events(calendar)
+        tzid.normalize_timezones(calendar)
+        _reduce_component(calendar)
+    return calendars
+
+
+def _iter_relevant_lines(content: bytes, owner_emails: set[str]) -> Iterator[str]:
+    """Yield the lines that busy times can depend on, and add the owners that the file names to `owner_emails`.
+
+    Most lines are irrelevant, and skipping a line is much faster than parsing it.
+    """
+    for block in ical.iter_unfolded_blocks(content):
+        text = b"\n" + block
+        owner_emails.update(email.decode(errors="replace").lower() for email in _OWNER_EMAIL.findall(text))
+        for line in b"\n".join(_RELEVANT_LINE.findall(text)).decode(errors="replace").split("\n"):
+            if not line.startswith("ATTENDEE") or _mentions_any(line, owner_emails):
+                yield line
+
+
+def _mentions_any(line: str, emails: Iterable[str]) -> bool:
+    text = _normalize_address(line)
+    return any(email in text for email in emails)
+
+
+def _record_status(component: Component, status: _BusyStatus) -> None:
+    component.properties["TRANSP"] = _TRANSPARENT if status is _BusyStatus.FREE else []
+    component.properties["STATUS"] = _STATUS_PROPERTIES[status]
+
+
+def _drop_free_events(calendar: Component) -> None:
+    """Drop free events, except those that share their UID: they may override an occurrence, or have overrides."""
+    uid_counts = Counter(component.text("UID") for component in calendar.components if component.name == "VEVENT")
+    calendar.components = [
+        component
+        for component in calendar.components
+        if "TRANSP" not in component.properties or uid_counts[component.text("UID")] > 1
+    ]
+
+
+def _get_spellings(email: str) -> set[str]:
+    """Return an email in lower case, with its domain both as it is and in ASCII (IDNA)."""
+    local_part, _, domain = email.lower().rpartition("@")
+    ascii_domain = domain if domain.isascii() else idna.encode(domain).decode()
+    return {f"{local_part}@{domain}", f"{local_part}@{ascii_domain}"}
+
+
+class _EventReducer:
+    """Reduces each event as soon as it is parsed, so that large calendars need little memory."""
+
+    def __init__(self, owner_emails: set[str], today: date, *, transparent_is_busy: bool) -> None:
+        self._transparent_is_busy = transparent_is_busy
+        self._owner_emails = owner_emails
+        self._past_cutoff = f"{today - _PAST_MARGIN:%Y%m%d}"
+        self._override_cutoff = f"{today - _MAX_OVERRIDDEN_DURATION:%Y%m%d}"
+        self._uid_numbers: dict[str, int] = {}
+        self._event_count = 0
+
+    def accept(self, component: Component) -> bool:
+        """Return whether a component can affect busy times; reduce an event. Raise CalendarError beyond MAX_EVENTS."""
+        if component.name != "VEVENT":
+            return component.name in _ALLOWLISTS
+        if self._is_past(component):
+            return False
+        self._event_count += 1
+        if self._event_count > MAX_EVENTS:
+            raise CalendarError(f"It has more than {MAX_EVENTS:,} events that are not over. {SIZE_REMEDY}")
+
+        status = _busy_status(component, self._owner_emails, transparent_is_busy=self._transparent_is_busy)
+        _record_status(component, status)
+        # A UID may contain a name, and most contain a domain. An event without a UID gets a unique one.
+        uid = component.text("UID") or f"\n{self._event_count}"
+        uid_number = self._uid_numbers.setdefault(uid, len(self._uid_numbers))
+        component.properties["UID"] = [Property({}, str(uid_number))]
+        _reduce_component(component)
+        return True
+
+    def _is_past(self, vevent: Component) -> bool:
+        """Return whether an event, including its series, has certainly ended. Dates are compared as strings."""
+        properties = vevent.properties
+        if "RDATE" in properties:
+            return False
+        if "DURATION" in properties and not _DURATION_UP_TO_A_DAY.fullmatch(vevent.text("DURATION")):
+            return False
+        if "RECURRENCE-ID" in properties:
+            recurrence_id = properties["RECURRENCE-ID"][0]
+            if "RANGE" in recurrence_id.params or recurrence_id.value[:8] >= self._override_cutoff:
+                return False
+        dates = [vevent.text("DTSTART"), vevent.text("DTEND") or vevent.text("DTSTART")]
+        for rule in properties.get("RRULE", []):
+            until = _UNTIL_DATE.search(rule.value)
+            if not until:
+                return False
+            dates.append(until[1])
+        return all(_DATE_PREFIX.match(value) and value[:8] < self._past_cutoff for value in dates)
+
+
+def _busy_status(vevent: Component, owner_emails: set[str], *, transparent_is_busy: bool) -> _BusyStatus:
+    """Return how an event affects its owner, considering its status and the owner's reply."""
+    partstats = {
+        params.get("PARTSTAT", "").upper()
+        for params, address, _ in vevent.properties.get("ATTENDEE", [])
+        # iCloud writes a path as the address, and the email as a parameter (RFC 7986, section 6.2).
+        if not owner_emails.isdisjoint((_normalize_address(address), _normalize_address(params.get("EMAIL", ""))))
+    }
+    event_status = vevent.text("STATUS").upper()
+    # The owner may have accepted under one address and declined under another.
+    has_declined = "DECLINED" in partstats and not partstats & {"ACCEPTED", "TENTATIVE"}
+    if event_status in ("CANCELLED", "CANCELED") or has_declined:
+        return _BusyStatus.FREE
+
+    outlook_status = vevent.text(_OUTLOOK_BUSY_STATUS).upper()
+    # Phones write a number (vCalendar 1.0).
+    is_marked_free = vevent.text("TRANSP").upper() in ("TRANSPARENT", "1") or outlook_status == "FREE"
+    is_transparent = is_marked_free and not transparent_is_busy
+    if is_transparent:
+        status = _BusyStatus.FREE
+    elif event_status == "TENTATIVE":
+        status = _BusyStatus.TENTATIVE
+    else:
+        status = _BusyStatus.BUSY
+
+    # Outlook's own property is more precise (MS-OXCICAL), except that every invitation starts out as tentative.
+    if outlook_status != "TENTATIVE" or not (is_transparent or "ACCEPTED" in partstats):
+        status = _OUTLOOK_STATUSES.get(outlook_status, status)
+
+    if status is _BusyStatus.BUSY and "TENTATIVE" in partstats:
+        return _BusyStatus.TENTATIVE
+    return status
+
+
+def _normalize_address(address: str) -> str:
+    # Trailing spaces on a folded line end up inside the address.
+    return "".join(unquote(address).split()).lower().removeprefix("mailto:")
+
+
+def _reduce_component(component: Component) -> None:
+    """Remove the properties, parameters and subcomponents that are not allowed."""
+    allowlist = _ALLOWLISTS[component.name]
+    component.properties = {
+        name: [_reduce_property(prop) for prop in props]
+        for name in allowlist.properties
+        if (props := component.properties.get(name))
+    }
+    component.components = [child for child in component.components if child.name in allowlist.components]
+    for child in component.components:
+        if child.name != "VEVENT":  # already reduced by _EventReducer
+            _reduce_component(child)
+
+
+def _reduce_property(prop: Property) -> Property:
+    params, value, error = prop
+    if not error and params.keys() <= _ALLOWED_PARAMETERS:
+        return prop
+    return Property({key: params[key] for key in params.keys() & _ALLOWED_PARAMETERS}, value, "" if value else error)
