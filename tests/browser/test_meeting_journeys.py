@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Callable, Iterator
 from email.message import EmailMessage
+from pathlib import Path
 from typing import NamedTuple
 
 import pytest
@@ -37,14 +38,14 @@ class Delivery(NamedTuple):
     title: str
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def mail_server() -> Iterator[MailServer]:
     with MailServer() as server:
         yield server
 
 
-@pytest.fixture(scope="module")
-def system(browser: Browser, mail_server: MailServer, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
+@pytest.fixture
+def system(browser: Browser, mail_server: MailServer, tmp_path: Path) -> Iterator[System]:
     """The system with logins and email, and three users who are free on Monday and Tuesday mornings."""
     env = {
         "ACCESS": "token",
@@ -53,7 +54,10 @@ def system(browser: Browser, mail_server: MailServer, tmp_path_factory: pytest.T
         "MAIL_URL": mail_server.url,
         "WEB_CONCURRENCY": "1",
     }
-    with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), **env) as running:
+    with System(DATA_DIR=str(tmp_path), **env) as running:
+        # Links in emails lead to localhost.
+        running.urls = {name: url.replace("127.0.0.1", "localhost") for name, url in running.urls.items()}
+        running.users, running.availability, running.suggestions = running.urls.values()
         availability = {"intervals": [weekly_interval(day, "09:00", "13:00") for day in ("monday", "tuesday")]}
         users = [
             {"email": address, "name": address[:3].title(), "timezone": TIMEZONE, "availability": availability}
@@ -94,7 +98,7 @@ def receive(mail_server: MailServer, *recipients: str) -> dict[Delivery, EmailMe
         Delivery(message["To"].addresses[0].addr_spec, str(message["Subject"]).rpartition(": ")[2])
         for message in messages
     ]
-    assert sorted(deliveries) == expected
+    assert sorted(deliveries) == expected, [f"{message['To']}: {get_text(message)}" for message in messages]
     return dict(zip(deliveries, messages, strict=True))
 
 

@@ -141,8 +141,8 @@ class Notification:
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, one change per line.
         is_accepted: The recipient has said that they are available. For a `WITHDRAWAL`, the participant attends again.
-        absences: For `ABSENCES`, what the email reports: pairs of an ISO date and the digest of a name. It is None if
-            an earlier release sent the email.
+        absences: For `ABSENCES`, what the email reports: pairs of an ISO date and a digest of name and start.
+            It is None if an earlier release sent the email.
     """
 
     uid: str

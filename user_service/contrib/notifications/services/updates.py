@@ -135,13 +135,15 @@ def _get_absence_updates(
     others = {name: other for name, other in aggregate.participants.items() if other.notification_email != email}
     tz = timezones.get_timezone(event.timezone)
     dates = [day for day in get_upcoming_dates(event, tz, now, language) if day.has_meeting]
+    starts = {day.isoformat(): start for day, (start, _) in event.all_occurrences.items()}
 
     absences = set()
     undone_lines = []
     for name, participant in others.items():
-        digest = hash_key(name)
         declined_dates = {day.isoformat() for day in participant.absences}
         for day in dates:
+            # With the start in the digest, inviting someone again to a moved date is not reported as their undo.
+            digest = hash_key(f"{name} {starts[day.value]}")
             if day.value in declined_dates:
                 absences.add((day.value, digest))
             elif (day.value, digest) in reported:

@@ -184,7 +184,7 @@ class WeekForm(SerializerForm):
 
         Raises:
             PreconditionFailed: The user was changed to other values after the form was rendered. Sets `conflict`.
-            Unsure: The name has changed. Without logins, that may mean that somebody else is using the device.
+            ConfirmationRequired: The name has changed. Without logins, somebody else may be using the device.
         """
         changes = self._get_profile_data()
         sharing = self.cleaned_data.get("sharing")
