@@ -305,7 +305,7 @@ def _get_utc_offsets(event: Event, timezone_name: str, now: datetime) -> list[Ut
         end = start + (MAX_SERIES_DAYS + len(week.DAYS)) * DAY_MINUTES
     tz = timezones.get_timezone(timezone_name)
     return [
-        UtcOffset(since, seconds // 60, f"{to_local(since, tz):%Z}")
+        UtcOffset(since, seconds // 60, f"{(EPOCH + since * MINUTE).astimezone(tz):%Z}")
         for since, _, seconds in get_utc_offsets(tz, start, end)
     ]
 
