@@ -9,7 +9,11 @@ from user_service.models import User
 
 def user_etag(user: User) -> str:
     """Return the ETag of a user. Syncing their calendars and logging in do not change it."""
-    return _hash(replace(user, busy="", calendars={}, accounts=(), feed="", new_email="", unknown_fields={}).encode())
+    return _hash(
+        replace(
+            user, busy="", calendars={}, accounts=(), feed="", new_email="", old_email="", unknown_fields={}
+        ).encode()
+    )
 
 
 def availability_etag(user: User) -> str:

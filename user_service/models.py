@@ -77,6 +77,7 @@ class User:
         accounts: The accounts at OpenID providers that can log in as this user.
         feed: The secret in the URL of the user's bookings feed.
         new_email: The email to which `change_email` is moving the user.
+        old_email: While this user is an incomplete copy that `change_email` made, the email of the original.
         unknown_fields: Fields that a later release has stored. They are written back, but never shown.
     """
 
@@ -95,6 +96,7 @@ class User:
     accounts: tuple[str, ...] = ()
     feed: str = ""
     new_email: str = ""
+    old_email: str = ""
     unknown_fields: Mapping[str, Any] = field(default_factory=dict)
 
     def to_json(self) -> dict[str, Any]:
@@ -134,6 +136,8 @@ class User:
             data["feed"] = self.feed
         if self.new_email:
             data["new_email"] = self.new_email
+        if self.old_email:
+            data["old_email"] = self.old_email
         data.update(self.unknown_fields)
         return orjson.dumps(data)
 
@@ -176,6 +180,7 @@ def decode_user(email: str, record: bytes) -> User:
         accounts=tuple(data.pop("accounts", ())),
         feed=data.pop("feed", ""),
         new_email=data.pop("new_email", ""),
+        old_email=data.pop("old_email", ""),
         unknown_fields=data,
     )
 

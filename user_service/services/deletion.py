@@ -48,7 +48,7 @@ def remove_references(
     existing_users = [user for user in users_by_email.values() if user]
     for user in existing_users:
         check_no_unfinished_change(user)
-    # First, so that these users add no references behind the scan.
+    # Revoke tokens first, so that these users cannot add references to data that has already been scanned.
     for user in existing_users:
         tokens.revoke_all(user.email)
     signals.deletion_scan_due.send(User, users=users_by_email, track=track, report=report)
@@ -56,7 +56,7 @@ def remove_references(
 
 
 def _remove_from_list(users_by_email: Mapping[str, User | None], sharing: Sharing) -> Sharing:
-    # An entry that has neither an id nor a user is for someone who has not signed up yet.
+    # Keep an entry that has neither an id nor a user: it is for someone who has not signed up yet.
     return sharing.without(
         [
             email

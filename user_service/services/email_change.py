@@ -26,7 +26,7 @@ def change_email(old_email: str, new_email: str, *, track: signals.ProgressTrack
     Raises:
         UnknownUser: There is no user with the old email.
         EmailTaken: Another user has the new email.
-        UnfinishedEmailChange: An interrupted change of this user had a different new email.
+        UnfinishedEmailChange: An interrupted change of this user had different arguments.
         CannotChangeEmail: The emails are the same, or some data would be lost.
     """
     _validate(users.get(old_email), new_email)
@@ -42,16 +42,22 @@ def change_email(old_email: str, new_email: str, *, track: signals.ProgressTrack
         if user.id != user_id:  # deleted and created again during the scans
             raise UnknownUser(old_email)
         _copy(user, new_email)
+        users.transform(new_email, lambda copy: replace(copy, old_email=""))
 
-    # This deletes the old user only in the state that was copied. After any change, it copies again.
+    # If the old user changes between the copy and the deletion, `delete` calls `copy_latest` again.
     users.delete(old_email, copy_latest)
     return users.get(new_email)
 
 
 def check_no_unfinished_change(user: User) -> None:
-    """Raise UnfinishedEmailChange if this user has been copied to a new email, but not yet deleted."""
+    """Raise UnfinishedEmailChange if this user is the original or the copy of an unfinished change.
+
+    The copy may still lack calendars, and some meetings may already belong to it. Removing either user would lose data.
+    """
     if user.new_email and users.get_ids([user.new_email]).get(user.new_email) == user.id:
         raise UnfinishedEmailChange(user.email, user.new_email)
+    if user.old_email and users.get_ids([user.old_email]).get(user.old_email) == user.id:
+        raise UnfinishedEmailChange(user.old_email, user.email)
 
 
 def _validate(user: User, new_email: str) -> None:
@@ -82,7 +88,7 @@ def _get_disabled_apps_with_data(user: User) -> list[str]:
 
 def _copy(old_user: User, new_email: str) -> User:
     """Create or update the user under the new email, and let the optional apps move their indexed data."""
-    new_user = replace(old_user, email=new_email, new_email="", updated_at=timezone.now())
+    new_user = replace(old_user, email=new_email, new_email="", old_email=old_user.email, updated_at=timezone.now())
 
     def upsert(earlier_copy: User | None) -> User:
         if earlier_copy is None:

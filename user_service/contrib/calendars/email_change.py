@@ -15,7 +15,7 @@ from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.exceptions import CannotChangeEmail
 from user_service.models import User
 
-# These find the invitations that the user has declined by the user's address.
+# These calendars recognize declined invitations by the addresses in `owner`, so they keep the old email.
 _KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
 
 

@@ -147,18 +147,20 @@ def test_concurrent_changes_of_the_old_user_are_not_lost(team: Team, signal: Any
     assert ("2030-01-07T15", f"2030-01-07T{last_hour + 1}") in [(a[:13], b[:13]) for a, b in team.busy(ROBERT)]
 
 
-def test_interrupted_change_must_be_finished_or_undone_first(team: Team, api_request: Any) -> None:
+def test_interrupted_change_must_be_finished_first(team: Team, api_request: Any) -> None:
     busy = team.busy(BOB)
     assert run_until_write(change_email, 12)
 
     remedy = f"Finish that first: change_email {BOB} {ROBERT}"
-    assert remedy in call("change_email", BOB, "other@example.org").err
-    assert remedy in call("delete_user", BOB, "--yes").err
-    assert api_request("DELETE", f"/users/{BOB}", team.root).status_code == 409
+    for email in (BOB, ROBERT):
+        assert remedy in call("change_email", email, "other@example.org").err
+        assert remedy in call("delete_user", email, "--yes").err
+        assert api_request("DELETE", f"/users/{email}", team.root).status_code == 409
+    assert remedy in call("change_email", ROBERT, BOB).err
 
-    assert call("change_email", ROBERT, BOB).code == 0
-    assert (team.busy(BOB), team.get(team.api_booking)["attendees"]) == (busy, [ANN, BOB])
-    assert call("delete_user", BOB, "--yes").code == 0
+    change_email()
+    assert (team.busy(ROBERT), team.get(team.api_booking)["attendees"]) == (busy, [ANN, ROBERT])
+    assert call("delete_user", ROBERT, "--yes").code == 0
 
 
 @pytest.mark.extended

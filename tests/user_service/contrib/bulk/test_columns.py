@@ -22,6 +22,18 @@ TABLES = {
     "german private": ("Name,E-Mail privat,E-Mail dienstlich", "{name},private@example.com,{email}"),
     "login before private": ("Name,Personal Email,User principal name", "{name},private@example.com,{email}"),
     "employee before private": ("Employee Name,Personal Email,Employee Email", "{name},private@example.com,{email}"),
+    "company before private": ("Name,Personal Email,Company Email", "{name},private@example.com,{email}"),
+    "spanish private": ("Nombre,Correo personal,Correo corporativo", "{name},private@example.com,{email}"),
+    "private beside recovery": ("Name,Personal Email,Recovery Email", "{name},{email},other@example.com"),
+    "address book labels": (
+        "Name,E-mail 1 - Label,E-mail 1 - Value,E-mail 2 - Label,E-mail 2 - Value",
+        "{name},* Home,{last}@example.com,Work,{email}",
+    ),
+    "anonymous form": ("Email,Name,Your name,Your email", "anonymous,,{name},{email}"),
+    "anonymous form with a question": ("Email,Full name,Which email should we use?", "anonymous,{name},{email}"),
+    "instruction in brackets": ("Name,Email (provided by your host)", "{name},{email}"),
+    "empty guest column": ("Name,Email,Guest Email(s)", "{name},{email},"),
+    "role column with logins": ("Name,User,User Email", "{name},{last},{email}"),
     "guid as name": ("Name,DisplayName,PrimarySmtpAddress", f"{GUID},{{name}},{{email}}"),
     "empty name column": ("Name,Full name,Email", ",{name},{email}"),
     "empty first choice": ("Surname,Last name,First name,Email", "{last},,{first},{email}"),
@@ -102,6 +114,11 @@ def test_other_delimiters_encodings_and_line_ends_give_the_same_users(delimiter,
         ("Name,Manager", "{name},hal@example.org", "The columns are: 'Name' (1), 'Manager' (2). Choose one with"),
         ("Name,Host email", "{name},hal@example.org", "No column for the email was found."),
         ("Name,Coach's address", "{name},hal@example.org", "No column for the email was found."),
+        ("Name,Your neighbor's email", "{name},hal@example.org", "No column for the email was found."),
+        ("Student Name,Teacher Email", "{name},hal@example.org", "No column for the email was found."),
+        ("Student Name,Parent Name,Email", "{name},Hal,{email}", "'Email' (3) may belong to 'Parent Name' (2)."),
+        ("Name,Home Email,Acme Email", "{name},{last}@example.com,{email}", "'Acme Email' (3) may have work emails."),
+        ("Name,Email,Visitor Name,Visitor Email", "Hal,hal@example.org,{name},{email}", "different people"),
         ("Name,Contact,Backup", "{name},{email},other@example.org", "'Contact' (2), 'Backup' (3)"),
         ("Cyd Cole,cyd@example.org", "{name},{email}", "The first line must name the columns"),
     ],
@@ -117,6 +134,16 @@ def test_guest_without_an_email_does_not_get_the_hosts():
     [row] = read(file)
 
     assert [(error["field"], error["code"]) for error in row.errors] == [("email", "required")]
+
+
+@pytest.mark.parametrize(
+    ("header", "is_imported"),
+    [("Participant time zone", True), ("Time zone (user)", True), ("Host time zone", False), ("Pal's timezone", False)],
+)
+def test_time_zone_is_imported_unless_it_is_someone_elses(header, is_imported):
+    [ann] = read_users(fill(f"Name,Email,{header}", "{name},{email},Asia/Tokyo", [ANN]))
+
+    assert ("timezone" in ann) == is_imported
 
 
 def test_summary_table_about_the_host_is_skipped():

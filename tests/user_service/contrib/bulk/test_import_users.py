@@ -45,6 +45,12 @@ def intervals(client: APIClient, email: str) -> Any:
     return client.get(f"/users/{email}/availability").json()["intervals"]
 
 
+def test_header_cannot_control_the_terminal_or_start_a_line(import_lines: Import) -> None:
+    result = import_lines('Name,Email,"A\x1b[2J\nB"', "Bob,bob@example.org,x")
+
+    assert "Columns left out: A [2J B.\n" in result.err
+
+
 def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
     ann = BOB | {"email": " Bob@Example.org ", "timezone": "Asia/Tokyo", "availability": MORNING}
     cyd = {"email": "cyd@example.org", "name": "Cyd", "week": HEX, "created_at": "2026-01-02T03:04:05.000006Z"}

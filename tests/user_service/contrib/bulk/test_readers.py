@@ -223,7 +223,7 @@ def test_a_title_above_the_header_is_skipped(above: str) -> None:
         ("email,E-Mail,name\n", "The columns 'email' (1), 'E-Mail' (2) mean the same."),
         ('"email,name\n', "No column for the email was found."),
         ('# the team\n{"email": "ann@example.org", "name": "Ann"}\n', "This looks like JSON below another text."),
-        ('```json\n[{"email": "ann@example.org", "name": "Ann"}]\n```\n', "Remove the lines above it: ```json"),
+        ('```json\n[{"email": "ann@example.org", "name": "Ann"}]\n```\n', "Remove the lines above it: '```json'"),
         ("Prénom;Nom;Courriel\nAnn;Albers;ann@example.org\n".encode("windows-1252"), NOT_UTF_8),
         ("BEGIN:VCALENDAR\nEND:VCALENDAR\n", "This is a calendar or a web page."),
         (b"PK\x03\x04 a workbook", "This is a workbook. Save it as CSV UTF-8."),

@@ -2,7 +2,7 @@
 
 1. Email and name must describe the same party. Hosts and third parties are never imported; guests come before staff.
 2. An email column is recognized by its header, or else as the only column that holds emails.
-3. Among several columns of one kind, the best filled one is used. Private emails come last.
+3. Among several columns of one kind, a row uses the best match that it fills. Private emails come last.
 4. If these rules leave a choice between different people, the file is rejected.
 """
 
@@ -48,10 +48,16 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """All columns of a file, and those to import by kind. Within a kind, a row uses the first one that it fills."""
+    """All columns of a file, and those to import. A kind is a key of COLUMN_HEADERS, such as `first_name`.
+
+    Attributes:
+        selected: The columns to import, by kind. A row uses the first column of each kind that it fills.
+        email_labels: In an address book, the index of the column that says "Home" or "Work", by that of its email.
+    """
 
     columns: list[Column]
     selected: dict[str, list[Column]]
+    email_labels: dict[int, int]
 
     @property
     def used_columns(self) -> dict[str, list[str]]:
@@ -92,7 +98,10 @@ def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], choi
     if not choices.email:
         _reject_duplicates(emails, "--email-column")
         _reject_host_column(columns, emails[0], names)
-    return Layout(columns, {"email": emails, **names, **_select_other_fields(columns, emails[0].header)})
+        _reject_private_email(columns, emails)
+        _reject_third_party_email(columns, emails[0], names)
+    selected = {"email": emails, **names, **_select_other_fields(columns, emails[0].header)}
+    return Layout(columns, selected, _find_email_labels(columns, emails))
 
 
 def _get_column(columns: list[Column], header_or_number: str) -> Column:
@@ -112,7 +121,7 @@ def _get_column(columns: list[Column], header_or_number: str) -> Column:
 
 def _select_emails(columns: list[Column]) -> list[Column]:
     """Return the email columns of the party to import, best first."""
-    candidates = [column for column in columns if _has_email_header(column)]
+    candidates = [column for column in columns if _has_email_header(column) and not _is_placeholder(column, columns)]
     if all(column.header.party in _NEVER_IMPORTED for column in candidates):
         return [_find_email_column_by_values(columns)]
 
@@ -120,6 +129,13 @@ def _select_emails(columns: list[Column]) -> list[Column]:
         [column for column in candidates if column.header.party == party]
         for party in (Party.SUBJECT, Party.GUEST, Party.STAFF)
     )
+    has_guests = any(
+        column.values
+        for column in columns
+        if column.header.party == Party.GUEST and (_has_email_header(column) or _has_name_header(column))
+    )
+    if subjects and not has_guests:
+        guests = []
     if guests and subjects:  # the plain email column could belong to the host, or to someone who brings a guest
         raise _build_ambiguous_emails_error(candidates)
     if len({column.header.role for column in guests}) > 1:  # "Invitee name", "Invitee email", "Guest emails"
@@ -134,6 +150,30 @@ def _has_email_header(column: Column) -> bool:
     if column.header.key in USERNAME_HEADERS:
         return any("@" in value for value in column.values)
     return column.header.key in COLUMN_HEADERS["email"]
+
+
+def _is_placeholder(column: Column, columns: list[Column]) -> bool:
+    """Return whether an email column only has text such as "anonymous", while another has this party's emails."""
+    if not column.values or any("@" in value for value in column.values):
+        return False
+    return any(_is_main_email(other) and _is_same_party(other.header, column.header) for other in columns)
+
+
+def _is_main_email(column: Column) -> bool:
+    """Return whether a column may have a person's main address, even if its header is unknown."""
+    header = column.header
+    return header.mentions_email and column.holds_emails and not header.is_private and not header.is_fallback
+
+
+def _find_email_labels(columns: list[Column], emails: list[Column]) -> dict[int, int]:
+    """Pair "E-mail 1 - Value" with "E-mail 1 - Label" or "E-mail 1 - Type"."""
+    return {
+        email.index: column.index
+        for email in emails
+        for column in columns
+        if re.sub("(?:label|type)$", "value", column.header.key) == normalize_header(email.header.text)
+        and column is not email
+    }
 
 
 def _find_email_column_by_values(columns: list[Column]) -> Column:
@@ -155,10 +195,8 @@ def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool
     """Return the name columns that describe the owner of the email, by kind."""
     names = [column for column in columns if _has_name_header(column)]
     own_names = [column for column in names if _is_same_party(column.header, email.header)]
-    if not own_names and email.header.role:  # "Guest" beside "Guest email"
-        for column in columns:
-            if column.header.role == email.header.role and not column.header.key and not column.holds_emails:
-                return {"name": [column]}
+    if not own_names and (role_column := _find_role_column(columns, email.header, has_other_names=bool(names))):
+        return {"name": [role_column]}
     if not own_names:
         own_names = _find_unqualified_names(columns, names, email, is_email_chosen=is_email_chosen)
     if not own_names:
@@ -174,6 +212,18 @@ def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool
             _reject_duplicates(matches, "--name-column")
             selected[kind] = matches if kind == "name" else [_prefer_filled(matches)]
     return selected
+
+
+def _find_role_column(columns: list[Column], email: Header, *, has_other_names: bool) -> Column | None:
+    """Return a column such as "Guest" beside "Guest email", unless it holds ids or logins."""
+    if not email.role:
+        return None
+    for column in columns:
+        if column.header.role == email.role and not column.header.key and not column.holds_emails:
+            has_full_names = any(" " in value for value in column.values)
+            if has_full_names or not has_other_names:
+                return column
+    return None
 
 
 def _find_unqualified_names(
@@ -197,7 +247,18 @@ def _find_unqualified_names(
 
 
 def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list[Column]]:
-    own = [column for column in columns if not column.header.role or _is_same_party(column.header, email)]
+    roles_of_people = {
+        column.header.role for column in columns if _has_email_header(column) or _has_name_header(column)
+    }
+
+    def is_own(header: Header) -> bool:
+        if header.party in _NEVER_IMPORTED:
+            return _is_same_party(header, email)
+        # "Participant time zone" belongs to "Email", unless the participant has a name or an email of their own.
+        is_alias = email.party == Party.SUBJECT and header.role not in roles_of_people
+        return not header.role or is_alias or _is_same_party(header, email)
+
+    own = [column for column in columns if is_own(column.header)]
     selected = {}
     for kind in COLUMN_HEADERS:
         if kind not in ("email", "availability", *NAME_KINDS) and (matches := _filter_by_kind(own, kind)):
@@ -243,6 +304,33 @@ def _reject_host_column(columns: list[Column], email: Column, names: dict[str, l
         raise AmbiguousColumnsError(
             f"All rows have the same email in the column {_format_columns([email])}, which is probably the host's. "
             f"The columns are: {_format_columns(columns)}. Choose with --email-column and --name-column."
+        )
+
+
+def _reject_private_email(columns: list[Column], emails: list[Column]) -> None:
+    """Reject a file whose only recognized email is private, while another column may have the work address."""
+    if not emails[0].header.is_private:
+        return
+    others = [column for column in columns if _is_main_email(column) and column.header.party not in _NEVER_IMPORTED]
+    if others:
+        raise AmbiguousColumnsError(
+            f"The column {_format_columns(emails[:1])} has private emails, and {_format_columns(others)} may have "
+            "work emails. Choose with --email-column."
+        )
+
+
+def _reject_third_party_email(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
+    """Reject "Student name, Parent name, Email", where the email may belong to either."""
+    if email.header.role or email.index == 0:
+        return
+    previous = columns[email.index - 1]
+    follows_third_party = previous.header.party == Party.THIRD_PARTY and _has_name_header(previous)
+    has_own_email = any(_has_email_header(column) and column.header.role == previous.header.role for column in columns)
+    names_have_role = all(column.header.role for kind in names.values() for column in kind)
+    if follows_third_party and names_have_role and not has_own_email:
+        raise AmbiguousColumnsError(
+            f"The column {_format_columns([email])} may belong to {_format_columns([previous])}. "
+            "Choose with --email-column and --name-column."
         )
 
 

@@ -10,6 +10,7 @@ from rest_framework.exceptions import ParseError, ValidationError
 from common.api.validators import validate_new_timezone
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile, ImportRow
 from user_service.contrib.bulk.readers.columns import NAME_KINDS, REAL_NAME_KINDS, Layout
+from user_service.contrib.bulk.readers.headers import is_private_label
 from user_service.contrib.bulk.readers.rows import reject_shared_emails, skip_rows_without_email, validate_row
 from user_service.contrib.bulk.readers.table import read_table
 from user_service.contrib.bulk.readers.values import extract_email, is_identifier, normalize_name, validate_decoded
@@ -65,7 +66,10 @@ def _pick_values(layout: Layout, cells: Sequence[str]) -> dict[str, str]:
     """Return the first usable value of each kind of column."""
     values: dict[str, str] = {}
     for kind, columns in layout.selected.items():
-        candidates = [cells[column.index] for column in columns if column.index < len(cells) and cells[column.index]]
+        indexes = [column.index for column in columns]
+        if kind == "email":
+            indexes.sort(key=partial(_is_labeled_private, layout, cells))
+        candidates = [cells[index] for index in indexes if index < len(cells) and cells[index]]
         if kind == "email":
             candidates = [extract_email(candidates)]
         elif kind in NAME_KINDS:
@@ -73,6 +77,11 @@ def _pick_values(layout: Layout, cells: Sequence[str]) -> dict[str, str]:
         if candidates and candidates[0]:
             values[kind] = candidates[0]
     return values
+
+
+def _is_labeled_private(layout: Layout, cells: Sequence[str], email_index: int) -> bool:
+    label_index = layout.email_labels.get(email_index)
+    return label_index is not None and label_index < len(cells) and is_private_label(cells[label_index])
 
 
 def _build_name(values: dict[str, str], kinds: Collection[str]) -> str:

@@ -56,26 +56,31 @@ _ROLES = {
     Party.THIRD_PARTY: re.compile(
         "parent|guardian|mother|father|spouse|emergency|manager|supervisor|reportsto|approver|assistant|mentor|"
         "referee|referrer|recruiter|createdby|modifiedby|invitedby|addedby|submittedby|eltern|mutter|vater|erziehung|"
-        "vorgesetzt|notfall|mere|pere|responsable|urgence|madre|padre|tutor|emergencia"
+        "vorgesetzt|notfall|mere|pere|responsable|urgence|madre|padre|tutor|emergencia|teacher|instructor|advis[eo]r|"
+        "counsell?or|coach|boss|sponsor|lehrer|enseignant"
     ),
     Party.HOST: re.compile("host|organi[sz](?:er|ator|ateur|ador)|owner|interviewer|gastgeber|veranstalter|anfitrion"),
     Party.GUEST: re.compile(
         "guest|invitee|attendee|participante?|registrant|customer|cliente?|booker|candidate|teilnehmer(?:in)?|gast|"
-        "kunde|invitado|invite"
+        "kunde|invitado|invite|visitor|patient"
     ),
     Party.SUBJECT: re.compile(
         "student|pupil|member|employee|schuler(?:in)?|mitglied|mitarbeiter(?:in)?|eleve|etudiant|alumno|estudiante"
     ),
-    Party.STAFF: re.compile("user|staff|teacher"),
+    Party.STAFF: re.compile("user|staff"),
 }
 _WORD_BOUNDARY = re.compile(r"[\W_]+|(?<=[a-z])(?=[A-Z])")
-_POSSESSIVE = re.compile(r"\w['’]s\b")  # "Coach's email" is someone else's, even if the role is unknown
+# "Neighbor's email" is someone else's, even if the role is unknown.
+_POSSESSIVE = re.compile(r"\b(?!(?:what|where|that|it|let)['’])\w+['’]s\b", re.IGNORECASE)
 _PRIVATE_WORDS = "private|personal|home|perso(?:nnelle)?|private?"
 _OTHER_EMAIL_WORDS = (
     "primar(?:[ey]|i[ao])|main|work|business|school|premiere|principale?|pro(?:fessionnelle)?|"
-    "(?:geschaftlich|dienstlich|schulisch|schul)e?|institucional|adresse(?:de)?|direcciondel?|indirizzo|del?"
+    "(?:geschaftlich|dienstlich|schulisch|schul)e?|institucional|adresse(?:de)?|direcciondel?|indirizzo|"
+    "company|corporate|office|official|university|college|campus|institutional|firm(?:a|en)|buro|arbeit|travail|"
+    "corporativo|laboral|trabajo|del?"
 )
 _PRIVATE = re.compile(_PRIVATE_WORDS)
+_FALLBACK = re.compile("recovery|alternat|second|backup|other|additional")
 _EMAIL_QUALIFIERS = re.compile(
     f"^(?:{_PRIVATE_WORDS}|{_OTHER_EMAIL_WORDS})+|(?:{_PRIVATE_WORDS}|{_OTHER_EMAIL_WORDS})+$"
 )
@@ -104,7 +109,12 @@ class Header:
 
     @property
     def is_private(self) -> bool:
-        return bool(_PRIVATE.search(normalize_header(self.text)))
+        return is_private_label(self.text)
+
+    @property
+    def is_fallback(self) -> bool:
+        """Whether the header names a spare address, such as "Recovery email"."""
+        return bool(_FALLBACK.search(self.key))
 
     @property
     def mentions_email(self) -> bool:
@@ -118,7 +128,7 @@ def parse_header(text: str) -> Header:
         if _is_known(entra_key):
             return Header(text, entra_key, is_exact=False, party=Party.SUBJECT, role="")
     if _is_known(key):  # only a remark in brackets can name a party: "Email (mother)"
-        party, role = _find_role("".join(_BRACKETED.findall(text)))
+        party, role = _find_role_in_remark("".join(_BRACKETED.findall(text)))
         return Header(text, key, is_exact=not role, party=party, role=role)
 
     party, role = _find_role(text)
@@ -136,12 +146,16 @@ def normalize_header(text: str) -> str:
     return "".join(filter(str.isalnum, unicodedata.normalize("NFKD", text.lower())))
 
 
+def is_private_label(text: str) -> bool:
+    return bool(_PRIVATE.search(normalize_header(text)))
+
+
 def _is_known(key: str) -> bool:
     return any(key in headers for headers in COLUMN_HEADERS.values())
 
 
 def _find_role(text: str) -> tuple[Party, str]:
-    """Return the party that a header names, and the word for it. That must start a word, or end the header."""
+    """Return the party that a header names, and its role. A role counts at the start of a word or the header's end."""
     words = [normalize_header(word) for word in _WORD_BOUNDARY.split(text)]
     word_starts = set(accumulate(map(len, words), initial=0))
     normalized = "".join(words)
@@ -149,5 +163,11 @@ def _find_role(text: str) -> tuple[Party, str]:
         for match in pattern.finditer(normalized):
             if match.start() in word_starts or match.end() == len(normalized):
                 return party, match[0]
-    is_someone_else = _POSSESSIVE.search(text) and not _FORM_PROMPT.match(normalized)
-    return (Party.THIRD_PARTY if is_someone_else else Party.SUBJECT), ""
+    return (Party.THIRD_PARTY if _POSSESSIVE.search(text) else Party.SUBJECT), ""
+
+
+def _find_role_in_remark(remark: str) -> tuple[Party, str]:
+    """Like `_find_role`, but an instruction such as "(we will send the invite here)" names no host or guest."""
+    party, role = _find_role(remark)
+    is_label = len(remark.split()) <= 2 and normalize_header(remark).removesuffix("s").endswith(role)
+    return (party, role) if is_label or party == Party.THIRD_PARTY else (Party.SUBJECT, "")

@@ -41,7 +41,7 @@ class _Dialect(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class _Table:
-    """A line that works as the header. `index` counts the lines above it."""
+    """A usable header line. `index` is the number of lines above it."""
 
     index: int
     dialect: _Dialect
@@ -81,7 +81,7 @@ def _find_table(head: list[str], delimiters: str, choices: ColumnChoices) -> _Ta
 
     if any(line.lstrip().startswith(("{", "[")) for line in head[:_HEADER_SEARCH_LINES]):
         raise FileFormatError(
-            f"This looks like JSON below another text. Remove the lines above it: {head[0].strip()[:40]}"
+            f"This looks like JSON below another text. Remove the lines above it: {head[0].strip()[:40]!r}"
         )
     raise errors[-1] if errors else FileFormatError(_NO_HEADER_MESSAGE)
 

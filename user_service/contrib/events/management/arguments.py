@@ -22,7 +22,7 @@ def add_event_argument(parser: ArgumentParser) -> None:
 
 
 def find_events(options: Mapping[str, Any]) -> list[EventAggregate]:
-    """Return what EVENT can mean, an event before an API booking. Raise UnknownEvent if there is neither."""
+    """Return the event and the API booking that match EVENT, in this order. Raise UnknownEvent if neither does."""
     text = options["event"].strip()
     event_ids = []
     if not options["booking"]:

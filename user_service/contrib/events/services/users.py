@@ -107,7 +107,7 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
     event = aggregate.event
     records = _get_all_participants(aggregate)
     removed = [participant for participant in records if participant.email in users]
-    # An address without a user may be that of a guest, unless a participant shows that it was a user's.
+    # An email without a user may be a guest's. Remove it only if a participant of this event was a user with it.
     emails = {email for email, user in users.items() if user} | {participant.email for participant in removed}
     names = {participant.name for participant in removed}
     # Another participant may have taken the name of one who declined.
@@ -181,7 +181,7 @@ def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAg
 def _apply(
     aggregate: EventAggregate, change: UserChange, edit: Callable[[Participant], Participant | None]
 ) -> tuple[EventAggregate, UserChange]:
-    """Apply a change to an event, and `edit` to each participant. Return it, and the change with the new title."""
+    """Apply `change` to the event and `edit` to each participant. Return the event, and `change` with its `titles`."""
     event = aggregate.event
 
     def update(participant: Participant) -> Participant | None:

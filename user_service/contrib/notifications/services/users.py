@@ -23,7 +23,7 @@ def build_log_transaction(event_id: str, change: UserChange) -> Transaction:
 
 
 def change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) -> None:
-    """Replace or remove recipients in all delivery logs. A log can outlive its event, or a recipient's part in it."""
+    """Replace or remove recipients in all delivery logs. Logs also keep deleted events and former recipients."""
     for event_id, recipients in track(log_store.iter_recipient_pages(), "Delivery logs"):
         if not recipients.isdisjoint(emails):
             log_store.edit(event_id, partial(_apply, UserChange(emails=emails)))
