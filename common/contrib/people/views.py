@@ -82,7 +82,13 @@ class AvailabilityQueryView(PageView):
 
     def _render_problem(self, form: AvailabilityQueryForm, exc: APIProblem) -> HttpResponse:
         retry_after = get_retry_after(exc)
-        problem = {"status": exc.status_code, "detail": format_exception(exc), "wait": retry_after, **exc.extra}
+        problem = {
+            "code": exc.default_code,
+            "status": exc.status_code,
+            "detail": format_exception(exc),
+            "wait": retry_after,
+            **exc.extra,
+        }
         headers = {"Retry-After": str(retry_after)} if retry_after else {}
         context = build_error_context(self.request, form, problem)
         return self.render_to_response(context, status=exc.status_code, headers=headers)

@@ -35,7 +35,7 @@ REPEAT_CHOICES = [
     ("fortnightly", gettext_lazy("Every second week")),
     ("monthly", gettext_lazy("Every month")),
 ]
-# Fields of the page that are no parameters of the API.
+# Fields of the page that are not parameters of the API.
 RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end")
 
 
@@ -76,7 +76,7 @@ class FindForm(AvailabilityQueryForm):
 
     @property
     def rescheduled_event_id(self) -> str | None:
-        """The booking that a valid form searches a new time for."""
+        """The event id of the booking that is being rescheduled. Only set on a valid form."""
         return self._reschedule_params.get("reschedule")
 
     @property

@@ -5,7 +5,7 @@ from typing import Any
 from urllib.parse import urljoin
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse, HttpResponseBase, QueryDict
+from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect, QueryDict
 
 from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
 from common.contrib.people.fields import split_addresses
@@ -49,10 +49,15 @@ class FindView(AvailabilityQueryView):
         return FindForm.prefilled(params)
 
     def render_to_response(self, context: dict[str, Any], **response_kwargs: Any) -> HttpResponse:
-        """Add the links to the booking that is being moved. They are also needed if the search fails."""
+        """Add the links to the booking that is being moved, even if the search fails.
+
+        If the booking no longer exists, redirect to its page, which says that it was canceled.
+        """
         form, book_url = context["form"], get_page_url(self.request, "book")
         if form.rescheduled_event_id and book_url:
             event_url = urljoin(book_url, form.rescheduled_event_id)  # /event/book becomes /event/{id}
+            if context.get("problem", {}).get("code") == "unknown-booking":
+                return HttpResponseRedirect(event_url)
             context = {**context, "event_url": event_url, "reschedule_url": f"{event_url}/reschedule"}
         return super().render_to_response(context, **response_kwargs)
 

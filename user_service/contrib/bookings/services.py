@@ -72,8 +72,8 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
     A page booking is identified by the id of its event, which is secret and already reveals that time.
 
     Raises:
-        PermissionDenied: The caller lacks the scope, and there is no page booking with this id.
-        UnknownBooking: There is no such booking.
+        PermissionDenied: The caller lacks the scope, and the id is not that of a page booking.
+        UnknownBooking: There is no such booking, or it was canceled.
     """
     if caller.has_scope(Scope.WRITE_USERS):
         with suppress(UnknownBooking):
@@ -83,6 +83,8 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
             aggregate = event_store.get(booking_id.lower())
             if aggregate.event.is_booking:
                 return aggregate
+        if event_store.get_canceled_meeting(booking_id.lower()):  # its page tells anyone that it was canceled
+            raise UnknownBooking
     require_any_scope(caller, (Scope.WRITE_USERS,))
     raise UnknownBooking
 

@@ -1,10 +1,11 @@
-"""Random ids and keys of events, and the normalized form in which participant names are compared."""
+"""Random ids and keys of events, and the names of participants."""
 
 import base64
 import hashlib
 import re
 import secrets
 import unicodedata
+from collections.abc import Collection
 
 # Crockford's base 32: no two of these characters look alike, so a link can be copied by hand.
 _ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz"
@@ -14,6 +15,8 @@ KEY_LENGTH = 24  # characters: 120 bits
 NO_KEY = "-"  # prefix of the key digest of a participant who was booked by someone else, and so has no key
 REVOKED_KEY = "revoked"  # in place of a digest, so that no key matches
 BOOKING_ID_PREFIX = "B"  # of the ids of events that store an API booking
+NAME_MAX_LENGTH = 100
+_INVALID_NAMES = ("", ".", "..")  # a name is a path segment in the API
 
 # Unicode's Default_Ignorable_Code_Point characters, and characters that look like a space.
 _INVISIBLE = re.compile(
@@ -61,3 +64,20 @@ def normalize_name(name: str) -> str:
 def normalize_name_legacy(name: str) -> str:
     """Return the form under which earlier releases stored names. It keeps invisible characters."""
     return " ".join(unicodedata.normalize("NFKC", name).casefold().split())
+
+
+def to_participant_name(user_name: str) -> str:
+    """Return a user's name in a form that is valid for a participant."""
+    return user_name.replace("/", " ")[:NAME_MAX_LENGTH]
+
+
+def choose_unique_name(user_name: str, taken_names: Collection[str]) -> str:
+    """Return the user's name for a participant, with a number if it is one of the normalized `taken_names`."""
+    name = base_name = to_participant_name(user_name).strip()
+    unavailable_names = {*_INVALID_NAMES, *taken_names}
+    number = 1
+    while normalize_name(name) in unavailable_names:
+        number += 1
+        suffix = f" ({number})"
+        name = (base_name[: NAME_MAX_LENGTH - len(suffix)] + suffix).strip()
+    return name

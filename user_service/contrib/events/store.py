@@ -19,6 +19,7 @@ from django.conf import settings
 from common.api.exceptions import UnknownEvent
 from common.domain.group import name_sort_key
 from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChanges, TooManyParticipants
+from user_service.contrib.events.legacy import replace_email_names
 from user_service.contrib.events.models import (
     MAX_PARTICIPANTS,
     RETENTION,
@@ -79,7 +80,7 @@ def get(event_id: str, default: EventAggregate | None = None) -> EventAggregate:
         UnknownEvent: There is no such event, and no default.
     """
     [fields] = _fetch_hashes(keys.event(event_id))
-    return _without_deleted_users(_decode(event_id, fields, default))
+    return _to_visible(_decode(event_id, fields, default))
 
 
 def get_or_none(event_id: str) -> EventAggregate | None:
@@ -97,7 +98,13 @@ def get_many(event_ids: Sequence[str]) -> list[EventAggregate]:
 def get_events(event_ids: Sequence[str]) -> list[Event]:
     """Return the events that still exist, without their participants."""
     replies = run_all([command("HGET", keys.event(event_id), _EVENT) for event_id in event_ids])
-    return [Event.decode(event_id, raw) for event_id, raw in zip(event_ids, replies, strict=True) if raw]
+    events = []
+    for event_id, raw in zip(event_ids, replies, strict=True):
+        if raw:
+            event = Event.decode(event_id, raw)
+            may_name_emails = event.is_booking and "@" in event.title  # see `replace_email_names`
+            events.append(get(event_id, default=EventAggregate(event)).event if may_name_emails else event)
+    return events
 
 
 def iter_id_pages() -> Iterator[list[str]]:
@@ -141,7 +148,7 @@ def update(
     for _ in range(MAX_ATTEMPTS):
         [fields] = _fetch_hashes(keys.event(event_id))
         old = _decode(event_id, fields, default)
-        new = _with_schedule_history(old, edit(_without_deleted_users(old)))
+        new = _with_schedule_history(old, edit(_to_visible(old)))
         is_unchanged = old.is_saved and new.event == old.event and new.participants == old.participants
         # With REDIS_REPLICAS, write no-ops too: a retry must still WAIT for the replicas.
         if is_unchanged and not settings.REDIS_REPLICAS and new.event.encode() == fields[_EVENT]:
@@ -313,6 +320,11 @@ def _decode(event_id: str, fields: Mapping[str, bytes], default: EventAggregate 
     return EventAggregate(event, participants, int(fields[_REVISION]), int(fields[_CHANGED_AT]))
 
 
+def _to_visible(stored: EventAggregate) -> EventAggregate:
+    """Return a stored event as callers see and edit it."""
+    return replace_email_names(_without_deleted_users(stored))
+
+
 def _without_deleted_users(aggregate: EventAggregate) -> EventAggregate:
     """Hide participants whose user was deleted. The next update of the event removes them from Redis."""
     emails = {participant.email for participant in aggregate.user_participants}
@@ -333,7 +345,7 @@ def _without_deleted_users(aggregate: EventAggregate) -> EventAggregate:
 
 
 def _get_last_revision(aggregate: EventAggregate) -> int:
-    """Return the revision to count on from.
+    """Return the revision that the next one follows.
 
     A canceled meeting that is booked again from the same form has the same UID, so its SEQUENCE must keep growing.
     """
@@ -419,14 +431,17 @@ def _save_commands(
 
 
 def _forget_unsubscribed(old: EventAggregate, new: EventAggregate) -> None:
-    """Remove unsubscribed emails from the delivery log, so that they do not even get a cancellation.
+    """Remove unsubscribed addresses from the delivery log, so that they get no cancellation.
 
     Removed participants, and invitees who are removed from an API booking, do get one.
     """
     if new.event.kind is EventKind.API_BOOKING:
         return
+    remaining_user_ids = {participant.user_id for participant in new.user_participants}  # their names may change
     removed = {
-        participant.notification_email for name, participant in old.participants.items() if name not in new.participants
+        participant.notification_email
+        for name, participant in old.participants.items()
+        if name not in new.participants and participant.user_id not in remaining_user_ids
     }
     if unsubscribed := old.recipients.keys() - new.recipients.keys() - removed:
         write(command("HDEL", keys.delivery_log(old.event.id), *unsubscribed))

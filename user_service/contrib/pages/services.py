@@ -4,10 +4,9 @@ A page booking is an event that is scheduled from the start. It has a page, on w
 an API booking, all of them must be free at that time.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from dataclasses import replace
 from datetime import datetime
-from itertools import count
 
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -20,16 +19,20 @@ from user_service.access.models import Caller
 from user_service.contrib.bookings.models import BookingInput
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.audit import identify_event
-from user_service.contrib.events.fields import NAME_MAX_LENGTH
 from user_service.contrib.events.formatting import format_truncated_list
-from user_service.contrib.events.identifiers import ID_LENGTH, NO_KEY, derive_key, hash_key, normalize_name
+from user_service.contrib.events.identifiers import (
+    ID_LENGTH,
+    NO_KEY,
+    choose_unique_name,
+    derive_key,
+    hash_key,
+    normalize_name,
+)
 from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.contrib.events.serializers.events import TITLE_MAX_LENGTH
 from user_service.contrib.events.services.schedule import get_bookable_users, update_if_free, with_booking_time
 from user_service.contrib.notifications.services import subscriptions
 from user_service.store import users
-
-_INVALID_NAMES = ("", ".", "..")  # a name is a path segment in the API
 
 
 def build_booking(
@@ -53,9 +56,8 @@ def build_booking(
         if participant.email == organizer_email:
             participants[name] = replace(participant, key_digest=hash_key(key))
 
-    default_title = format_truncated_list([participant.name for participant in participants.values()])[
-        :TITLE_MAX_LENGTH
-    ]
+    names = [participant.name for participant in participants.values()]
+    default_title = format_truncated_list(names)[:TITLE_MAX_LENGTH]
     event = Event(
         id=derive_key(key, "")[:ID_LENGTH],
         created_at=now,
@@ -112,11 +114,6 @@ def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -
     update_if_free(event_id, add_participant, buffer=event_store.get(event_id).event.buffer or 0)
 
 
-def to_participant_name(user_name: str) -> str:
-    """Return a user's name in a form that is valid for a participant."""
-    return user_name.replace("/", " ")[:NAME_MAX_LENGTH]
-
-
 def _build_participants(
     caller: Caller | None, emails: Collection[str], language: str, now: datetime, taken_names: Collection[str] = ()
 ) -> dict[str, Participant]:
@@ -127,8 +124,7 @@ def _build_participants(
     participants: dict[str, Participant] = {}
     for user in bookable_users:
         user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without an id
-        unavailable_names = {*_INVALID_NAMES, *taken_names, *participants}
-        name = next(name for name in _suggest_names(user.name) if normalize_name(name) not in unavailable_names)
+        name = choose_unique_name(user.name, [*taken_names, *participants])
         participants[normalize_name(name)] = Participant(
             name=name,
             key_digest=NO_KEY + user_id,
@@ -140,15 +136,6 @@ def _build_participants(
             language=language,
         )
     return participants
-
-
-def _suggest_names(user_name: str) -> Iterator[str]:
-    """Yield the user's name, and then numbered names without end. Never the email: anyone with the link sees names."""
-    name = to_participant_name(user_name).strip()
-    yield name
-    for number in count(2):
-        suffix = f" ({number})"
-        yield (name[: NAME_MAX_LENGTH - len(suffix)] + suffix).strip()
 
 
 def _choose_timezone(participants: Collection[Participant], attendees: Collection[str], organizer_email: str) -> str:

@@ -206,6 +206,22 @@ def test_find_a_time_needs_a_login_to_reschedule(ann: str, bob: str, suggestions
     assert anonymous.headers["Location"].startswith("/login?next=")
 
 
+@pytest.mark.long
+def test_search_for_a_canceled_meeting_says_so(ann: str, bob: str, suggestions: Service) -> None:
+    organizer = browse(ann)
+    path = book(organizer, BOB)
+    event_id = path.rpartition("/")[2]
+    search = f"/find?attendees={ANN},{BOB}&start=2030-01-07&end=2030-01-08&timezone=UTC&reschedule={event_id}"
+    organizer.post(f"{path}/change", read_form(organizer.get(path)) | {"delete": "1", "sure": "delete"})
+
+    cookies = {authentication.SESSION_COOKIE: ann}
+    response = requests.get(suggestions.url + search, cookies=cookies, allow_redirects=False, timeout=30)
+
+    assert response.status_code == 302, response.text
+    assert response.headers["Location"].endswith(path)
+    assert "This meeting was canceled" in organizer.get(path).text
+
+
 def test_booking_is_denied_if_creating_events_is_disabled(ann: str, bob: str, settings: Any) -> None:
     settings.EVENTS = "nobody"
 

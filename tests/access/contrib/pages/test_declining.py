@@ -4,6 +4,7 @@ import re
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
@@ -14,10 +15,12 @@ from django.test import Client
 from icalendar import Calendar
 
 from common.api import authentication
+from common.web.links import START_PATH
 from tests.support.access import ANN, BOB
 from tests.support.event_pages import extract_link_path
 from tests.support.mail_server import MailServer
 from tests.support.pages import read_form
+from user_service.contrib.events import store as event_store
 from user_service.contrib.events.services.reservations import get_reserved_events
 from user_service.contrib.notifications import tasks
 from user_service.store import keys
@@ -307,3 +310,48 @@ def test_undo_and_another_booking_cannot_both_take_the_time(organizer: Client, b
 
     assert (undo.result().status_code, booking.result().status_code) in [(200, 409), (409, 302)]
     assert is_reserved(path, 7) == (undo.result().status_code == 200)
+
+
+@pytest.fixture
+def booking_of_namesakes(organizer: Client, api_request: Any, bob: str) -> str:
+    """Return the path of a booking as release 1.6 stored it if both attendees are called Ann."""
+    assert api_request("PATCH", f"/users/{BOB}", bob, {"name": "Ann"}).status_code == 200
+    path = book(organizer)
+    aggregate = event_store.get(path.removeprefix("/event/"))
+    event = replace(aggregate.event, title=f"Ann and {BOB}")
+    namesake = replace(aggregate.participants["ann (2)"], name=BOB)
+    run(command("HDEL", keys.event(event.id), "person:ann (2)"))
+    run(command("HSET", keys.event(event.id), "event", event.encode(), f"person:{BOB}", namesake.encode()))
+    return path
+
+
+def test_booking_of_release_1_6_shows_no_namesake_by_email(booking_of_namesakes: str) -> None:
+    path, visitor = booking_of_namesakes, Client()
+    api_path = path.replace("event", "events")
+
+    event = visitor.get(api_path).json()
+
+    assert (event["title"], [person["name"] for person in event["people"]]) == ("Ann and Ann (2)", ["Ann", "Ann (2)"])
+    for url in (path, f"{api_path}?format=ics", START_PATH):
+        text = visitor.get(url).text
+        assert "Ann and Ann (2)" in text
+        assert BOB not in text
+
+
+def test_form_of_release_1_6_declines_for_a_namesake(booking_of_namesakes: str, receive: Any) -> None:
+    Client().post(receive()[BOB].link, {"remove": BOB})
+
+    assert summarize(receive()) == {
+        ANN: ("Ann and Ann (2)", "Can’t come any more: Ann (2)"),
+        BOB: ("Declined: Ann and Ann (2)", "You declined this meeting."),
+    }
+    assert not is_reserved(booking_of_namesakes, 7)
+
+
+def test_namesake_of_release_1_6_gets_no_cancellation_for_unsubscribing(
+    booking_of_namesakes: str, receive: Any
+) -> None:
+    Client().post(receive()[BOB].link)
+
+    assert receive() == {}
+    assert is_reserved(booking_of_namesakes, 7)

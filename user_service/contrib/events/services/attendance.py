@@ -77,7 +77,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         if not aggregate.event.upcoming_meetings(timezone.now()):
             raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
         restored = aggregate.with_restored_participant(participant)
-        return restored.with_participant(name, _without_busy_dates(aggregate, participant))
+        return restored.with_participant(name, _decline_busy_dates(aggregate, participant))
 
     credentials.check_rate_limit(RateLimit.UPDATE)
     _update_attendance(event_id, name, edit)
@@ -123,7 +123,7 @@ def _update_attendance(event_id: str, name: str, edit: _Edit) -> None:
     raise TooManyEventChanges
 
 
-def _without_busy_dates(aggregate: EventAggregate, participant: Participant) -> Participant:
+def _decline_busy_dates(aggregate: EventAggregate, participant: Participant) -> Participant:
     """Return the participant with an absence for each date on which they are busy, unless that is every date."""
     meetings = _get_attended_meetings(aggregate, participant)
     busy_meetings = _get_busy_meetings(aggregate, participant, meetings)
@@ -145,7 +145,7 @@ def _get_added_meetings(old: EventAggregate, new: EventAggregate, name: str) -> 
 
 
 def _get_busy_meetings(aggregate: EventAggregate, participant: Participant, meetings: Sequence[Slot]) -> list[Slot]:
-    """Return the meetings at which a user is not free. Only guests themselves know whether they are.
+    """Return the meetings at which a user is not free. Guests are never checked.
 
     Meetings outside the hours that a response covers are not checked, because the organizer must not learn about them.
     """

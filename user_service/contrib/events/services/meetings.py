@@ -20,7 +20,7 @@ _MAX_MEETINGS_FOR_CONTACTS = 30
 
 
 class UserMeeting(NamedTuple):
-    """A scheduled poll or a booking, and its slots in a window that one user attends. There is at least one."""
+    """A scheduled poll or a booking, and the slots that one user attends. `slots` is never empty."""
 
     aggregate: EventAggregate
     slots: list[Slot]
@@ -60,8 +60,8 @@ def get_logged_in_user(caller: Caller | None) -> User | None:
 def get_contacts(caller: Caller) -> list[Availability]:
     """Return the users whom the caller meets most often, and whose availability the caller may see.
 
-    Only page bookings and the caller's own polls count. Polls and API bookings do not reveal the email of one
-    participant to another.
+    Only page bookings and the caller's own polls count, because other polls and API bookings must not reveal the email
+    of one participant to another.
     """
     user = get_logged_in_user(caller)
     if user is None or not caller.has_scope(Scope.FREEBUSY):

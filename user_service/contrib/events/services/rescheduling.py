@@ -1,4 +1,4 @@
-"""What a new time would mean for a scheduled event, and where to search for one."""
+"""Preview the effects of rescheduling an event, and compute the dates on which to search for a new time."""
 
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -23,7 +23,7 @@ class SchedulePreview:
     Attributes:
         event: The event with that schedule.
         conflicts: The new meetings of a series at which participants are not free, by name.
-        dropped: The meetings of a series that nothing replaces.
+        dropped: The meetings of the old series that have no counterpart in the new one.
         invited_again: The names of those who had declined, and are free at the new time.
     """
 
@@ -46,16 +46,16 @@ def preview_schedule(
     event = moved.event
     new_meetings = set(event.meetings) - set(aggregate.event.meetings)
     conflicts = {}
-    # Without new meetings, nothing has checked that the caller may see when the participants are free.
+    # The caller's permission to see the participants' availability is only checked if there are new meetings.
     if new_meetings:
-        for name, slots in check_conflicts(aggregate, event, _by_name(moved), event.buffer or 0).items():
+        for name, slots in check_conflicts(aggregate, event, _participants_by_name(moved), event.buffer or 0).items():
             if new_conflicts := [meeting for meeting in slots if meeting in new_meetings]:
                 conflicts[name] = new_conflicts
     return SchedulePreview(
         event=event,
         conflicts=conflicts,
         dropped=compute_dropped_meetings(aggregate.event, event),
-        invited_again=sorted(_by_name(moved).keys() - _by_name(aggregate).keys()),
+        invited_again=sorted(_participants_by_name(moved).keys() - _participants_by_name(aggregate).keys()),
     )
 
 
@@ -117,5 +117,5 @@ def _get_monday(day: date) -> date:
     return day - day.weekday() * DAY
 
 
-def _by_name(aggregate: EventAggregate) -> dict[str, Participant]:
+def _participants_by_name(aggregate: EventAggregate) -> dict[str, Participant]:
     return {participant.name: participant for participant in aggregate.participants.values()}

@@ -272,7 +272,7 @@ def build_rescheduled_booking(
 
 
 def _invite_again(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
-    """Return the moved booking, in which attendees only stay declined where they are not free."""
+    """Return the moved booking. Attendees who had declined are invited to the new meetings at which they are free."""
     declined = get_invitable_again(caller, old)
     partly_declined = [participant for participant in old.participants.values() if participant.absences]
     candidates = {participant.name: participant for participant in [*declined, *partly_declined]}
@@ -309,7 +309,7 @@ def _get_blocking_conflicts(
 
 
 def _filter_blocking(event: Event, conflicts: dict[str, list[Slot]]) -> dict[str, list[Slot]]:
-    """Return the conflicts that prevent an update. A series from the pages needs one free upcoming date."""
+    """Return the conflicts that prevent an update. In a page series, everyone needs one free upcoming date."""
     if event.series is None or event.kind is EventKind.API_BOOKING:
         return conflicts
     upcoming = set(event.upcoming_meetings(timezone.now()))

@@ -11,7 +11,8 @@ from common.api.schema import no_content, path_parameter, with_etag
 from common.api.validators import validate_path_param
 from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.exceptions import UnknownParticipant
-from user_service.contrib.events.fields import NAME_MAX_LENGTH, NameField, NewNameField
+from user_service.contrib.events.fields import NameField, NewNameField
+from user_service.contrib.events.identifiers import NAME_MAX_LENGTH
 from user_service.contrib.events.serializers.participants import (
     ParticipantKeySerializer,
     ParticipantSerializer,

@@ -1,4 +1,4 @@
-"""The notifications other than invitations: what organizers and participants learn about an event, once each."""
+"""Build the notifications other than invitations: response counts, declines and new dates. Each is sent once."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -19,7 +19,7 @@ from user_service.contrib.notifications.models import Notification, Notification
 
 
 class Update(NamedTuple):
-    """What a recipient should know. `is_accepted` and `absences` are those of `Notification`."""
+    """The content of a notification to one recipient. See `Notification` for `is_accepted` and `absences`."""
 
     key: NotificationKey
     language: str
@@ -41,7 +41,7 @@ def build_updates(log: Notifications, aggregate: EventAggregate) -> Iterator[tup
     ]
     for update in updates:
         notification = log.get(update.key)
-        if notification is None or _is_news(update, notification):
+        if notification is None or _has_changed(update, notification):
             notification = Notification(
                 uid=event.id,
                 end=expiry_minute,
@@ -68,8 +68,11 @@ def get_organizer_languages(aggregate: EventAggregate) -> dict[str, str]:
     return languages
 
 
-def _is_news(update: Update, logged: Notification) -> bool:
-    """Compare facts where the log has them. The text also varies with the language and the release."""
+def _has_changed(update: Update, logged: Notification) -> bool:
+    """Return whether an update reports something that the logged notification did not.
+
+    Texts are only compared as a last resort, because they also vary with the language and the release.
+    """
     if update.key.kind is NotificationKind.RESPONSE_COUNT:
         return False
     if update.key.kind is NotificationKind.WITHDRAWAL:
@@ -106,7 +109,7 @@ def _get_withdrawal_updates(
     log: Notifications, aggregate: EventAggregate, email: str, language: str
 ) -> Iterator[Update]:
     event = aggregate.event
-    # Only an undo removes this record. If it is still there, the organizer has added the participant again.
+    # A participant who attends and is still in this list was invited again by the organizer, which is not an undo.
     declined_names = {participant.name for participant in event.declined_participants}
     for name in event.withdrawn_names:
         key = NotificationKey(NotificationKind.WITHDRAWAL, email, name)
@@ -142,7 +145,7 @@ def _get_absence_updates(
     for name, participant in others.items():
         declined_dates = {day.isoformat() for day in participant.absences}
         for day in dates:
-            # With the start in the digest, inviting someone again to a moved date is not reported as their undo.
+            # The digest includes the start, so an absence that ends because the date has moved is not an undo.
             digest = hash_key(f"{name} {starts[day.value]}")
             if day.value in declined_dates:
                 absences.add((day.value, digest))
@@ -155,6 +158,7 @@ def _get_absence_updates(
         lines = [*undone_lines, *format_absences(replace(aggregate, participants=others), tz, now, language)]
         yield Update(key, language, lines, absences=frozenset(absences))
     elif logged and (absences or not logged.is_sent):
+        # Nothing is new. Keep the logged notification, so that it is neither repeated nor dropped before it is sent.
         yield Update(key, language, [], absences=logged.absences)
 
 

@@ -21,7 +21,7 @@ from common.web.views import PageView
 from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.identifiers import generate_key
+from user_service.contrib.events.identifiers import generate_key, to_participant_name
 from user_service.contrib.events.models import Event, EventAggregate, EventChanges, Hours, Participant, ResponseInput
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.services.events import EventWithKey, create_event, delete_event, update_event
@@ -39,7 +39,6 @@ from user_service.contrib.pages.forms.events import EventCreateForm, EventUpdate
 from user_service.contrib.pages.forms.participants import ResponseForm, ResponseFormState
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
-from user_service.contrib.pages.services import to_participant_name
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
 
 # A change to one of these fields can make the scheduled time unsuitable.

@@ -79,7 +79,7 @@ def _fingerprint(preview: SchedulePreview) -> str:
 def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> QueryDict | None:
     """Return the query of *Find a time*, or None if the booking has no attendees. Those who declined are optional."""
     event, caller, now = aggregate.event, get_credentials(request).caller, timezone.now()
-    check_can_book(caller, aggregate)  # the URL has their emails
+    check_can_book(caller, aggregate)  # the URL reveals the attendees' emails
     attendees = [participant.email for participant in aggregate.user_participants]
     declined = [participant.email for participant in get_invitable_again(caller, aggregate)]
     current = event.next_meeting(now)

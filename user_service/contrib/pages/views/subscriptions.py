@@ -27,7 +27,7 @@ from user_service.contrib.pages.context.attendance import build_attendance_conte
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
 
-# Decline the meeting and undo that; decline one date of a series and undo that.
+# `remove` declines the meeting, and `rejoin` undoes that. `miss` declines one date of a series, and `come` undoes that.
 _ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
 
 
@@ -75,12 +75,15 @@ class SubscriptionView(ConfirmView):
         return render(self.request, "user_service/event_attendance.html", context, status=status)
 
     def _update_attendance(self, event_id: str, email: str) -> HttpResponse:
-        if event_store.get(event_id).event.slot is None:
+        aggregate = event_store.get(event_id)
+        if aggregate.event.slot is None:
             raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
         data = self.request.POST
         credentials = Credentials(notification_email=email)
         try:
             if name := data.get("remove"):
+                if name == email and (participant := credentials.get_own_participant(aggregate)):
+                    name = participant.name  # forms of release 1.6 name some attendees by their email
                 with suppress(UnknownParticipant):  # the form was submitted twice
                     remove_participant(event_id, name, credentials)
             elif name := data.get("rejoin"):

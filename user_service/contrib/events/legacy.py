@@ -1,0 +1,46 @@
+"""Convert events that earlier releases stored. The next update of an event saves the result."""
+
+import re
+from dataclasses import replace
+
+from common.domain.group import name_sort_key
+from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, choose_unique_name, normalize_name
+from user_service.contrib.events.models import EventAggregate, Participant
+from user_service.models import decode_user
+from user_service.store import users
+
+
+def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
+    """Rename the attendees of a page booking whom release 1.6 named by their email, because their name was taken.
+
+    Anyone with the link sees these names, and the title, which lists them by default.
+    """
+    if not aggregate.event.is_booking or aggregate.event.id.startswith(BOOKING_ID_PREFIX):
+        return aggregate
+    affected = {name: attendee for name, attendee in aggregate.participants.items() if _is_named_by_email(attendee)}
+    if not affected:
+        return aggregate
+
+    event, participants = aggregate.event, dict(aggregate.participants)
+    records = users.get_records([attendee.email for attendee in affected.values()])
+    for (stored_name, attendee), record in zip(affected.items(), records, strict=True):
+        if record is None:  # the user was just deleted
+            continue
+        del participants[stored_name]
+        taken_names = [*participants, *map(normalize_name, event.withdrawn_names)]
+        name = choose_unique_name(decode_user(attendee.email, record).name, taken_names)
+        participants[normalize_name(name)] = replace(attendee, name=name)
+        required_names = [normalize_name(name) if other == stored_name else other for other in event.required_names]
+        title_parts = re.split(rf"(?<!\S){re.escape(attendee.name)}(?=[ ,]|$)", event.title)
+        event = replace(
+            event,
+            title=name.join(title_parts),
+            required_names=tuple(sorted(required_names)),
+        )
+    participants = {name: participants[name] for name in sorted(participants, key=name_sort_key)}
+    return replace(aggregate, event=event, participants=participants)
+
+
+def _is_named_by_email(attendee: Participant) -> bool:
+    name = re.sub(r"^\d+ ", "", attendee.name)  # if the email was taken too, it got a number in front
+    return "@" in name and attendee.email.replace("/", " ").startswith(name)
