@@ -87,7 +87,7 @@ def test_calendars_add_move_and_cancel_a_meeting(office: Office, tmp_path: Path,
     with Worker(command("user_service", "read_calendars"), office.settings):
         for hour in (9, 11):
             office.book("Interview", hour, EMAILS[0])
-            office.wait_for_mail()
+            office.wait_for_email()
         requests.delete(f"{office.url}/bookings/Interview", timeout=60).raise_for_status()
         eventually(lambda: len(office.exim.mails) == 3, "three mails")
     files = [read_invitation(mail) for mail in office.exim.mails]
@@ -167,7 +167,7 @@ def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server
                 time.sleep(3)
                 office.exim.start().wait_until_ready()
                 kills += len(readers)  # each may have been sending an email
-        office.wait_for_mail()
+        office.wait_for_email()
         eventually(lambda: not [*Path(office.exim.folder, "spool/input").glob("*-H")], "delivery", SENT_SECONDS)
         log = "".join(reader.log for reader in readers) + office.log
     mails = office.exim.mails

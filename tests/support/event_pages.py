@@ -46,10 +46,15 @@ def confirm(browser: Client, action: str, **fields: Any) -> Any:
 
 
 def press(browser: Client, action: str, page: Any, text: str) -> None:
-    """Press the button with this text."""
+    """Press the button with this text, and check that the form is accepted."""
+    assert click(browser, action, page, text).status_code == 302
+
+
+def click(browser: Client, action: str, page: Any, text: str) -> Any:
+    """Press the button with this text, and return the response."""
     button = re.search(rf'<button[^>]* name="([^"]+)" value="([^"]+)"[^>]*>{text}</button>', page.content.decode())
     assert button, text
-    assert browser.post(action, read_form(page) | {button[1]: button[2]}).status_code == 302
+    return browser.post(action, read_form(page) | {button[1]: button[2]})
 
 
 def extract_link_path(text: str) -> str:

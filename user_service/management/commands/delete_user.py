@@ -44,6 +44,7 @@ class Command(ServiceCommand):
                 user = delete_user(email)
             except UnknownUser:
                 unknown.append(email)
+                self.log_change("removed the references to an unknown user")
             else:
                 deleted.append(email)
                 self.log_change("deleted", identify_user(user.id))

@@ -384,9 +384,7 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(
 
     deleted = {(cookie.key, cookie["path"]) for cookie in left.cookies.values() if cookie["max-age"] == "0"}
     assert deleted == (
-        {(f"w2meet_event{part}", page) for part in ("", "_clock", "_left", "_others") for page in pages}
-        if forget
-        else set()
+        {(f"w2meet_event{part}", page) for part in ("", "_clock", "_others") for page in pages} if forget else set()
     )
     assert ann_browser.get("/start").text.count(">Lunch") == (0 if forget else 2)
 

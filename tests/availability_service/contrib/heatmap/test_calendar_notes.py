@@ -34,8 +34,8 @@ def send_query(stub_server: StubServer, client: APIClient, monkeypatch: pytest.M
 
     def read(statuses: SyncStatuses, kind: str = "html", partial: Sequence[str] = (), **params: Any) -> str:
         timezones = {"UTC": dict.fromkeys(statuses, FREE)}
-        response = {"timezones": timezones, "unknown": [], "calendars": statuses, "partial": partial}
-        stub_server.behave = respond_with(response)
+        body = {"timezones": timezones, "unknown": [], "calendars": statuses, "partial": partial}
+        stub_server.behave = respond_with(body)
         response = client.get(PATH, {"attendees": list(statuses), "format": kind, **WEEK, **params})
         assert response.status_code == 200, response.content
         return " ".join(unescape(re.sub(r"<style>.*?</style>|<[^>]+>", " ", response.text, flags=re.DOTALL)).split())

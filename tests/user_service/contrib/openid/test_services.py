@@ -390,7 +390,7 @@ def test_apple_gets_the_secret_in_the_body_and_returns_a_form(
 ) -> None:
     settings.OIDC_CLIENT_SECRET = "secret"
     provider.description["token_endpoint_auth_methods_supported"] = ["client_secret_post"]
-    monkeypatch.setattr(services, "APPLE", provider.issuer)
+    monkeypatch.setattr(services, "APPLE_ISSUER", provider.issuer)
 
     auth_params = begin_login(browser)
     response = browser.get(grant(provider, auth_params, email_verified="true"))

@@ -4,6 +4,7 @@ The logs change together with their events, so the send loop sees no difference 
 cancellation to the old address nor a second invitation to the new one.
 """
 
+import re
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -39,10 +40,11 @@ def _apply(change: UserChange, key: NotificationKey, notification: Notification)
     if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES):
         lines = notification.text.splitlines()
         for name, replacement in change.names.items():
+            whole_name = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")  # "Ann" must not match "Anna"
             if replacement:
-                lines = [line.replace(name, replacement) for line in lines]
+                lines = [replacement.join(whole_name.split(line)) for line in lines]
             elif key.kind is NotificationKind.ABSENCES:
-                lines = [line for line in lines if name not in line]
+                lines = [line for line in lines if not whole_name.search(line)]
         notification = replace(notification, text="\n".join(lines))
     if change.titles:
         notification = _replace_titles(notification, change.titles)

@@ -12,7 +12,7 @@ from icalendar import Calendar
 from time_machine import TimeMachineFixture
 
 from common.contrib.people.cookies import TIMEZONE_COOKIE
-from tests.support.event_pages import create, press, save
+from tests.support.event_pages import click, create, press, save
 from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
 from tests.support.pages import read_form
 from tests.support.problems import get_field_errors
@@ -256,7 +256,8 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
     )
 
     before = organizer.get(path)
-    press(organizer, f"{path}/slot", before, "Mon 18 Mar")
+    confirmation = click(organizer, f"{path}/slot", before, "Mon 18 Mar")  # Ann is not available then
+    assert organizer.post(f"{path}/slot", read_form(confirmation)).status_code == 302
     press(organizer, f"{path}/slot", before, "Mon 11 Mar")  # an older tab changes this date alone
     older_tab = organizer.post(f"{path}/slot", read_form(before) | {"drop": "1"})
     assert "lose Mon 18 Mar, 09:00 to 10:00, then every week until Mon 25 Mar" in older_tab.text

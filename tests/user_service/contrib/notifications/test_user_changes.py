@@ -1,0 +1,14 @@
+"""How the deletion of a user changes an entry of a delivery log."""
+
+from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
+from user_service.contrib.notifications.services import users
+
+
+def test_deleting_a_user_keeps_the_absences_of_longer_names():
+    key = NotificationKey(NotificationKind.ABSENCES, "bob@example.org")
+    notification = Notification(uid="1", end=0, title="Choir", text="Mon 4 Mar: Ann\nMon 11 Mar: Anna")
+    change = users.UserChange(emails={"ann@example.org": None}, names={"Ann": None})
+
+    _, changed = users._apply(change, key, notification)  # noqa: SLF001
+
+    assert changed.text == "Mon 11 Mar: Anna"
