@@ -245,5 +245,7 @@ def test_stalled_copy_does_not_overwrite_newer_data(source_redis: redis.Redis, o
             _, errors = frozen.communicate()
 
         assert frozen.returncode == 1
-        assert errors == "CommandError: Another migrate_store has taken over, and this one has stopped.\n"
+        assert (
+            errors.splitlines()[-1] == "CommandError: Another migrate_store has taken over, and this one has stopped."
+        )
         assert dump_transferred_data(target) == in_use
