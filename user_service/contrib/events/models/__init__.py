@@ -1,0 +1,80 @@
+"""Events, their participants, meetings and reservations.
+
+Integer times are minutes since the Unix epoch, unless they are documented as seconds. Times of day are quarters: the
+number of quarter hours since midnight.
+"""
+
+from user_service.contrib.events.models.aggregate import CanceledMeeting, EventAggregate
+from user_service.contrib.events.models.event import (
+    DEFAULT_DURATION,
+    EVENT_STATES,
+    MAX_PAST_SCHEDULES,
+    RETENTION,
+    WEEKDAY_EVENT_RETENTION,
+    Event,
+    EventKind,
+    EventState,
+    PastSchedule,
+    Series,
+    compute_expiry,
+)
+from user_service.contrib.events.models.inputs import (
+    EventChanges,
+    EventInput,
+    ResponseInput,
+    ResponseInterval,
+    apply_changes,
+)
+from user_service.contrib.events.models.meeting import Meeting, Recurrence, compute_sequence
+from user_service.contrib.events.models.participant import MAX_PARTICIPANTS, Participant, ParticipantKind
+from user_service.contrib.events.models.reservation import (
+    Reservation,
+    ReservationState,
+    decode_reservations,
+    encode_reservations,
+)
+from user_service.contrib.events.models.times import (
+    Hours,
+    Slot,
+    from_epoch_minutes,
+    hours_to_intervals,
+    move_slot,
+    to_epoch_minutes,
+)
+
+__all__ = [
+    "DEFAULT_DURATION",
+    "EVENT_STATES",
+    "MAX_PARTICIPANTS",
+    "MAX_PAST_SCHEDULES",
+    "RETENTION",
+    "WEEKDAY_EVENT_RETENTION",
+    "CanceledMeeting",
+    "Event",
+    "EventAggregate",
+    "EventChanges",
+    "EventInput",
+    "EventKind",
+    "EventState",
+    "Hours",
+    "Meeting",
+    "Participant",
+    "ParticipantKind",
+    "PastSchedule",
+    "Recurrence",
+    "Reservation",
+    "ReservationState",
+    "ResponseInput",
+    "ResponseInterval",
+    "Series",
+    "Slot",
+    "apply_changes",
+    "compute_expiry",
+    "compute_sequence",
+    "decode_reservations",
+    "encode_reservations",
+    "from_epoch_minutes",
+    "hours_to_intervals",
+    "move_slot",
+    "to_epoch_minutes",
+]

@@ -1,0 +1,154 @@
+"""An event together with its participants."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from typing import NamedTuple, Self
+
+from user_service.contrib.events.identifiers import normalize_name, normalize_name_legacy
+from user_service.contrib.events.models.event import MAX_PAST_SCHEDULES, Event, PastSchedule
+from user_service.contrib.events.models.meeting import compute_sequence
+from user_service.contrib.events.models.participant import Participant
+from user_service.contrib.events.models.times import Slot
+
+
+@dataclass(frozen=True, slots=True)
+class EventAggregate:
+    """An event with its participants, which the store loads and saves as a unit.
+
+    Attributes:
+        participants: By normalized name, in alphabetical order.
+        revision: Counts the changes of the event and its participants. 0 until it is saved.
+        changed_at: The time of the last change, in seconds since the epoch.
+        hidden_count: The number of stored participants who are omitted, because their user was deleted.
+    """
+
+    event: Event
+    participants: Mapping[str, Participant] = field(default_factory=dict)
+    revision: int = 0
+    changed_at: int = 0
+    hidden_count: int = 0
+
+    @property
+    def version(self) -> str:
+        """The revision, for entity tags. It also changes when a participant becomes hidden, which is not a write."""
+        return f"{self.revision}.{self.hidden_count}" if self.hidden_count else str(self.revision)
+
+    @property
+    def is_saved(self) -> bool:
+        return self.revision > 0
+
+    @property
+    def sequence(self) -> int:
+        """The iCalendar SEQUENCE of this revision."""
+        return compute_sequence(self.changed_at, self.revision)
+
+    @property
+    def user_participants(self) -> list[Participant]:
+        return [participant for participant in self.participants.values() if participant.is_user]
+
+    @property
+    def required_participants(self) -> list[Participant]:
+        """The participants who are marked as required. All participants if none is, or if the event has a quorum."""
+        required = [participant for name, participant in self.participants.items() if name in self.event.required_names]
+        if required and self.event.min_attendees is None:
+            return required
+        return list(self.participants.values())
+
+    @property
+    def recipients(self) -> dict[str, str]:
+        """The language of each email that gets notifications: those of participants, then the event's subscribers."""
+        languages = {
+            participant.notification_email: participant.language
+            for participant in self.participants.values()
+            if participant.notification_email
+        }
+        languages.update(self.event.subscribers)
+        return languages
+
+    def etag(self, now: datetime) -> str:
+        """Return the entity tag. It changes with every response, and when the event closes."""
+        return f'"{self.version}-{self.event.state(now)}"'
+
+    def resolve_name(self, name: str) -> str:
+        """Return the normalized name under which this participant is stored, or would be.
+
+        Earlier releases kept invisible characters, so two stored names may differ only in those.
+        """
+        normalized = normalize_name(name)
+        for candidate in (normalize_name_legacy(name), normalized):
+            if candidate and candidate in self.participants:
+                return candidate
+        return next((stored for stored in self.participants if normalize_name(stored) == normalized), normalized)
+
+    def get_participant(self, name: str) -> Participant | None:
+        return self.participants.get(self.resolve_name(name))
+
+    def with_event(self, event: Event) -> Self:
+        return replace(self, event=event)
+
+    def with_participant(self, name: str, participant: Participant) -> Self:
+        """Return the aggregate with `participant` in place of the one called `name`."""
+        return replace(self, participants={**self.participants, self.resolve_name(name): participant})
+
+    @property
+    def declined_participants(self) -> dict[str, Participant]:
+        """Those who have declined the meeting and have not been added again, by normalized name."""
+        user_ids = {participant.user_id for participant in self.user_participants}
+        return {
+            normalize_name(declined.name): declined
+            for declined in self.event.declined_participants
+            if declined.user_id not in user_ids and self.get_participant(declined.name) is None
+        }
+
+    def with_restored_participant(self, declined: Participant) -> Self:
+        """Return the aggregate in which one of the `declined_participants` attends again."""
+        others = tuple(other for other in self.declined_participants.values() if other != declined)
+        restored = self.with_participant(declined.name, declined)
+        return restored.with_event(replace(self.event, declined_participants=others))
+
+    def with_past_schedule(self, previous: Self, now: int) -> Self:
+        """Return the aggregate with a record of the meetings that `previous` had, and that it no longer has."""
+        removed = sorted(set(previous.event.meetings) - set(self.event.meetings))
+        if not removed:
+            return self
+        user_ids = tuple(participant.user_id for participant in previous.user_participants)
+        return self.with_vacated_slots(PastSchedule(now, user_ids, tuple(removed)))
+
+    def with_vacated_slots(self, vacated: PastSchedule) -> Self:
+        """Return the aggregate with a record of meetings that the users' external calendars may still show."""
+        schedules = (*self.event.past_schedules, vacated)
+        return self.with_event(replace(self.event, past_schedules=schedules[-MAX_PAST_SCHEDULES:]))
+
+    def event_for_user(self, email: str, user_id: str) -> Event | None:
+        """Return the event without the dates that this user declined, or None if the user is not a participant."""
+        for participant in self.participants.values():
+            if participant.email == email and participant.user_id == user_id:
+                return self.event.without_dates(participant.absences)
+        return None
+
+    def slots_for_user(self, email: str, user_id: str, timezone: str) -> list[Slot]:
+        """Return the meetings that this user attends. A whole day is that date in the user's `timezone`."""
+        event = self.event_for_user(email, user_id)
+        if event is None:
+            return []
+        return [event.localize_slot(slot, timezone) for slot in event.meetings]
+
+    def past_slots_for_user(self, user_id: str, timezone: str) -> list[tuple[int, Slot]]:
+        """Return this user's canceled or moved meetings, as pairs of the time of the change and the slot."""
+        return [
+            (schedule.changed_at, self.event.localize_slot(slot, timezone))
+            for schedule in self.event.past_schedules
+            if user_id in schedule.user_ids
+            for slot in schedule.slots
+        ]
+
+
+class CanceledMeeting(NamedTuple):
+    """What remains of a scheduled event that was deleted, until the event would have expired.
+
+    `creator_id` is the user who booked it. It is empty for a poll, and without a login.
+    """
+
+    revision: int
+    creator_id: str

@@ -1,0 +1,353 @@
+"""An event, and its stored form."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, timedelta
+from enum import Enum, StrEnum, auto
+from functools import lru_cache
+from typing import Any, NamedTuple, Self
+
+import orjson
+
+from common.domain import timezones, week
+from common.domain.recurrence import iter_series_dates, iter_series_starts
+from common.domain.timezones import (
+    DAY,
+    DAY_MINUTES,
+    MINUTE,
+    from_local,
+    get_day_bounds,
+    to_local,
+)
+from user_service.contrib.events.models.participant import Participant
+from user_service.contrib.events.models.times import Hours, Slot, from_epoch_minutes, move_slot, to_epoch_minutes
+
+MAX_PAST_SCHEDULES = 10
+DEFAULT_DURATION = 60  # minutes
+RETENTION = timedelta(days=30)  # after the last date or the last meeting
+WEEKDAY_EVENT_RETENTION = timedelta(days=90)  # after the last change
+
+
+class EventKind(Enum):
+    """How an event was created. This is derived from its fields, and never stored."""
+
+    POLL = auto()  # participants respond, then the organizer picks a time
+    PAGE_BOOKING = auto()  # booked on the pages, for a time at which all participants were free
+    API_BOOKING = auto()  # booked with PUT /bookings/{id}
+
+
+class EventState(StrEnum):
+    """Whether an event accepts responses. Only an open event does."""
+
+    OPEN = "open"
+    CLOSED = "closed"
+    SCHEDULED = "agreed"
+
+
+EVENT_STATES = tuple(state.value for state in EventState)
+
+
+class Series(NamedTuple):
+    """The rule by which a scheduled time repeats.
+
+    It is stored as a JSON array, so it cannot get more fields: add them to `Event` instead.
+    """
+
+    repeat: str
+    until: date
+    skipped: tuple[date, ...] = ()
+
+
+class PastSchedule(NamedTuple):
+    """Meetings that were canceled, moved or declined at `changed_at`, and their users. Stored as a JSON array."""
+
+    changed_at: int
+    user_ids: tuple[str, ...]
+    slots: tuple[Slot, ...]
+
+
+@lru_cache(maxsize=256)  # a request expands the same event once for each participant
+def _expand_series(slot: Slot, series: Series | None, timezone: str, all_day_date: date | None) -> Mapping[date, Slot]:
+    tz = timezones.get_timezone(timezone)
+    if series and all_day_date:
+        return {day: get_day_bounds(day, tz) for day in iter_series_dates(all_day_date, series.until, series.repeat)}
+    first_start, _ = slot
+    starts = iter_series_starts(first_start, series.until, series.repeat, tz) if series else [first_start]
+    return {to_local(start, tz).date(): move_slot(slot, start, tz) for start in starts}
+
+
+# Stored JSON keys, in stored order, and the attribute that each one holds. Other releases read them: never rename one.
+_EVENT_KEYS = {
+    "title": "title",
+    "timezone": "timezone",
+    "start": "start",
+    "end": "end",
+    "created_at": "created_at",
+    "key": "key_digest",
+    "place": "place",
+    "dates": "dates",
+    "weekdays": "weekdays",
+    "other_hours": "other_hours",
+    "duration": "duration",
+    "min_attendees": "min_attendees",
+    "required": "required_names",
+    "closes_at": "closes_at",
+    "slot": "slot",
+    "series": "series",
+    "members": "scheduled_user_ids",
+    "buffer": "buffer",
+    "uid": "uid",
+    "booking": "booking_id",
+    "invited": "subscribers",
+    "waiting": "response_thresholds",
+    "creator": "creator_id",
+    "left": "withdrawn_names",
+    "earlier": "past_schedules",
+    "deleted": "deleted_attendees",
+    "declined": "declined_participants",
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Event:
+    """A scheduling poll, or a booking that is stored as one. A poll has either `dates` or `weekdays`.
+
+    Attributes:
+        start: The first quarter of each day, in `timezone`.
+        end: The exclusive last quarter. If it is not after `start`, it is on the next day.
+        key_digest: The digest of the organizer's key.
+        other_hours: The start and end of days that differ from `start` and `end`.
+        required_names: The normalized names of the required participants. If it is empty, all count equally.
+        slot: The scheduled time. With a `series`, this is its first meeting.
+        scheduled_user_ids: The users who were participants when the time was scheduled.
+        buffer: Minutes that must be free before and after a booking. None for a poll.
+        uid: The iCalendar UID of an API booking.
+        booking_id: The id that the client chose for an API booking. Earlier releases stored neither this nor `uid`,
+            so adding them does not count as a change.
+        subscribers: The language of each email that gets notifications: organizers, or the invitees of a booking.
+        response_thresholds: For each email, the number of responses at which it is notified.
+        creator_id: The user whose token created the event.
+        withdrawn_names: Participants who removed their response after the event was scheduled.
+        declined_participants: The records of those participants, so that they can return. Earlier releases stored
+            only the names.
+        deleted_attendees: How many users were deleted while they had an upcoming meeting of this event.
+        unknown_fields: Fields that a later release stored. They are written back, and never shown.
+    """
+
+    id: str
+    title: str
+    timezone: str
+    start: int
+    end: int
+    created_at: datetime
+    key_digest: str
+    place: str | None = None
+    dates: tuple[date, ...] = ()
+    weekdays: tuple[int, ...] = ()
+    other_hours: Mapping[str, tuple[int, int]] = field(default_factory=dict)
+    duration: int = DEFAULT_DURATION
+    min_attendees: int | None = None
+    required_names: tuple[str, ...] = ()
+    closes_at: int | None = None
+    slot: Slot | None = None
+    series: Series | None = None
+    scheduled_user_ids: tuple[str, ...] = ()
+    buffer: int | None = None
+    uid: str | None = field(default=None, compare=False)
+    booking_id: str | None = field(default=None, compare=False)
+    subscribers: Mapping[str, str] = field(default_factory=dict)
+    response_thresholds: Mapping[str, int] = field(default_factory=dict)
+    creator_id: str | None = None
+    withdrawn_names: tuple[str, ...] = ()
+    past_schedules: tuple[PastSchedule, ...] = ()
+    deleted_attendees: int = 0
+    declined_participants: tuple[Participant, ...] = ()
+    unknown_fields: dict[str, Any] = field(default_factory=dict)
+
+    def encode(self) -> bytes:
+        """Return the stored JSON. It omits empty fields, and the id, which is part of the Redis key."""
+        data = {key: getattr(self, attribute) for key, attribute in _EVENT_KEYS.items()}
+        data["deleted"] = self.deleted_attendees or None
+        # orjson does not serialize named tuples.
+        data["series"] = tuple(self.series) if self.series else None
+        data["earlier"] = tuple(tuple(schedule) for schedule in self.past_schedules)
+        data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in self.declined_participants)
+        non_empty = {key: value for key, value in data.items() if value not in (None, (), {})}
+        return orjson.dumps(self.unknown_fields | non_empty)
+
+    @classmethod
+    def decode(cls, event_id: str, raw: bytes) -> Self:
+        data = orjson.loads(raw)
+        values = {attribute: data.pop(key) for key, attribute in _EVENT_KEYS.items() if key in data}
+        for attribute in ("weekdays", "required_names", "scheduled_user_ids", "withdrawn_names", "slot"):
+            if attribute in values:
+                values[attribute] = tuple(values[attribute])
+        values["created_at"] = datetime.fromisoformat(values["created_at"])
+        values["dates"] = tuple(map(date.fromisoformat, values.get("dates", ())))
+        values["other_hours"] = {day: tuple(bounds) for day, bounds in values.get("other_hours", {}).items()}
+        values["past_schedules"] = tuple(
+            PastSchedule(changed_at, tuple(user_ids), tuple((start, end) for start, end in slots))
+            for changed_at, user_ids, slots in values.get("past_schedules", ())
+        )
+        values["declined_participants"] = tuple(
+            Participant.decode(orjson.dumps(stored)) for stored in values.get("declined_participants", ())
+        )
+        if "series" in values:
+            repeat, until, skipped = values["series"]
+            values["series"] = Series(repeat, date.fromisoformat(until), tuple(map(date.fromisoformat, skipped)))
+        return cls(id=event_id, unknown_fields=data, **values)
+
+    @property
+    def kind(self) -> EventKind:
+        """The kind of event. An API booking from a release that stored no `uid` behaves as a page booking."""
+        if self.buffer is None:
+            return EventKind.POLL
+        return EventKind.PAGE_BOOKING if self.uid is None else EventKind.API_BOOKING
+
+    @property
+    def is_booking(self) -> bool:
+        return self.kind is not EventKind.POLL
+
+    @property
+    def is_all_day(self) -> bool:
+        """Whether this is a poll for a whole day, which is the same date in every time zone."""
+        if self.duration != DAY_MINUTES or self.is_booking:
+            return False
+        return {(self.start, self.end), *self.other_hours.values()} == {(0, week.QUARTERS_PER_DAY)}
+
+    @property
+    def days(self) -> list[str]:
+        """The ISO dates, or the names of the weekdays."""
+        if self.dates:
+            return [day.isoformat() for day in self.dates]
+        return [week.DAYS[weekday] for weekday in self.weekdays]
+
+    @property
+    def hours(self) -> Hours:
+        """The hours of each date or weekday. Hours after midnight belong to the next day."""
+        next_days = [(day + DAY).isoformat() for day in self.dates]
+        next_days += [week.DAYS[(weekday + 1) % len(week.DAYS)] for weekday in self.weekdays]
+        hours: dict[str, int] = {}
+        for day, next_day in zip(self.days, next_days, strict=True):
+            start, end = self.other_hours.get(day, (self.start, self.end))
+            if start < end:
+                hours[day] = hours.get(day, 0) | week.day_from_range(start, end)
+            else:
+                hours[day] = hours.get(day, 0) | week.day_from_range(start, week.QUARTERS_PER_DAY)
+                hours[next_day] = hours.get(next_day, 0) | week.day_from_range(0, end)
+        return hours
+
+    @property
+    def skipped_dates(self) -> tuple[date, ...]:
+        return self.series.skipped if self.series else ()
+
+    @property
+    def occurrences(self) -> Mapping[date, Slot]:
+        """The scheduled slot and its repetitions, including skipped ones, by date in the event's time zone."""
+        if not self.slot:
+            return {}
+        return _expand_series(self.slot, self.series, self.timezone, self.all_day_date(self.slot))
+
+    @property
+    def all_occurrences(self) -> Mapping[date, Slot]:
+        """Like `occurrences`, but including skipped dates before the first meeting. The event must be scheduled."""
+        occurrences = self.occurrences
+        tz = timezones.get_timezone(self.timezone)
+        first_date = min(occurrences)
+        first_slot = occurrences[first_date]
+        start_time = to_local(first_slot[0], tz).time()
+        for day in sorted(self.skipped_dates):
+            if day >= first_date:
+                break
+            start = from_local(datetime.combine(day, start_time), tz)
+            extended = replace(self, slot=move_slot(first_slot, start, tz)).occurrences
+            if first_date in extended:
+                return extended
+        return occurrences
+
+    @property
+    def meetings(self) -> list[Slot]:
+        """The occurrences that are not skipped, in order."""
+        skipped = self.skipped_dates
+        return [slot for day, slot in self.occurrences.items() if day not in skipped]
+
+    def state(self, now: datetime) -> EventState:
+        if self.slot:
+            return EventState.SCHEDULED
+        if self.closes_at is not None and from_epoch_minutes(self.closes_at) <= now:
+            return EventState.CLOSED
+        return EventState.OPEN
+
+    def upcoming_meetings(self, now: datetime) -> list[Slot]:
+        """Return the meetings that have not ended yet."""
+        now_minute = to_epoch_minutes(now)
+        return [(start, end) for start, end in self.meetings if end > now_minute]
+
+    def next_meeting(self, now: datetime) -> Slot | None:
+        """Return the first meeting that has not ended, or else the last one. None if the event is not scheduled."""
+        if upcoming := self.upcoming_meetings(now):
+            return upcoming[0]
+        meetings = self.meetings
+        return meetings[-1] if meetings else None
+
+    def is_organized_by(self, participant: Participant) -> bool:
+        """Return whether this participant is the organizer. An API booking has none."""
+        if self.kind is EventKind.API_BOOKING:
+            return False
+        return participant.key_digest == self.key_digest or (self.is_booking and participant.user_id == self.creator_id)
+
+    def may_include_date(self, day: date) -> bool:
+        """Return whether the hours of an event with dates can fall on `day` in some time zone.
+
+        That can be one day before the first date, and two after the last one, whose hours may run past midnight.
+        """
+        return self.dates[0] - DAY <= day <= self.dates[-1] + 2 * DAY
+
+    def span(self) -> tuple[int, int]:
+        """Return the start of the first hour and the end of the last hour of an event with dates."""
+        hours = self.hours
+        first_day, last_day = min(hours), max(hours)
+        start_quarter, _ = week.day_to_ranges(hours[first_day])[0]
+        _, end_quarter = week.day_to_ranges(hours[last_day])[-1]
+        return self._to_minute(first_day, start_quarter), self._to_minute(last_day, end_quarter)
+
+    def _to_minute(self, day: str, quarter: int) -> int:
+        local_time = datetime.fromisoformat(day) + quarter * week.QUARTER_MINUTES * MINUTE
+        return from_local(local_time, timezones.get_timezone(self.timezone))
+
+    def all_day_date(self, slot: Slot) -> date | None:
+        """Return the date if `slot` is a whole day in the event's time zone. Bookings always have exact times."""
+        if self.is_booking:
+            return None
+        tz = timezones.get_timezone(self.timezone)
+        day = to_local(slot[0], tz).date()
+        return day if slot == get_day_bounds(day, tz) else None
+
+    def localize_slot(self, slot: Slot, timezone: str) -> Slot:
+        """Return the slot for a participant in `timezone`. A whole day becomes the same date there."""
+        day = self.all_day_date(slot)
+        return get_day_bounds(day, timezones.get_timezone(timezone)) if day else slot
+
+    def without_dates(self, days: Collection[date]) -> Self:
+        """Return the event with these dates of its series skipped. It is unscheduled if no meeting remains."""
+        if not (self.series and days):
+            return self
+        skipped = {*self.series.skipped, *days}
+        remaining = [slot for day, slot in self.occurrences.items() if day not in skipped]
+        if not remaining:
+            return replace(self, slot=None, series=None)
+        return replace(self, slot=remaining[0], series=self.series._replace(skipped=tuple(sorted(skipped))))
+
+
+def compute_expiry(event: Event, changed_at: int) -> int:
+    """Return when an event that was last changed at `changed_at` is deleted. Both are seconds since the epoch."""
+    retention = int(RETENTION.total_seconds())
+    if event.dates:
+        _, end = event.span()
+        expiry = end * 60 + retention
+    else:
+        expiry = changed_at + int(WEEKDAY_EVENT_RETENTION.total_seconds())
+    if meetings := event.meetings:
+        _, end = meetings[-1]
+        expiry = max(expiry, end * 60 + retention)
+    return expiry

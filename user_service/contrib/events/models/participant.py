@@ -1,0 +1,133 @@
+"""A participant of an event, and their stored form."""
+
+import hashlib
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime
+from enum import Enum, auto
+from typing import TYPE_CHECKING, Any, Self
+
+import orjson
+
+from common.domain import timezones, week
+from user_service.contrib.events.models.times import Hours
+
+if TYPE_CHECKING:
+    from user_service.contrib.events.models.event import Event
+
+MAX_PARTICIPANTS = 250
+
+
+class ParticipantKind(Enum):
+    """Where the availability of a participant comes from. This is derived, and never stored."""
+
+    GUEST = auto()  # the hours that the participant entered
+    USER = auto()  # the current weekly availability, overrides and calendars of a user
+
+
+# Stored JSON keys, in stored order, and the attribute that each one holds. Other releases read them: never rename one.
+_PARTICIPANT_KEYS = {
+    "name": "name",
+    "key": "key_digest",
+    "answered_at": "responded_at",
+    "timezone": "timezone",
+    "hours": "hours",
+    "if_needed": "if_needed",
+    "asked": "shown_hours",
+    "asked_in": "shown_timezone",
+    "email": "email",
+    "user_id": "user_id",
+    "former_name": "former_name",
+    "mailbox": "notification_email",
+    "language": "language",
+    "absences": "absences",
+    "unsubscribed": "unsubscribed_digest",
+}
+_HOURS_KEYS = ("hours", "if_needed", "asked")  # stored as hexadecimal digits
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Participant:
+    """A participant of an event, and their response.
+
+    Attributes:
+        key_digest: The digest of the participant's key.
+        hours: For a guest, when they are available, in `timezone`. For a user, their `seen_hours`.
+        if_needed: The part of a guest's `hours` that is possible but not preferred.
+        shown_hours: For a guest, their `seen_hours`, in `shown_timezone`.
+        email: The user whose availability is the response. Empty for a guest.
+        user_id: The id of that user. A later owner of the same email has a different id.
+        former_name: The normalized name before the last rename.
+        notification_email: Where the participant gets notifications, in `language`.
+        absences: The dates of a series that the participant declined, in the event's time zone.
+        unsubscribed_digest: The digest of the former `notification_email`, whose links can still decline the meeting.
+        unknown_fields: Fields that a later release stored. They are written back, and never shown.
+    """
+
+    name: str
+    key_digest: str
+    responded_at: datetime
+    timezone: str = timezones.DEFAULT_TIMEZONE
+    hours: Hours = field(default_factory=dict)
+    if_needed: Hours = field(default_factory=dict)
+    shown_hours: Hours = field(default_factory=dict)
+    shown_timezone: str = ""
+    email: str = ""
+    user_id: str = ""
+    former_name: str = ""
+    notification_email: str = ""
+    language: str = ""
+    absences: tuple[date, ...] = ()
+    unsubscribed_digest: str = ""
+    unknown_fields: dict[str, Any] = field(default_factory=dict)
+
+    def encode(self) -> bytes:
+        """Return the stored JSON. It omits empty fields."""
+        data = {key: getattr(self, attribute) for key, attribute in _PARTICIPANT_KEYS.items()}
+        for key in _HOURS_KEYS:
+            data[key] = {day: week.day_to_hex(quarters) for day, quarters in data[key].items()}
+        non_empty = {key: value for key, value in data.items() if value not in ("", {}, ())}
+        return orjson.dumps(self.unknown_fields | non_empty)
+
+    @classmethod
+    def decode(cls, raw: bytes) -> Self:
+        data = orjson.loads(raw)
+        for key in _HOURS_KEYS:
+            data[key] = {day: week.day_from_hex(digits) for day, digits in data.get(key, {}).items()}
+        values = {attribute: data.pop(key) for key, attribute in _PARTICIPANT_KEYS.items() if key in data}
+        values["responded_at"] = datetime.fromisoformat(values["responded_at"])
+        values["absences"] = tuple(map(date.fromisoformat, values.get("absences", ())))
+        return cls(unknown_fields=data, **values)
+
+    @property
+    def kind(self) -> ParticipantKind:
+        return ParticipantKind.USER if self.email else ParticipantKind.GUEST
+
+    @property
+    def is_user(self) -> bool:
+        return self.kind is ParticipantKind.USER
+
+    @property
+    def seen_hours(self) -> Hours:
+        """The hours that the event had when the participant responded. Empty means the event's current hours."""
+        return self.hours if self.is_user else self.shown_hours
+
+    @property
+    def seen_timezone(self) -> str:
+        """The time zone of `seen_hours`."""
+        return self.timezone if self.is_user else self.shown_timezone
+
+    def with_seen_hours(self, hours: Hours, timezone: str) -> Self:
+        if self.is_user:
+            return replace(self, hours=hours, timezone=timezone)
+        return replace(self, shown_hours=hours, shown_timezone=timezone)
+
+    def resolve_seen_hours(self, event: "Event") -> tuple[Hours, str]:
+        """Return the hours of the event that this response covers, and their time zone."""
+        hours = self.seen_hours
+        if not hours:
+            return event.hours, event.timezone
+        return hours, event.timezone if event.is_all_day else self.seen_timezone
+
+    @property
+    def etag(self) -> str:
+        return f'"{hashlib.blake2b(self.encode(), digest_size=8).hexdigest()}"'
