@@ -9,6 +9,9 @@ from playwright.sync_api import Locator, Page
 ALL_IMPACTS = ("minor", "moderate", "serious", "critical")
 WIDTHS = (320, 390, 400, 1280)
 # iPhones zoom in, and stay zoomed, when a field with a font below 16 px gets the focus.
+TOO_WIDE_SCRIPT = """[...document.querySelectorAll("body *:not(.scroll *, .many *)")]
+  .filter((element) => element.getBoundingClientRect().right > innerWidth || element.scrollWidth > innerWidth)
+  .map((element) => element.outerHTML.slice(0, 80))"""
 SMALL_FIELDS_SCRIPT = """
 [...document.querySelectorAll("input, select, textarea")]
   .filter((field) => !/^(checkbox|radio|hidden)$/.test(field.type) && parseFloat(getComputedStyle(field).fontSize) < 16)
@@ -44,7 +47,7 @@ def assert_accessible(page: Page, impacts: Collection[str] = ALL_IMPACTS, contex
         _assert_no_axe_violations(page, width, impacts, context)
     for width in WIDTHS:
         page.set_viewport_size({"width": width, "height": 844})
-        assert page.evaluate("document.documentElement.scrollWidth") <= width
+        assert page.evaluate("document.documentElement.scrollWidth") <= width, page.evaluate(TOO_WIDE_SCRIPT)
 
 
 def double_text_size(page: Page) -> None:

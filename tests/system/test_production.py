@@ -17,7 +17,7 @@ UNSAFE = {
     "ALLOWED_HOSTS": ("meet.example.org,*", "Set ALLOWED_HOSTS to the names"),
     "ACCESS": ("open", "Set ACCESS=token"),
     "REDIS_PASSWORD": ("development", "Set REDIS_PASSWORD to a secret"),
-    "OIDC_ISSUER": ("http://login.example.org", "Set OIDC_ISSUER to an address"),
+    "OIDC_ISSUER": ("http://login.example.org", "Set OIDC_ISSUER to a URL"),
     "CALENDAR_PRIVATE_NETWORKS": ("127.0.0.0/8", "Unset CALENDAR_PRIVATE_NETWORKS."),
 }
 

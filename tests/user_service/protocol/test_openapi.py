@@ -2,6 +2,7 @@
 
 from rest_framework.test import APIClient
 
+from common.optional_apps import is_enabled
 from tests.support import openapi
 
 
@@ -17,6 +18,6 @@ def test_compact_endpoints_are_tagged_as_internal(client: APIClient) -> None:
     document = client.get("/schema?format=json").json()
 
     internal = {path for path, item in document["paths"].items() if item.get("post", {}).get("tags") == ["internal"]}
-    assert internal == {"/users/availability/query", "/events/query"}
+    assert internal == {"/users/availability/query", *(["/events/query"] if is_enabled("events") else [])}
     assert document["tags"][-1]["name"] == "internal"
     assert "among themselves" in document["tags"][-1]["description"]
