@@ -4,7 +4,7 @@ Once an event is scheduled, its users are busy at that time in all other events 
 `w2meet-events` holds these slots, with the id of the event. Events and users are stored separately, so a change takes
 three steps:
 
-1. The event is saved, and the same write queues it with the affected users (see `store.py`).
+1. The event is saved, and the same write queues it with the affected users (see `store/leases.py`).
 2. `sync_reservations` acquires the event's lease, and updates the calendars of these users.
 3. The event leaves the queue. If the process dies before that, the worker repeats step 2.
 

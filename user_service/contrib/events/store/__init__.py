@@ -1,0 +1,48 @@
+"""Events in Redis: one hash per event, with a field for the event and one for each participant.
+
+A hash is updated atomically and expires as a whole, so no part of an event can be left behind.
+
+An event and the reservations of its users cannot be updated in one step. So every write that affects reservations also
+adds the event to the reservation queue (see `leases.py`). The same write adds the event to the outbox of the
+notifications app.
+"""
+
+from user_service.contrib.events.store.canceled import get_canceled_meeting
+from user_service.contrib.events.store.leases import (
+    LEASE_SECONDS,
+    Lease,
+    acquire_lease,
+    extend_lease,
+    get_stalled_event_ids,
+    release_lease,
+)
+from user_service.contrib.events.store.reads import (
+    find_containing,
+    get,
+    get_events,
+    get_many,
+    get_or_none,
+    get_revisions,
+    iter_id_pages,
+)
+from user_service.contrib.events.store.writes import delete, rewrite, update
+
+__all__ = [
+    "LEASE_SECONDS",
+    "Lease",
+    "acquire_lease",
+    "delete",
+    "extend_lease",
+    "find_containing",
+    "get",
+    "get_canceled_meeting",
+    "get_events",
+    "get_many",
+    "get_or_none",
+    "get_revisions",
+    "get_stalled_event_ids",
+    "iter_id_pages",
+    "release_lease",
+    "rewrite",
+    "update",
+]

@@ -1,0 +1,27 @@
+"""Canceled meetings: a small hash that outlives a deleted event, so that its page can show the cancellation."""
+
+from user_service.contrib.events.models import CanceledMeeting, EventAggregate, EventKind, compute_expiry
+from user_service.contrib.events.store.hashes import REVISION_FIELD, fetch_hashes
+from user_service.store import keys
+from user_service.store.connection import Command, command
+
+_CREATOR_FIELD = "creator"
+
+
+def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
+    """Return what remains of an event if it was deleted while it was scheduled."""
+    [fields] = fetch_hashes(keys.canceled_meeting(event_id))
+    return CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode()) if fields else None
+
+
+def build_canceled_commands(aggregate: EventAggregate) -> list[Command]:
+    """Return the commands that let the page of a deleted meeting say that it was canceled."""
+    event = aggregate.event
+    if not event.slot or event.kind is EventKind.API_BOOKING:
+        return []
+    key = keys.canceled_meeting(event.id)
+    booked_by = event.creator_id if event.is_booking else None
+    return [
+        command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, booked_by or ""),
+        command("EXPIREAT", key, compute_expiry(event, aggregate.changed_at)),
+    ]

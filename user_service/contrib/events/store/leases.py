@@ -1,0 +1,126 @@
+"""The queue of events whose reservations need a sync, and the leases on them.
+
+One process at a time holds the lease of an event. Acquiring a lease revokes the previous one, whose process may have
+died.
+"""
+
+import secrets
+import time
+from collections.abc import Collection
+from typing import NamedTuple
+
+from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChanges
+from user_service.contrib.events.models import RETENTION, EventAggregate
+from user_service.contrib.events.store.hashes import (
+    REVISION_FIELD,
+    Conditions,
+    decode_aggregate,
+    fetch_hashes,
+    if_revision_is,
+)
+from user_service.contrib.events.store.reads import without_deleted_users
+from user_service.store import keys
+from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, write
+from user_service.store.users import MAX_ATTEMPTS
+
+# A lease that makes no progress for this long is taken over by the worker.
+LEASE_SECONDS = 5
+# The field for the lease token in the hash of emails whose reservations need a sync.
+_LEASE_FIELD = "turn"
+
+
+class Lease(NamedTuple):
+    """The exclusive right to sync the reservations of an event's users.
+
+    Attributes:
+        aggregate: The event at `revision`, or None if it was deleted.
+        emails: The users whose reservations may be out of date.
+    """
+
+    event_id: str
+    token: str
+    revision: str
+    aggregate: EventAggregate | None
+    emails: list[str]
+
+
+def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
+    """Acquire the lease of an event, and revoke that of any other process.
+
+    `extra_emails` are users whose reservations are about to change. If this process does not release the lease in
+    time, the worker takes over.
+
+    Raises:
+        TooManyEventChanges: Every attempt conflicted with another change.
+    """
+    token = secrets.token_hex(8)
+    sync_key = keys.pending_reservations(event_id)
+    for _ in range(MAX_ATTEMPTS):
+        fields, pending = fetch_hashes(keys.event(event_id), sync_key)
+        aggregate = without_deleted_users(decode_aggregate(event_id, fields, None)) if fields else None
+        revision = fields.get(REVISION_FIELD, b"").decode()
+        previous_token = pending.pop(_LEASE_FIELD, b"")
+        emails = sorted({*extra_emails, *pending})
+        if emails:
+            commands = [*enqueue_sync(event_id, emails), command("HSET", sync_key, _LEASE_FIELD, token)]
+        else:
+            commands = _dequeue_sync(event_id)
+        conditions = if_revision_is(event_id, revision) | if_lease_is(event_id, previous_token)
+        if write(compare_and_set(conditions, commands)):
+            return Lease(event_id, token, revision, aggregate, emails)
+    raise TooManyEventChanges
+
+
+def extend_lease(lease: Lease) -> None:
+    """Keep the worker from taking over while this process makes progress. Raise LeaseLost if it is too late."""
+    if not run(compare_and_set(if_lease_is(lease.event_id, lease.token), [_schedule_takeover(lease.event_id)])):
+        raise LeaseLost
+
+
+def release_lease(lease: Lease) -> bool:
+    """Mark the reservations as synced. Return False, and keep the lease, if the event has changed since.
+
+    Raises:
+        LeaseLost: Another process has taken over.
+    """
+    conditions = if_revision_is(lease.event_id, lease.revision) | if_lease_is(lease.event_id, lease.token)
+    if write(compare_and_set(conditions, _dequeue_sync(lease.event_id))):
+        return True
+    extend_lease(lease)
+    return False
+
+
+def get_stalled_event_ids() -> list[str]:
+    """Return queued events whose sync makes no progress, at most one per bucket."""
+    return [entry.member for entry in get_due_entries(keys.reservation_queue, int(time.time()))]
+
+
+def enqueue_sync(event_id: str, emails: Collection[str]) -> list[Command]:
+    """Return the commands that queue a reservation sync for these users."""
+    if not emails:
+        return []
+    sync_key = keys.pending_reservations(event_id)
+    fields_and_values = [item for email in emails for item in (email, "")]
+    return [
+        command("HSET", sync_key, *fields_and_values),
+        command("EXPIRE", sync_key, int(RETENTION.total_seconds())),
+        _schedule_takeover(event_id),
+    ]
+
+
+def if_lease_is(event_id: str, token: str | bytes) -> Conditions:
+    return {command("HGET", keys.pending_reservations(event_id), _LEASE_FIELD): token}
+
+
+def _dequeue_sync(event_id: str) -> list[Command]:
+    return [
+        command("DEL", keys.pending_reservations(event_id)),
+        command("ZREM", keys.reservation_queue(keys.bucket_tag(event_id)), event_id),
+    ]
+
+
+def _schedule_takeover(event_id: str) -> Command:
+    """Return the command that makes the sync due for the worker in LEASE_SECONDS."""
+    return command(
+        "ZADD", keys.reservation_queue(keys.bucket_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id
+    )

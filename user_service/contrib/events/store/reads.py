@@ -1,0 +1,102 @@
+"""Load and search events."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+import orjson
+
+from common.api.exceptions import UnknownEvent
+from user_service.contrib.events.legacy import replace_email_names
+from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.store.hashes import EVENT_FIELD, REVISION_FIELD, decode_aggregate, fetch_hashes
+from user_service.store import keys, users
+from user_service.store.connection import command, run_all, scan, script
+
+# Returns 1 if a value of the hash contains one of the arguments.
+_CONTAINS_SCRIPT = """
+local text = table.concat(redis.call('HVALS', KEYS[1]))
+for _, argument in ipairs(ARGV) do
+    if string.find(text, argument, 1, true) then return 1 end
+end
+return 0
+"""
+
+
+def get(event_id: str, default: EventAggregate | None = None) -> EventAggregate:
+    """Return an event with its participants, or else `default`.
+
+    Raises:
+        UnknownEvent: There is no such event, and no default.
+    """
+    [fields] = fetch_hashes(keys.event(event_id))
+    return to_visible(decode_aggregate(event_id, fields, default))
+
+
+def get_or_none(event_id: str) -> EventAggregate | None:
+    try:
+        return get(event_id)
+    except UnknownEvent:
+        return None
+
+
+def get_many(event_ids: Sequence[str]) -> list[EventAggregate]:
+    """Return the events that still exist, with their participants."""
+    return [aggregate for event_id in event_ids if (aggregate := get_or_none(event_id))]
+
+
+def get_events(event_ids: Sequence[str]) -> list[Event]:
+    """Return the events that still exist, without their participants."""
+    replies = run_all([command("HGET", keys.event(event_id), EVENT_FIELD) for event_id in event_ids])
+    events = []
+    for event_id, raw in zip(event_ids, replies, strict=True):
+        if raw:
+            event = Event.decode(event_id, raw)
+            may_name_emails = event.is_booking and "@" in event.title  # see `replace_email_names`
+            events.append(get(event_id, default=EventAggregate(event)).event if may_name_emails else event)
+    return events
+
+
+def iter_id_pages() -> Iterator[list[str]]:
+    """Yield the ids of all events in pages, in no particular order, from all nodes of a cluster.
+
+    An id can be yielded twice, and an event that is created during the scan may be missing.
+    """
+    for page in scan(keys.EVENT_PATTERN):
+        yield [key.rpartition(":")[2] for key in page]
+
+
+def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
+    """Return the revision of each event, or None if it does not exist."""
+    replies = run_all([command("HGET", keys.event(event_id), REVISION_FIELD) for event_id in event_ids])
+    return {event_id: int(reply) if reply else None for event_id, reply in zip(event_ids, replies, strict=True)}
+
+
+def find_containing(event_ids: Sequence[str], values: Collection[str]) -> set[str]:
+    """Return those events in which any stored string equals one of `values`. Redis searches, so this loads no event."""
+    json_strings = [orjson.dumps(value) for value in values]
+    replies = run_all([script(_CONTAINS_SCRIPT, [keys.event(event_id)], *json_strings) for event_id in event_ids])
+    return {event_id for event_id, is_found in zip(event_ids, replies, strict=True) if is_found}
+
+
+def to_visible(stored: EventAggregate) -> EventAggregate:
+    """Return a stored event as callers see and edit it."""
+    return replace_email_names(without_deleted_users(stored))
+
+
+def without_deleted_users(aggregate: EventAggregate) -> EventAggregate:
+    """Hide participants whose user was deleted. The next update of the event removes them from Redis."""
+    emails = {participant.email for participant in aggregate.user_participants}
+    if not emails:
+        return aggregate
+    user_ids = users.get_ids(sorted(emails))
+    participants = {
+        name: participant
+        for name, participant in aggregate.participants.items()
+        if not participant.is_user or user_ids.get(participant.email) == participant.user_id
+    }
+    if len(participants) == len(aggregate.participants):
+        return aggregate
+    required_names = tuple(name for name in aggregate.event.required_names if name in participants)
+    event = replace(aggregate.event, required_names=required_names)
+    hidden_count = len(aggregate.participants) - len(participants)
+    return replace(aggregate, event=event, participants=participants, hidden_count=hidden_count)

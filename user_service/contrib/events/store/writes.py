@@ -1,0 +1,220 @@
+"""Update and delete events. Each write also queues the reservation sync and the notifications that it causes."""
+
+import time
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from django.conf import settings
+
+from common.domain.group import name_sort_key
+from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChanges, TooManyParticipants
+from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, EventKind, Slot
+from user_service.contrib.events.store.canceled import build_canceled_commands, get_canceled_meeting
+from user_service.contrib.events.store.hashes import (
+    EVENT_FIELD,
+    REVISION_FIELD,
+    Conditions,
+    build_save_commands,
+    decode_aggregate,
+    diff_fields,
+    fetch_hashes,
+    if_revision_is,
+)
+from user_service.contrib.events.store.leases import enqueue_sync, if_lease_is
+from user_service.contrib.events.store.reads import get, to_visible, without_deleted_users
+from user_service.store import keys
+from user_service.store.connection import Command, Transaction, command, compare_and_set, run, write
+from user_service.store.users import MAX_ATTEMPTS
+
+# Within this margin of MAX_PARTICIPANTS, participants are added one at a time, so that no race can exceed the limit.
+_NEARLY_FULL_MARGIN = 50
+
+
+def update(
+    event_id: str,
+    edit: Callable[[EventAggregate], EventAggregate],
+    lease_token: str = "",
+    default: EventAggregate | None = None,
+) -> EventAggregate:
+    """Atomically save the aggregate that `edit` returns. If the event does not exist, `edit` receives `default`.
+
+    `edit` is called again if the event or an affected participant was changed concurrently. Changes of different
+    participants do not conflict. If `edit` changes nothing, the revision stays the same. Its exceptions propagate.
+
+    Raises:
+        UnknownEvent: There is no such event, and no default.
+        TooManyParticipants: The change would exceed MAX_PARTICIPANTS.
+        LeaseLost: `lease_token` is given, and is not the token of the current lease.
+        TooManyEventChanges: Every attempt conflicted with another change.
+    """
+    for _ in range(MAX_ATTEMPTS):
+        [fields] = fetch_hashes(keys.event(event_id))
+        old = decode_aggregate(event_id, fields, default)
+        new = _with_schedule_history(old, edit(to_visible(old)))
+        is_unchanged = old.is_saved and new.event == old.event and new.participants == old.participants
+        # With REDIS_REPLICAS, write no-ops too: a retry must still WAIT for the replicas.
+        if is_unchanged and not settings.REDIS_REPLICAS and new.event.encode() == fields[EVENT_FIELD]:
+            return old
+        if len(new.participants) > max(MAX_PARTICIPANTS, len(old.participants)):
+            raise TooManyParticipants
+        if is_unchanged:
+            new = replace(new, revision=old.revision, changed_at=old.changed_at)
+        else:
+            new = replace(new, revision=_get_last_revision(old) + 1, changed_at=int(time.time()))
+
+        changed_fields = diff_fields(old, new)
+        conditions = _build_update_conditions(old, new, fields, changed_fields)
+        if lease_token:
+            conditions |= if_lease_is(event_id, lease_token)
+        if write(compare_and_set(conditions, _build_update_commands(old, new, changed_fields))):
+            _forget_unsubscribed(old, new)
+            participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
+            return replace(new, participants=participants, hidden_count=0)
+        if lease_token and not run(compare_and_set(if_lease_is(event_id, lease_token), [])):
+            raise LeaseLost
+    raise TooManyEventChanges
+
+
+def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> None:
+    """Delete an event with its participants, unless `precondition` raises.
+
+    Raises:
+        UnknownEvent: There is no such event.
+        TooManyEventChanges: Every attempt conflicted with another change.
+    """
+    for _ in range(MAX_ATTEMPTS):
+        aggregate = get(event_id)
+        precondition(aggregate)
+        emails = {attendance.email for attendance in _get_attendances(aggregate)}
+        commands = [command("DEL", keys.event(event_id)), *enqueue_sync(event_id, emails)]
+        commands += build_canceled_commands(aggregate)
+        if aggregate.recipients:
+            commands.append(_enqueue_notifications(event_id, due_at=0))
+        if write(compare_and_set(if_revision_is(event_id, aggregate.revision), commands)):
+            return
+    raise TooManyEventChanges
+
+
+def rewrite(
+    event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, Sequence[Transaction]]]
+) -> EventAggregate | None:
+    """Like `update`, for changes of users. Return the result, or None if the event does not exist any more.
+
+    `edit` also sees the participants of deleted users, and returns transactions that are part of the same write.
+    Removed participants keep their reservations. A booking that loses its last attendee is deleted.
+
+    Raises:
+        TooManyEventChanges: Every attempt conflicted with another change.
+    """
+    for _ in range(MAX_ATTEMPTS):
+        [fields] = fetch_hashes(keys.event(event_id))
+        if not fields:
+            return None
+        old = decode_aggregate(event_id, fields, None)
+        new, transactions = edit(old)
+        has_lost_attendees = new.event.is_booking and len(new.participants) < len(old.participants)
+        is_abandoned = has_lost_attendees and not without_deleted_users(new).participants
+        commands = []
+        if is_abandoned:
+            commands = [command("DEL", keys.event(event_id)), *build_canceled_commands(old)]
+        elif new != old:
+            new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
+            added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
+            commands = build_save_commands(old, new, diff_fields(old, new)) + enqueue_sync(event_id, added_emails)
+        if commands and old.recipients:
+            commands.append(_enqueue_notifications(event_id, due_at=int(time.time())))
+
+        conditions = if_revision_is(event_id, old.revision)
+        for transaction in transactions:
+            conditions |= transaction.conditions
+            commands += transaction.changes
+        if not commands or write(compare_and_set(conditions, commands)):
+            return None if is_abandoned else new
+    raise TooManyEventChanges
+
+
+def _get_last_revision(aggregate: EventAggregate) -> int:
+    """Return the revision that the next one follows.
+
+    A canceled meeting that is booked again from the same form has the same UID, so its SEQUENCE must keep growing.
+    """
+    if aggregate.is_saved or aggregate.event.kind is not EventKind.PAGE_BOOKING:
+        return aggregate.revision
+    canceled = get_canceled_meeting(aggregate.event.id)
+    return canceled.revision if canceled else 0
+
+
+def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAggregate:
+    """Record which meetings an update removes, and which users take part when it schedules the event."""
+    new = new.with_past_schedule(old, int(time.time()) // 60)
+    attendees_changed = new.event.is_booking and new.participants.keys() != old.participants.keys()
+    if new.event.slot == old.event.slot and not attendees_changed:
+        return new
+    user_ids = sorted(participant.user_id for participant in new.user_participants) if new.event.slot else []
+    deleted_attendees = new.event.deleted_attendees if new.event.slot else 0
+    return new.with_event(replace(new.event, scheduled_user_ids=tuple(user_ids), deleted_attendees=deleted_attendees))
+
+
+def _build_update_conditions(
+    old: EventAggregate, new: EventAggregate, stored_fields: Mapping[str, bytes], changed_fields: Collection[str]
+) -> Conditions:
+    """Return the conditions of an update. They let different participants respond concurrently, where possible."""
+    is_nearly_full = len(new.participants) > max(MAX_PARTICIPANTS - _NEARLY_FULL_MARGIN, len(old.participants))
+    is_exclusive = EVENT_FIELD in changed_fields or is_nearly_full
+    watched = [REVISION_FIELD] if is_exclusive else [EVENT_FIELD, *changed_fields]
+    key = keys.event(old.event.id)
+    return {command("HGET", key, name): stored_fields.get(name, b"") for name in watched}
+
+
+def _build_update_commands(
+    old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
+) -> list[Command]:
+    """Return the commands that save an update, and queue the notifications and the reservation sync for it."""
+    event_id = old.event.id
+    commands = build_save_commands(old, new, changed_fields)
+    if not old.is_saved and new.revision > 1:
+        commands.append(command("DEL", keys.canceled_meeting(event_id)))
+    if old.recipients or new.recipients or new.event.response_thresholds:
+        commands.append(_enqueue_notifications(event_id, due_at=new.changed_at))
+    changed_attendances = _get_attendances(old) ^ _get_attendances(new)
+    return commands + enqueue_sync(event_id, {attendance.email for attendance in changed_attendances})
+
+
+def _forget_unsubscribed(old: EventAggregate, new: EventAggregate) -> None:
+    """Remove unsubscribed addresses from the delivery log, so that they get no cancellation.
+
+    Removed participants, and invitees who are removed from an API booking, do get one.
+    """
+    if new.event.kind is EventKind.API_BOOKING:
+        return
+    remaining_user_ids = {participant.user_id for participant in new.user_participants}  # their names may change
+    removed = {
+        participant.notification_email
+        for name, participant in old.participants.items()
+        if name not in new.participants and participant.user_id not in remaining_user_ids
+    }
+    if unsubscribed := old.recipients.keys() - new.recipients.keys() - removed:
+        write(command("HDEL", keys.delivery_log(old.event.id), *unsubscribed))
+
+
+class _Attendance(NamedTuple):
+    """The meetings that one user attends."""
+
+    email: str
+    user_id: str
+    meetings: tuple[Slot, ...]
+
+
+def _get_attendances(aggregate: EventAggregate) -> set[_Attendance]:
+    event = aggregate.event
+    if not event.slot:
+        return set()
+    return {
+        _Attendance(participant.email, participant.user_id, tuple(event.without_dates(participant.absences).meetings))
+        for participant in aggregate.user_participants
+    }
+
+
+def _enqueue_notifications(event_id: str, due_at: int) -> Command:
+    return command("ZADD", keys.outbox(keys.bucket_tag(event_id)), due_at, event_id)
