@@ -6,30 +6,22 @@ event's current hours, until those change.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from datetime import date, datetime, timedelta
-from typing import NamedTuple
+from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 
 from django.utils import timezone
-from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.concurrency import acquire_heavy_request_permit
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER, Intervals, clip, compact, iter_whole_days, merge, subtract, widen
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds
-from common.domain.window import Window, WindowError, resolve
 from common.domain.yielding import yield_often
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
-from user_service.contrib.events import store
-from user_service.contrib.events.exceptions import NoResponses
 from user_service.contrib.events.models import (
     Event,
     EventAggregate,
     Participant,
     Slot,
-    from_epoch_minutes,
     hours_to_intervals,
     to_epoch_minutes,
 )
@@ -39,110 +31,8 @@ from user_service.store import availability
 
 # How far ahead a user's response to an event on weekdays reveals their availability.
 WEEKDAY_RESPONSE_HORIZON = timedelta(days=366)
-# With more participants than this, responses with many short intervals can take a second of CPU time.
-HEAVY_QUERY_PARTICIPANTS = 50
-# For all participants of one query together. 200 participants with three busy times a day have fewer in a year.
-MAX_TOTAL_INTERVALS = 300_000
 # The same date in another time zone can begin or end this much later or earlier: a day, and 26 hours of UTC offsets.
 _ALL_DAY_MARGIN = 3 * DAY_MINUTES
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class EventQuery:
-    """A query for the availability of an event's participants. The event provides the defaults.
-
-    Attributes:
-        repeat: The frequency, if the query is for a series.
-        run_over: Minutes after `end` that the result covers as well.
-    """
-
-    event_id: str
-    start: datetime | date | None = None
-    end: datetime | date | None = None
-    timezone: str | None = None
-    min_attendees: int | None = None
-    repeat: str | None = None
-    run_over: int = 0
-
-
-class Quorum(NamedTuple):
-    """Who has to attend, by name: at least `min_attendees` of the `attendees`, including all `required` ones."""
-
-    attendees: list[str]
-    optional_attendees: list[str]
-    min_attendees: int
-    required: list[str]
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class EventAvailability:
-    """The result of an EventQuery.
-
-    Anyone with the link can read it. So it has no weekly availability, time zones, reasons or real names of users, and
-    nothing outside the hours of the event.
-
-    Attributes:
-        hours: The hours of the event in the window.
-        busy: When each participant is unavailable in those hours, by name.
-        not_preferred: For guests with hours that are only possible if needed: those hours and their `busy` time.
-        has_incomplete_calendars: Whether the busy time of some user is not fully known.
-    """
-
-    event: Event
-    window: Window
-    quorum: Quorum
-    hours: Intervals
-    busy: Mapping[str, Intervals]
-    not_preferred: Mapping[str, Intervals]
-    has_incomplete_calendars: bool
-
-
-def query_availability(query: EventQuery) -> EventAvailability:
-    """Return when the participants of an event are unavailable.
-
-    Raises:
-        UnknownEvent: There is no such event.
-        NoResponses: The event has no participants.
-        ValidationError: The window is invalid, has none of the event's hours, or has too many intervals.
-    """
-    aggregate = store.get(query.event_id)
-    event, participants = aggregate.event, aggregate.participants
-    now = timezone.now()
-    if not participants:
-        raise NoResponses
-    if len(participants) > HEAVY_QUERY_PARTICIPANTS:
-        acquire_heavy_request_permit()
-
-    window = _resolve_window(event, query, now)
-    end = window.extend(query.run_over).end
-    hours = hours_to_intervals(event.hours, event.timezone, window.start, end)
-    if not hours:
-        raise _window_error("start", "The event has no hours in this window.")
-
-    users = _get_users_by_id(aggregate, window.start, end)
-    busy: dict[str, Intervals] = {}
-    not_preferred: dict[str, Intervals] = {}
-    interval_count = 0
-    for participant_count, participant in enumerate(yield_often(participants.values()), start=1):
-        name = participant.name
-        busy[name] = get_unavailable_intervals(event, participant, users.get(participant.user_id), hours, now)
-        if participant.if_needed:
-            not_preferred[name] = get_unavailable_intervals(event, _with_preferred_hours(participant), None, hours, now)
-        interval_count += len(busy[name]) + len(not_preferred.get(name, ()))
-        if interval_count > MAX_TOTAL_INTERVALS:
-            # Assume that the remaining participants have as many intervals.
-            allowed_share = MAX_TOTAL_INTERVALS * participant_count / (interval_count * len(participants))
-            raise _too_many_intervals_error(end - window.start, allowed_share)
-
-    return EventAvailability(
-        event=event,
-        window=window,
-        quorum=_resolve_quorum(aggregate, query),
-        hours=hours,
-        busy=busy,
-        not_preferred=not_preferred,
-        has_incomplete_calendars=any(user.calendars and user.calendars.is_incomplete(end) for user in users.values()),
-    )
 
 
 def get_conflicts(
@@ -231,6 +121,18 @@ def get_user_availability(event: Event, emails: Sequence[str], start: int, end: 
     return users
 
 
+def get_users_by_id(aggregate: EventAggregate, start: int, end: int) -> dict[str, Availability]:
+    """Return the availability of the participating users. It is keyed by id, because an email can change hands."""
+    event = aggregate.event
+    emails_by_id = {participant.user_id: participant.email for participant in aggregate.user_participants}
+    users = get_user_availability(event, list(emails_by_id.values()), start, end)
+    users = [user for user in users if user.id in emails_by_id]
+    if event.slot or event.past_schedules:
+        lookup_range = _get_lookup_range(event, start, end)
+        users = list(exclude_reservations([aggregate], users, lambda user: [lookup_range]))
+    return {user.id: user for user in users}
+
+
 def exclude_reservations(
     aggregates: Sequence[EventAggregate],
     users: Sequence[Availability],
@@ -253,6 +155,18 @@ def exclude_reservations(
         ]
         busy = get_other_busy_intervals(calendars, event_ids, get_slots(user), past_slots, meetings, buffer)
         yield user._replace(busy=compact(widen(busy, buffer)))
+
+
+def get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:
+    """Return the times between `start` and `end` that the participant's response covers."""
+    if event.is_booking:
+        return ((start, end),)
+    hours, timezone_name = participant.resolve_seen_hours(event)
+    seen = hours_to_intervals(hours, timezone_name, start, end)
+    if participant.is_user and hours.keys() <= set(week.DAYS):
+        earliest = to_epoch_minutes(now - DAY)  # includes all of today, in any time zone
+        return tuple(clip(seen, earliest, to_epoch_minutes(now + WEEKDAY_RESPONSE_HORIZON)))
+    return seen
 
 
 def get_unconfirmed_names(aggregate: EventAggregate, now: datetime) -> set[str]:
@@ -307,12 +221,6 @@ def _get_user_hours(user: Availability) -> dict[str, int]:
     return hours
 
 
-def _with_preferred_hours(participant: Participant) -> Participant:
-    """Return a guest without the hours that are only possible if needed."""
-    preferred = {day: quarters & ~participant.if_needed.get(day, 0) for day, quarters in participant.hours.items()}
-    return replace(participant, hours=preferred)
-
-
 def _get_free_days(
     event: Event, free: Intervals, participant_tz: ZoneInfo, lookup_range: tuple[int, int], *, needs_whole_day: bool
 ) -> Intervals:
@@ -335,84 +243,3 @@ def _get_free_days(
         if not subtract([needed], free):
             free_days.append((start, end))
     return merge(free_days)
-
-
-def get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:
-    """Return the times between `start` and `end` that the participant's response covers."""
-    if event.is_booking:
-        return ((start, end),)
-    hours, timezone_name = participant.resolve_seen_hours(event)
-    seen = hours_to_intervals(hours, timezone_name, start, end)
-    if participant.is_user and hours.keys() <= set(week.DAYS):
-        earliest = to_epoch_minutes(now - DAY)  # includes all of today, in any time zone
-        return tuple(clip(seen, earliest, to_epoch_minutes(now + WEEKDAY_RESPONSE_HORIZON)))
-    return seen
-
-
-def _get_users_by_id(aggregate: EventAggregate, start: int, end: int) -> dict[str, Availability]:
-    """Return the availability of the participating users. It is keyed by id, because an email can change hands."""
-    event = aggregate.event
-    emails_by_id = {participant.user_id: participant.email for participant in aggregate.user_participants}
-    users = get_user_availability(event, list(emails_by_id.values()), start, end)
-    users = [user for user in users if user.id in emails_by_id]
-    if event.slot or event.past_schedules:
-        lookup_range = _get_lookup_range(event, start, end)
-        users = list(exclude_reservations([aggregate], users, lambda user: [lookup_range]))
-    return {user.id: user for user in users}
-
-
-def _resolve_quorum(aggregate: EventAggregate, query: EventQuery) -> Quorum:
-    event = aggregate.event
-    min_attendees = query.min_attendees or event.min_attendees
-    if min_attendees is None and query.repeat and not event.required_names:
-        min_attendees = 1
-    names = [participant.name for participant in aggregate.participants.values()]
-    required = [
-        participant.name for name, participant in aggregate.participants.items() if name in event.required_names
-    ]
-    if required and min_attendees is None:
-        optional = [name for name in names if name not in required]
-        return Quorum(attendees=required, optional_attendees=optional, min_attendees=len(required), required=[])
-    # If there are fewer participants than the quorum, all of them have to attend.
-    min_attendees = min(min_attendees or len(names), len(names))
-    return Quorum(attendees=names, optional_attendees=[], min_attendees=min_attendees, required=required)
-
-
-def _resolve_window(event: Event, query: EventQuery, now: datetime) -> Window:
-    """Return the window of a query. By default it is the rest of the event, or seven whole days for weekdays."""
-    # An all-day event has the same dates in every time zone.
-    tz = timezones.get_timezone(event.timezone if event.is_all_day else query.timezone or event.timezone)
-    if event.dates and query.repeat:
-        message = "This event asks about single dates. Only an event on weekdays can repeat."
-        raise ValidationError({"repeat": ErrorDetail(message, code="single_dates")})
-    start, end = query.start, query.end
-    if event.dates:
-        event_start, event_end = event.span()
-        earliest = compute_earliest_start(event, tz, now)
-        is_over = earliest >= event_end
-        start = start or from_epoch_minutes(event_start if is_over else max(event_start, earliest))
-        end = end or from_epoch_minutes(event_end)
-    else:
-        start = start or _compute_week_start(event, now)
-    try:
-        return resolve(start, end, tz, now, is_series=query.repeat is not None)
-    except WindowError as exc:
-        raise _window_error(exc.field, str(exc)) from None
-
-
-def _compute_week_start(event: Event, now: datetime) -> datetime:
-    """Return the midnight from which a week contains each weekday once, with all of its hours still ahead."""
-    local_now = now.astimezone(timezones.get_timezone(event.timezone))
-    midnight = local_now.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
-    past_hours = hours_to_intervals(event.hours, event.timezone, to_epoch_minutes(midnight), to_epoch_minutes(now))
-    return midnight + DAY if past_hours else midnight
-
-
-def _too_many_intervals_error(window_minutes: int, allowed_share: float) -> ValidationError:
-    weeks = max(1, int(window_minutes * MINUTE / timedelta(weeks=1) * allowed_share))
-    message = f"These people are free at too many separate times. Ask about a window of {weeks} weeks at most."
-    return _window_error("end", message)
-
-
-def _window_error(field: str, message: str) -> ValidationError:
-    return ValidationError({field: ErrorDetail(message, code="invalid_window")})

@@ -9,7 +9,7 @@ from user_service.contrib.events.serializers.availability import (
     EventAvailabilityQuerySerializer,
     EventAvailabilitySerializer,
 )
-from user_service.contrib.events.services.availability import query_availability
+from user_service.contrib.events.services.queries import query_availability
 from user_service.contrib.events.views.base import EventBaseView
 
 

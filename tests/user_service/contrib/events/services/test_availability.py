@@ -9,7 +9,7 @@ import time_machine
 from common.domain.timezones import EPOCH, MINUTE
 from tests.support.events import TUESDAY_NOON
 from tests.support.problems import assert_problem, get_field_errors
-from user_service.contrib.events.services import availability
+from user_service.contrib.events.services import queries
 
 
 def _query(api_request: Any, event: Any, **body: Any) -> Any:
@@ -216,7 +216,7 @@ def test_window_with_too_many_intervals_is_rejected_with_a_length_that_works(
     event = create_event(dates=None, weekdays=["monday", "tuesday"])
     for name in ("Ann", "Ben"):
         respond(event, name, *({"day": "monday", "start": f"{hour}:00", "end": f"{hour}:30"} for hour in (11, 12, 13)))
-    monkeypatch.setattr(availability, "MAX_TOTAL_INTERVALS", 20)
+    monkeypatch.setattr(queries, "MAX_TOTAL_INTERVALS", 20)
     year = {"event": event.path.rpartition("/")[2], "start": "2030-01-01", "end": "2031-01-01", "repeat": "weekly"}
 
     rejected = api_request("POST", "/events/query", year)
