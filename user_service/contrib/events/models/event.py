@@ -109,14 +109,34 @@ _EVENT_KEYS = {
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Event:
-    """A scheduling poll, or a booking that is stored as one. A poll has either `dates` or `weekdays`.
+class EventFields:
+    """The fields that the organizer sets when creating an event. A poll has either `dates` or `weekdays`.
 
     Attributes:
-        start: The first quarter of each day, in `timezone`.
-        end: The exclusive last quarter. If it is not after `start`, it is on the next day.
-        key_digest: The digest of the organizer's key.
+        start: The quarter at which each day starts, in `timezone`.
+        end: The quarter at which each day ends, exclusive. If it is not after `start`, it is on the next day.
         other_hours: The start and end of days that differ from `start` and `end`.
+    """
+
+    title: str
+    timezone: str
+    start: int
+    end: int
+    place: str | None = None
+    dates: tuple[date, ...] = ()
+    weekdays: tuple[int, ...] = ()
+    other_hours: Mapping[str, tuple[int, int]] = field(default_factory=dict)
+    duration: int = DEFAULT_DURATION
+    min_attendees: int | None = None
+    closes_at: int | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Event(EventFields):
+    """A scheduling poll, or a booking that is stored as one.
+
+    Attributes:
+        key_digest: The digest of the organizer's key.
         required_names: The normalized names of the required participants. If it is empty, all count equally.
         slot: The scheduled time. With a `series`, this is its first meeting.
         scheduled_user_ids: The users who were participants when the time was scheduled.
@@ -135,20 +155,9 @@ class Event:
     """
 
     id: str
-    title: str
-    timezone: str
-    start: int
-    end: int
     created_at: datetime
     key_digest: str
-    place: str | None = None
-    dates: tuple[date, ...] = ()
-    weekdays: tuple[int, ...] = ()
-    other_hours: Mapping[str, tuple[int, int]] = field(default_factory=dict)
-    duration: int = DEFAULT_DURATION
-    min_attendees: int | None = None
     required_names: tuple[str, ...] = ()
-    closes_at: int | None = None
     slot: Slot | None = None
     series: Series | None = None
     scheduled_user_ids: tuple[str, ...] = ()

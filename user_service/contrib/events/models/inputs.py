@@ -5,25 +5,13 @@ from dataclasses import asdict, dataclass, field, replace
 from datetime import date, datetime
 from typing import Any, NamedTuple, TypedDict
 
-from user_service.contrib.events.models.event import DEFAULT_DURATION, Event
+from user_service.contrib.events.models.event import Event, EventFields
 from user_service.contrib.events.models.times import Hours
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class EventInput:
-    """The validated fields of a new event, in the form that `Event` has them."""
-
-    title: str
-    timezone: str
-    start: int
-    end: int
-    place: str | None = None
-    dates: tuple[date, ...] = ()
-    weekdays: tuple[int, ...] = ()
-    other_hours: Mapping[str, tuple[int, int]] = field(default_factory=dict)
-    duration: int = DEFAULT_DURATION
-    min_attendees: int | None = None
-    closes_at: int | None = None
+class EventInput(EventFields):
+    """The validated fields of a new event."""
 
     def to_event(
         self, *, created_at: datetime, event_id: str = "", key_digest: str = "", creator_id: str | None = None
@@ -33,7 +21,7 @@ class EventInput:
 
 
 class EventChanges(TypedDict, total=False):
-    """The validated fields of an update. They have the form of `Event`, except that `required_people` are names."""
+    """The validated fields of an update: any of `EventFields`, and the names of the required participants."""
 
     title: str
     timezone: str
