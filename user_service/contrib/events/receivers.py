@@ -20,9 +20,9 @@ def remove_from_all_events(
         report(organizer.email, build_event_url(event))
 
 
-def move_meetings(*, old_user: User, new_user: User, **kwargs: Any) -> None:
-    services.move_meetings(old_user, new_user.email)
+def change_email_in_meetings(*, old_user: User, new_user: User, **kwargs: Any) -> None:
+    services.change_email_in_meetings(old_user, new_user.email)
 
 
-def move_in_all_events(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
-    services.move_in_all_events(old_user, new_user.email, track)
+def change_email_in_all_events(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
+    services.change_email_in_all_events(old_user, new_user.email, track)

@@ -17,7 +17,7 @@ from common.api.serializers import ServiceSerializer, StrictSerializer
 from common.domain import week
 from common.domain.sync_status import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
 from user_service.contrib.events.fields import MinuteIntervalsField
-from user_service.contrib.events.services.queries import EventAvailability, EventQuery
+from user_service.contrib.events.services.queries import EventAvailability, EventAvailabilityQuery
 from user_service.serializers.availability import AvailabilityBatchSerializer
 
 _ALWAYS_AVAILABLE = week.to_hex((1 << week.QUARTERS_PER_WEEK) - 1)
@@ -47,8 +47,8 @@ class EventAvailabilityQuerySerializer(StrictSerializer):
         default=0, min_value=0, max_value=MAX_DURATION_MINUTES, help_text="Also cover this many minutes after `end`."
     )
 
-    def create(self, validated_data: dict[str, Any]) -> EventQuery:
-        return EventQuery(**validated_data)
+    def create(self, validated_data: dict[str, Any]) -> EventAvailabilityQuery:
+        return EventAvailabilityQuery(**validated_data)
 
 
 @extend_schema_serializer(component_name="EventQuestion")

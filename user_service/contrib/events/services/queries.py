@@ -37,7 +37,7 @@ MAX_TOTAL_INTERVALS = 300_000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class EventQuery:
+class EventAvailabilityQuery:
     """A query for the availability of an event's participants. The event provides the defaults.
 
     Attributes:
@@ -65,7 +65,7 @@ class Quorum(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EventAvailability:
-    """The result of an EventQuery.
+    """The result of an EventAvailabilityQuery.
 
     Anyone with the link can read it. So it has no weekly availability, time zones, reasons or real names of users, and
     nothing outside the hours of the event.
@@ -86,7 +86,7 @@ class EventAvailability:
     has_incomplete_calendars: bool
 
 
-def query_availability(query: EventQuery) -> EventAvailability:
+def query_availability(query: EventAvailabilityQuery) -> EventAvailability:
     """Return when the participants of an event are unavailable.
 
     Raises:
@@ -140,7 +140,7 @@ def _with_preferred_hours(participant: Participant) -> Participant:
     return replace(participant, hours=preferred)
 
 
-def _resolve_quorum(aggregate: EventAggregate, query: EventQuery) -> Quorum:
+def _resolve_quorum(aggregate: EventAggregate, query: EventAvailabilityQuery) -> Quorum:
     event = aggregate.event
     min_attendees = query.min_attendees or event.min_attendees
     if min_attendees is None and query.repeat and not event.required_names:
@@ -157,7 +157,7 @@ def _resolve_quorum(aggregate: EventAggregate, query: EventQuery) -> Quorum:
     return Quorum(attendees=names, optional_attendees=[], min_attendees=min_attendees, required=required)
 
 
-def _resolve_window(event: Event, query: EventQuery, now: datetime) -> Window:
+def _resolve_window(event: Event, query: EventAvailabilityQuery, now: datetime) -> Window:
     """Return the window of a query. By default it is the rest of the event, or seven whole days for weekdays."""
     # An all-day event has the same dates in every time zone.
     tz = timezones.get_timezone(event.timezone if event.is_all_day else query.timezone or event.timezone)

@@ -267,11 +267,11 @@ def build_rescheduled_booking(
     if _has_new_meetings(aggregate.event, event):
         check_can_book(caller, aggregate)
     if set(event.meetings).isdisjoint(aggregate.event.meetings):
-        return _invite_again(aggregate, event, caller)
+        return _reinvite_declined(aggregate, event, caller)
     return aggregate.with_event(event)
 
 
-def _invite_again(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
+def _reinvite_declined(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
     """Return the moved booking. Attendees who had declined are invited to the new meetings at which they are free."""
     declined = get_invitable_again(caller, old)
     partly_declined = [participant for participant in old.participants.values() if participant.absences]
@@ -288,9 +288,9 @@ def _invite_again(old: EventAggregate, new_event: Event, caller: Caller | None) 
         absences = tuple(day for day in participant.absences if day in busy_dates[participant.name])
         aggregate = aggregate.with_participant(participant.name, replace(participant, absences=absences))
 
-    never_free = _filter_blocking(new_event, conflicts)
+    blocking_conflicts = _filter_blocking(new_event, conflicts)
     for participant in declined:
-        if participant.name not in never_free and len(aggregate.participants) < MAX_PARTICIPANTS:
+        if participant.name not in blocking_conflicts and len(aggregate.participants) < MAX_PARTICIPANTS:
             restored = replace(participant, absences=busy_dates[participant.name])
             aggregate = aggregate.with_restored_participant(participant).with_participant(participant.name, restored)
             withdrawn_names = tuple(name for name in aggregate.event.withdrawn_names if name != participant.name)

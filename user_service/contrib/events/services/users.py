@@ -49,14 +49,14 @@ class UserChange:
 def remove_from_meetings(user: User) -> None:
     """Remove a user from all events in which they have a reservation."""
     for event_id in get_reserved_events([user.email], 0, FOREVER):
-        _rewrite(event_id, partial(_remove_users, {user.email: user}))
+        _update_event(event_id, partial(_remove_users, {user.email: user}))
 
 
 def remove_from_all_events(users: DeletedUsers, track: ProgressTracker) -> Iterator[tuple[User, Event]]:
     """Remove users from all events. Yield each event that continues without its organizer, and that organizer."""
     users_by_id = {user.id: user for user in users.values() if user and user.id}
     for event_id in _find_events([*users, *users_by_id], track):
-        aggregate = _rewrite(event_id, partial(_remove_users, users))
+        aggregate = _update_event(event_id, partial(_remove_users, users))
         if aggregate is None:
             continue
         event = aggregate.event
@@ -65,18 +65,18 @@ def remove_from_all_events(users: DeletedUsers, track: ProgressTracker) -> Itera
             yield organizer, event
 
 
-def move_meetings(old_user: User, new_email: str) -> None:
+def change_email_in_meetings(old_user: User, new_email: str) -> None:
     """Move a user to their new email in all events in which they have a reservation."""
     for event_id in get_reserved_events([old_user.email, new_email], 0, FOREVER):
-        _rewrite(event_id, partial(_move_user, old_user, new_email))
+        _update_event(event_id, partial(_change_email, old_user, new_email))
         # The reservations under the new email are a copy, and the event may have changed since it was made.
         sync_reservations(event_id, [new_email])
 
 
-def move_in_all_events(old_user: User, new_email: str, track: ProgressTracker) -> None:
+def change_email_in_all_events(old_user: User, new_email: str, track: ProgressTracker) -> None:
     """Move a user to their new email in all events."""
     for event_id in _find_events([old_user.email], track):
-        aggregate = _rewrite(event_id, partial(_move_user, old_user, new_email))
+        aggregate = _update_event(event_id, partial(_change_email, old_user, new_email))
         if aggregate and aggregate.event.slot:
             sync_reservations(event_id)
 
@@ -92,7 +92,7 @@ def _find_events(values: Collection[str], track: ProgressTracker) -> Iterator[st
     return filter(None, track(iter_pages(), "Events"))
 
 
-def _rewrite(
+def _update_event(
     event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, UserChange]]
 ) -> EventAggregate | None:
     def edit_with_related_data(stored: EventAggregate) -> tuple[EventAggregate, list[Transaction]]:
@@ -100,18 +100,18 @@ def _rewrite(
         responses = event_users_changing.send(Event, event_id=event_id, change=change)
         return aggregate, [cast("Transaction", response) for _receiver, response in responses]
 
-    return store.rewrite(event_id, edit_with_related_data)
+    return store.update_for_user_change(event_id, edit_with_related_data)
 
 
 def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
     event = aggregate.event
-    records = _get_all_participants(aggregate)
-    removed = [participant for participant in records if participant.email in users]
+    all_participants = _get_all_participants(aggregate)
+    removed = [participant for participant in all_participants if participant.email in users]
     # An email without a user may be a guest's. Remove it only if a participant of this event was a user with it.
     emails = {email for email, user in users.items() if user} | {participant.email for participant in removed}
     names = {participant.name for participant in removed}
     # Another participant may have taken the name of one who declined.
-    names -= {participant.name for participant in records if participant.email not in users}
+    names -= {participant.name for participant in all_participants if participant.email not in users}
     change = UserChange(emails=dict.fromkeys(emails), names=dict.fromkeys(names))
 
     for user in filter(None, users.values()):
@@ -120,30 +120,30 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
     if event.upcoming_meetings(timezone.now()):
         count = sum(participant.email in users for participant in aggregate.user_participants)
         aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendees=event.deleted_attendees + count))
-    return _apply(aggregate, change, lambda participant: None if participant.email in users else participant)
+    return _apply_change(aggregate, change, lambda participant: None if participant.email in users else participant)
 
 
-def _move_user(user: User, new_email: str, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
-    def is_user(participant: Participant) -> bool:
+def _change_email(user: User, new_email: str, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+    def is_this_user(participant: Participant) -> bool:
         return (participant.email, participant.user_id) == (user.email, user.id)
 
     # In API bookings, and for namesakes on pages, the email is also the name.
     is_named_by_email = any(
-        is_user(participant) and participant.name == user.email for participant in _get_all_participants(aggregate)
+        is_this_user(participant) and participant.name == user.email for participant in _get_all_participants(aggregate)
     )
     namesake = aggregate.get_participant(new_email)
     # In an API booking the namesake is a deleted user, or this user's copy. Elsewhere it can be anyone.
     can_rename = is_named_by_email and (namesake is None or aggregate.event.kind is EventKind.API_BOOKING)
     change = UserChange(emails={user.email: new_email}, names={user.email: new_email} if can_rename else {})
 
-    def move(participant: Participant) -> Participant | None:
+    def edit(participant: Participant) -> Participant | None:
         if can_rename and participant is namesake:
             return None
-        if not is_user(participant):
+        if not is_this_user(participant):
             return participant
         return replace(participant, email=new_email, name=new_email if can_rename else participant.name)
 
-    return _apply(aggregate, change, move)
+    return _apply_change(aggregate, change, edit)
 
 
 def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
@@ -178,7 +178,7 @@ def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAg
     return replace(aggregate, event=revoked, participants=participants)
 
 
-def _apply(
+def _apply_change(
     aggregate: EventAggregate, change: UserChange, edit: Callable[[Participant], Participant | None]
 ) -> tuple[EventAggregate, UserChange]:
     """Apply `change` to the event and `edit` to each participant. Return the event, and `change` with its `titles`."""
@@ -192,7 +192,7 @@ def _apply(
         return replace(edited, notification_email=email or "", language=edited.language if email else "")
 
     participants = {}
-    stored_names = {}  # the new normalized name, by the old one
+    new_names = {}  # the new normalized name, by the old one
     for old_name, participant in aggregate.participants.items():
         if updated := update(participant):
             if updated.name == participant.name:
@@ -200,18 +200,18 @@ def _apply(
             else:
                 new_name = updated.name if event.kind is EventKind.API_BOOKING else normalize_name(updated.name)
             participants[new_name] = updated
-            stored_names[old_name] = new_name
+            new_names[old_name] = new_name
 
     title = event.title
     if event.kind is EventKind.PAGE_BOOKING and participants:
         for name, replacement in change.names.items():
-            title = replace_list_item(title, name, replacement)
+            title = replace_name_in_title(title, name, replacement)
         title = title or format_truncated_list([participant.name for participant in participants.values()])
 
     new_event = replace(
         event,
         title=title,
-        required_names=tuple(sorted(stored_names[name] for name in event.required_names if name in stored_names)),
+        required_names=tuple(sorted(new_names[name] for name in event.required_names if name in new_names)),
         subscribers=_replace_keys(event.subscribers, change.emails),
         response_thresholds=_replace_keys(event.response_thresholds, change.emails),
         withdrawn_names=tuple(_replace_keys(dict.fromkeys(event.withdrawn_names), change.names)),
@@ -226,7 +226,7 @@ def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str |
     return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
 
 
-def replace_list_item(title: str, name: str, replacement: str | None) -> str:
+def replace_name_in_title(title: str, name: str, replacement: str | None) -> str:
     """Replace or remove a name in a title such as `Ann, Ben and Cleo`, which is the default title of a booking."""
     conjunctions = {"e"}  # see `join_words`
     for language, _label in settings.LANGUAGES:

@@ -25,7 +25,7 @@ from user_service.contrib.events.store.reads import (
     get_revisions,
     iter_id_pages,
 )
-from user_service.contrib.events.store.writes import delete, rewrite, update
+from user_service.contrib.events.store.writes import delete, update, update_for_user_change
 
 __all__ = [
     "LEASE_SECONDS",
@@ -43,6 +43,6 @@ __all__ = [
     "get_stalled_event_ids",
     "iter_id_pages",
     "release_lease",
-    "rewrite",
     "update",
+    "update_for_user_change",
 ]

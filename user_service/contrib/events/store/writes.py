@@ -68,7 +68,7 @@ def update(
         if lease_token:
             conditions |= if_lease_is(event_id, lease_token)
         if write(compare_and_set(conditions, _build_update_commands(old, new, changed_fields))):
-            _forget_unsubscribed(old, new)
+            _remove_unsubscribed_from_log(old, new)
             participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
             return replace(new, participants=participants, hidden_count=0)
         if lease_token and not run(compare_and_set(if_lease_is(event_id, lease_token), [])):
@@ -96,7 +96,7 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
     raise TooManyEventChanges
 
 
-def rewrite(
+def update_for_user_change(
     event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, Sequence[Transaction]]]
 ) -> EventAggregate | None:
     """Like `update`, for changes of users. Return the result, or None if the event does not exist any more.
@@ -181,7 +181,7 @@ def _build_update_commands(
     return commands + enqueue_sync(event_id, {attendance.email for attendance in changed_attendances})
 
 
-def _forget_unsubscribed(old: EventAggregate, new: EventAggregate) -> None:
+def _remove_unsubscribed_from_log(old: EventAggregate, new: EventAggregate) -> None:
     """Remove unsubscribed addresses from the delivery log, so that they get no cancellation.
 
     Removed participants, and invitees who are removed from an API booking, do get one.

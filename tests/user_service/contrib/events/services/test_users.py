@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.commands import call, run, run_on_terminal
 from tests.support.events import ANN, BEN, hour
-from user_service.contrib.events.services.users import replace_list_item
+from user_service.contrib.events.services.users import replace_name_in_title
 from user_service.store import keys, users
 
 NEW = "new@example.org"
@@ -28,7 +28,7 @@ COMMANDS = [("delete_user", ANN, "--yes"), ("change_email", ANN, NEW)]
     ],
 )
 def test_name_is_replaced_only_as_an_item_of_a_title(title: str, replacement: str | None, expected: str) -> None:
-    assert replace_list_item(title, "Ann", replacement) == expected
+    assert replace_name_in_title(title, "Ann", replacement) == expected
 
 
 def test_organizer_keeps_the_key_with_which_a_deleted_user_was_added(lunch: Any, join: Any, api_request: Any) -> None:
