@@ -115,7 +115,7 @@ class Credentials:
         """Raise KeyRequired or PermissionDenied unless these are the participant's or the organizer's credentials."""
         if not (self.is_participant(participant) or self.is_organizer(event)):
             raise self._deny(
-                "Only this person and the organizer can do this. Send one of their keys: Authorization: Bearer KEY."
+                "Only this participant and the organizer can do this. Send one of their keys: Authorization: Bearer KEY."
             )
 
     def check_can_change(self, aggregate: EventAggregate) -> None:

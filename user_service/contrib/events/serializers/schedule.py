@@ -81,7 +81,9 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         if check_fields and "repeat" in attrs:
             raise ValidationError(dict.fromkeys(check_fields, SERIES_NOT_CHECKED_MESSAGE), code="one_of")
         if check_fields == ["buffer"]:
-            raise ValidationError({"buffer": "A buffer needs a check: send if_free as well."}, code="one_of")
+            raise ValidationError(
+                {"buffer": "A buffer only applies with if_free. Send if_free as well."}, code="one_of"
+            )
         return attrs
 
 

@@ -129,7 +129,7 @@ def get_hours_errors(start: int, end: int) -> dict[str, list[ErrorDetail]]:
 
 def _validate_booking_changes(changed_fields: set[str]) -> None:
     if read_only_fields := changed_fields - _EDITABLE_BOOKING_FIELDS:
-        message = "This meeting was booked: only its title and place can change here. PUT .../slot moves it."
+        message = "Only the title and place of a booking can be changed here. To reschedule it, use PUT .../slot."
         raise ValidationError({name: [ErrorDetail(message, code="booked")] for name in sorted(read_only_fields)})
 
 

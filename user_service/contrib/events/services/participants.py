@@ -320,9 +320,9 @@ def _validate_interval(event: Event, interval: ResponseInterval, index: int) -> 
     """Raise ValidationError unless the interval has the event's kind of day, and a date that the event can have."""
     if not isinstance(interval.day, date):
         if event.dates:
-            raise _interval_error(index, "day", "This event needs a date.", "unknown")
+            raise _interval_error(index, "day", "This event has dates. Send date instead of day.", "unknown")
     elif not event.dates:
-        raise _interval_error(index, "date", "This event needs a day.", "unknown")
+        raise _interval_error(index, "date", "This event has weekdays. Send day instead of date.", "unknown")
     elif not event.may_include_date(interval.day):
         raise _interval_error(index, "date", f"The event is between {event.dates[0]} and {event.dates[-1]}.", "outside")
 

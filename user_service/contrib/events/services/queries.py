@@ -189,7 +189,7 @@ def _compute_week_start(event: Event, now: datetime) -> datetime:
 
 def _too_many_intervals_error(window_minutes: int, allowed_share: float) -> ValidationError:
     weeks = max(1, int(window_minutes * MINUTE / timedelta(weeks=1) * allowed_share))
-    message = f"These people are free at too many separate times. Ask about a window of {weeks} weeks at most."
+    message = f"The participants have too many intervals in this window. Query at most {weeks} weeks."
     return _window_error("end", message)
 
 

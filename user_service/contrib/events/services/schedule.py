@@ -193,7 +193,7 @@ def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[
         PermissionDenied: The caller lacks a scope.
     """
     if caller is None:
-        raise KeyRequired("Log in to book people.")
+        raise KeyRequired("Log in to book a meeting.")
     require_any_scope(caller, (Scope.SELF, Scope.WRITE_USERS))
     require_any_scope(caller, (Scope.FREEBUSY, Scope.WRITE_USERS))
     acts_on_other_user.set(True)  # for the audit log
@@ -262,7 +262,7 @@ def build_rescheduled_booking(
     If all of its meetings move, those who have declined are invited to the meetings at which they are free.
     """
     if slot is None:
-        raise Conflict("This meeting was booked for its time. Delete the event to cancel it.")
+        raise Conflict("A booking cannot be reopened. Delete the event to cancel it.")
     event = with_booking_time(aggregate.event, slot, series)
     if _has_new_meetings(aggregate.event, event):
         check_can_book(caller, aggregate)

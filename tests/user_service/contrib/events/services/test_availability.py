@@ -51,7 +51,9 @@ def test_hours_are_those_of_the_event_in_its_time_zone(api_request: Any, create_
 def test_event_without_responses_returns_404(api_request: Any, lunch: Any) -> None:
     body = {"event": lunch.path.rpartition("/")[2]}
 
-    assert_problem(api_request("POST", "/events/query", body), 404, "This event has no answers yet.", code="no-answers")
+    assert_problem(
+        api_request("POST", "/events/query", body), 404, "This event has no responses yet.", code="no-answers"
+    )
 
 
 @pytest.mark.parametrize(
@@ -222,5 +224,5 @@ def test_window_with_too_many_intervals_is_rejected_with_a_length_that_works(
     rejected = api_request("POST", "/events/query", year)
 
     assert get_field_errors(rejected) == [("end", "invalid_window")]
-    assert "a window of 2 weeks at most" in rejected.json()["errors"][0]["message"]
+    assert "Query at most 2 weeks" in rejected.json()["errors"][0]["message"]
     assert api_request("POST", "/events/query", year | {"end": "2030-01-15"}).status_code == 200

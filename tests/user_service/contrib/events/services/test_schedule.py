@@ -65,7 +65,7 @@ def test_buffer_separates_meetings_of_the_same_users(api_request: Any, create_ev
 
     responses = [schedule(start, if_free=True, buffer=buffer) for start, buffer in ((10, 15), (10, 0), (11, 60))]
     assert [response.status_code for response in responses] == [409, 200, 200]
-    assert_problem(schedule(10, buffer=15), 400, "buffer: A buffer needs a check: send if_free as well.")
+    assert_problem(schedule(10, buffer=15), 400, "buffer: A buffer only applies with if_free. Send if_free as well.")
 
 
 def test_slot_outside_the_hours_is_rejected_before_availability_is_checked(
