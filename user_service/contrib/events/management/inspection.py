@@ -4,7 +4,7 @@ from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
 
-from common.domain.intervals import Interval, merge, subtract
+from common.domain.intervals import Interval, intersect, merge, subtract
 from common.domain.timezones import get_timezone
 from user_service.audit import identify_user
 from user_service.contrib.calendars import store as calendar_store
@@ -107,7 +107,7 @@ def build_sections(user: User, window: Interval) -> list[Section]:
     # A time is also reserved while it is being booked, and after a crash until the worker has released it.
     calendar = calendar_store.get_reservations_calendars([user.email]).get(user.email)
     reserved = calendar.busy if calendar and is_reservations_calendar(calendar) else ()
-    reserved_in_window = subtract([window], subtract([window], reserved))
+    reserved_in_window = intersect([window], reserved)
     pending = subtract(reserved_in_window, merge(occurrence.slot for occurrence in occurrences))
     pending_section = Section(
         "pending_reservations",

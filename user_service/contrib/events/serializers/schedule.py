@@ -75,12 +75,12 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         if attrs["end"] <= now and attrs.get("until", date.min) < now.date():
             raise ValidationError({"end": gettext("This time has passed.")}, code="past")
 
-        check_fields = ["if_free"] if "if_free" in attrs else []
+        conflict_check_fields = ["if_free"] if "if_free" in attrs else []
         if attrs["buffer"]:
-            check_fields.append("buffer")
-        if check_fields and "repeat" in attrs:
-            raise ValidationError(dict.fromkeys(check_fields, SERIES_NOT_CHECKED_MESSAGE), code="one_of")
-        if check_fields == ["buffer"]:
+            conflict_check_fields.append("buffer")
+        if conflict_check_fields and "repeat" in attrs:
+            raise ValidationError(dict.fromkeys(conflict_check_fields, SERIES_NOT_CHECKED_MESSAGE), code="one_of")
+        if attrs["buffer"] and "if_free" not in attrs:
             raise ValidationError(
                 {"buffer": "A buffer only applies with if_free. Send if_free as well."}, code="one_of"
             )

@@ -45,11 +45,14 @@ def set_absence(event_id: str, name: str, day: str, credentials: Credentials, *,
             raise UnknownParticipant(name)
         credentials.check_participant_or_organizer(aggregate.event, participant)
         occurrences = aggregate.event.occurrences
-        dates = {occurrence for occurrence in occurrences if occurrence.isoformat() == day}
+        matching_dates = {occurrence for occurrence in occurrences if occurrence.isoformat() == day}  # one or none
         absences = set(participant.absences)
         if is_absent:
-            aggregate = record_vacated_slots(aggregate, participant, [occurrences[date] for date in dates - absences])
-        absences = absences | dates if is_absent else absences - dates
+            vacated_slots = [occurrences[date] for date in matching_dates - absences]
+            aggregate = record_vacated_slots(aggregate, participant, vacated_slots)
+            absences |= matching_dates
+        else:
+            absences -= matching_dates
         return aggregate.with_participant(name, replace(participant, absences=tuple(sorted(absences))))
 
     credentials.check_rate_limit(RateLimit.UPDATE)

@@ -106,7 +106,7 @@ def compute_search_dates(event: Event, now: datetime) -> tuple[date, date]:
         end = start + _SEARCH_WEEKS * _WEEK
     elif event.series.repeat == MONTHLY:
         start = dates[0].replace(day=1)
-        end = (dates[-1].replace(day=1) + 31 * DAY).replace(day=1)
+        end = _get_first_of_next_month(dates[-1])
     else:
         end = _get_monday(dates[-1]) + (2 * _WEEK if event.series.repeat == FORTNIGHTLY else _WEEK)
     start = max(start, today)
@@ -115,6 +115,10 @@ def compute_search_dates(event: Event, now: datetime) -> tuple[date, date]:
 
 def _get_monday(day: date) -> date:
     return day - day.weekday() * DAY
+
+
+def _get_first_of_next_month(day: date) -> date:
+    return (day.replace(day=1) + 31 * DAY).replace(day=1)
 
 
 def _participants_by_name(aggregate: EventAggregate) -> dict[str, Participant]:

@@ -9,9 +9,13 @@ three steps:
 3. The event leaves the queue. If the process dies before that, the worker repeats step 2.
 
 `hold_reservations` prevents double booking. It first marks the slots as held in every calendar, and only then checks
-for conflicts. So if two requests want the same slot concurrently, at least one of them sees the other. The one with the
-larger event id backs off: it releases its slots and retries later. The other one waits until that has happened, or
-until the larger one has committed, if that one checked first. One request gets the slot, and there is no deadlock.
+for conflicts. So if two requests want the same slot concurrently, at least one of them sees the other's hold:
+
+- A request that sees the hold of a smaller event id backs off: it releases its slots and retries later.
+- A request that sees the hold of a larger event id waits until that hold is gone. Its competitor either backs off, or
+  commits because it saw no conflict.
+
+One request gets the slot, and there is no deadlock.
 """
 
 import time
@@ -20,7 +24,7 @@ from contextlib import suppress
 from functools import partial
 
 from common.api.exceptions import ServiceUnavailable
-from common.domain.intervals import Intervals, merge, subtract, widen
+from common.domain.intervals import Intervals, clip, intersect, merge, subtract, widen
 from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
@@ -117,9 +121,7 @@ def get_other_busy_intervals(
     own, others = _split_reservations(calendars, event_ids)
     prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
     reserved = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
-    vacated = [
-        (changed_at, slot) for changed_at, slot in past_slots if subtract([slot], merge(prior_conflicts)) == (slot,)
-    ]
+    vacated = [(changed_at, slot) for changed_at, slot in past_slots if not clip(prior_conflicts, *slot)]
     external_busy = _get_external_busy(calendars, vacated)
     invitations = [slot for slot in reserved if _covers(external_busy, slot)]
     invitations += widen([slot for slot in reserved if slot in meetings], buffer)
@@ -127,8 +129,7 @@ def get_other_busy_intervals(
     now = int(time.time()) // 60
     other_reservations = [reservation.slot for reservation in others if reservation.end > now]
     busy = merge([*other_reservations, *subtract(external_busy, merge(invitations))])
-    free = subtract(slots, busy)
-    return subtract(slots, free)
+    return intersect(slots, busy)
 
 
 def _get_external_busy(calendars: Mapping[str, Calendar], vacated: Sequence[tuple[int, Slot]]) -> Intervals:
@@ -176,7 +177,8 @@ def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Sequenc
         busy = merge(reservation.slot for reservation in reservations if reservation.end > now)
         return Calendar.for_reservations(encode_reservations(reservations), busy=busy, as_of=now)
 
-    # Check the lease after reading the calendars. A process that acquires it later overwrites this, or causes a retry.
+    # `extend_lease` checks the lease between reading and writing the calendars. If another process acquires it after
+    # that check, it either overwrites this write, or writes first and so causes a retry.
     calendar_store.change_calendars(emails, RESERVATIONS_CALENDAR, edit, partial(store.extend_lease, lease))
 
 

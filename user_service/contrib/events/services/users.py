@@ -228,7 +228,7 @@ def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str |
 
 def replace_name_in_title(title: str, name: str, replacement: str | None) -> str:
     """Replace or remove a name in a title such as `Ann, Ben and Cleo`, which is the default title of a booking."""
-    conjunctions = {"e"}  # see `join_words`
+    conjunctions = {"e"}  # `join_words` uses it instead of the Spanish "y" before some names
     for language, _label in settings.LANGUAGES:
         with override(language):
             conjunctions.add(gettext("and"))
@@ -237,6 +237,7 @@ def replace_name_in_title(title: str, name: str, replacement: str | None) -> str
     if match is None:
         return title
     before, after = title[: match.start()], title[match.end() :]
+    left_separator, _name, right_separator = match.groups()
     if replacement:
-        return f"{before}{match[1]}{replacement}{match[3]}{after}"
-    return f"{before}{match[3] if before else ''}{after}"
+        return f"{before}{left_separator}{replacement}{right_separator}{after}"
+    return f"{before}{right_separator}{after}" if before else after

@@ -15,7 +15,7 @@ def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
 
 
 def build_canceled_commands(aggregate: EventAggregate) -> list[Command]:
-    """Return the commands that let the page of a deleted meeting say that it was canceled."""
+    """Return the commands that record the cancellation of a scheduled event. An API booking has no page to show it."""
     event = aggregate.event
     if not event.slot or event.kind is EventKind.API_BOOKING:
         return []

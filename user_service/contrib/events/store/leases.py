@@ -25,7 +25,7 @@ from user_service.store.users import MAX_ATTEMPTS
 
 # A lease that makes no progress for this long is taken over by the worker.
 LEASE_SECONDS = 5
-# The field for the lease token in the hash of emails whose reservations need a sync.
+# The hash `keys.pending_reservations` has a field for each email that needs a sync, and this one for the lease token.
 _LEASE_FIELD = "turn"
 
 
@@ -88,6 +88,11 @@ def release_lease(lease: Lease) -> bool:
         return True
     extend_lease(lease)
     return False
+
+
+def is_lease_held(event_id: str, token: str) -> bool:
+    """Return whether `token` is that of the event's current lease."""
+    return bool(run(compare_and_set(if_lease_is(event_id, token), [])))
 
 
 def get_stalled_event_ids() -> list[str]:

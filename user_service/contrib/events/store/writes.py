@@ -21,10 +21,10 @@ from user_service.contrib.events.store.hashes import (
     fetch_hashes,
     if_revision_is,
 )
-from user_service.contrib.events.store.leases import enqueue_sync, if_lease_is
+from user_service.contrib.events.store.leases import enqueue_sync, if_lease_is, is_lease_held
 from user_service.contrib.events.store.reads import get, to_visible, without_deleted_users
 from user_service.store import keys
-from user_service.store.connection import Command, Transaction, command, compare_and_set, run, write
+from user_service.store.connection import Command, Transaction, command, compare_and_set, write
 from user_service.store.users import MAX_ATTEMPTS
 
 # Within this margin of MAX_PARTICIPANTS, participants are added one at a time, so that no race can exceed the limit.
@@ -54,9 +54,11 @@ def update(
         new = _with_schedule_history(old, edit(to_visible(old)))
         is_unchanged = old.is_saved and new.event == old.event and new.participants == old.participants
         # With REDIS_REPLICAS, write no-ops too: a retry must still WAIT for the replicas.
+        # Compare the stored JSON as well, because `==` ignores `uid` and `booking_id`.
         if is_unchanged and not settings.REDIS_REPLICAS and new.event.encode() == fields[EVENT_FIELD]:
             return old
-        if len(new.participants) > max(MAX_PARTICIPANTS, len(old.participants)):
+        adds_participants = len(new.participants) > len(old.participants)
+        if adds_participants and len(new.participants) > MAX_PARTICIPANTS:
             raise TooManyParticipants
         if is_unchanged:
             new = replace(new, revision=old.revision, changed_at=old.changed_at)
@@ -71,7 +73,7 @@ def update(
             _remove_unsubscribed_from_log(old, new)
             participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
             return replace(new, participants=participants, hidden_count=0)
-        if lease_token and not run(compare_and_set(if_lease_is(event_id, lease_token), [])):
+        if lease_token and not is_lease_held(event_id, lease_token):
             raise LeaseLost
     raise TooManyEventChanges
 
@@ -90,7 +92,7 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
         commands = [command("DEL", keys.event(event_id)), *enqueue_sync(event_id, emails)]
         commands += build_canceled_commands(aggregate)
         if aggregate.recipients:
-            commands.append(_enqueue_notifications(event_id, due_at=0))
+            commands.append(_enqueue_notifications(event_id, due_at=0))  # due immediately
         if write(compare_and_set(if_revision_is(event_id, aggregate.revision), commands)):
             return
     raise TooManyEventChanges
@@ -99,7 +101,7 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
 def update_for_user_change(
     event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, Sequence[Transaction]]]
 ) -> EventAggregate | None:
-    """Like `update`, for changes of users. Return the result, or None if the event does not exist any more.
+    """Like `update`, for when users are deleted or change their email. Return None if the event no longer exists.
 
     `edit` also sees the participants of deleted users, and returns transactions that are part of the same write.
     Removed participants keep their reservations. A booking that loses its last attendee is deleted.
@@ -135,7 +137,7 @@ def update_for_user_change(
 
 
 def _get_last_revision(aggregate: EventAggregate) -> int:
-    """Return the revision that the next one follows.
+    """Return the event's revision or, for a new page booking, that of the canceled meeting with the same id.
 
     A canceled meeting that is booked again from the same form has the same UID, so its SEQUENCE must keep growing.
     """
@@ -146,7 +148,11 @@ def _get_last_revision(aggregate: EventAggregate) -> int:
 
 
 def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAggregate:
-    """Record which meetings an update removes, and which users take part when it schedules the event."""
+    """Return `new` with the history of its schedule brought up to date.
+
+    Removed meetings are added to `past_schedules`. If the slot or the attendees of a booking have changed,
+    `scheduled_user_ids` becomes the current users.
+    """
     new = new.with_past_schedule(old, int(time.time()) // 60)
     attendees_changed = new.event.is_booking and new.participants.keys() != old.participants.keys()
     if new.event.slot == old.event.slot and not attendees_changed:
@@ -159,9 +165,14 @@ def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAgg
 def _build_update_conditions(
     old: EventAggregate, new: EventAggregate, stored_fields: Mapping[str, bytes], changed_fields: Collection[str]
 ) -> Conditions:
-    """Return the conditions of an update. They let different participants respond concurrently, where possible."""
-    is_nearly_full = len(new.participants) > max(MAX_PARTICIPANTS - _NEARLY_FULL_MARGIN, len(old.participants))
-    is_exclusive = EVENT_FIELD in changed_fields or is_nearly_full
+    """Return the conditions of an update.
+
+    An exclusive update conflicts with any concurrent write. Other updates only watch the event's own field and the
+    participants that they change, so that different participants can respond concurrently.
+    """
+    adds_participants = len(new.participants) > len(old.participants)
+    is_nearly_full = len(new.participants) > MAX_PARTICIPANTS - _NEARLY_FULL_MARGIN
+    is_exclusive = EVENT_FIELD in changed_fields or (adds_participants and is_nearly_full)
     watched = [REVISION_FIELD] if is_exclusive else [EVENT_FIELD, *changed_fields]
     key = keys.event(old.event.id)
     return {command("HGET", key, name): stored_fields.get(name, b"") for name in watched}
@@ -173,7 +184,8 @@ def _build_update_commands(
     """Return the commands that save an update, and queue the notifications and the reservation sync for it."""
     event_id = old.event.id
     commands = build_save_commands(old, new, changed_fields)
-    if not old.is_saved and new.revision > 1:
+    replaces_canceled_meeting = not old.is_saved and new.revision > 1  # see `_get_last_revision`
+    if replaces_canceled_meeting:
         commands.append(command("DEL", keys.canceled_meeting(event_id)))
     if old.recipients or new.recipients or new.event.response_thresholds:
         commands.append(_enqueue_notifications(event_id, due_at=new.changed_at))
