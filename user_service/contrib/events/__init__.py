@@ -1,1 +1,1 @@
-"""Events: a group says when it can meet, under a link and without accounts."""
+"""Events: scheduling polls, to which participants respond through a link, without an account."""

@@ -12,7 +12,7 @@ from user_service.contrib.events.models import MAX_PARTICIPANTS
 
 
 class KeyRequired(NotAuthenticated):
-    """The request needs an event key or a token. Unlike that of NotAuthenticated, the message is kept."""
+    """The request needs an event key or a token. Unlike with NotAuthenticated, the client gets the given message."""
 
 
 class NameTaken(APIProblem):

@@ -12,7 +12,8 @@ _ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz"
 # Ids are as unguessable as credentials, because anyone who knows the id of an event can view it and respond.
 ID_LENGTH = 16  # characters: 80 bits
 KEY_LENGTH = 24  # characters: 120 bits
-NO_KEY = "-"  # prefix of the key digest of a participant who was booked by someone else, and so has no key
+# The `key_digest` of a participant who was booked by someone else. In a page booking, their user id is appended.
+NO_KEY = "-"
 REVOKED_KEY = "revoked"  # in place of a digest, so that no key matches
 BOOKING_ID_PREFIX = "B"  # of the ids of events that store an API booking
 NAME_MAX_LENGTH = 100

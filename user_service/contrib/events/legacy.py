@@ -11,9 +11,10 @@ from user_service.store import users
 
 
 def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
-    """Rename the attendees of a page booking whom release 1.6 named by their email, because their name was taken.
+    """Replace emails that serve as attendee names in a page booking, also in its title.
 
-    Anyone with the link sees these names, and the title, which lists them by default.
+    Release 1.6 used an attendee's email as their name if the name was taken. Anyone with the link sees these names, and
+    the title, which lists them by default.
     """
     if not aggregate.event.is_booking or aggregate.event.id.startswith(BOOKING_ID_PREFIX):
         return aggregate
@@ -43,4 +44,5 @@ def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
 
 def _is_named_by_email(attendee: Participant) -> bool:
     name = re.sub(r"^\d+ ", "", attendee.name)  # if the email was taken too, it got a number in front
+    # A name has no slashes and a maximum length, so it may be only the start of the email.
     return "@" in name and attendee.email.replace("/", " ").startswith(name)

@@ -50,8 +50,8 @@ class Credentials:
         key: The key of the organizer or of a participant.
         caller: The authenticated user or client.
         address: The client's IP address, for rate limits.
-        creator_id: The user who needs no key for events that they created. It is None on pages, where the personal
-            link decides who the visitor is.
+        creator_id: The caller's user id, if the caller may manage the events that they created without a key. It is
+            None on pages, where the personal link decides who the visitor is.
         precondition: Checks the conditional headers of the request.
         visitor_email: The email that the browser remembers if there are no logins. It only identifies participants
             who were booked by someone else.
@@ -76,7 +76,15 @@ class Credentials:
         return creator_id is not None and creator_id == event.creator_id
 
     def is_participant(self, participant: Participant) -> bool:
-        """Return whether the key, the notification address or the user is that of this participant."""
+        """Return whether these credentials identify the participant.
+
+        Any one of these is enough:
+
+        - The participant's key.
+        - The link in a notification to the participant, even after they have unsubscribed.
+        - A login or token of the participant's user.
+        - For a participant who was booked by someone else, and so has no key: the user's email.
+        """
         if self._matches_key(participant.key_digest):
             return True
         if self.notification_email and (
@@ -115,7 +123,7 @@ class Credentials:
         """Raise KeyRequired or PermissionDenied unless these are the participant's or the organizer's credentials."""
         if not (self.is_participant(participant) or self.is_organizer(event)):
             raise self._deny(
-                "Only this participant and the organizer can do this. Send one of their keys: Authorization: Bearer KEY."
+                "Only this participant and the organizer can do this. Send either key: Authorization: Bearer KEY."
             )
 
     def check_can_change(self, aggregate: EventAggregate) -> None:

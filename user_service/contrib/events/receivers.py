@@ -1,4 +1,4 @@
-"""Signal receivers that keep events in step with users."""
+"""Signal receivers that update events when a user is deleted or changes their email."""
 
 from collections.abc import Callable
 from typing import Any

@@ -20,7 +20,10 @@ def sync_stalled_reservations(**kwargs: Any) -> None:
 
 
 def move_all_day_reservations(user: User, **kwargs: Any) -> None:
-    """Move a user's all-day meetings to the days of their new time zone. Their old slots no longer match the event."""
+    """Move a user's all-day reservations to the days of their new time zone.
+
+    The old slots no longer match the event, so they count as orphaned, and the sync replaces them.
+    """
     release_orphaned_reservations([user])
 
 

@@ -142,8 +142,8 @@ class Event(EventFields):
         scheduled_user_ids: The users who were participants when the time was scheduled.
         buffer: Minutes that must be free before and after a booking. None for a poll.
         uid: The iCalendar UID of an API booking.
-        booking_id: The id that the client chose for an API booking. Earlier releases stored neither this nor `uid`,
-            so adding them does not count as a change.
+        booking_id: The id that the client chose for an API booking. Earlier releases stored neither this nor `uid`.
+            `==` ignores both, so that adding them to such a booking does not create a new revision.
         subscribers: The language of each email that gets notifications: organizers, or the invitees of a booking.
         response_thresholds: For each email, the number of responses at which it is notified.
         creator_id: The user whose token created the event.
@@ -265,6 +265,7 @@ class Event(EventFields):
         first_date = min(occurrences)
         first_slot = occurrences[first_date]
         start_time = to_local(first_slot[0], tz).time()
+        # Start the series on the earliest skipped date from which it still reaches the first meeting.
         for day in sorted(self.skipped_dates):
             if day >= first_date:
                 break

@@ -49,6 +49,9 @@ _HOURS_KEYS = ("hours", "if_needed", "asked")  # stored as hexadecimal digits
 class Participant:
     """A participant of an event, and their response.
 
+    The seen hours are the hours that the event had when the participant responded. They are stored in `hours` for a
+    user, and in `shown_hours` for a guest. Read them through `seen_hours` or `resolve_seen_hours`.
+
     Attributes:
         key_digest: The digest of the participant's key.
         hours: For a guest, when they are available, in `timezone`. For a user, their `seen_hours`.

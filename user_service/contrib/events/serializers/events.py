@@ -205,7 +205,7 @@ class EventCreateSerializer(EventFieldsSerializer):
 
 
 def _are_current_participants(submitted: Any, current: list[dict[str, Any]]) -> bool:
-    """Return whether each submitted participant exists, and is as required as before. Others may have joined since."""
+    """Return whether each submitted participant exists with the same `required` flag. Others may have joined."""
     current_pairs = [(participant["name"], participant["required"]) for participant in current]
     return isinstance(submitted, list) and all(
         isinstance(item, dict) and (item.get("name"), item.get("required")) in current_pairs for item in submitted
@@ -292,7 +292,7 @@ class EventSerializer(PlainFieldsSerializer):
     url = serializers.URLField(help_text="The page of the event, to share.")
 
     def get_fields(self) -> dict[str, Any]:
-        """Mark the plain fields as required: a response always has them, although some have defaults in requests."""
+        """Mark the inherited fields as required: a response always has them, even those with defaults in requests."""
         fields = super().get_fields()
         for name in PlainFieldsSerializer().get_fields():
             fields[name].required = True

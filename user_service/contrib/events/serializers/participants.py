@@ -80,6 +80,7 @@ class ResponseInputSerializer(StrictSerializer):
         return {}
 
     def _is_current_timezone(self, name: str) -> bool:
+        """Return whether GET shows this time zone for the participant. A client may send back what it has read."""
         return "get_current" in self.context and self.context["get_current"]().get("timezone") == name
 
     def create(self, validated_data: dict[str, Any]) -> ResponseInput:
@@ -136,7 +137,7 @@ class ParticipantKeySerializer(ServiceSerializer):
 
 
 def _serialize_intervals(event: Event, participant: Participant) -> list[dict[str, Any]]:
-    """Return a guest's intervals in order. Days that no longer fit the event are omitted, so they can be sent again."""
+    """Return a guest's intervals in order. Omit days that no longer fit the event, so that PUT accepts the result."""
     if event.dates:
         day_field = "date"
         dates = sorted(day for day in participant.hours if day not in week.DAYS)

@@ -1,8 +1,8 @@
 """When the participants of an event are available: guests by their responses, and users by their own availability.
 
-A user's availability is only revealed for the hours that the event had when the user responded. Otherwise an organizer
-could read a whole calendar by adding hours. Responses from the first releases do not record these hours: they cover the
-event's current hours, until those change.
+A user's availability is only revealed for their seen hours: the hours that the event had when the user responded.
+Otherwise an organizer could read a whole calendar by adding hours. Responses from the first releases do not record the
+seen hours: they cover the event's current hours, until those change.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -31,7 +31,8 @@ from user_service.store import availability
 
 # How far ahead a user's response to an event on weekdays reveals their availability.
 WEEKDAY_RESPONSE_HORIZON = timedelta(days=366)
-# The same date in another time zone can begin or end this much later or earlier: a day, and 26 hours of UTC offsets.
+# How far a participant's local day can reach beyond the window of an all-day event: the length of a day plus up to
+# 26 hours between UTC offsets, rounded up to whole days.
 _ALL_DAY_MARGIN = 3 * DAY_MINUTES
 
 
@@ -42,8 +43,9 @@ def get_conflicts(
     buffer: int = 0,
     moved: EventAggregate | None = None,
 ) -> dict[str, list[Slot]]:
-    """Return the meetings that each participant cannot attend, ignoring reservations of this event and of `moved`.
+    """Return the meetings that each participant cannot attend, ignoring the reservations of this event.
 
+    `moved` is another booking whose reservations are ignored too, such as a series from which one date is moved.
     `participants` maps names to participants, or to None for someone who has not responded and so cannot attend.
     Users also need `buffer` minutes between these meetings and others. In a poll, only busy time within a user's seen
     hours counts, because the organizer must not learn about the rest. In a booking all busy time counts, but only from
@@ -224,7 +226,7 @@ def _get_user_hours(user: Availability) -> dict[str, int]:
 def _get_free_days(
     event: Event, free: Intervals, participant_tz: ZoneInfo, lookup_range: tuple[int, int], *, needs_whole_day: bool
 ) -> Intervals:
-    """Return the whole days of the event on whose date the participant is free in their own time zone.
+    """Return the event's days on which the participant is free. Each date is checked in the participant's time zone.
 
     An API client may convert the event's day to a guest's time zone, where it spans two dates. So unless
     `needs_whole_day`, it is enough to be free in the part that falls on the date itself.

@@ -85,6 +85,8 @@ def save_own_response(
         namesake = aggregate.get_participant(name)
         if namesake is None or namesake is edited:
             return edited
+        # The name belongs to another participant. That is only acceptable if the form was for a new response, and
+        # that participant is the visitor.
         if edited or not credentials.is_participant(namesake):
             raise NameTaken(namesake.name)
         return namesake
@@ -139,7 +141,8 @@ def remove_participant(event_id: str, name: str, credentials: Credentials) -> No
         aggregate = aggregate.with_event(
             replace(event, withdrawn_names=withdrawn_names, declined_participants=declined)
         )
-        if participant in declined:
+        has_declined = participant in declined
+        if has_declined:
             return record_vacated_slots(aggregate, participant, event.without_dates(participant.absences).meetings)
         return aggregate
 
@@ -264,7 +267,8 @@ def _apply_response(
         seen_hours, seen_timezone = event.hours, event.timezone
 
     if user:
-        # The organizer may have saved the previous response, so a user only reveals the hours that are shown now.
+        # A user's seen hours replace the previous ones, and are never merged with them: the organizer may have saved
+        # the previous response in order to see more of the user's availability.
         return replace(
             participant,
             email=user.email,
@@ -276,12 +280,12 @@ def _apply_response(
             shown_timezone="",
         )
 
-    if response.shown_hours and not is_new:
+    if response.shown_hours and not is_new:  # a guest has also seen the hours of their previous response
         previous_hours, previous_timezone = participant.resolve_seen_hours(event)
         if previous_timezone == seen_timezone:
             seen_hours = _merge_hours(previous_hours, seen_hours)
     if (seen_hours, seen_timezone) == (event.hours, event.timezone):
-        seen_hours, seen_timezone = {}, ""
+        seen_hours, seen_timezone = {}, ""  # see `Participant.seen_hours`
     if response.intervals is None:
         hours, if_needed = response.hours, response.if_needed
     else:

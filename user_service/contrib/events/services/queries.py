@@ -144,7 +144,7 @@ def _resolve_quorum(aggregate: EventAggregate, query: EventAvailabilityQuery) ->
     event = aggregate.event
     min_attendees = query.min_attendees or event.min_attendees
     if min_attendees is None and query.repeat and not event.required_names:
-        min_attendees = 1
+        min_attendees = 1  # participants may miss dates of a series
     names = [participant.name for participant in aggregate.participants.values()]
     required = [
         participant.name for name, participant in aggregate.participants.items() if name in event.required_names
@@ -180,7 +180,7 @@ def _resolve_window(event: Event, query: EventAvailabilityQuery, now: datetime) 
 
 
 def _compute_week_start(event: Event, now: datetime) -> datetime:
-    """Return the midnight from which a week contains each weekday once, with all of its hours still ahead."""
+    """Return the default start for an event on weekdays: today, or tomorrow if today's hours have already begun."""
     local_now = now.astimezone(timezones.get_timezone(event.timezone))
     midnight = local_now.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
     past_hours = hours_to_intervals(event.hours, event.timezone, to_epoch_minutes(midnight), to_epoch_minutes(now))

@@ -131,7 +131,7 @@ def update_if_free(
     """Like `store.update`, but only if the selected participants are free at all meetings of the edited event.
 
     `select_participants` receives the aggregate before and after `edit`. Participants also need `buffer` minutes before
-    and after each meeting. Reservations of the event `moved` are not conflicts.
+    and after each meeting. Reservations of `moved`, a booking that is being moved here, are not conflicts.
 
     Raises:
         NotFree: A selected participant is not free.
@@ -208,7 +208,7 @@ def check_can_book(caller: Caller | None, aggregate: EventAggregate) -> None:
 
 
 def get_invitable_again(caller: Caller | None, aggregate: EventAggregate) -> list[Participant]:
-    """Return those who have declined a booking, and whose free time the caller may still see."""
+    """Return the participants who declined a booking and can be invited again: the caller may still book them."""
     declined = {participant.email: participant for participant in aggregate.declined_participants.values()}
     if not declined:
         return []
@@ -309,7 +309,11 @@ def _get_blocking_conflicts(
 
 
 def _filter_blocking(event: Event, conflicts: dict[str, list[Slot]]) -> dict[str, list[Slot]]:
-    """Return the conflicts that prevent an update. In a page series, everyone needs one free upcoming date."""
+    """Return the conflicts that prevent an update.
+
+    For a single meeting or an API booking, these are all conflicts. Other series tolerate conflicts, as long as each
+    participant is free on at least one upcoming date.
+    """
     if event.series is None or event.kind is EventKind.API_BOOKING:
         return conflicts
     upcoming = set(event.upcoming_meetings(timezone.now()))

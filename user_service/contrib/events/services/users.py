@@ -1,7 +1,7 @@
-"""Remove deleted users from events, and move users to their new email.
+"""Remove deleted users from events, and update the emails of users in events.
 
-The reservations of a deleted user, or of an old email, are not released. They are the index from which an interrupted
-attempt continues, and they are deleted together with the user.
+These functions do not release the reservations of a deleted user or of an old email. If an attempt is interrupted, the
+next one needs those reservations to find the user's events. They are deleted later, together with the user.
 """
 
 import re
@@ -66,7 +66,7 @@ def remove_from_all_events(users: DeletedUsers, track: ProgressTracker) -> Itera
 
 
 def change_email_in_meetings(old_user: User, new_email: str) -> None:
-    """Move a user to their new email in all events in which they have a reservation."""
+    """Change a user's email in all events in which they have a reservation."""
     for event_id in get_reserved_events([old_user.email, new_email], 0, FOREVER):
         _update_event(event_id, partial(_change_email, old_user, new_email))
         # The reservations under the new email are a copy, and the event may have changed since it was made.
@@ -74,7 +74,7 @@ def change_email_in_meetings(old_user: User, new_email: str) -> None:
 
 
 def change_email_in_all_events(old_user: User, new_email: str, track: ProgressTracker) -> None:
-    """Move a user to their new email in all events."""
+    """Change a user's email in all events."""
     for event_id in _find_events([old_user.email], track):
         aggregate = _update_event(event_id, partial(_change_email, old_user, new_email))
         if aggregate and aggregate.event.slot:
@@ -97,8 +97,8 @@ def _update_event(
 ) -> EventAggregate | None:
     def edit_with_related_data(stored: EventAggregate) -> tuple[EventAggregate, list[Transaction]]:
         aggregate, change = edit(stored)
-        responses = event_users_changing.send(Event, event_id=event_id, change=change)
-        return aggregate, [cast("Transaction", response) for _receiver, response in responses]
+        results = event_users_changing.send(Event, event_id=event_id, change=change)
+        return aggregate, [cast("Transaction", result) for _receiver, result in results]
 
     return store.update_for_user_change(event_id, edit_with_related_data)
 
@@ -127,12 +127,13 @@ def _change_email(user: User, new_email: str, aggregate: EventAggregate) -> tupl
     def is_this_user(participant: Participant) -> bool:
         return (participant.email, participant.user_id) == (user.email, user.id)
 
-    # In API bookings, and for namesakes on pages, the email is also the name.
+    # The email is also the participant's name in API bookings, and in page bookings if the user's name was taken.
     is_named_by_email = any(
         is_this_user(participant) and participant.name == user.email for participant in _get_all_participants(aggregate)
     )
     namesake = aggregate.get_participant(new_email)
-    # In an API booking the namesake is a deleted user, or this user's copy. Elsewhere it can be anyone.
+    # A participant may already have the new email as their name. In an API booking, that is a deleted user or a copy of
+    # this user, and is replaced. In other events it can be anyone, so the old name stays.
     can_rename = is_named_by_email and (namesake is None or aggregate.event.kind is EventKind.API_BOOKING)
     change = UserChange(emails={user.email: new_email}, names={user.email: new_email} if can_rename else {})
 
