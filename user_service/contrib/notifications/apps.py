@@ -18,7 +18,8 @@ class NotificationsConfig(AppConfig):
         from user_service.contrib.notifications import receivers  # noqa: PLC0415  needs the app registry
 
         register(check_sender)
-        # Also without MAIL_URL: delivery logs may be left from a time with it, or the worker alone may have it.
+        # Connect these even without MAIL_URL. Delivery logs still exist if it was set earlier, or is only set for
+        # the worker.
         event_users_changing.connect(receivers.build_log_transaction)
         signals.deletion_scan_due.connect(receivers.remove_from_all_logs)
         signals.email_change_scan_due.connect(receivers.move_in_all_logs)

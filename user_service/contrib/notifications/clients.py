@@ -17,7 +17,7 @@ from requests.utils import DEFAULT_CA_BUNDLE_PATH
 
 from common.api.exceptions import ServiceUnavailable
 
-CONNECT_TIMEOUT_SECONDS = 60  # for each reply until the session is set up
+CONNECT_TIMEOUT_SECONDS = 60  # applies to each reply up to and including the login
 # The server may scan a message for spam. A shorter timeout would cause duplicates (RFC 5321, section 4.5.3.2).
 SEND_TIMEOUT_SECONDS = 600
 

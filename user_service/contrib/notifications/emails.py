@@ -41,7 +41,7 @@ _POLICY = _Policy(linesep="\r\n", cte_type="7bit", refold_source="none")  # not 
 
 
 def build_message(event_id: str, key: NotificationKey, notification: Notification, roster: Roster) -> EmailMessage:
-    """Return the email for one recipient. It reveals no other address than that of `roster.reply_to`."""
+    """Return the email for one recipient. It reveals no other person's address, except `roster.reply_to`."""
     _, sender = parseaddr(settings.MAIL_FROM)
     _, _, sender_domain = sender.rpartition("@")
     address = get_address(event_id, key)
@@ -168,7 +168,7 @@ def _attach_calendar(message: EmailMessage, notification: Notification, *, descr
     from no other sender. Nobody reads that mailbox, so the invitation requests no RSVP.
     """
     method = "CANCEL" if notification.is_canceled else "REQUEST"
-    status = "ACCEPTED" if notification.is_accepted else "NEEDS-ACTION"
+    status = "ACCEPTED" if notification.is_attending else "NEEDS-ACTION"
     sender_name, sender = parseaddr(settings.MAIL_FROM)
 
     calendar = build_meeting_calendar(notification.to_meeting(description))

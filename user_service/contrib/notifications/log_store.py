@@ -30,8 +30,8 @@ def build_transaction(event_id: str, edit_entry: EditEntry) -> Transaction:
         # Write before deleting, because a hash that becomes empty loses its TTL.
         if entry:
             new_key, new_notification = entry
-            name = "HSET" if new_key == key else "HSETNX"
-            transaction.changes.append(command(name, log_key, new_key.encode(), new_notification.encode()))
+            set_command = "HSET" if new_key == key else "HSETNX"
+            transaction.changes.append(command(set_command, log_key, new_key.encode(), new_notification.encode()))
         if entry is None or entry[0] != key:
             transaction.changes.append(command("HDEL", log_key, field))
     return transaction
@@ -56,6 +56,6 @@ def iter_recipient_pages() -> Iterator[list[tuple[str, set[str]]]]:
 
 
 def _has_address(key: NotificationKey) -> bool:
-    """Tell notifications to an address from opt-in emails, and from the fields of the lease and the debounce."""
+    """Return False for opt-in emails, whose recipient is a token, and for the fields of the lease and the debounce."""
     local_part, _, domain = key.recipient.rpartition("@")
     return bool(local_part and domain)

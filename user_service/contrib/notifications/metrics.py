@@ -17,6 +17,4 @@ class OutboxCollector(Collector):
             count = store.count_queued_events()
         except ServiceUnavailable:
             return
-        yield GaugeMetricFamily(
-            "w2meet_mail_waiting", "Events and bookings with mail that is not sent yet.", value=count
-        )
+        yield GaugeMetricFamily("w2meet_mail_waiting", "Events and bookings with unsent emails.", value=count)

@@ -13,12 +13,15 @@ import orjson
 
 from user_service.contrib.events.models import Meeting, Recurrence
 
+# The dates of a series that participants miss. Each is an ISO date, and a digest of the name and the meeting's start.
+Absences = frozenset[tuple[str, str]]
+
 
 class NotificationKind(Enum):
     """What a notification is about."""
 
     INVITATION = auto()  # the scheduled time, an update or a cancellation
-    OPT_IN = auto()  # a link that somebody requested on a page
+    OPT_IN = auto()  # the link to confirm a subscription, or an unsubscribe link that was requested again
     RESPONSE_COUNT = auto()  # enough participants have responded
     WITHDRAWAL = auto()  # a participant has declined the meeting, or has undone that
     ABSENCES = auto()  # participants miss some dates of a series
@@ -41,6 +44,7 @@ class NotificationKey:
         recipient: The email address. For `OPT_IN` it is a token that contains the address, so that Redis holds no
             readable address of somebody who has not consented.
         detail: The count for `RESPONSE_COUNT`, and the participant's name for `WITHDRAWAL` and `NEW_DATES`.
+            The `WITHDRAWAL` of a deleted attendee has a slash and the number of deletions so far instead of a name.
     """
 
     kind: NotificationKind
@@ -52,7 +56,7 @@ class NotificationKey:
         return self.kind is NotificationKind.OPT_IN
 
     def encode(self) -> str:
-        """Return the name of the hash field in Redis."""
+        """Return the name of the hash field in Redis, such as `ann@example.org -Ben` for the withdrawal of Ben."""
         match self.kind:
             case NotificationKind.INVITATION | NotificationKind.OPT_IN:
                 return self.recipient
@@ -120,7 +124,7 @@ _STORED_KEYS = {
     "may_be_in_calendar": "is_known",
     "previous_details": "known",
     "change_summary": "news",
-    "is_accepted": "is_coming",
+    "is_attending": "is_coming",
 }
 
 
@@ -131,18 +135,19 @@ class Notification:
     An invitation describes a `Meeting`. Any other notification has no `start`, and expires at `end`.
 
     Attributes:
-        is_canceled: The meeting is canceled. The store deletes a canceled notification once it is sent.
+        is_canceled: The meeting is canceled, or the notification is not needed after delivery. See `is_finished`.
         changed_at: When the meeting changed, in seconds since the epoch.
         text: The body of the email. For an invitation, the formatted time.
         link: The URL of the event's page, if it has one.
         all_day_timezone: For an all-day meeting, the time zone that defines the day.
         retry_at: The earliest time for the next attempt, in seconds since the epoch.
+        is_sent: No email is left to send: the SMTP server has accepted it, or it is no longer needed.
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, one change per line.
-        is_accepted: The recipient has said that they are available. For a `WITHDRAWAL`, the participant attends again.
-        absences: For `ABSENCES`, what the email reports: pairs of an ISO date and a digest of name and start.
-            It is None if an earlier release sent the email.
+        is_attending: The person whom the email is about has said that they are available. That is the recipient of an
+            invitation, or the participant that a `WITHDRAWAL` names, who has then undone their decline.
+        absences: For `ABSENCES`, what the email reports. It is None if an earlier release sent the email.
     """
 
     uid: str
@@ -164,13 +169,18 @@ class Notification:
     may_be_in_calendar: bool = False
     previous_details: MeetingDetails | None = None
     change_summary: str = ""
-    is_accepted: bool = False
+    is_attending: bool = False
     cancellation_reason: CancellationReason = CancellationReason.CANCELED
-    absences: frozenset[tuple[str, str]] | None = None
+    absences: Absences | None = None
 
     @property
     def is_invitation(self) -> bool:
         return self.start != 0
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the notification can be deleted from the delivery log."""
+        return self.is_canceled and self.is_sent
 
     @property
     def details(self) -> MeetingDetails:
@@ -264,7 +274,7 @@ class Roster:
 
 
 @dataclass(frozen=True, slots=True)
-class Outbox:
+class DeliveryLog:
     """The notifications of one event: those that were sent, and those that are queued or being retried.
 
     `debounce_since` is the time of the first change that is being held back, in seconds since the epoch.

@@ -14,7 +14,7 @@ def build_log_transaction(*, event_id: str, change: UserChange, **kwargs: Any) -
 
 
 def remove_from_all_logs(*, users: DeletedUsers, track: ProgressTracker, **kwargs: Any) -> None:
-    # An address without a user may be that of a guest.
+    # Keep the emails that belong to no user, because a guest may have subscribed with them.
     services.change_all_logs({email: None for email, user in users.items() if user}, track)
 
 

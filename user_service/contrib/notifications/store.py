@@ -11,7 +11,13 @@ import time
 
 from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import RETENTION
-from user_service.contrib.notifications.models import Lease, Notification, NotificationKey, NotificationKind, Outbox
+from user_service.contrib.notifications.models import (
+    DeliveryLog,
+    Lease,
+    Notification,
+    NotificationKey,
+    NotificationKind,
+)
 from user_service.store import connection, keys
 
 LEASE_SECONDS = 100  # extended while a slow server accepts a message
@@ -21,10 +27,11 @@ _RETENTION_SECONDS = int(RETENTION.total_seconds())
 # Fields of the delivery log that are not notifications.
 _LEASE_FIELDS = ("lease", "until")
 _DEBOUNCE_FIELD = "@"
+_SAVED = 1  # the reply of _SAVE; see _REQUIRE_LEASE for the others
 
 # In all scripts but _COUNT_OPT_IN, KEYS are the delivery log and the queue, and ARGV[1] is the event id.
 
-# ARGV: event id, token, now, end of the lease, TTL.
+# ARGV: event id, token, now, end of the lease, TTL. Returns 1 if the lease was acquired.
 _ACQUIRE = """
 local due, now = redis.call('ZSCORE', KEYS[2], ARGV[1]), tonumber(ARGV[3])
 if not due or tonumber(due) > now or tonumber(redis.call('HGET', KEYS[1], 'until') or 0) > now then return 0 end
@@ -39,7 +46,8 @@ if redis.call('HGET', KEYS[1], 'lease') ~= ARGV[2] then return -1 end
 local lease_end = tonumber(redis.call('HGET', KEYS[1], 'until'))
 local is_changed = tonumber(redis.call('ZSCORE', KEYS[2], ARGV[1]) or 0) ~= lease_end
 """
-# ARGV: event id, token, end of the lease, field, value ('' deletes it), TTL, '1' for a new attempt.
+# ARGV: event id, token, end of the lease, field, value ('' deletes it), TTL, '1' for a new entry.
+# A new entry is only written if the event is unchanged. Any other write only updates a field that still exists.
 _SAVE = f"""
 {_REQUIRE_LEASE}
 if is_changed and ARGV[7] == '1' then return 0 end
@@ -61,7 +69,7 @@ if is_changed then return 0 end
 if ARGV[3] == '' then redis.call('ZREM', KEYS[2], ARGV[1]) else redis.call('ZADD', KEYS[2], ARGV[3], ARGV[1]) end
 return 1
 """
-# KEYS: the set of recent requests for one address. ARGV: this request.
+# KEYS: the set of recent requests for one address. ARGV: this request. Returns 1 if an email may be sent.
 _COUNT_OPT_IN = f"""
 if redis.call('SCARD', KEYS[1]) >= {MAX_OPT_INS_PER_DAY} or redis.call('SADD', KEYS[1], ARGV[1]) == 0 then return 0 end
 return redis.call('EXPIRE', KEYS[1], 86400)
@@ -84,7 +92,7 @@ def count_queued_events() -> int:
     return sum(counts)
 
 
-def get_outbox(event_id: str) -> Outbox:
+def get_delivery_log(event_id: str) -> DeliveryLog:
     stored = connection.run(connection.command("HGETALL", keys.delivery_log(event_id)))
     notifications = {}
     debounce_since = None
@@ -94,7 +102,7 @@ def get_outbox(event_id: str) -> Outbox:
             debounce_since = Notification.decode(value).changed_at
         elif field not in _LEASE_FIELDS:
             notifications[NotificationKey.decode(field)] = Notification.decode(value)
-    return Outbox(notifications, debounce_since)
+    return DeliveryLog(notifications, debounce_since)
 
 
 def acquire_lease(event_id: str) -> Lease | None:
@@ -120,29 +128,29 @@ def save_attempt(lease: Lease, key: NotificationKey, notification: Notification)
 
 
 def save_delivery_state(lease: Lease, key: NotificationKey, notification: Notification) -> None:
-    """Update a stored notification, and extend the lease. A cancellation is deleted once it is sent.
+    """Update a stored notification, and extend the lease. A finished notification is deleted instead.
 
     Raises:
         LeaseLost: Another process holds the lease.
     """
-    is_finished = notification.is_canceled and notification.is_sent
-    _save(lease, key.encode(), notification, delete=is_finished)
+    _save(lease, key.encode(), notification, delete=notification.is_finished)
 
 
 def start_debounce(lease: Lease, since: int) -> None:
-    """Set `Outbox.debounce_since`. Raises LeaseLost like `save_attempt`."""
+    """Set `DeliveryLog.debounce_since`. Raises LeaseLost like `save_attempt`."""
     _save(lease, _DEBOUNCE_FIELD, _debounce_marker(since), is_new=True)
 
 
 def end_debounce(lease: Lease) -> None:
-    """Clear `Outbox.debounce_since`. Raises LeaseLost like `save_delivery_state`."""
+    """Clear `DeliveryLog.debounce_since`. Raises LeaseLost like `save_delivery_state`."""
     _save(lease, _DEBOUNCE_FIELD, _debounce_marker(0), delete=True)
 
 
 def enqueue_opt_in(event_id: str, email: str, token: str, notification: Notification, request_id: str = "") -> None:
     """Queue an opt-in email under its `token`.
 
-    Does nothing if the address has had an email for this event and `request_id` within a day, or MAX_OPT_INS_PER_DAY.
+    Does nothing if, within a day, the address has already had an email for the same event and `request_id`, or has
+    had MAX_OPT_INS_PER_DAY emails in total.
     """
     counter_key = keys.opt_in_requests(hashlib.sha256(email.encode()).hexdigest())
     if connection.write(connection.script(_COUNT_OPT_IN, [counter_key], f"{event_id}{request_id}")):
@@ -159,7 +167,8 @@ def _save(lease: Lease, field: str, notification: Notification, *, is_new: bool 
     now = time.time()
     value = b"" if delete else notification.encode()
     ttl = notification.expires_at - int(now) + _RETENTION_SECONDS
-    if _run_script(_SAVE, lease.event_id, lease.token, now + LEASE_SECONDS, field, value, ttl, int(is_new)) < 1:
+    reply = _run_script(_SAVE, lease.event_id, lease.token, now + LEASE_SECONDS, field, value, ttl, int(is_new))
+    if reply != _SAVED:
         raise LeaseLost
 
 

@@ -25,7 +25,7 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import EventAggregate, EventKind
 from user_service.contrib.notifications import clients, emails, store
-from user_service.contrib.notifications.models import Lease, Notification, NotificationKey, Outbox, Roster
+from user_service.contrib.notifications.models import DeliveryLog, Lease, Notification, NotificationKey, Roster
 from user_service.contrib.notifications.services.pending import MAX_ATTEMPTS, get_pending_notifications
 from user_service.contrib.notifications.services.roster import get_roster
 
@@ -94,15 +94,15 @@ def send_due(stop: threading.Event) -> None:
 
 def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
     """Send the event's due notifications. Return when to process the event again, or None if nothing is pending."""
-    outbox = store.get_outbox(lease.event_id)
+    log = store.get_delivery_log(lease.event_id)
     aggregate = event_store.get_or_none(lease.event_id)
     now = time.time()
 
-    debounce_until = _debounce(lease, outbox, aggregate, now)
+    debounce_until = _debounce(lease, log, aggregate, now)
     if debounce_until is None:
-        pending = get_pending_notifications(outbox.notifications, aggregate)
+        pending = get_pending_notifications(log.notifications, aggregate)
     else:  # only opt-in emails are sent without delay
-        opt_ins = {key: notification for key, notification in outbox.notifications.items() if key.is_opt_in}
+        opt_ins = {key: notification for key, notification in log.notifications.items() if key.is_opt_in}
         pending = get_pending_notifications(opt_ins, None)
 
     due = {key: notification for key, notification in pending.items() if notification.retry_at <= now}
@@ -128,29 +128,29 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
     return now  # the same recipients may have further notifications, such as an invitation after a cancellation
 
 
-def _debounce(lease: Lease, outbox: Outbox, aggregate: EventAggregate | None, now: float) -> int | None:
+def _debounce(lease: Lease, log: DeliveryLog, aggregate: EventAggregate | None, now: float) -> int | None:
     """Return until when the event's notifications are held back, or None if they can be sent."""
     # An API client changes its booking in a single request.
     if aggregate and aggregate.event.kind is not EventKind.API_BOOKING:
-        since = aggregate.changed_at if outbox.debounce_since is None else outbox.debounce_since
+        since = aggregate.changed_at if log.debounce_since is None else log.debounce_since
         until = min(aggregate.changed_at + DEBOUNCE_SECONDS, since + MAX_DEBOUNCE_SECONDS)
         if until > now:
-            if outbox.debounce_since is None:
+            if log.debounce_since is None:
                 store.start_debounce(lease, since)
             return until
-    if outbox.debounce_since is not None:
+    if log.debounce_since is not None:
         store.end_debounce(lease)
     return None
 
 
 def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: Notification, roster: Roster) -> None:
-    """Send one email. Its retry is stored first, in case this process dies."""
+    """Send one email. It is stored as a failed attempt first, so that it is retried if this process dies."""
     delay_minutes = min(2**notification.failed_attempts, MAX_RETRY_DELAY_MINUTES)
-    rejected = replace(
+    retry = replace(
         notification, failed_attempts=notification.failed_attempts + 1, retry_at=int(time.time()) + 60 * delay_minutes
     )
     # Until the server replies, the recipient may have either the previous details or the new ones.
-    in_flight = replace(rejected, may_be_in_calendar=notification.is_invitation, previous_details=None)
+    in_flight = replace(retry, may_be_in_calendar=notification.is_invitation, previous_details=None)
     store.save_attempt(lease, key, in_flight)
     try:
         message = emails.build_message(lease.event_id, key, notification, roster)
@@ -160,8 +160,8 @@ def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: 
         message_id = emails.compute_message_id(lease.event_id, key, notification)
         logger.warning("The mail server rejected message %s: %s", message_id, clients.format_error(exc))
         if clients.is_unknown_mailbox(exc):
-            rejected = replace(rejected, failed_attempts=MAX_ATTEMPTS)
-        store.save_delivery_state(lease, key, rejected)
+            retry = replace(retry, failed_attempts=MAX_ATTEMPTS)  # give up
+        store.save_delivery_state(lease, key, retry)
         smtp.rset()  # smtplib omits this after a rejected DATA, so the next message would be a "nested MAIL command"
     except smtplib.SMTPSenderRefused:
         store.save_delivery_state(lease, key, notification)  # an outage: it affects every message

@@ -1,6 +1,6 @@
 """Encrypted tokens for the links in emails. Each is valid for one event and one purpose."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from typing import Any
 
 import orjson
@@ -40,7 +40,8 @@ def make_opt_in_token(event_id: str, subscription: Subscription) -> str:
 
 def parse_opt_in_token(event_id: str, token: str) -> Subscription:
     """Raises UnknownEvent if the token is invalid."""
-    return Subscription(*_decrypt(event_id, token)[:5])
+    values = _decrypt(event_id, token)
+    return Subscription(*values[: len(fields(Subscription))])  # ignore values that another release has added
 
 
 def make_recipient_token(event_id: str, email: str) -> str:
@@ -70,7 +71,8 @@ def strip_padding(token: str) -> str:
 
 
 def _encrypt(scope: str, *values: str | int) -> str:
-    while True:  # each result is different, and at most one in 32 ends in "-" or "_"
+    """Return a token that is only valid for `scope`, and that ends in a letter or a digit before its padding."""
+    while True:  # each attempt gives a different token, and at most one in 32 ends in "-" or "_"
         token = get_fernet().encrypt(orjson.dumps([scope, *values])).decode()
         if strip_padding(token)[-1].isalnum():
             return token

@@ -12,7 +12,7 @@ from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
 from user_service.contrib.events import store as event_store
 from user_service.contrib.notifications import store, tasks
 
-EVE = "eve@example.org"  # no user
+EVE = "eve@example.org"  # not a user
 
 
 def test_invitees_are_notified_only_of_changes_that_affect_them(api_request: Any, book: Any, send_emails: Any) -> None:

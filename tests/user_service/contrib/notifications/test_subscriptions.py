@@ -12,7 +12,7 @@ from tests.support.event_pages import DAY, confirm, create, extract_link_path, s
 from tests.support.pages import read_form
 from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.notifications import store
-from user_service.contrib.notifications.models import Outbox
+from user_service.contrib.notifications.models import DeliveryLog
 
 EVE = "eve@example.org"
 GERMAN = {"Accept-Language": "de"}
@@ -191,4 +191,4 @@ def test_rejected_opt_in_email_is_dropped(
         assert receive_emails() == []
 
     assert store.count_queued_events() == 0
-    assert store.get_outbox(path.rpartition("/")[2]) == Outbox({})
+    assert store.get_delivery_log(path.rpartition("/")[2]) == DeliveryLog({})

@@ -27,7 +27,7 @@ from user_service.contrib.notifications.models import (
     NotificationKind,
     Notifications,
 )
-from user_service.contrib.notifications.services.updates import build_updates
+from user_service.contrib.notifications.services.updates import UpdateBuilder
 from user_service.models import decode_user
 from user_service.store import users
 
@@ -40,13 +40,14 @@ def get_pending_notifications(
 ) -> dict[NotificationKey, Notification]:
     """Return pending notifications by key, including opt-in emails. `aggregate` is None if the event was deleted.
 
-    A result with `is_sent` needs no email, and only has to be removed from the delivery log: it is an expired opt-in,
-    or the cancellation of something that is in nobody's calendar.
+    A result that `is_finished` needs no email, and only has to be removed from the delivery log. It is an expired
+    opt-in, or the cancellation of something that is not in the recipient's calendar.
     """
     now = int(time.time())
+    # What the log should contain. Opt-in emails do not depend on the state of the event.
     expected = {key: notification for key, notification in log.items() if key.is_opt_in}
     if aggregate:
-        expected.update(build_updates(log, aggregate))
+        expected.update(UpdateBuilder(log, aggregate).build_all())
         if aggregate.event.slot:
             expected.update(_InvitationBuilder(log, aggregate).build_all())
 
@@ -54,15 +55,16 @@ def get_pending_notifications(
     for key in sorted({*log, *expected}, key=NotificationKey.encode):
         previous = log.get(key)
         notification = expected.get(key)
-        # A different UID means that the booking was canceled, and another one was made under the same id.
+        # A logged notification is canceled if it is no longer expected, or if the UID differs: then the booking was
+        # canceled, and another one was made under the same id.
         if previous and (notification is None or notification.uid != previous.uid):
             notification = _build_cancellation(key, previous, aggregate, now)
         elif notification is None or notification.is_sent:
             continue
 
-        if notification.is_sent or not _is_expired(key, notification, previous, now):
+        if notification.is_finished or not _is_expired(key, notification, previous, now):
             pending[key] = notification
-        elif key.is_opt_in:
+        elif key.is_opt_in:  # delete it. Other expired notifications stay in the log, so that they are not built again
             pending[key] = replace(notification, is_sent=True)
     return pending
 
@@ -78,6 +80,7 @@ def _is_expired(key: NotificationKey, notification: Notification, previous: Noti
 def _build_cancellation(
     key: NotificationKey, previous: Notification, aggregate: EventAggregate | None, now: int
 ) -> Notification:
+    """Return the cancellation of a logged notification. It needs no email unless there may be a calendar entry."""
     cancellation = previous
     if not previous.is_canceled:
         cancellation = replace(
@@ -123,10 +126,10 @@ class _InvitationBuilder:
 
     def _build(self, email: str, language: str, previous: Notification | None) -> Notification | None:
         participants = self._get_participants(email)
-        attended = self.event.without_dates(_get_shared_absences(participants))
-        if not attended.slot:
+        recipient_event = self.event.without_dates(_get_shared_absences(participants))
+        if not recipient_event.slot:  # the recipient has declined every date
             return None
-        invitation = Notification.from_meeting(build_meeting(self.aggregate.with_event(attended)))
+        invitation = Notification.from_meeting(build_meeting(self.aggregate.with_event(recipient_event)))
 
         delivered = None
         if previous:
@@ -151,11 +154,14 @@ class _InvitationBuilder:
             previous_details=delivered,
             change_summary=change_summary,
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
-            is_accepted=self._is_accepted(participants, attended),
+            is_attending=self._is_attending(participants, recipient_event),
         )
 
     def _get_participants(self, email: str) -> dict[str, Participant]:
-        """Return the participants whose notifications go to this address. Several may share one."""
+        """Return the participants whose notifications go to this address. Several may share one.
+
+        The organizer subscribes on the event, not as a participant. Their own response is found by their key.
+        """
         is_organizer = self.event.kind is not EventKind.API_BOOKING and email in self.event.subscribers
         return {
             name: participant
@@ -176,10 +182,10 @@ class _InvitationBuilder:
             candidates += self.user_timezones.values()
         return next((name for name in candidates if name != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)
 
-    def _is_accepted(self, participants: Mapping[str, Participant], attended: Event) -> bool:
+    def _is_attending(self, participants: Mapping[str, Participant], recipient_event: Event) -> bool:
         if self.event.is_booking:  # only the person who made the booking has accepted it
             return any(participant.key_digest == self.event.key_digest for participant in participants.values())
-        meetings = set(attended.meetings)
+        meetings = set(recipient_event.meetings)
         return any(meetings.isdisjoint(self._conflicts.get(name, ())) for name in participants)
 
     @cached_property

@@ -62,8 +62,8 @@ def subscribe(event_id: str, subscription: Subscription) -> None:
         UnknownParticipant: The participant was removed, or has a new key.
         TooManyParticipants: The event has too many organizer addresses.
     """
-    add = _subscribe_participant if subscription.participant_digest else _subscribe_organizer
-    event_store.update(event_id, lambda aggregate: add(aggregate, subscription))
+    add_subscriber = _subscribe_participant if subscription.participant_digest else _subscribe_organizer
+    event_store.update(event_id, lambda aggregate: add_subscriber(aggregate, subscription))
 
 
 def unsubscribe(event_id: str, email: str) -> None:
@@ -117,6 +117,7 @@ def _subscribe_organizer(aggregate: EventAggregate, subscription: Subscription) 
 
 
 def _build_opt_in(event: Event, subject: str, text: str) -> Notification:
+    """Return a notification of the kind `OPT_IN`: an email that a visitor has requested, and that is sent once."""
     expiry_minute = int(time.time()) // 60 + OPT_IN_EXPIRY_MINUTES
     # `is_canceled` makes the store delete it once it is sent.
     return Notification(uid=event.id, end=expiry_minute, title=subject, text=text, is_canceled=True)

@@ -24,7 +24,10 @@ def build_log_transaction(event_id: str, change: UserChange) -> Transaction:
 
 
 def change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) -> None:
-    """Replace or remove recipients in all delivery logs. Logs also keep deleted events and former recipients."""
+    """Replace recipients in all delivery logs, or remove those whose new email is None.
+
+    Scanning the events is not enough: a log can outlive its event, and can name recipients that the event has lost.
+    """
     for event_id, recipients in track(log_store.iter_recipient_pages(), "Delivery logs"):
         if not recipients.isdisjoint(emails):
             log_store.edit(event_id, partial(_apply, UserChange(emails=emails)))
