@@ -21,7 +21,7 @@ class BookingInput:
         buffer: Minutes that the attendees need free before and after each meeting.
         invitees: The emails that get invitations and updates.
         if_free: Whether to reject the booking if an attendee is not free.
-        moved_booking_id: Another booking whose reservations are not conflicts.
+        ignored_booking_id: Another booking whose reservations are not conflicts.
     """
 
     title: str
@@ -33,7 +33,7 @@ class BookingInput:
     buffer: int = 0
     invitees: Sequence[str] = ()
     if_free: bool = True
-    moved_booking_id: str | None = None
+    ignored_booking_id: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

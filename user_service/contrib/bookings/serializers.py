@@ -93,7 +93,8 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
         required=False,
         help_text="The id of another booking that is not a conflict, such as a series from which one date is moved.",
     )
-    # The items of a list have these. Their id is null if an earlier release stored the booking.
+    # Accept `id` and `meetings`, so that an item of GET /bookings can be sent back unchanged. Its id is null if an
+    # earlier release stored the booking.
     id = ImmutableField(
         "The path selects the booking.", matches=lambda submitted, current: submitted in (None, current)
     )
@@ -118,7 +119,7 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
             buffer=validated_data["buffer"],
             invitees=validated_data.get("invite", ()),
             if_free=validated_data.get("if_free", True),
-            moved_booking_id=validated_data.get("booking"),
+            ignored_booking_id=validated_data.get("booking"),
         )
 
 

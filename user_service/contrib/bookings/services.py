@@ -69,7 +69,8 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
     """Return the booking whose time an availability query does not count as busy.
 
     Comparing the results with and without a booking reveals its time. So an API booking needs the scope `users:write`.
-    A page booking is identified by the id of its event, which is secret and already reveals that time.
+    A page booking, which was made in the browser, needs no scope. It is identified by the id of its event, which is
+    secret and already reveals that time.
 
     Raises:
         PermissionDenied: The caller lacks the scope, and the id is not that of a page booking.
@@ -83,7 +84,7 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
             aggregate = event_store.get(booking_id.lower())
             if aggregate.event.is_booking:
                 return aggregate
-        if event_store.get_canceled_meeting(booking_id.lower()):  # its page tells anyone that it was canceled
+        if event_store.get_canceled_meeting(booking_id.lower()):  # no secret: the event's page shows the cancellation
             raise UnknownBooking
     require_any_scope(caller, (Scope.WRITE_USERS,))
     raise UnknownBooking
@@ -98,7 +99,7 @@ def save_booking(
 
     Raises:
         UnknownAttendees: An attendee is not a user.
-        UnknownBooking: `moved_booking_id` does not exist.
+        UnknownBooking: `ignored_booking_id` does not exist.
         ValidationError: The time has passed, or the series is not possible.
         NotFree: An attendee is not free.
         PreconditionFailed: From `precondition`.
@@ -106,13 +107,13 @@ def save_booking(
     now = timezone.now()
     attendees = _get_attendees(booking.attendees)
     unsaved = _build_unsaved_booking(booking_event_id(booking_id), now)
-    moved = get_booking(booking.moved_booking_id) if booking.moved_booking_id else None
+    ignored = get_booking(booking.ignored_booking_id) if booking.ignored_booking_id else None
     dates = _get_utc_dates(booking.slot)
     created = False
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         nonlocal created
-        created = not aggregate.participants  # not saved yet, or hidden like in `get_booking`
+        created = not aggregate.participants  # not saved yet, or all its attendees were deleted
         precondition(*get_etags(aggregate), exists=not created)
         event = replace(
             aggregate.event,
@@ -128,9 +129,10 @@ def save_booking(
             subscribers=dict.fromkeys(booking.invitees, BRITISH),
         )
         validate_series(event)
-        # An existing booking can be changed until Redis deletes it.
+        # A new booking must end in the future. An existing one can be changed until Redis deletes it.
+        cutoff = now if created else now - RETENTION
         _, last_end = event.meetings[-1]
-        if from_epoch_minutes(last_end) <= (now if created else now - RETENTION):
+        if from_epoch_minutes(last_end) <= cutoff:
             raise ValidationError({"end": ["This time has passed."]}, code="past")
         participants = _build_participants(attendees, dates, aggregate.participants, now)
         return replace(aggregate, event=event, participants=participants)
@@ -140,20 +142,20 @@ def save_booking(
 
     try:
         saved = update_if_free(
-            unsaved.event.id, edit, select_participants, booking.buffer, default=unsaved, moved=moved
+            unsaved.event.id, edit, select_participants, booking.buffer, default=unsaved, moved=ignored
         )
     except NotFree as exc:
         if created:
             raise
         # The client may be retrying a request whose response it never got.
-        raise NotFree(f"{exc.detail} The booking stands as it was.", **exc.extra) from None
+        raise NotFree(f"{exc.detail} The existing booking is unchanged.", **exc.extra) from None
     return saved, created
 
 
 def cancel_booking(booking_id: str, precondition: Precondition = no_precondition) -> None:
     """Delete a booking, and release its reservations. Raise UnknownBooking, or PreconditionFailed."""
     event_id = booking_event_id(booking_id)
-    if event_store.get_or_none(event_id) is None:  # a hidden booking can be canceled, because it may have invitees
+    if event_store.get_or_none(event_id) is None:  # not `get_booking`: a hidden booking may still have invitees
         raise UnknownBooking
     event_store.delete(event_id, lambda aggregate: precondition(*get_etags(aggregate)))
     sync_reservations(event_id)
@@ -176,7 +178,10 @@ def resolve_window(booking_filter: BookingFilter) -> Window:
 
 
 def get_positions(attendees: Sequence[str], window: Window, after: str, count: int) -> list[BookingPosition]:
-    """Return the first `count` bookings of any of these users in a window whose key is greater than `after`."""
+    """Return one page of the bookings that any of these users has in a window.
+
+    The page has up to `count` positions, and starts after the cursor `after`, which is a `BookingPosition.key`.
+    """
     positions = sorted(
         BookingPosition(first_start, event_id)
         for event_id, first_start in get_reserved_events(attendees, window.start, window.end).items()
@@ -218,7 +223,7 @@ def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
     except UnknownUser:
         user = None
     if user is None or not compare_digest(user.feed.encode(), secret.encode()):
-        raise NotFound("There is no such calendar. Its owner may have replaced the address.")
+        raise NotFound("There is no such calendar. Its owner may have replaced the URL.")
     event_ids = get_reserved_events([user.email], to_epoch_minutes(timezone.now() - RETENTION), FOREVER)
     bookings = []
     for aggregate in event_store.get_many(list(event_ids)):
@@ -254,7 +259,8 @@ def _choose_booking_timezone(booking: BookingInput, attendees: _Attendees, store
     if booking.timezone:
         return booking.timezone
     if stored.event.series and attendees.ids_by_email.keys() == stored.participants.keys():
-        return stored.event.timezone  # a repeated request has the same result, even if an attendee has moved since
+        # A repeated request has the same result, even if an attendee has changed their time zone since.
+        return stored.event.timezone
     if len(attendees.timezones) > 1:
         raise ValidationError({"timezone": [TIMEZONE_REQUIRED_MESSAGE]}, code="required")
     return _get_shared_timezone(attendees)

@@ -58,7 +58,8 @@ def test_booking_that_cannot_move_stays_as_it_was(api_request: Any, book: Any, b
     assert api_request("GET", "/bookings/one").json()["attendees"] == [ANN]
     assert [busy_hours(email) for email in (ANN, BEN, RED)] == [["10-11"], ["12-13"], []]
     assert book("one", hour(12), ANN, BEN, if_free=False).status_code == 200
-    assert_problem(book("one", hour(12), ANN, BEN), 409, "ben@example.org is not free at this time. The booking stands")
+    detail = "ben@example.org is not free at this time. The existing booking is unchanged."
+    assert_problem(book("one", hour(12), ANN, BEN), 409, detail)
     assert book("one", hour(10), ANN, BEN).status_code == 200
 
 
@@ -94,7 +95,7 @@ def test_no_op_update_keeps_the_version(
         ("POST", f"/users/{ANN}/overrides", {"from": "2030-01-01", "to": "2030-01-05", "intervals": []}),
         ("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [BEN, RED]}),
     ]
-    # Only the store of events looks for replicas: this Redis has none that could confirm a change.
+    # Enable replicas only in the event store, because this Redis has none that could confirm a write.
     monkeypatch.setattr("user_service.contrib.events.store.settings", SimpleNamespace(REDIS_REPLICAS=replicas))
     now = datetime.now(UTC)
     for method, path, body in changes:
@@ -536,7 +537,7 @@ def test_user_subscribes_to_their_bookings_at_a_secret_url(api_request: Any, cli
     book("two", FIRST, ANN, BEN, **SEMINAR)
     book("three", hour(12), BEN)
     tag, addresses = api_request("GET", f"/users/{ANN}")["ETag"], [""]
-    for before in (0, 1, 0):  # the third comes from a page that is out of date
+    for before in (0, 1, 0):  # the third request comes from an outdated page
         key = addresses[before].partition("?")[0].rpartition("/")[2]
         assert client.post(f"/week/{ANN}/calendars", {"feed": key}).status_code == 302
         page = client.get(f"/week/{ANN}/calendars").content.decode()
