@@ -60,14 +60,14 @@ class ImportResult:
         outcomes: "created", "updated" or "unchanged", by email.
         too_many_calendars: The rows that were not imported because they exceed a user's limit of calendars.
         changed_fields: For each field, the number of existing users in which it changed.
-        has_unbound_lists: Whether a sharing list has an email that belonged to no user before this batch.
+        has_unknown_sharing_emails: Whether a sharing list has an email that had no user before this batch.
         removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.
     """
 
     outcomes: dict[str, str] = field(default_factory=dict)
     too_many_calendars: list[ImportRow] = field(default_factory=list)
     changed_fields: Counter[str] = field(default_factory=Counter)
-    has_unbound_lists: bool = False
+    has_unknown_sharing_emails: bool = False
     removed_overrides: int = 0
 
 

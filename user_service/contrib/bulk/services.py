@@ -22,7 +22,8 @@ _REPORTED_FIELDS = ("name", "timezone", "week", "overrides", "sharing")
 def iter_exports() -> Iterator[UserExport]:
     """Yield all users, ordered by email."""
     for page in users.iter_pages(BATCH_SIZE):
-        # An export has no ids, so an import would give a deleted user's entry to the next owner of the email.
+        # Remove deleted users from sharing lists. An export has no user ids, so after an import such an entry would
+        # grant access to the next owner of the email.
         for user in hide_deleted_users(page):
             if not user.calendars:
                 yield UserExport(user, {})
@@ -37,7 +38,10 @@ def iter_exports() -> Iterator[UserExport]:
 
 
 def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
-    """Group valid rows for `import_batch`. A repeated email starts a new batch."""
+    """Group valid rows for `import_batch`. A repeated email starts a new batch.
+
+    Calendars count toward the size of a batch by the time that they take to store.
+    """
     batch: dict[str, ImportRow] = {}
     size = 0
     for row in rows:
@@ -73,7 +77,7 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
     for email, upsert in upserts.items():
         result.changed_fields.update(upsert.changed_fields)
         if sharing := upsert.fields.get("sharing"):
-            result.has_unbound_lists |= len(sharing.user_ids) < len(sharing.emails)
+            result.has_unknown_sharing_emails |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides
         calendars_changed = _import_calendars(upsert.row, old_calendars.get(email, {}), dry_run_state)
         if calendars_changed and result.outcomes[email] != "created":
@@ -113,9 +117,8 @@ class _UserUpsert:
 
 def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> dict[str, CalendarsByName]:
     """Return the current calendars of those users who exist, by email."""
-    calendars = {
-        user.email: _get_contents(stored) for _, user, stored in calendar_store.iter_user_calendars(emails, "")
-    }
+    without_sync_cache = calendar_store.iter_user_calendars(emails, "")
+    calendars = {user.email: _get_contents(stored) for _, user, stored in without_sync_cache}
     if dry_run_state:
         calendars.update(
             {email: dry_run_state.calendars[email] for email in emails if email in dry_run_state.calendars}

@@ -1,4 +1,4 @@
-"""The choice of CSV columns: a file is read as it is plainly meant, or rejected with the cause."""
+"""The choice of CSV columns: an unambiguous file is imported, and any other is rejected with the reason."""
 
 import csv
 import io
@@ -105,7 +105,7 @@ def test_other_delimiters_encodings_and_line_ends_give_the_same_users(delimiter,
         (
             "User Name,User Email,Name (Original Name),User Email",
             "Hal,hal@example.org,{name},{email}",
-            "The columns 'User Email' (2), 'User Email' (4) mean the same.",
+            "The columns 'User Email' (2), 'User Email' (4) are duplicates.",
         ),
         ("User Name,User Email,Name (Original Name)", "Hal,hal@example.org,{name}", "probably the host's"),
         ("Name,Email,Osallistuja", "Hal,hal@example.org,{email}", "probably the host's"),
@@ -211,7 +211,7 @@ def test_weekly_availability_is_imported_unless_it_is_ambiguous(header):
     assert bob.errors[0]["message"].startswith("'1-5' could be before or after noon.")
 
 
-def test_availability_column_with_other_content_is_left_out():
+def test_availability_column_with_other_content_is_ignored():
     assert read_users(fill("Name,Email,Availability", "{name},{email},Full-time")) == [ANN, BOB]
 
 

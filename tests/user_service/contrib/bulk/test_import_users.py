@@ -103,8 +103,8 @@ def test_bad_json_lines_are_reported_and_the_others_are_imported(import_lines: I
         "line 1", "line 2", "line 4", "line 5", "line 6", "line 7", "line 8", "line 9", "CommandError",
     ]  # fmt: skip
     assert lines[3].startswith("line 5: nmae: Unknown field.")
-    assert lines[4].startswith("line 6: week: A week is 168 digits")
-    assert lines[6].startswith("line 8: created_at: Write an RFC 3339 time")
+    assert lines[4].startswith("line 6: week: A week is 168 binary")
+    assert lines[6].startswith("line 8: created_at: Use an RFC 3339 timestamp")
     assert lines[7] == "line 9: A body can have at most 2097152 bytes."
     assert client.get("/users/bob@example.org").status_code == 200
 
@@ -124,15 +124,15 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
     _columns_used, *lines = result.err.splitlines()
     assert lines[0].startswith("line 2: availability.intervals[0].start: Write a quarter of an hour")
     assert lines[1] == (
-        "line 3: intervals: 'someday' is no day. Write times such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
+        "line 3: intervals: 'someday' is no day. Use a format such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
     )
     assert lines[2].startswith("line 4: intervals: 'sunday 22:00-02:00' ends before it starts.")
     assert lines[3] == "line 5: name: This field is required."
-    assert lines[4].startswith("line 7: The quotes of this record do not match")
+    assert lines[4].startswith("line 7: This row has unbalanced quotes")
     assert lines[5:] == ["CommandError: Bad lines: 5."]
 
 
-def test_cells_with_line_breaks_count_as_one_record(import_lines: Import, client: APIClient) -> None:
+def test_cells_with_line_breaks_count_as_one_row(import_lines: Import, client: APIClient) -> None:
     """A quote in the wrong place must not turn the text of a cell into a user."""
     result = import_lines(
         "email,name",
@@ -152,7 +152,7 @@ def test_cells_with_line_breaks_count_as_one_record(import_lines: Import, client
     assert names == {"ann@example.org": "Ann mallory@example.org,Eve end", "bob@example.org": "Bob"}
 
 
-def test_line_breaks_and_tabs_within_a_name_are_blanks(import_lines: Import, client: APIClient) -> None:
+def test_line_breaks_and_tabs_within_a_name_become_spaces(import_lines: Import, client: APIClient) -> None:
     result = import_lines('{"email": "ann@example.org", "name": "Ann\\r\\n\\tAlbers"}')
 
     assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 0, bad 0\n")
@@ -163,7 +163,7 @@ def test_nothing_is_imported_after_unmatched_quotes(import_lines: Import, client
     result = import_lines("email,name", "bob@example.org,Bob", 'ann@example.org,"Ann" A', 'mallory@example.org,Eve"')
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert result.err.splitlines()[1].startswith("line 3: The quotes of this record do not match")
+    assert result.err.splitlines()[1].startswith("line 3: This row has unbalanced quotes")
     assert client.get("/users/mallory@example.org").status_code == 404
 
 
@@ -257,7 +257,7 @@ def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
 
 
 @pytest.mark.parametrize("options", [(), ("--dry-run",)])
-def test_changed_fields_of_known_users_are_named(
+def test_changed_fields_of_existing_users_are_listed(
     import_lines: Import, ann: dict[str, Any], options: tuple[str, ...]
 ) -> None:
     assert import_lines(ann, BOB, options=options).err == ""
@@ -268,7 +268,7 @@ def test_changed_fields_of_known_users_are_named(
     assert import_lines(*lines, options=options).err == shown
 
 
-def test_new_users_without_a_name_get_the_beginning_of_their_email(
+def test_new_users_without_a_name_get_the_local_part_of_their_email(
     import_lines: Import, client: APIClient, ann: dict[str, Any]
 ) -> None:
     result = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
@@ -282,7 +282,7 @@ def test_new_users_without_a_name_get_the_beginning_of_their_email(
     assert client.get("/users/ann@example.org").json() == ann
 
 
-def test_dry_run_prints_the_same_numbers_and_changes_nothing(
+def test_dry_run_prints_the_same_counts_and_changes_nothing(
     import_lines: Import, client: APIClient, ann: dict[str, Any]
 ) -> None:
     lines = (BOB, BOB, BOB | {"name": "Rob"}, ann | {"name": "Anna"}, {"email": "nobody"})
@@ -324,7 +324,7 @@ def importing(users: int) -> Iterator["subprocess.Popen[str]"]:
 
 
 @pytest.mark.long
-def test_interrupt_waits_for_the_current_batch_and_prints_the_numbers() -> None:
+def test_interrupt_waits_for_the_current_batch_and_prints_the_summary() -> None:
     redis = django_redis.get_redis_connection()
     redis.client_pause(TIMEOUT_SECONDS * 1000, all=False)
     with importing(1001) as process:

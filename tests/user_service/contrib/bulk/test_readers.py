@@ -15,7 +15,7 @@ from user_service.contrib.bulk.readers.headers import COLUMN_HEADERS
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}
 PLAIN = "email,name\nann@example.org,Ann Albers\nbob@example.org,Bob Baker\n"
-NOT_UTF_8 = "This is not UTF-8. Save the file as CSV UTF-8, or name its encoding, such as --encoding windows-1252."
+NOT_UTF_8 = "This is not UTF-8. Save the file as CSV UTF-8, or specify its encoding, such as --encoding windows-1252."
 
 
 def read_rows(file: str | bytes, encoding: str | None = None) -> list[ImportRow]:
@@ -220,9 +220,12 @@ def test_a_title_above_the_header_is_skipped(above: str) -> None:
         ("phone,name\n1,Ann\n", "No column for the email was found."),
         ("Name,Email (mother)\nAnn,x@example.org\n", "No column for the email was found."),
         ("email\nann@example.org\n", "No column for the name was found. The columns are: 'email' (1)."),
-        ("email,E-Mail,name\n", "The columns 'email' (1), 'E-Mail' (2) mean the same."),
+        ("email,E-Mail,name\n", "The columns 'email' (1), 'E-Mail' (2) are duplicates."),
         ('"email,name\n', "No column for the email was found."),
-        ('# the team\n{"email": "ann@example.org", "name": "Ann"}\n', "This looks like JSON below another text."),
+        (
+            '# the team\n{"email": "ann@example.org", "name": "Ann"}\n',
+            "This looks like JSON, but other text precedes it.",
+        ),
         ('```json\n[{"email": "ann@example.org", "name": "Ann"}]\n```\n', "Remove the lines above it: '```json'"),
         ("Prénom;Nom;Courriel\nAnn;Albers;ann@example.org\n".encode("windows-1252"), NOT_UTF_8),
         ("BEGIN:VCALENDAR\nEND:VCALENDAR\n", "This is a calendar or a web page."),
@@ -276,7 +279,7 @@ def test_empty_rows_and_missing_cells_at_the_end_are_ignored() -> None:
 def test_more_cells_than_columns_are_an_error() -> None:
     (row,) = read_rows("email,name\nann@example.org,Albers, Ann\n")
 
-    assert row.errors[0]["message"].startswith("This row has 3 cells, and the header 2. Put quotes")
+    assert row.errors[0]["message"].startswith("This row has 3 cells, but the header has 2. Put quotes")
 
 
 @pytest.mark.parametrize(
@@ -303,10 +306,10 @@ def test_errors_in_an_array_have_the_line_of_their_object() -> None:
     rows = read_rows(file)
 
     assert [(row.line, bool(row.errors)) for row in rows] == [(2, False), (3, True), (7, True)]
-    assert rows[2].errors[0]["message"] == "Invalid JSON: Expecting ':' delimiter. Nothing from here on is read."
+    assert rows[2].errors[0]["message"] == "Invalid JSON: Expecting ':' delimiter. The rest of the file is skipped."
 
 
-def test_a_name_has_one_spelling() -> None:
+def test_names_are_normalized() -> None:
     assert read_users("email,name\nann@example.org,Ann\u00a0 A\u0308lbers\n") == [ANN | {"name": "Ann Älbers"}]
 
 
@@ -413,7 +416,7 @@ def test_the_last_card_of_a_truncated_file_is_read() -> None:
     assert read_users(CARDS["iphone"] + OTHER_CARD.format("").replace("TZ:\nEND:VCARD\n", "")) == [ANN, BOB]
 
 
-def test_contacts_without_an_email_are_no_errors() -> None:
+def test_contacts_without_an_email_are_skipped() -> None:
     cyd = "BEGIN:VCARD\nFN:Cyd\nTEL:0123\nEND:VCARD\n"
     cards = read_rows(f"{OTHER_CARD.format('')}{cyd}BEGIN:VCARD\nEMAIL:ann@example.org\nEND:VCARD")
     google = "Name,E-mail 1 - Value,Phone 1 - Value\nBob Baker,bob@example.org,\nCyd,,0123\n"
@@ -462,16 +465,16 @@ def test_names_in_base64_are_decoded(parameters: str) -> None:
     assert read_users(card) == [ANN | {"name": "Änne Albers"}]
 
 
-def test_blanks_at_the_end_of_lines_mean_nothing() -> None:
+def test_trailing_whitespace_is_ignored() -> None:
     file = OTHER_CARD.format("Europe/Copenhagen").replace("\n", " \n")
 
     assert read_users(file) == [BOB | {"timezone": "Europe/Copenhagen"}]
 
 
-def test_user_names_without_an_email_are_no_emails() -> None:
+def test_username_column_without_addresses_is_not_an_email_column() -> None:
     with pytest.raises(FileFormatError, match="No column for the email was found"):
         read_rows("Username,First name,Last name\nannie,Ann,Albers\n")
 
 
-def test_an_email_is_no_name() -> None:
+def test_an_email_is_not_used_as_a_name() -> None:
     assert read_users("Username,Department\nann@example.org,Choir\n") == [{"email": "ann@example.org"}]

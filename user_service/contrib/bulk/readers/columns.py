@@ -1,15 +1,19 @@
 """Choose the columns of a CSV file to import, from its headers and its first rows.
 
-1. Email and name must describe the same party. Hosts and third parties are never imported; guests come before staff.
-2. An email column is recognized by its header, or else as the only column that holds emails.
-3. Among several columns of one kind, a row uses the best match that it fills. Private emails come last.
+A row may describe several people, as in "Host name, Host email, Guest name, Guest email". The header says whose data
+a column holds (see `Party`), and only one of these people is imported:
+
+1. The email column is recognized by its header, or else as the only column that holds emails. Hosts and third parties,
+   such as parents, are never imported. Staff are only imported if the file has nobody else.
+2. The name and all other columns must describe the owner of that email.
+3. Among several columns of one kind, a row uses the best match that is not empty. Private emails come last.
 4. If these rules leave a choice between different people, the file is rejected.
 """
 
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
-from itertools import combinations
+from itertools import chain, combinations
 
 from rest_framework.exceptions import ValidationError
 
@@ -29,6 +33,7 @@ from user_service.timeparse import AmbiguousRangeError, parse_ranges
 
 REAL_NAME_KINDS = ("name", "inverted_name", "first_name", "last_name")
 NAME_KINDS = (*REAL_NAME_KINDS, "display_name")
+# Columns that `export_users` writes. Other products may use the same headers for other data.
 _EXPORT_FIELDS = ("week", "created_at", "updated_at")
 _NEVER_IMPORTED = (Party.HOST, Party.THIRD_PARTY)
 
@@ -43,7 +48,12 @@ class Column:
 
     @property
     def holds_emails(self) -> bool:
-        return 2 * sum(map(is_email_list, self.values)) > len(self.values)
+        """Whether more than half of the values are email addresses."""
+        return sum(map(is_email_list, self.values)) > len(self.values) / 2
+
+    @property
+    def distinct_count(self) -> int:
+        return len(set(self.values))
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,8 +61,8 @@ class Layout:
     """All columns of a file, and those to import. A kind is a key of COLUMN_HEADERS, such as `first_name`.
 
     Attributes:
-        selected: The columns to import, by kind. A row uses the first column of each kind that it fills.
-        email_labels: In an address book, the index of the column that says "Home" or "Work", by that of its email.
+        selected: The columns to import, by kind. A row uses the first non-empty column of each kind.
+        email_labels: In an address book, maps the index of an email column to the index of its "Home" or "Work" label.
     """
 
     columns: list[Column]
@@ -84,7 +94,7 @@ def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], choi
 
     Raises:
         MissingColumnError: There is no email column or no name column, so this line may not be the header.
-        AmbiguousColumnsError: The file describes several people per row, or two columns mean the same.
+        AmbiguousColumnsError: The file describes several people per row, or two columns have the same header.
     """
     columns = [
         Column(index, parse_header(header), [row[index] for row in sample if index < len(row) and row[index]])
@@ -96,21 +106,22 @@ def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], choi
     else:
         names = _select_names(columns, emails[0], is_email_chosen=bool(choices.email))
     if not choices.email:
-        _reject_duplicates(emails, "--email-column")
-        _reject_host_column(columns, emails[0], names)
-        _reject_private_email(columns, emails)
-        _reject_third_party_email(columns, emails[0], names)
+        _validate_no_duplicates(emails, "--email-column")
+        _validate_not_host_email(columns, emails[0], names)
+        _validate_not_private_email(columns, emails)
+        _validate_not_third_party_email(columns, emails[0], names)
     selected = {"email": emails, **names, **_select_other_fields(columns, emails[0].header)}
     return Layout(columns, selected, _find_email_labels(columns, emails))
 
 
 def _get_column(columns: list[Column], header_or_number: str) -> Column:
+    """Return the column that a command-line option names. Numbers start at 1."""
     matches = [
         column for column in columns if normalize_header(column.header.text) == normalize_header(header_or_number)
     ]
     if len(matches) > 1:
         raise AmbiguousColumnsError(
-            f"Several columns have this header: {_format_columns(matches)}. Give a number instead."
+            f"Several columns have this header: {_format_columns(matches)}. Use the column number instead."
         )
     if matches:
         return matches[0]
@@ -125,28 +136,29 @@ def _select_emails(columns: list[Column]) -> list[Column]:
     if all(column.header.party in _NEVER_IMPORTED for column in candidates):
         return [_find_email_column_by_values(columns)]
 
-    subjects, guests, staff = (
-        [column for column in candidates if column.header.party == party]
-        for party in (Party.SUBJECT, Party.GUEST, Party.STAFF)
-    )
-    has_guests = any(
-        column.values
-        for column in columns
-        if column.header.party == Party.GUEST and (_has_email_header(column) or _has_name_header(column))
-    )
-    if subjects and not has_guests:
-        guests = []
-    if guests and subjects:  # the plain email column could belong to the host, or to someone who brings a guest
-        raise _build_ambiguous_emails_error(candidates)
-    if len({column.header.role for column in guests}) > 1:  # "Invitee name", "Invitee email", "Guest emails"
-        named_roles = {column.header.role for column in columns if _has_name_header(column)}
-        guests = [column for column in guests if column.header.role in named_roles]
-        if len({column.header.role for column in guests}) != 1:
+    subjects = _filter_by_party(candidates, Party.SUBJECT)
+    guests = _filter_by_party(candidates, Party.GUEST)
+    if subjects and guests:
+        # "Email" beside "Guest email" could belong to the host, or to someone who brings a guest. It is only
+        # unambiguous if the guests' columns are empty.
+        if any(column.values and _identifies_person(column) for column in _filter_by_party(columns, Party.GUEST)):
             raise _build_ambiguous_emails_error(candidates)
-    return sorted(guests or subjects or staff, key=lambda column: (column.header.is_private, _rank(column, "email")))
+        emails = subjects
+    elif guests:
+        emails = guests
+        if len(_get_roles(emails)) > 1:
+            # In "Invitee name, Invitee email, Guest emails", import the role that also has a name.
+            named_roles = _get_roles([column for column in columns if _has_name_header(column)])
+            emails = [column for column in guests if column.header.role in named_roles]
+        if len(_get_roles(emails)) != 1:
+            raise _build_ambiguous_emails_error(candidates)
+    else:
+        emails = subjects or _filter_by_party(candidates, Party.STAFF)
+    return sorted(emails, key=lambda column: (column.header.is_private, _rank(column, "email")))
 
 
 def _has_email_header(column: Column) -> bool:
+    """Return whether the header names an email. "Username" only does if the column contains an address."""
     if column.header.key in USERNAME_HEADERS:
         return any("@" in value for value in column.values)
     return column.header.key in COLUMN_HEADERS["email"]
@@ -156,10 +168,10 @@ def _is_placeholder(column: Column, columns: list[Column]) -> bool:
     """Return whether an email column only has text such as "anonymous", while another has this party's emails."""
     if not column.values or any("@" in value for value in column.values):
         return False
-    return any(_is_main_email(other) and _is_same_party(other.header, column.header) for other in columns)
+    return any(_may_hold_main_email(other) and _is_same_party(other.header, column.header) for other in columns)
 
 
-def _is_main_email(column: Column) -> bool:
+def _may_hold_main_email(column: Column) -> bool:
     """Return whether a column may have a person's main address, even if its header is unknown."""
     header = column.header
     return header.mentions_email and column.holds_emails and not header.is_private and not header.is_fallback
@@ -167,16 +179,17 @@ def _is_main_email(column: Column) -> bool:
 
 def _find_email_labels(columns: list[Column], emails: list[Column]) -> dict[int, int]:
     """Pair "E-mail 1 - Value" with "E-mail 1 - Label" or "E-mail 1 - Type"."""
-    return {
-        email.index: column.index
-        for email in emails
-        for column in columns
-        if re.sub("(?:label|type)$", "value", column.header.key) == normalize_header(email.header.text)
-        and column is not email
-    }
+    labels = {}
+    for column in columns:
+        value_header = re.sub("(?:label|type)$", "value", column.header.key)
+        for email in emails:
+            if email is not column and normalize_header(email.header.text) == value_header:
+                labels[email.index] = column.index
+    return labels
 
 
 def _find_email_column_by_values(columns: list[Column]) -> Column:
+    """Return the only column that holds emails, in a file without a known email header. Raise MissingColumnError."""
     with_emails = [column for column in columns if column.holds_emails]
     # A header such as "Where can we email you?" decides between several columns.
     labeled = [
@@ -198,7 +211,7 @@ def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool
     if not own_names and (role_column := _find_role_column(columns, email.header, has_other_names=bool(names))):
         return {"name": [role_column]}
     if not own_names:
-        own_names = _find_unqualified_names(columns, names, email, is_email_chosen=is_email_chosen)
+        own_names = _find_fallback_name_columns(columns, names, email, is_email_chosen=is_email_chosen)
     if not own_names:
         raise MissingColumnError(
             f"No column for the name was found. The columns are: {_format_columns(columns)}. "
@@ -209,64 +222,60 @@ def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool
     selected = {}
     for kind in NAME_KINDS:
         if matches := _filter_by_kind(own_names, kind):
-            _reject_duplicates(matches, "--name-column")
-            selected[kind] = matches if kind == "name" else [_prefer_filled(matches)]
+            _validate_no_duplicates(matches, "--name-column")
+            # A row without a full name falls back to the next such column. The other kinds use one column each.
+            selected[kind] = matches if kind == "name" else [_get_first_non_empty(matches)]
     return selected
 
 
 def _find_role_column(columns: list[Column], email: Header, *, has_other_names: bool) -> Column | None:
-    """Return a column such as "Guest" beside "Guest email", unless it holds ids or logins."""
+    """Return a column whose header is only the role, such as "Guest" beside "Guest email".
+
+    Values without spaces may be ids or logins, so such a column is only used if the file has no name column.
+    """
     if not email.role:
         return None
     for column in columns:
-        if column.header.role == email.role and not column.header.key and not column.holds_emails:
+        is_only_role = column.header.role == email.role and not column.header.key
+        if is_only_role and not column.holds_emails:
             has_full_names = any(" " in value for value in column.values)
             if has_full_names or not has_other_names:
                 return column
     return None
 
 
-def _find_unqualified_names(
+def _find_fallback_name_columns(
     columns: list[Column], names: list[Column], email: Column, *, is_email_chosen: bool
 ) -> list[Column]:
-    """Return name columns such as "Name" beside "User email", unless they could belong to someone else."""
+    """Return the name columns for an email whose own party has none.
+
+    Often only one of the two headers has a role: "Name" beside "User email", or "Participant name" beside "Email".
+    Such columns are paired unless they could describe two people. With --email-column, they are always paired.
+    """
     if email.header.party == Party.STAFF:
-        is_guess = any(column.header.party == Party.GUEST for column in names)
+        has_second_person = any(column.header.party == Party.GUEST for column in names)
     else:
-        is_guess = any(
-            column.header.party in (Party.HOST, Party.STAFF) and (_has_name_header(column) or _has_email_header(column))
-            for column in columns
+        has_second_person = any(
+            column.header.party in (Party.HOST, Party.STAFF) and _identifies_person(column) for column in columns
         )
-    if is_guess and not is_email_chosen:
+    if has_second_person and not is_email_chosen:
         return []
-    parties = [Party.GUEST, Party.STAFF] if email.header.party == Party.SUBJECT else [Party.SUBJECT]
-    for party in parties:
-        if matches := [column for column in names if column.header.party == party]:
-            return matches
-    return []
+    if email.header.party == Party.SUBJECT:
+        return _filter_by_party(names, Party.GUEST) or _filter_by_party(names, Party.STAFF)
+    return _filter_by_party(names, Party.SUBJECT)
 
 
 def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list[Column]]:
-    roles_of_people = {
-        column.header.role for column in columns if _has_email_header(column) or _has_name_header(column)
-    }
-
-    def is_own(header: Header) -> bool:
-        if header.party in _NEVER_IMPORTED:
-            return _is_same_party(header, email)
-        # "Participant time zone" belongs to "Email", unless the participant has a name or an email of their own.
-        is_alias = email.party == Party.SUBJECT and header.role not in roles_of_people
-        return not header.role or is_alias or _is_same_party(header, email)
-
-    own = [column for column in columns if is_own(column.header)]
+    """Return the columns other than email and name, such as the time zone, by kind."""
+    own_columns = _filter_by_owner(columns, email)
     selected = {}
     for kind in COLUMN_HEADERS:
-        if kind not in ("email", "availability", *NAME_KINDS) and (matches := _filter_by_kind(own, kind)):
-            _reject_duplicates(matches)
-            selected[kind] = [_prefer_filled(matches)]
-    # Other products use these headers for other data, so the values decide.
-    for column in _filter_by_kind(own, "availability"):
-        if any(map(_is_intervals, column.values)):
+        if kind not in ("email", "availability", *NAME_KINDS) and (matches := _filter_by_kind(own_columns, kind)):
+            _validate_no_duplicates(matches)
+            selected[kind] = [_get_first_non_empty(matches)]
+    # Other products use "Availability" for values such as "Full-time", so the values decide.
+    for column in _filter_by_kind(own_columns, "availability"):
+        if any(map(_looks_like_intervals, column.values)):
             selected.setdefault("intervals", [column])
     for column in columns:
         field = column.header.text.lower()
@@ -278,40 +287,63 @@ def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list
     return selected
 
 
-def _reject_duplicates(columns: list[Column], option: str = "") -> None:
+def _filter_by_owner(columns: list[Column], email: Header) -> list[Column]:
+    """Return the columns that describe the owner of the email."""
+    identified_roles = _get_roles([column for column in columns if _identifies_person(column)])
+
+    def describes_owner(header: Header) -> bool:
+        if _is_same_party(header, email):
+            return True
+        if header.party in _NEVER_IMPORTED:
+            return False
+        if not header.role:
+            return True
+        # "Participant time zone" belongs to "Email", unless the participant has a name or an email of their own.
+        return email.party == Party.SUBJECT and header.role not in identified_roles
+
+    return [column for column in columns if describes_owner(column.header)]
+
+
+def _validate_no_duplicates(columns: list[Column], option: str = "") -> None:
     for first, second in combinations(columns, 2):
         if normalize_header(first.header.text) == normalize_header(second.header.text):
-            alternative = f", or give its number to {option}" if option else ""
+            alternative = f", or pass its number to {option}" if option else ""
             raise AmbiguousColumnsError(
-                f"The columns {_format_columns([first, second])} mean the same. "
+                f"The columns {_format_columns([first, second])} are duplicates. "
                 f"Remove or rename one of them{alternative}."
             )
 
 
-def _reject_host_column(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
-    """Reject a report whose rows all have one email, while another column has different emails or names."""
-    if len(email.values) < 2 or len(set(email.values)) > 1:
+def _validate_not_host_email(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
+    """Reject a meeting report whose email column repeats the host's address in every row.
+
+    A repeated address alone proves nothing, because a file may list one user twice. It is taken for the host's if
+    another column has varying emails, or if the imported names vary while another name, the host's, is repeated too.
+    """
+    is_email_repeated = len(email.values) > 1 and email.distinct_count == 1
+    if not is_email_repeated:
         return
-    other_emails = [column for column in columns if column.holds_emails and len(set(column.values)) > 1]
-    name_columns = [column for kind in names.values() for column in kind]
-    has_several_names = any(len(set(column.values)) > 1 for column in name_columns)
-    has_constant_name = any(
-        _has_name_header(column) and column.header.key in ("name", *USERNAME_HEADERS) and len(set(column.values)) == 1
+    has_varying_emails = any(column.holds_emails and column.distinct_count > 1 for column in columns)
+    has_varying_names = any(column.distinct_count > 1 for column in chain.from_iterable(names.values()))
+    has_repeated_name = any(
+        column.header.key in ("name", *USERNAME_HEADERS) and column.distinct_count == 1
         for column in columns
         if column.header.party != Party.THIRD_PARTY
     )
-    if other_emails or (has_several_names and has_constant_name):
+    if has_varying_emails or (has_varying_names and has_repeated_name):
         raise AmbiguousColumnsError(
             f"All rows have the same email in the column {_format_columns([email])}, which is probably the host's. "
             f"The columns are: {_format_columns(columns)}. Choose with --email-column and --name-column."
         )
 
 
-def _reject_private_email(columns: list[Column], emails: list[Column]) -> None:
+def _validate_not_private_email(columns: list[Column], emails: list[Column]) -> None:
     """Reject a file whose only recognized email is private, while another column may have the work address."""
     if not emails[0].header.is_private:
         return
-    others = [column for column in columns if _is_main_email(column) and column.header.party not in _NEVER_IMPORTED]
+    others = [
+        column for column in columns if _may_hold_main_email(column) and column.header.party not in _NEVER_IMPORTED
+    ]
     if others:
         raise AmbiguousColumnsError(
             f"The column {_format_columns(emails[:1])} has private emails, and {_format_columns(others)} may have "
@@ -319,15 +351,17 @@ def _reject_private_email(columns: list[Column], emails: list[Column]) -> None:
         )
 
 
-def _reject_third_party_email(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
-    """Reject "Student name, Parent name, Email", where the email may belong to either."""
+def _validate_not_third_party_email(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
+    """Reject "Student name, Parent name, Email", where the email may belong to the student or to the parent."""
     if email.header.role or email.index == 0:
         return
     previous = columns[email.index - 1]
     follows_third_party = previous.header.party == Party.THIRD_PARTY and _has_name_header(previous)
-    has_own_email = any(_has_email_header(column) and column.header.role == previous.header.role for column in columns)
-    names_have_role = all(column.header.role for kind in names.values() for column in kind)
-    if follows_third_party and names_have_role and not has_own_email:
+    third_party_has_email = any(
+        _has_email_header(column) and column.header.role == previous.header.role for column in columns
+    )
+    names_have_role = all(column.header.role for column in chain.from_iterable(names.values()))
+    if follows_third_party and names_have_role and not third_party_has_email:
         raise AmbiguousColumnsError(
             f"The column {_format_columns([email])} may belong to {_format_columns([previous])}. "
             "Choose with --email-column and --name-column."
@@ -341,17 +375,31 @@ def _build_ambiguous_emails_error(candidates: list[Column]) -> FileFormatError:
     )
 
 
+def _filter_by_party(columns: list[Column], party: Party) -> list[Column]:
+    return [column for column in columns if column.header.party == party]
+
+
+def _get_roles(columns: list[Column]) -> set[str]:
+    return {column.header.role for column in columns}
+
+
 def _filter_by_kind(columns: list[Column], kind: str) -> list[Column]:
+    """Return the columns of one kind, best match first."""
     matches = [column for column in columns if column.header.key in COLUMN_HEADERS[kind]]
     return sorted(matches, key=lambda column: _rank(column, kind))
 
 
 def _rank(column: Column, kind: str) -> tuple[bool, int]:
+    """Return a sort key: exact headers first, then in the order of COLUMN_HEADERS."""
     return not column.header.is_exact, COLUMN_HEADERS[kind].index(column.header.key)
 
 
-def _prefer_filled(columns: list[Column]) -> Column:
+def _get_first_non_empty(columns: list[Column]) -> Column:
     return next((column for column in columns if column.values), columns[0])
+
+
+def _identifies_person(column: Column) -> bool:
+    return _has_email_header(column) or _has_name_header(column)
 
 
 def _has_name_header(column: Column) -> bool:
@@ -359,10 +407,12 @@ def _has_name_header(column: Column) -> bool:
 
 
 def _is_same_party(header: Header, other: Header) -> bool:
+    """Return whether two headers describe one person. "Student" and no role do, "Invitee" and "Guest" do not."""
     return header.party == other.party and (header.party == Party.SUBJECT or header.role == other.role)
 
 
-def _is_intervals(value: str) -> bool:
+def _looks_like_intervals(value: str) -> bool:
+    """Also accept an ambiguous range such as "9-5", so that its row is reported instead of imported without it."""
     try:
         return bool(parse_ranges(value))
     except ValueError as exc:

@@ -38,11 +38,11 @@ def read_csv(lines: Iterator[str], first_line_number: int, choices: ColumnChoice
 def _parse_row(layout: Layout, cells: Sequence[str] | None) -> dict[str, Any]:
     """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
     if cells is None:
-        raise ParseError("The quotes of this record do not match, or a cell is too long. Nothing from here on is read.")
+        raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
     if any(cells[len(layout.columns) :]):
         raise ParseError(
-            f"This row has {len(cells)} cells, and the header {len(layout.columns)}. "
-            "Put quotes around a cell with a separator."
+            f"This row has {len(cells)} cells, but the header has {len(layout.columns)}. "
+            "Put quotes around cells that contain the separator."
         )
     values = _pick_values(layout, cells)
     validate_decoded("".join(values.values()))
@@ -58,7 +58,7 @@ def _parse_row(layout: Layout, cells: Sequence[str] | None) -> dict[str, Any]:
         try:
             data["availability"] = {"intervals": parse_ranges(intervals)}
         except ValueError as exc:
-            raise ValidationError({"intervals": [f"{exc} Write times such as: {INTERVALS_EXAMPLE}"]}) from None
+            raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
     return data
 
 
@@ -66,16 +66,16 @@ def _pick_values(layout: Layout, cells: Sequence[str]) -> dict[str, str]:
     """Return the first usable value of each kind of column."""
     values: dict[str, str] = {}
     for kind, columns in layout.selected.items():
-        indexes = [column.index for column in columns]
+        indexes = [column.index for column in columns if column.index < len(cells) and cells[column.index]]
         if kind == "email":
-            indexes.sort(key=partial(_is_labeled_private, layout, cells))
-        candidates = [cells[index] for index in indexes if index < len(cells) and cells[index]]
-        if kind == "email":
-            candidates = [extract_email(candidates)]
+            indexes.sort(key=partial(_is_labeled_private, layout, cells))  # private emails last
+            value = extract_email(cells[index] for index in indexes)
         elif kind in NAME_KINDS:
-            candidates = [candidate for candidate in candidates if not is_identifier(candidate)]
-        if candidates and candidates[0]:
-            values[kind] = candidates[0]
+            value = next((cells[index] for index in indexes if not is_identifier(cells[index])), "")
+        else:
+            value = cells[indexes[0]] if indexes else ""
+        if value:
+            values[kind] = value
     return values
 
 
@@ -85,14 +85,14 @@ def _is_labeled_private(layout: Layout, cells: Sequence[str], email_index: int) 
 
 
 def _build_name(values: dict[str, str], kinds: Collection[str]) -> str:
-    """Combine the name columns of a row into a full name."""
+    """Combine the name columns of a row into a full name. `kinds` are the kinds of columns that the file has."""
     name, inverted_name, first_name, last_name, display_name = (values.get(kind, "") for kind in NAME_KINDS)
-    if not name:
+    if not name:  # "Albers, Ann"
         name = " ".join(part.strip() for part in reversed(inverted_name.split(",", 1)))
-    if name and "first_name" in kinds and "last_name" in kinds:
+    if name and "first_name" in kinds and "last_name" in kinds:  # beside both parts, "Name" is the full name
         return name
     if name:
-        # With headers such as "Vorname" and "Name", `name` may or may not include the other part already.
+        # In "Vorname, Name", the second column may be the last name or the full name. Add the part that it lacks.
         first_name, last_name = ("" if part.casefold() in name.casefold() else part for part in (first_name, last_name))
         return " ".join(filter(None, (first_name, name, last_name)))
     if first_name and last_name:

@@ -7,7 +7,7 @@ from common.api.limits import MAX_BODY_BYTES
 from user_service.contrib.bulk.exceptions import FileFormatError
 
 NOT_UTF_8_MESSAGE = (
-    "This is not UTF-8. Save the file as CSV UTF-8, or name its encoding, such as --encoding windows-1252."
+    "This is not UTF-8. Save the file as CSV UTF-8, or specify its encoding, such as --encoding windows-1252."
 )
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx, .ods and .numbers; .xls
 _UTF_16_BOMS = (b"\xff\xfe", b"\xfe\xff")

@@ -28,7 +28,7 @@ def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> I
 
     content = line.strip().upper()
     if choices and content.startswith(("BEGIN:VCARD", "{", "[")):
-        raise FileFormatError("Only CSV files have columns. Leave out --email-column and --name-column.")
+        raise FileFormatError("Only CSV files have columns. Omit --email-column and --name-column.")
     if content == "BEGIN:VCARD":
         return read_vcards(iter_lines(file, line), line_number)
     if content.startswith(_CALENDAR_OR_HTML_PREFIXES):

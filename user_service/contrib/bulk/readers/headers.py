@@ -73,6 +73,7 @@ _WORD_BOUNDARY = re.compile(r"[\W_]+|(?<=[a-z])(?=[A-Z])")
 # "Neighbor's email" is someone else's, even if the role is unknown.
 _POSSESSIVE = re.compile(r"\b(?!(?:what|where|that|it|let)['’])\w+['’]s\b", re.IGNORECASE)
 _PRIVATE_WORDS = "private|personal|home|perso(?:nnelle)?|private?"
+# Words beside "email" that do not change whose address it is, and do not make it private.
 _OTHER_EMAIL_WORDS = (
     "primar(?:[ey]|i[ao])|main|work|business|school|premiere|principale?|pro(?:fessionnelle)?|"
     "(?:geschaftlich|dienstlich|schulisch|schul)e?|institucional|adresse(?:de)?|direcciondel?|indirizzo|"
@@ -133,12 +134,7 @@ def parse_header(text: str) -> Header:
 
     party, role = _find_role(text)
     key = normalize_header(_BRACKETED.sub("", re.sub(r"['’]s\b", "", text))).replace(role, "", 1)
-    for candidate in (key, _FORM_PROMPT.sub("", key)):
-        email_key = _EMAIL_QUALIFIERS.sub("", re.sub(r"\d", "", candidate))
-        if _is_known(candidate) or email_key in COLUMN_HEADERS["email"]:
-            key = candidate if _is_known(candidate) else email_key
-            break
-    return Header(text, key, is_exact=False, party=party, role=role)
+    return Header(text, _match_known_key(key) or key, is_exact=False, party=party, role=role)
 
 
 def normalize_header(text: str) -> str:
@@ -154,6 +150,17 @@ def _is_known(key: str) -> bool:
     return any(key in headers for headers in COLUMN_HEADERS.values())
 
 
+def _match_known_key(key: str) -> str | None:
+    """Find `key` in COLUMN_HEADERS, if necessary without a form's prompt ("Your") or a qualifier ("Work", "2")."""
+    for candidate in (key, _FORM_PROMPT.sub("", key)):
+        if _is_known(candidate):
+            return candidate
+        email_key = _EMAIL_QUALIFIERS.sub("", re.sub(r"\d", "", candidate))
+        if email_key in COLUMN_HEADERS["email"]:
+            return email_key
+    return None
+
+
 def _find_role(text: str) -> tuple[Party, str]:
     """Return the party that a header names, and its role. A role counts at the start of a word or the header's end."""
     words = [normalize_header(word) for word in _WORD_BOUNDARY.split(text)]
@@ -167,7 +174,11 @@ def _find_role(text: str) -> tuple[Party, str]:
 
 
 def _find_role_in_remark(remark: str) -> tuple[Party, str]:
-    """Like `_find_role`, but an instruction such as "(we will send the invite here)" names no host or guest."""
+    """Like `_find_role`, for the text in the brackets of a header.
+
+    A role only counts in a short label such as "(guest)", not in an instruction such as "(we will send the invite
+    here)". A third party counts in both.
+    """
     party, role = _find_role(remark)
     is_label = len(remark.split()) <= 2 and normalize_header(remark).removesuffix("s").endswith(role)
     return (party, role) if is_label or party == Party.THIRD_PARTY else (Party.SUBJECT, "")

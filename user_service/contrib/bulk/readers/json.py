@@ -18,6 +18,7 @@ from user_service.contrib.bulk.serializers import UserImportSerializer
 
 # JSON Lines is streamed and has no limit. Other JSON is read into memory.
 MAX_DOCUMENT_LENGTH = 32 * 1024 * 1024
+# Skips the brackets and commas of an array, so that its objects are parsed one by one.
 _VALUE_START = re.compile(r"[^\s,\[\]]")
 
 
@@ -52,7 +53,7 @@ def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]
         try:
             _, position = json.JSONDecoder().raw_decode(document, start)
         except json.JSONDecodeError as exc:
-            message = f"Invalid JSON: {exc.msg}. Nothing from here on is read."
+            message = f"Invalid JSON: {exc.msg}. The rest of the file is skipped."
             yield build_error_row(first_line_number + exc.lineno - 1, ParseError(message))
             return
         yield _validate_object(line_number, document[start:position])

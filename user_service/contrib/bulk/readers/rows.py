@@ -54,8 +54,10 @@ def reject_shared_emails(rows: Iterable[ImportRow]) -> Iterator[ImportRow]:
         if email := row.values.get("email"):
             name = _build_name_key(row.values.get("name", ""))
             first_use = first_uses.get(email, _FirstUse(row.line, name))
-            first_uses[email] = _FirstUse(first_use.line, first_use.name or name)
-            if name and first_use.name and name != first_use.name:
+            if not first_use.name:
+                first_use = _FirstUse(first_use.line, name)
+            first_uses[email] = first_use
+            if name and name != first_use.name:
                 message = (
                     f"line {first_use.line} has the same email, but another name. "
                     "Each user needs an email of their own."

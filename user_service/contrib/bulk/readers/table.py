@@ -61,7 +61,8 @@ def read_table(lines: Iterator[str], first_line_number: int, choices: ColumnChoi
 
 
 def _find_table(head: list[str], delimiters: str, choices: ColumnChoices) -> _Table:
-    errors: list[MissingColumnError] = []
+    """Return the table below the first usable header line in `head`, the first lines of the file."""
+    errors: list[MissingColumnError] = []  # of the lines that look like a header; the last one is reported
     for index, line in enumerate(head[:_HEADER_SEARCH_LINES]):
         if _UNDECODED_BYTE.search(line):
             raise FileFormatError(NOT_UTF_8_MESSAGE)
@@ -75,13 +76,15 @@ def _find_table(head: list[str], delimiters: str, choices: ColumnChoices) -> _Ta
             continue
         if table is None:
             continue
-        if not any(error.has_email for error in errors) and _has_data_row(head[:index], table):
+        # Rows above this header would be lost. That is only acceptable if they belong to an earlier table.
+        has_earlier_table = any(error.has_email for error in errors)
+        if not has_earlier_table and _has_data_row(head[:index], table):
             raise FileFormatError(_NO_HEADER_MESSAGE)
         return _skip_summary_table(head, table, delimiters, choices)
 
     if any(line.lstrip().startswith(("{", "[")) for line in head[:_HEADER_SEARCH_LINES]):
         raise FileFormatError(
-            f"This looks like JSON below another text. Remove the lines above it: {head[0].strip()[:40]!r}"
+            f"This looks like JSON, but other text precedes it. Remove the lines above it: {head[0].strip()[:40]!r}"
         )
     raise errors[-1] if errors else FileFormatError(_NO_HEADER_MESSAGE)
 
@@ -97,7 +100,10 @@ def _parse_table(head: list[str], index: int, delimiters: str, choices: ColumnCh
     errors: list[FileFormatError] = []
     for delimiter in sorted(delimiters, key=head[index].count, reverse=True):
         dialect = _detect_dialect(head[index:], delimiter)
-        headers, *sample = [row.cells or [] for row in _iter_rows(head[index:], dialect, 0)] or [[]]
+        rows = [row.cells or [] for row in _iter_rows(head[index:], dialect, 0)]
+        if not rows:
+            continue
+        headers, *sample = rows
         while headers and not headers[-1]:  # spreadsheets append empty columns
             headers.pop()
         if not headers:
@@ -122,7 +128,10 @@ def _count_columns(table: _Table) -> int:
 def _detect_dialect(lines: Sequence[str], delimiter: str) -> _Dialect:
     """Accept a space between the delimiter and a quoted cell, unless that would break a cell like ` "Bud" Smith`."""
     lenient, strict = _Dialect(delimiter, skip_initial_space=True), _Dialect(delimiter, skip_initial_space=False)
-    return max((lenient, strict), key=lambda dialect: all(row.cells for row in _iter_rows(lines, dialect, 0)))
+    for dialect in (lenient, strict):
+        if all(row.cells for row in _iter_rows(lines, dialect, 0)):
+            return dialect
+    return lenient
 
 
 def _has_data_row(lines: Sequence[str], table: _Table) -> bool:

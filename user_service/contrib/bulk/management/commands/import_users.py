@@ -103,7 +103,7 @@ class Command(ServiceCommand):
         dry_run_state = DryRunState() if self.dry_run else None
         file_status = os.fstat(file.fileno())
         file_size = file_status.st_size if stat.S_ISREG(file_status.st_mode) else None  # unknown for a pipe
-        has_unbound_lists = False
+        has_unknown_sharing_emails = False
         with self.progress() as progress:
             task = progress.add_task("Users", total=file_size)
             for batch in services.iter_batches(self._filter_valid_rows(import_file.rows)):
@@ -112,15 +112,16 @@ class Command(ServiceCommand):
                     self.counts.update(result.outcomes.values())
                     self.changed_fields.update(result.changed_fields)
                     self.removed_overrides += result.removed_overrides
-                has_unbound_lists |= result.has_unbound_lists
+                has_unknown_sharing_emails |= result.has_unknown_sharing_emails
                 for row in result.too_many_calendars:
                     exc = TooManyCalendars()
                     error = {"field": "calendars", "message": str(exc.detail), "code": exc.default_code}
                     self._report_errors(row.line, [error])
                 if file_size is not None:
                     progress.update(task, completed=os.lseek(file.fileno(), 0, os.SEEK_CUR))
-        if has_unbound_lists and not self.dry_run:
-            # A list can name users from later rows. Without their ids, it would admit the next owners of their emails.
+        if has_unknown_sharing_emails and not self.dry_run:
+            # A sharing list can name users that later rows have created. Store their ids in the list now. Otherwise it
+            # would also grant access to whoever gets one of these emails in the future.
             edit_all_lists(bind_to_current_users, self.track_pages)
 
     def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
