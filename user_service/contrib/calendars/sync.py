@@ -29,7 +29,7 @@ from user_service.contrib.calendars.models import (
     SyncStatus,
 )
 from user_service.contrib.calendars.sandbox import files
-from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
+from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
     SIZE_REMEDY,
     CalendarParseError,
@@ -237,14 +237,21 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         and all(_hash_id(calendar_id) in sync_state.remote_calendars for calendar_id in calendar_ids)
         and now < (sync_state.full_sync_due or 0)
     )
-    fetch_until = start + oauth.GOOGLE_QUERY_MINUTES if is_partial_sync else end
-    window = oauth.SyncWindow(
+    fetch_until = start + oauth_busy_times.GOOGLE_QUERY_MINUTES if is_partial_sync else end
+    window = oauth_busy_times.SyncWindow(
         start, fetch_until, user.timezone, calendar.tentative_is_busy, calendar.transparent_is_busy
     )
     previous_busy = {calendar_id: stored.busy for calendar_id, stored in busy_times.items()}
-    account: oauth.AccountResult
+    account: oauth_busy_times.AccountResult
     account, _ = run_in_sandbox(
-        oauth.ACCOUNT_SECONDS, RetryableSyncError, oauth.fetch_account, app, credentials, now, previous_busy, window
+        oauth_busy_times.ACCOUNT_SECONDS,
+        RetryableSyncError,
+        oauth_busy_times.fetch_account,
+        app,
+        credentials,
+        now,
+        previous_busy,
+        window,
     )
 
     calendar = replace(calendar, secret=encrypt_credentials(account["credentials"], calendar, user))

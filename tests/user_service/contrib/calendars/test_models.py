@@ -10,7 +10,8 @@ from user_service.contrib.calendars.models import (
     RemoteBusyTimes,
     SyncState,
 )
-from user_service.contrib.calendars.sandbox.clients.caldav import AccountState, Location
+from user_service.contrib.calendars.sandbox.clients.caldav import AccountState
+from user_service.contrib.calendars.sandbox.clients.caldav_discovery import Location
 
 
 def test_calendar_is_stored_under_its_released_keys() -> None:

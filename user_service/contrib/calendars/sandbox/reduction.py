@@ -12,7 +12,7 @@ import idna
 
 from common.domain.timezones import EPOCH, MINUTE
 from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
-from user_service.contrib.calendars.sandbox.recurrence import TRAVEL_DURATION
+from user_service.contrib.calendars.sandbox.vevents import TRAVEL_DURATION
 from user_service.ical import components as ical
 from user_service.ical import tzid
 from user_service.ical.components import CalendarError, Component, Property, parse_lines

@@ -16,7 +16,8 @@ from rest_framework.test import APIClient
 from tests.support.calendar_api import WORK, sync_due
 from tests.support.emulators import Emulate, MyWorld, Relay, install, pip_install
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
-from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp, SyncWindow, fetch_account
+from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp
+from user_service.contrib.calendars.sandbox.clients.oauth_busy_times import SyncWindow, fetch_account
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
 

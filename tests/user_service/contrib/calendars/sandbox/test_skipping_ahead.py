@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.calendar_files import calendar, event, read_busy
-from user_service.contrib.calendars.sandbox.times import parse_rrule
+from user_service.contrib.calendars.sandbox.rrules import parse_rrule
 
 # Every combination with a day part has occurrences: dateutil would search an empty rule until the year 9999.
 DAY_PARTS = [

@@ -1,38 +1,38 @@
-"""A CalDAV client (RFC 4791): discovers the calendars of an account, and fetches those that have changed."""
+"""Syncs a CalDAV account (RFC 4791): fetches the calendars that have changed since the previous sync.
+
+The requests are in `caldav_discovery` and `caldav_events`.
+"""
 
 import hashlib
 import re
 import time
-from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, field
-from http import HTTPStatus
-from typing import Any, NamedTuple, Self, TypedDict
-from urllib.parse import unquote, urljoin, urlsplit
-from xml.sax.saxutils import escape
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import Any, Self, TypedDict
 
 import orjson
 from urllib3.util import parse_url
 
-from common.domain.timezones import DAY, EPOCH
 from user_service.contrib.calendars.models import MAX_SELECTED_CALENDARS
-from user_service.contrib.calendars.sandbox.clients import webdav
+from user_service.contrib.calendars.sandbox.clients.caldav_discovery import (
+    Location,
+    RemoteCalendar,
+    discover_locations,
+    list_calendars,
+)
+from user_service.contrib.calendars.sandbox.clients.caldav_events import (
+    fetch_calendar,
+    fetch_missed_series,
+    is_matched_by_recurrence,
+)
 from user_service.contrib.calendars.sandbox.clients.http import (
     Credentials,
     Fetcher,
     FetchLimits,
     NetworkPolicy,
-    get_origin,
     normalize_url,
-    resolve_url,
 )
-from user_service.contrib.calendars.sandbox.clients.webdav import (
-    DAV,
-    HREF,
-    Properties,
-    Resource,
-    has_element,
-    normalize_path,
-)
+from user_service.contrib.calendars.sandbox.clients.webdav import DAV, Properties, normalize_path
 from user_service.contrib.calendars.sandbox.exceptions import (
     RetryableSyncError,
     SerializedError,
@@ -40,7 +40,6 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     UserActionRequired,
 )
 
-MAX_HREFS = 20  # per property
 MAX_NAME_LENGTH = 100
 MAX_ACCOUNT_BYTES = 10 << 20
 READ_SECONDS = 10.0
@@ -48,57 +47,12 @@ READ_SECONDS = 10.0
 CALDAV_SECONDS = 2 * READ_SECONDS
 # After this time, no request is sent, and the calendars fetched so far are returned.
 REQUEST_SECONDS = CALDAV_SECONDS - 4
-MULTIGET_BATCH_SIZE = 200
 RECENT_CHANGE_SECONDS = 60
 
-WELL_KNOWN_PATH = "/.well-known/caldav"
-CALDAV = "{urn:ietf:params:xml:ns:caldav}"
-NAMESPACES = 'xmlns="DAV:" xmlns:C="urn:ietf:params:xml:ns:caldav" xmlns:S="http://calendarserver.org/ns/"'
-
-# After one of these statuses, discovery tries the next URL.
-_NOT_FOUND_STATUSES = (400, 403, 404, 405, 410, 501)
-# How servers reject a query that they do not support.
-_UNSUPPORTED_QUERY_STATUSES = range(400, 502)
-
-_PROPFIND_RESOURCE = f"""<propfind {NAMESPACES}><prop>
-<current-user-principal/><C:calendar-home-set/><C:calendar-user-address-set/><owner/><resourcetype/>
-</prop></propfind>"""
-# Some of these are defined only on calendars. If requested of a parent collection, Cyrus crashes and DAViCal fails.
-_PROPFIND_CALENDARS = f"""<propfind {NAMESPACES}><prop>
-<displayname/><resourcetype/><supported-report-set/><sync-token/><S:getctag/>
-<C:supported-calendar-component-set/><C:schedule-calendar-transp/>
-</prop></propfind>"""
-_PROPFIND_MEMBERS = f"<propfind {NAMESPACES}><prop><getetag/></prop></propfind>"
-_FREE_BUSY_QUERY = f"<C:free-busy-query {NAMESPACES}>{{time_range}}</C:free-busy-query>"
-_CALENDAR_QUERY = f"""<C:calendar-query {NAMESPACES}><prop>{{prop}}</prop>
-<C:filter><C:comp-filter name="VCALENDAR"><C:comp-filter name="VEVENT">{{filter}}</C:comp-filter></C:comp-filter>
-</C:filter></C:calendar-query>"""
-_MULTIGET = f"<C:calendar-multiget {NAMESPACES}><prop><C:calendar-data/></prop>{{hrefs}}</C:calendar-multiget>"
-
-# A placeholder for an event that the server lists but does not send. The parser counts it as unread.
-_UNREADABLE_EVENT = b"BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
 # The version of a whole calendar: RFC 6578, section 4, and Apple's older property.
 _VERSION_PROPERTIES = (f"{DAV}sync-token", "{http://calendarserver.org/ns/}getctag")
 # The versions of SOGo and EGroupware end with the Unix time of the last change.
 _VERSION_TIMESTAMP = re.compile(r"(?<!\d)(\d{10})\D*$")
-_VTIMEZONE = re.compile(rb"^BEGIN:VTIMEZONE.*?^END:VTIMEZONE", re.DOTALL | re.MULTILINE)
-_START_OR_END_DATE = re.compile(rb"^DT(?:START|END)\b.*?:(\d{8})", re.MULTILINE)
-
-
-@dataclass(frozen=True, slots=True)
-class Location:
-    """The result of discovery: where a user's calendars are.
-
-    Attributes:
-        urls: The user's calendar homes or, if `is_calendar`, the URL of a single calendar.
-        emails: The user's addresses at the server.
-        shared_urls: Other people's calendar homes. Their calendars are synced only if the user selects them.
-    """
-
-    urls: list[str]
-    is_calendar: bool = False
-    emails: list[str] = field(default_factory=list)
-    shared_urls: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -149,13 +103,6 @@ class AccountResult(TypedDict):
     names: dict[str, tuple[str, bool]]  # of all calendars, each with whether it is selected
     event_counts: dict[str, int]  # of the calendars that have changed
     errors: dict[str, SerializedError]
-
-
-class RemoteCalendar(NamedTuple):
-    """A calendar collection, and whether it is synced."""
-
-    properties: Properties
-    is_selected: bool
 
 
 def fetch_account(
@@ -248,7 +195,7 @@ class _Download:
     def _fetch_calendar(self, url: str, properties: Properties, *, is_first: bool) -> dict[str, bytes]:
         events = fetch_calendar(self._fetcher, url, properties, self._days)
         if not self.expands_recurrences:
-            self.expands_recurrences = any(_is_matched_by_recurrence(event, self._days) for event in events.values())
+            self.expands_recurrences = any(is_matched_by_recurrence(event, self._days) for event in events.values())
         if not self.expands_recurrences:
             events.update(fetch_missed_series(self._fetcher, url, events, "RRULE"))
             if self._fetcher.is_past_deadline and not is_first:
@@ -275,89 +222,6 @@ def _compute_version(properties: Properties, days: range) -> str:
     return hashlib.sha256(orjson.dumps((days.start, days.stop, version))).hexdigest()[:16]
 
 
-def fetch_calendar(fetcher: Fetcher, url: str, properties: Properties, days: range) -> dict[str, bytes]:
-    """Return a calendar's events by path (RFC 4791, section 7.8), or its VFREEBUSY if the server shares only that."""
-    reports = f"{DAV}supported-report-set"
-    # Free/busy is only a fallback: servers treat all-day events as UTC days there, and declined invitations as busy.
-    shares_events = has_element(properties, reports, f"{CALDAV}calendar-query")
-    if not shares_events and has_element(properties, reports, f"{CALDAV}free-busy-query"):
-        query = _FREE_BUSY_QUERY.format(time_range=_format_time_range(days.start, days.stop))
-        response = webdav.send_request(fetcher, "REPORT", url, 1, query)
-        if response.status == HTTPStatus.OK and b"BEGIN:VCALENDAR" in response.content:
-            return {url: response.content}
-
-    # Add a day on both sides, because the user's days are offset from UTC days.
-    time_range = _format_time_range(days.start - 1, days.stop + 1)
-    events = _query_events(fetcher, url, _CALENDAR_QUERY.format(prop="<C:calendar-data/>", filter=time_range))
-    if paths_without_data := [path for path, event in events.items() if not event]:
-        events.update(_multiget_events(fetcher, url, paths_without_data))
-    if events and not any(events.values()):
-        raise RetryableSyncError(f"{parse_url(url).host} returned only a part of a calendar.")
-    return {path: event or _UNREADABLE_EVENT for path, event in events.items()}
-
-
-def fetch_missed_series(fetcher: Fetcher, url: str, fetched: Collection[str], rule_property: str) -> dict[str, bytes]:
-    """Return the events with an RRULE or RDATE that the time-range query missed because they start before the window.
-
-    Xandikos and Zimbra match only the first occurrence of a series, and so does sabre/dav for an RDATE. Some releases
-    of Stalwart never match anything. If the RRULE query fails, one unread event stands in for the missing series.
-    """
-    if url in fetched:  # a VFREEBUSY
-        return {}
-    remaining_bytes = fetcher.remaining_bytes  # this workaround must not use up the budget of other calendars
-    try:
-        query = _CALENDAR_QUERY.format(prop="<getetag/>", filter=f'<C:prop-filter name="{rule_property}"/>')
-        paths = set(_query_events(fetcher, url, query, ignored_statuses=_UNSUPPORTED_QUERY_STATUSES))
-        if rule_property == "RRULE" and not fetched and not paths:
-            paths = set(_query_events(fetcher, url, _PROPFIND_MEMBERS, "PROPFIND"))
-            if paths and _query_events(fetcher, url, _CALENDAR_QUERY.format(prop="<getetag/>", filter="")):
-                return {}  # queries work, so all events are outside the window
-        return _multiget_events(fetcher, url, sorted(paths.difference(fetched)))
-    except RetryableSyncError:
-        return {"": _UNREADABLE_EVENT} if rule_property == "RRULE" else {}
-    finally:
-        fetcher.remaining_bytes = remaining_bytes
-
-
-def _multiget_events(fetcher: Fetcher, url: str, paths: list[str]) -> dict[str, bytes]:
-    """Fetch events by path. Those that the server does not send are omitted."""
-    events: dict[str, bytes] = {}
-    for start in range(0, len(paths), MULTIGET_BATCH_SIZE):
-        hrefs = "".join(f"<href>{escape(path)}</href>" for path in paths[start : start + MULTIGET_BATCH_SIZE])
-        events.update(_query_events(fetcher, url, _MULTIGET.format(hrefs=hrefs)))
-    return {path: event for path, event in events.items() if event}
-
-
-def _query_events(
-    fetcher: Fetcher, url: str, body: str, method: str = "REPORT", *, ignored_statuses: Collection[int] = ()
-) -> dict[str, bytes]:
-    """Return the events in a response by path, with b"" for one without data. Raise SyncError if it is truncated."""
-    response = webdav.send_request(fetcher, method, url, 1, body)
-    if response.status in ignored_statuses:
-        return {}
-    events = {}
-    for resource in webdav.parse_multistatus(response):
-        if normalize_path(resource.url) != normalize_path(url):  # iCloud also lists the calendar itself
-            data = resource.properties.get(f"{CALDAV}calendar-data")
-            events[urlsplit(resource.url).path] = b"" if data is None else (data.text or "").encode()
-        elif resource.status:  # the server has truncated the result
-            raise RetryableSyncError(f"{parse_url(url).host} returned only a part of a calendar.")
-    return events
-
-
-def _is_matched_by_recurrence(event: bytes, days: range) -> bool:
-    """Return whether the server had to expand a series to match it: its first occurrence ends before the window."""
-    text = _VTIMEZONE.sub(b"", event)
-    cutoff = f"{EPOCH + (days.start - 2) * DAY:%Y%m%d}".encode()
-    is_series = b"\nRRULE" in text and b"\nDTEND" in text and b"\nRECURRENCE-ID" not in text
-    return is_series and all(day < cutoff for day in _START_OR_END_DATE.findall(text))
-
-
-def _format_time_range(start_day: int, end_day: int) -> str:
-    start, end = EPOCH + start_day * DAY, EPOCH + end_day * DAY
-    return f'<C:time-range start="{start:%Y%m%dT%H%M%SZ}" end="{end:%Y%m%dT%H%M%SZ}"/>'
-
-
 def find_calendars(
     fetcher: Fetcher, url: str, previous: AccountState | None, selected_paths: Collection[str]
 ) -> tuple[Location, dict[str, RemoteCalendar]]:
@@ -372,122 +236,3 @@ def find_calendars(
     if selected_paths:
         raise RetryableSyncError(f"{host} shows none of the chosen calendars.")
     raise RetryableSyncError(f"{host} shows no calendars of this user.")
-
-
-def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) -> Iterator[Location]:
-    """Yield candidate locations: the previous one, then those discovered from `url` (RFC 6764, section 6)."""
-    if previous:
-        for home in previous.urls + previous.shared_urls:
-            fetcher.trust(home)
-        yield previous
-
-    candidates = [urljoin(url, WELL_KNOWN_PATH), urljoin(url, "/")]
-    if url not in candidates:
-        candidates.insert(0, url)
-    fallback_urls = []
-    for candidate in candidates:
-        resource = fetch_resource(fetcher, candidate)
-        if resource is None:
-            continue
-        if _is_calendar(resource.properties):
-            yield Location([resource.url], is_calendar=True)
-            return
-        if principal_urls := _follow_hrefs(fetcher, resource.url, resource.properties, f"{DAV}current-user-principal"):
-            resource = fetch_resource(fetcher, principal_urls[0]) or resource
-        if homes := _follow_hrefs(fetcher, resource.url, resource.properties, f"{CALDAV}calendar-home-set"):
-            yield _classify_homes(fetcher, resource, homes)
-            return
-        fallback_urls.append(resource.url)
-    # GMX and Kerio report no principal: the URL itself lists the calendars.
-    for fallback_url in fallback_urls:
-        yield Location([fallback_url])
-
-
-def _classify_homes(fetcher: Fetcher, principal: Resource, homes: list[str]) -> Location:
-    """Separate the user's calendar homes from those of colleagues, which Stalwart and RustiCal also list."""
-    own_homes = homes
-    if len(homes) > 1:
-        own_homes = [home for home in homes if not _has_other_owner(fetcher, home, principal.url)] or homes[:1]
-    shared_homes = [home for home in homes if home not in own_homes]
-    return Location(own_homes, emails=_get_emails(principal.properties), shared_urls=shared_homes)
-
-
-def _has_other_owner(fetcher: Fetcher, home: str, principal_url: str) -> bool:
-    resource = fetch_resource(fetcher, home)
-    owner_urls = _follow_hrefs(fetcher, home, resource.properties, f"{DAV}owner") if resource else []
-    return bool(owner_urls) and normalize_path(owner_urls[0]) != normalize_path(principal_url)
-
-
-def _get_emails(properties: Properties) -> list[str]:
-    """Return the `mailto:` addresses among a principal's calendar user addresses (RFC 6638, section 2.4.1)."""
-    address_set = properties.get(f"{CALDAV}calendar-user-address-set")
-    uris = [] if address_set is None else [href.text or "" for href in address_set.iterfind(HREF)]
-    emails = [unquote(uri[len("mailto:") :]).strip().lower() for uri in uris if uri.lower().startswith("mailto:")]
-    return emails[:MAX_HREFS]
-
-
-def _follow_hrefs(fetcher: Fetcher, base_url: str, properties: Properties, name: str) -> list[str]:
-    """Return the URLs in a property. If the server that lists them is trusted with the password, so are they.
-
-    iCloud, for example, serves calendars and principals from different hosts.
-    """
-    hrefs = properties[name].iterfind(HREF) if name in properties else ()
-    urls = [resolve_url(base_url, href.text) for href in hrefs if href.text][:MAX_HREFS]
-    if fetcher.trusts(base_url):
-        for url in urls:
-            fetcher.trust(url)
-    return urls
-
-
-def list_calendars(
-    fetcher: Fetcher, location: Location, synced_urls: Collection[str], selected_paths: Collection[str]
-) -> dict[str, RemoteCalendar]:
-    """Return the event calendars at a location, by URL.
-
-    Without `selected_paths`, the user's own calendars are selected, except transparent ones (RFC 6638, section 9.1). A
-    calendar in `synced_urls` is returned even if the server temporarily omits its resource type.
-    """
-    calendars = {}
-    for home in location.urls + location.shared_urls:
-        is_own_home = home in location.urls
-        try:
-            resources = _propfind(fetcher, home, 0 if location.is_calendar else 1, _PROPFIND_CALENDARS)
-        except RetryableSyncError:
-            if is_own_home or any(path.startswith(normalize_path(home)) for path in selected_paths):
-                raise
-            continue
-        for url, _, properties in resources:
-            is_calendar = _is_calendar(properties) or (url in synced_urls and f"{DAV}resourcetype" not in properties)
-            if not (is_calendar and get_origin(url) == get_origin(home) and _supports_events(properties)):
-                continue
-            if selected_paths:
-                is_selected = normalize_path(url) in selected_paths
-            else:
-                is_transparent = has_element(properties, f"{CALDAV}schedule-calendar-transp", f"{CALDAV}transparent")
-                is_selected = location.is_calendar or (is_own_home and not is_transparent)
-            calendars[url] = RemoteCalendar(properties, is_selected)
-    return calendars
-
-
-def fetch_resource(fetcher: Fetcher, url: str) -> Resource | None:
-    """Return the discovery properties of a URL, or None if it is not a WebDAV resource.
-
-    A request with depth 0 has one response (RFC 4918, section 9.1). Its URL may be spelled differently from `url`.
-    """
-    return next(iter(_propfind(fetcher, url, 0, _PROPFIND_RESOURCE)), None)
-
-
-def _propfind(fetcher: Fetcher, url: str, depth: int, body: str) -> list[Resource]:
-    response = webdav.send_request(fetcher, "PROPFIND", url, depth, body)
-    if response.status in _NOT_FOUND_STATUSES or response.status == HTTPStatus.OK:
-        return []
-    return webdav.parse_multistatus(response)
-
-
-def _is_calendar(properties: Properties) -> bool:
-    return has_element(properties, f"{DAV}resourcetype", f"{CALDAV}calendar")
-
-
-def _supports_events(properties: Properties) -> bool:
-    names = {component.get("name") for component in properties.get(f"{CALDAV}supported-calendar-component-set", ())}
-    return not names or "VEVENT" in names

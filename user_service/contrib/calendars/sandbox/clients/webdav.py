@@ -15,6 +15,8 @@ MAX_ELEMENTS = 200_000
 
 DAV = "{DAV:}"
 HREF = f"{DAV}href"
+CALDAV = "{urn:ietf:params:xml:ns:caldav}"
+NAMESPACES = 'xmlns="DAV:" xmlns:C="urn:ietf:params:xml:ns:caldav" xmlns:S="http://calendarserver.org/ns/"'
 
 # The properties of a resource, by qualified tag.
 Properties = Mapping[str, Element]

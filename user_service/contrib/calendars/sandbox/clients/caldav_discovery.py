@@ -1,0 +1,178 @@
+"""CalDAV discovery: finds a user's calendar homes (RFC 6764, section 6), and lists the calendars in them."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import NamedTuple
+from urllib.parse import unquote, urljoin
+
+from user_service.contrib.calendars.sandbox.clients import webdav
+from user_service.contrib.calendars.sandbox.clients.http import Fetcher, get_origin, resolve_url
+from user_service.contrib.calendars.sandbox.clients.webdav import (
+    CALDAV,
+    DAV,
+    HREF,
+    NAMESPACES,
+    Properties,
+    Resource,
+    has_element,
+    normalize_path,
+)
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
+
+MAX_HREFS = 20  # per property
+WELL_KNOWN_PATH = "/.well-known/caldav"
+
+# After one of these statuses, discovery tries the next URL.
+_NOT_FOUND_STATUSES = (400, 403, 404, 405, 410, 501)
+
+_PROPFIND_RESOURCE = f"""<propfind {NAMESPACES}><prop>
+<current-user-principal/><C:calendar-home-set/><C:calendar-user-address-set/><owner/><resourcetype/>
+</prop></propfind>"""
+# Some of these are defined only on calendars. If requested of a parent collection, Cyrus crashes and DAViCal fails.
+_PROPFIND_CALENDARS = f"""<propfind {NAMESPACES}><prop>
+<displayname/><resourcetype/><supported-report-set/><sync-token/><S:getctag/>
+<C:supported-calendar-component-set/><C:schedule-calendar-transp/>
+</prop></propfind>"""
+
+
+@dataclass(frozen=True, slots=True)
+class Location:
+    """The result of discovery: where a user's calendars are.
+
+    Attributes:
+        urls: The user's calendar homes or, if `is_calendar`, the URL of a single calendar.
+        emails: The user's addresses at the server.
+        shared_urls: Other people's calendar homes. Their calendars are synced only if the user selects them.
+    """
+
+    urls: list[str]
+    is_calendar: bool = False
+    emails: list[str] = field(default_factory=list)
+    shared_urls: list[str] = field(default_factory=list)
+
+
+class RemoteCalendar(NamedTuple):
+    """A calendar collection, and whether it is synced."""
+
+    properties: Properties
+    is_selected: bool
+
+
+def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) -> Iterator[Location]:
+    """Yield candidate locations: the previous one, then those discovered from `url` (RFC 6764, section 6)."""
+    if previous:
+        for home in previous.urls + previous.shared_urls:
+            fetcher.trust(home)
+        yield previous
+
+    candidates = [urljoin(url, WELL_KNOWN_PATH), urljoin(url, "/")]
+    if url not in candidates:
+        candidates.insert(0, url)
+    fallback_urls = []
+    for candidate in candidates:
+        resource = fetch_resource(fetcher, candidate)
+        if resource is None:
+            continue
+        if _is_calendar(resource.properties):
+            yield Location([resource.url], is_calendar=True)
+            return
+        if principal_urls := _follow_hrefs(fetcher, resource.url, resource.properties, f"{DAV}current-user-principal"):
+            resource = fetch_resource(fetcher, principal_urls[0]) or resource
+        if homes := _follow_hrefs(fetcher, resource.url, resource.properties, f"{CALDAV}calendar-home-set"):
+            yield _classify_homes(fetcher, resource, homes)
+            return
+        fallback_urls.append(resource.url)
+    # GMX and Kerio report no principal: the URL itself lists the calendars.
+    for fallback_url in fallback_urls:
+        yield Location([fallback_url])
+
+
+def _classify_homes(fetcher: Fetcher, principal: Resource, homes: list[str]) -> Location:
+    """Separate the user's calendar homes from those of colleagues, which Stalwart and RustiCal also list."""
+    own_homes = homes
+    if len(homes) > 1:
+        own_homes = [home for home in homes if not _has_other_owner(fetcher, home, principal.url)] or homes[:1]
+    shared_homes = [home for home in homes if home not in own_homes]
+    return Location(own_homes, emails=_get_emails(principal.properties), shared_urls=shared_homes)
+
+
+def _has_other_owner(fetcher: Fetcher, home: str, principal_url: str) -> bool:
+    resource = fetch_resource(fetcher, home)
+    owner_urls = _follow_hrefs(fetcher, home, resource.properties, f"{DAV}owner") if resource else []
+    return bool(owner_urls) and normalize_path(owner_urls[0]) != normalize_path(principal_url)
+
+
+def _get_emails(properties: Properties) -> list[str]:
+    """Return the `mailto:` addresses among a principal's calendar user addresses (RFC 6638, section 2.4.1)."""
+    address_set = properties.get(f"{CALDAV}calendar-user-address-set")
+    uris = [] if address_set is None else [href.text or "" for href in address_set.iterfind(HREF)]
+    emails = [unquote(uri[len("mailto:") :]).strip().lower() for uri in uris if uri.lower().startswith("mailto:")]
+    return emails[:MAX_HREFS]
+
+
+def _follow_hrefs(fetcher: Fetcher, base_url: str, properties: Properties, name: str) -> list[str]:
+    """Return the URLs in a property. If the server that lists them is trusted with the password, so are they.
+
+    iCloud, for example, serves calendars and principals from different hosts.
+    """
+    hrefs = properties[name].iterfind(HREF) if name in properties else ()
+    urls = [resolve_url(base_url, href.text) for href in hrefs if href.text][:MAX_HREFS]
+    if fetcher.trusts(base_url):
+        for url in urls:
+            fetcher.trust(url)
+    return urls
+
+
+def list_calendars(
+    fetcher: Fetcher, location: Location, synced_urls: Collection[str], selected_paths: Collection[str]
+) -> dict[str, RemoteCalendar]:
+    """Return the event calendars at a location, by URL.
+
+    Without `selected_paths`, the user's own calendars are selected, except transparent ones (RFC 6638, section 9.1). A
+    calendar in `synced_urls` is returned even if the server temporarily omits its resource type.
+    """
+    calendars = {}
+    for home in location.urls + location.shared_urls:
+        is_own_home = home in location.urls
+        try:
+            resources = _propfind(fetcher, home, 0 if location.is_calendar else 1, _PROPFIND_CALENDARS)
+        except RetryableSyncError:
+            if is_own_home or any(path.startswith(normalize_path(home)) for path in selected_paths):
+                raise
+            continue
+        for url, _, properties in resources:
+            is_calendar = _is_calendar(properties) or (url in synced_urls and f"{DAV}resourcetype" not in properties)
+            if not (is_calendar and get_origin(url) == get_origin(home) and _supports_events(properties)):
+                continue
+            if selected_paths:
+                is_selected = normalize_path(url) in selected_paths
+            else:
+                is_transparent = has_element(properties, f"{CALDAV}schedule-calendar-transp", f"{CALDAV}transparent")
+                is_selected = location.is_calendar or (is_own_home and not is_transparent)
+            calendars[url] = RemoteCalendar(properties, is_selected)
+    return calendars
+
+
+def fetch_resource(fetcher: Fetcher, url: str) -> Resource | None:
+    """Return the discovery properties of a URL, or None if it is not a WebDAV resource.
+
+    A request with depth 0 has one response (RFC 4918, section 9.1). Its URL may be spelled differently from `url`.
+    """
+    return next(iter(_propfind(fetcher, url, 0, _PROPFIND_RESOURCE)), None)
+
+
+def _propfind(fetcher: Fetcher, url: str, depth: int, body: str) -> list[Resource]:
+    response = webdav.send_request(fetcher, "PROPFIND", url, depth, body)
+    if response.status in _NOT_FOUND_STATUSES or response.status == HTTPStatus.OK:
+        return []
+    return webdav.parse_multistatus(response)
+
+
+def _is_calendar(properties: Properties) -> bool:
+    return has_element(properties, f"{DAV}resourcetype", f"{CALDAV}calendar")
+
+
+def _supports_events(properties: Properties) -> bool:
+    names = {component.get("name") for component in properties.get(f"{CALDAV}supported-calendar-component-set", ())}
+    return not names or "VEVENT" in names

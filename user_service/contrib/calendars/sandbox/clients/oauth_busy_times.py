@@ -1,0 +1,214 @@
+"""Fetches the busy times of an account from the Google Calendar API or Microsoft Graph."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from itertools import chain
+from typing import Any, NamedTuple, TypedDict
+from urllib.parse import quote
+from zoneinfo import ZoneInfo
+
+from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
+from common.domain.timezones import EPOCH, MINUTE, from_local
+from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
+from user_service.contrib.calendars.sandbox.clients.oauth import (
+    PRIMARY_CALENDAR,
+    PROVIDER_NAMES,
+    REQUEST_SECONDS,
+    AccountAccessError,
+    AccountClient,
+    OAuthApp,
+    iter_items,
+)
+from user_service.contrib.calendars.sandbox.exceptions import (
+    API_ERROR_CODES,
+    DEFAULT_CODE,
+    RetryableSyncError,
+    SerializedError,
+    SyncError,
+    TransientSyncError,
+    error_for_code,
+)
+from user_service.ical.tzid import resolve_timezone
+
+ACCOUNT_SECONDS = 25.0
+# The window of one free/busy query. Google documents no maximum, but errors are reported beyond 90 days.
+GOOGLE_QUERY_MINUTES = 60 * 24 * 60
+EVENTS_PER_PAGE = 1000
+
+# What JSON of an unexpected shape raises.
+_MALFORMED_JSON_ERRORS = (AttributeError, LookupError, TypeError, ValueError)
+
+
+class SyncWindow(NamedTuple):
+    """The interval to fetch, in minutes since the epoch. Microsoft's all-day events are placed in `timezone`."""
+
+    start: int
+    end: int
+    timezone: str = "UTC"
+    tentative_is_busy: bool = True
+    transparent_is_busy: bool = False
+
+
+class AccountResult(TypedDict):
+    """The result of `fetch_account`. Calendars are keyed by id, and a partly fetched one is in both mappings."""
+
+    credentials: CalendarCredentials  # with any refreshed tokens
+    busy_times: dict[str, tuple[Intervals, int]]  # each with its number of unread events
+    errors: dict[str, SerializedError]
+    covers_until: int
+
+
+@dataclass(slots=True)
+class _Fetched:
+    """The calendars fetched so far, as in AccountResult."""
+
+    covers_until: int
+    busy_times: dict[str, tuple[Intervals, int]] = field(default_factory=dict)
+    errors: dict[str, SyncError] = field(default_factory=dict)
+
+
+def fetch_account(
+    app: OAuthApp, credentials: CalendarCredentials, now: int, previous: Mapping[str, Intervals], window: SyncWindow
+) -> tuple[AccountResult, list[bytes]]:
+    """Sandbox task: fetch the busy times of an account's selected calendars.
+
+    `previous` has the last synced busy times of each selected calendar, by id. `now` is in seconds since the epoch.
+    Errors are returned, not raised, so that refreshed tokens are not lost.
+    """
+    client = AccountClient(app, credentials, now, ACCOUNT_SECONDS - REQUEST_SECONDS - 1)
+    fetch_busy_times = _fetch_google if app.kind == CalendarKind.GOOGLE else _fetch_microsoft
+    try:
+        fetched = fetch_busy_times(client, previous, window)
+    except AccountAccessError as exc:
+        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, exc.error))
+    except SyncError as exc:
+        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, exc))
+    except _MALFORMED_JSON_ERRORS:
+        invalid_response = RetryableSyncError(f"{client.provider} sent an invalid answer.")
+        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, invalid_response))
+    result = AccountResult(
+        credentials=client.credentials,
+        busy_times=fetched.busy_times,
+        errors={calendar_id: error.serialize() for calendar_id, error in fetched.errors.items()},
+        covers_until=fetched.covers_until,
+    )
+    return result, []
+
+
+def _fetch_google(client: AccountClient, previous: Mapping[str, Intervals], window: SyncWindow) -> _Fetched:
+    """Query all calendars together, GOOGLE_QUERY_MINUTES at a time.
+
+    An error in the first query is raised. After an error in a later one, the result covers only the time before it.
+    """
+    fetched = _Fetched(covers_until=window.start)
+    busy_by_id = dict(previous)
+    items = [{"id": calendar_id} for calendar_id in previous]
+    for start in range(window.start, window.end, GOOGLE_QUERY_MINUTES):
+        end = min(start + GOOGLE_QUERY_MINUTES, window.end)
+        query = {"timeMin": _format_minute(start), "timeMax": _format_minute(end), "items": items}
+        try:
+            response = client.fetch_json("POST", client.app.api_url, json=query)
+        except SyncError:
+            if start == window.start:
+                raise
+            break
+        for calendar_id, old_busy in busy_by_id.items():
+            new_busy, error = _parse_google_busy_times(response, calendar_id)
+            if error:
+                fetched.errors.setdefault(calendar_id, error)
+            if new_busy is None:
+                continue
+            if isinstance(error, TransientSyncError):  # a group member is temporarily unavailable: keep their old times
+                new_busy += clip(old_busy, start, end)
+            busy_by_id[calendar_id] = merge([*clip(old_busy, 0, start), *new_busy, *clip(old_busy, end, FOREVER)])
+            fetched.busy_times[calendar_id] = busy_by_id[calendar_id], 0
+        fetched.covers_until = end
+    return fetched
+
+
+def _parse_google_busy_times(
+    response: dict[str, Any], calendar_id: str
+) -> tuple[list[Interval] | None, SyncError | None]:
+    """Return the busy times of a calendar or of a group's members, or None if all failed, and the first error."""
+    group = response.get("groups", {}).get(calendar_id, {"calendars": [calendar_id]})
+    members = [response.get("calendars", {}).get(member_id, {}) for member_id in group.get("calendars", [])]
+    busy_lists = [member["busy"] for member in members if "busy" in member and not member.get("errors")]
+    codes = [error.get("reason") for entry in (group, *members) for error in entry.get("errors", [])]
+
+    error = None
+    if codes or not busy_lists or len(busy_lists) < len(members):
+        error = error_for_code(
+            API_ERROR_CODES, codes[0] if codes else DEFAULT_CODE, PROVIDER_NAMES[CalendarKind.GOOGLE]
+        )
+    if not busy_lists:
+        return None, error
+    busy = [
+        _to_interval(datetime.fromisoformat(period["start"]), datetime.fromisoformat(period["end"]))
+        for period in chain(*busy_lists)
+    ]
+    return busy, error
+
+
+def _fetch_microsoft(client: AccountClient, previous: Mapping[str, Intervals], window: SyncWindow) -> _Fetched:
+    """Fetch the events of one calendar at a time. After an error with Retry-After, the rest get the same error."""
+    fetched = _Fetched(covers_until=window.end)
+    throttled: SyncError | None = None
+    params = {
+        "startDateTime": _format_minute(window.start),
+        "endDateTime": _format_minute(window.end),
+        "$select": "start,end,showAs,isAllDay,isCancelled",
+        "$top": EVENTS_PER_PAGE,
+    }
+    for calendar_id in previous:
+        if throttled:
+            fetched.errors[calendar_id] = throttled
+            continue
+        path = "" if calendar_id == PRIMARY_CALENDAR else f"/calendars/{quote(calendar_id, safe='')}"
+        url = f"{client.app.api_url}{path}/calendarView"
+        try:
+            events = list(iter_items(client, url, params, headers={"Prefer": 'outlook.timezone="UTC"'}))
+        except SyncError as exc:
+            fetched.errors[calendar_id] = exc
+            throttled = exc if exc.retry_after else None
+            continue
+        busy = []
+        unread_events = 0
+        for event in events:
+            try:
+                if _is_microsoft_event_busy(event, window):
+                    busy.append(_parse_microsoft_interval(event, window))
+            except _MALFORMED_JSON_ERRORS:
+                unread_events += 1
+        fetched.busy_times[calendar_id] = merge(busy), unread_events
+    return fetched
+
+
+def _is_microsoft_event_busy(event: dict[str, Any], window: SyncWindow) -> bool:
+    status = event.get("showAs")
+    if status == "workingElsewhere" or event.get("isCancelled"):
+        return False
+    if status == "free":
+        return window.transparent_is_busy
+    return status != "tentative" or window.tentative_is_busy
+
+
+def _parse_microsoft_interval(event: dict[str, Any], window: SyncWindow) -> Interval:
+    start = datetime.fromisoformat(event["start"]["dateTime"])
+    end = datetime.fromisoformat(event["end"]["dateTime"])
+    if event.get("isAllDay"):
+        user_tz = ZoneInfo(window.timezone)
+        return from_local(start, user_tz), from_local(end, user_tz)
+    # Microsoft may ignore the requested time zone.
+    start_tz = ZoneInfo(resolve_timezone(event["start"].get("timeZone") or "UTC"))
+    end_tz = ZoneInfo(resolve_timezone(event["end"].get("timeZone") or "UTC"))
+    return _to_interval(start.replace(tzinfo=start_tz), end.replace(tzinfo=end_tz))
+
+
+def _format_minute(minute: int) -> str:
+    return f"{EPOCH + minute * MINUTE:%Y-%m-%dT%H:%M:%SZ}"
+
+
+def _to_interval(start: datetime, end: datetime) -> Interval:
+    """Convert to minutes since the epoch, rounding the start down and the end up."""
+    return (start - EPOCH) // MINUTE, -((EPOCH - end) // MINUTE)
