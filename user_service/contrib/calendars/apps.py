@@ -41,7 +41,7 @@ def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None
 def on_email_change_requested(*, user: Any, **kwargs: Any) -> None:
     from user_service.contrib.calendars import email_change  # noqa: PLC0415
 
-    email_change.check_credentials(user)
+    email_change.validate_credentials(user)
 
 
 def on_email_changing(*, old_user: Any, new_user: Any, **kwargs: Any) -> None:

@@ -19,16 +19,16 @@ from user_service.models import User
 _KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
 
 
-def check_credentials(user: User) -> None:
+def validate_credentials(user: User) -> None:
     """Raise CannotChangeEmail unless the credentials of all calendars can be encrypted for another email."""
     for calendar in store.get_calendars_with_caches(user.email).values():
-        _move(calendar, user, user)
+        _rebind_calendar(calendar, user, user)
 
 
 def copy_calendars(old_user: User, new_user: User) -> None:
     """Replace the calendars under the new email by those under the old one."""
     originals = store.get_calendars_with_caches(old_user.email)
-    copies = {name: _move(calendar, old_user, new_user) for name, calendar in originals.items()}
+    copies = {name: _rebind_calendar(calendar, old_user, new_user) for name, calendar in originals.items()}
 
     def edit(current: store.CalendarsByName) -> store.CalendarsByName:
         # Events that have already moved keep their reservations up to date only under the new email.
@@ -40,8 +40,8 @@ def copy_calendars(old_user: User, new_user: User) -> None:
     store.replace_calendars(new_user.email, edit)
 
 
-def _move(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
-    def encrypt_again(ciphertext: str) -> str:
+def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
+    def reencrypt(ciphertext: str) -> str:
         try:
             return encrypt(decrypt(ciphertext, calendar, old_user), calendar, new_user)
         except UserActionRequired:
@@ -51,10 +51,10 @@ def _move(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
             ) from None
 
     if calendar.secret:
-        calendar = replace(calendar, secret=encrypt_again(calendar.secret))
+        calendar = replace(calendar, secret=reencrypt(calendar.secret))
     sync_state = calendar.sync_state
     if sync_state.encrypted_names:
-        encrypted_names = encrypt_again(sync_state.encrypted_names)
+        encrypted_names = reencrypt(sync_state.encrypted_names)
         calendar = calendar.with_sync_state(replace(sync_state, encrypted_names=encrypted_names))
     if calendar.kind in _KINDS_WITH_OWNER:
         addresses = dict.fromkeys([*calendar.owner.split(","), old_user.email])

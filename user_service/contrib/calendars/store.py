@@ -232,7 +232,7 @@ def _carry_over_unknown_fields(new: Calendar, old: Calendar | None) -> Calendar:
     return new
 
 
-def update_calendar(
+def change_calendar_if_current(
     email: str, name: str, generation: str, edit: Callable[[Calendar], Calendar], claim: Claim | None = None
 ) -> None:
     """Like `change_calendar`, but do nothing if the calendar was deleted or replaced since it had this generation."""

@@ -244,7 +244,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
     previous_busy = {calendar_id: stored.busy for calendar_id, stored in busy_times.items()}
     account: oauth_busy_times.AccountResult
     account, _ = run_in_sandbox(
-        oauth_busy_times.ACCOUNT_SECONDS,
+        oauth_busy_times.ACCOUNT_TIMEOUT_SECONDS,
         RetryableSyncError,
         oauth_busy_times.fetch_account,
         app,
@@ -302,7 +302,9 @@ def _parse_in_sandbox(
 ) -> tuple[list[files.ParseResult], list[bytes]]:
     """Run a parser in the sandbox. It waits for nothing but the CPU, so a timeout means that the machine is busy."""
     interruption = TransientSyncError(SERVER_BUSY)
-    return run_in_sandbox(files.PARSE_SECONDS, CalendarParseError, task, content, options, interruption=interruption)
+    return run_in_sandbox(
+        files.PARSE_TIMEOUT_SECONDS, CalendarParseError, task, content, options, interruption=interruption
+    )
 
 
 def _to_intervals(pairs: Sequence[Sequence[int]]) -> Intervals:

@@ -53,7 +53,7 @@ def sync_calendar(claim: store.Claim) -> None:
     synced = sync.sync(calendar, user)
     logger.info("Synced a calendar of the kind %s: %s", calendar.kind, synced.state)
     with suppress(exceptions.UnknownUser):  # deleted in the meantime
-        store.update_calendar(claim.email, claim.name, synced.generation, lambda _: synced, claim)
+        store.change_calendar_if_current(claim.email, claim.name, synced.generation, lambda _: synced, claim)
 
 
 def resume_abandoned_calendars(page: Iterable[User]) -> None:

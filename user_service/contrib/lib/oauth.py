@@ -20,7 +20,7 @@ from user_service.store.connection import command, write
 # Binds a flow to the browser that started it.
 BROWSER_COOKIE = "w2meet_login"
 # How long the user has to complete a flow at the provider.
-FLOW_SECONDS = 600
+FLOW_TTL_SECONDS = 600
 
 _INTERNAL_HOSTS = ("localhost", "127.0.0.1", "::1", "user-service")
 
@@ -53,11 +53,11 @@ def start_oauth_flow(
         authorize_url, code_verifier=verifier, redirect_uri=redirect_uri, **params
     )
     payload = orjson.dumps((context, verifier)).decode()
-    save_oauth_state(f"{state}:{browser_id}:{callback_path}", payload, FLOW_SECONDS)
+    save_oauth_state(f"{state}:{browser_id}:{callback_path}", payload, FLOW_TTL_SECONDS)
 
     response = HttpResponseRedirect(url)
     cookie_path = callback_path.rpartition("/")[0]
-    authentication.set_cookie(request, response, BROWSER_COOKIE, browser_id, max_age=FLOW_SECONDS, path=cookie_path)
+    authentication.set_cookie(request, response, BROWSER_COOKIE, browser_id, max_age=FLOW_TTL_SECONDS, path=cookie_path)
     return response
 
 

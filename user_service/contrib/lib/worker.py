@@ -16,19 +16,20 @@ from common.api.exceptions import ServiceUnavailable
 from user_service.store import users
 
 # How long to wait before polling an empty queue again.
-IDLE_SECONDS = 0.5
-PERIODIC_SECONDS = 2.0
-# The delay of the second repair. During a rolling upgrade, containers of the previous release may write until then.
-REPAIR_SECONDS = 600.0
+POLL_INTERVAL_SECONDS = 0.5
+PERIODIC_INTERVAL_SECONDS = 2.0
+# The repair runs twice, because containers of the previous release may still write during a rolling upgrade.
+SECOND_REPAIR_DELAY_SECONDS = 600.0
 # How long to wait before retrying while Redis is down.
-RETRY_SECONDS = 2.0
+RETRY_DELAY_SECONDS = 2.0
 REPAIR_PAGE_SIZE = 500
 
 # Sent once. Arguments: `stop`, a threading.Event that is set on shutdown, and `run_once`, true with `--once`.
 worker_started = Signal()
-# Sent every PERIODIC_SECONDS, from a thread of the pool.
+# Sent every PERIODIC_INTERVAL_SECONDS, from a thread of the pool.
 periodic_tasks_due = Signal()
-# Sent for each `page` of all users, at startup and after REPAIR_SECONDS, to repair data of earlier releases.
+# Sent so that apps can repair data of earlier releases: at startup, and again after SECOND_REPAIR_DELAY_SECONDS.
+# Each repair goes through all users, and sends the signal once for each batch. Argument: `page`, a list of users.
 repair_due = Signal()
 
 Job = Callable[[], None]
@@ -62,7 +63,7 @@ class Worker:
         worker_started.send(Worker, stop=self._stop, run_once=self._run_once)
         started_at = time.monotonic()
         self._next_periodic_run = started_at
-        self._repair_times = [started_at, started_at + REPAIR_SECONDS]
+        self._repair_times = [started_at, started_at + SECOND_REPAIR_DELAY_SECONDS]
 
         # Threads suffice because jobs mostly wait: calendars are fetched and parsed in sandbox processes.
         with ThreadPoolExecutor(self._threads) as pool:
@@ -74,16 +75,16 @@ class Worker:
                 except ServiceUnavailable:
                     if self._run_once:
                         raise
-                    self._stop.wait(RETRY_SECONDS)
+                    self._stop.wait(RETRY_DELAY_SECONDS)
                     continue
                 if job:
                     self._running.add(pool.submit(job))
                 elif not self._running:
                     if self._run_once:
                         return
-                    self._stop.wait(IDLE_SECONDS)
+                    self._stop.wait(POLL_INTERVAL_SECONDS)
                 elif not self._is_full:
-                    wait(self._running, IDLE_SECONDS, FIRST_COMPLETED)
+                    wait(self._running, POLL_INTERVAL_SECONDS, FIRST_COMPLETED)
 
     @property
     def _is_full(self) -> bool:
@@ -91,7 +92,7 @@ class Worker:
 
     def _collect_finished(self) -> None:
         """Remove finished jobs. Re-raise a Redis outage; only log other errors, so that they do not stop the worker."""
-        timeout = IDLE_SECONDS if self._is_full else 0
+        timeout = POLL_INTERVAL_SECONDS if self._is_full else 0
         finished, self._running = wait(self._running, timeout, FIRST_COMPLETED)
         for future in finished:
             exc = future.exception()
@@ -102,7 +103,7 @@ class Worker:
 
     def _submit_periodic_tasks(self, pool: ThreadPoolExecutor) -> None:
         if not self._is_full and time.monotonic() >= self._next_periodic_run:
-            self._next_periodic_run = time.monotonic() + PERIODIC_SECONDS
+            self._next_periodic_run = time.monotonic() + PERIODIC_INTERVAL_SECONDS
             self._running.add(pool.submit(self._run_periodic_tasks))
 
     def _run_periodic_tasks(self) -> None:

@@ -16,5 +16,5 @@ class OpenIDConfig(AppConfig):
 
         register(checks.check_settings)
         signals.user_signed_up.connect(receivers.link_account_on_sign_up)
-        signals.user_deleting.connect(receivers.unlink_accounts_on_delete)
+        signals.user_deleting.connect(receivers.unindex_accounts_on_delete)
         signals.email_changing.connect(receivers.move_accounts_on_email_change)

@@ -12,10 +12,10 @@ def link_account_on_sign_up(*, caller: Caller, user: User, **kwargs: Any) -> Non
         store.link_account(caller.account, user.email)
 
 
-def unlink_accounts_on_delete(*, user: User, **kwargs: Any) -> None:
-    store.unlink_accounts(user)
+def unindex_accounts_on_delete(*, user: User, **kwargs: Any) -> None:
+    store.unindex_accounts(user)
 
 
 def move_accounts_on_email_change(*, old_user: User, new_user: User, **kwargs: Any) -> None:
     store.index_accounts(new_user)
-    store.unlink_accounts(old_user)
+    store.unindex_accounts(old_user)

@@ -56,7 +56,7 @@ def index_accounts(user: User) -> None:
     write_all([compare_and_set({}, [addition]) for addition in additions])
 
 
-def unlink_accounts(user: User) -> None:
+def unindex_accounts(user: User) -> None:
     """Remove a user's email from the account index."""
     write_all([command("ZREM", _index_key(account), f"{account} {user.email}") for account in user.accounts])
 

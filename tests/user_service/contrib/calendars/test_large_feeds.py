@@ -41,7 +41,7 @@ def test_work_calendar_of_eight_years_is_synced(client: APIClient, size: int) ->
 
 
 def test_lease_outlasts_the_longest_sync() -> None:
-    longest = max(http.FEED_SECONDS, caldav.CALDAV_SECONDS) + files.PARSE_SECONDS + 2 * runner.GRACE_SECONDS
+    longest = max(http.FEED_SECONDS, caldav.CALDAV_SECONDS) + files.PARSE_TIMEOUT_SECONDS + 2 * runner.GRACE_SECONDS
 
     assert longest < defaults.CALENDAR_LEASE_SECONDS
 
@@ -54,7 +54,7 @@ def test_timeout_on_a_busy_machine_is_retried(client: APIClient, monkeypatch: py
         body: Any = content if kind == "upload" else {"kind": "feed", "url": server.url}
         put(client, WORK, body)
         with monkeypatch.context() as patch:
-            patch.setattr(files, "PARSE_SECONDS", 1e-6)
+            patch.setattr(files, "PARSE_TIMEOUT_SECONDS", 1e-6)
             sync_due()
         failed = get_work_calendar(client)
         next_sync = datetime.fromisoformat(failed["next_read"])

@@ -17,10 +17,10 @@ from user_service.models import User
 def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list[str]]:
     """Record the worker's signals, and stop it three periodic runs after the last repair."""
     seen: list[str] = []
-    monkeypatch.setattr(worker, "PERIODIC_SECONDS", 0.01)
-    monkeypatch.setattr(worker, "REPAIR_SECONDS", 0.5)
-    monkeypatch.setattr(worker, "IDLE_SECONDS", 0.01)
-    monkeypatch.setattr(worker, "RETRY_SECONDS", 0.01)
+    monkeypatch.setattr(worker, "PERIODIC_INTERVAL_SECONDS", 0.01)
+    monkeypatch.setattr(worker, "SECOND_REPAIR_DELAY_SECONDS", 0.5)
+    monkeypatch.setattr(worker, "POLL_INTERVAL_SECONDS", 0.01)
+    monkeypatch.setattr(worker, "RETRY_DELAY_SECONDS", 0.01)
 
     def repair(page: list[User], **_: Any) -> None:
         assert [user.email for user in page] == [ann["email"]]

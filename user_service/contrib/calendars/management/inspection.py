@@ -28,7 +28,7 @@ def _build_states(calendars: Sequence[Calendar], tz: ZoneInfo) -> Section:
     rows = []
     for calendar, record in zip(calendars, records, strict=True):
         as_of = record["as_of"] or EMPTY_CELL
-        rows.append([calendar.name, calendar.kind, calendar.state, as_of, _format_problems(calendar) or EMPTY_CELL])
+        rows.append([calendar.name, calendar.kind, calendar.state, as_of, _format_sync_errors(calendar) or EMPTY_CELL])
     return Section("calendars", records, ("calendar", "kind", "state", "as_of", "problems"), rows)
 
 
@@ -47,11 +47,11 @@ def _serialize_calendar(calendar: Calendar, tz: ZoneInfo) -> dict[str, Any]:
     }
 
 
-def _format_problems(calendar: Calendar) -> str:
-    problems = [calendar.reason, *(missing.reason for missing in calendar.missing)]
+def _format_sync_errors(calendar: Calendar) -> str:
+    messages = [calendar.reason, *(missing.reason for missing in calendar.missing)]
     if calendar.unread_events:
-        problems.append(f"Events that could not be parsed completely: {calendar.unread_events}.")
-    return " ".join(filter(None, problems))
+        messages.append(f"Events that could not be parsed completely: {calendar.unread_events}.")
+    return " ".join(filter(None, messages))
 
 
 def _build_busy_times(calendars: Sequence[Calendar], window: Interval, tz: ZoneInfo) -> Section:

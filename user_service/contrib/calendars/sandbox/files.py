@@ -18,7 +18,8 @@ from user_service.ical.components import CalendarError, Component, serialize
 
 MAX_FILE_BYTES = 50 << 20  # of a feed, or of the calendars in a ZIP archive
 MAX_FILES = 100
-PARSE_SECONDS = 20.0  # wall-clock time. It exceeds the CPU limit, because a loaded machine is slower
+# Wall-clock time. It exceeds the CPU limit, because a loaded machine is slower.
+PARSE_TIMEOUT_SECONDS = 20.0
 
 _DECOMPRESSION_CHUNK_BYTES = 1 << 20
 _BEGIN_VCALENDAR = b"BEGIN:VCALENDAR"

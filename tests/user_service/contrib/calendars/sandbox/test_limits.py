@@ -30,7 +30,7 @@ from tests.support.calendar_reader import sync_file
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
-from user_service.contrib.calendars.sandbox.files import PARSE_SECONDS
+from user_service.contrib.calendars.sandbox.files import PARSE_TIMEOUT_SECONDS
 from user_service.contrib.calendars.sandbox.reduction import MAX_EVENTS
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
@@ -74,7 +74,7 @@ BEYOND_LIMITS: dict[str, tuple[bytes, str]] = {
 @pytest.fixture(autouse=True)
 def _longer_timeout(monkeypatch):
     """Allow a loaded machine more wall-clock time. The CPU limit is unchanged."""
-    monkeypatch.setattr(files, "PARSE_SECONDS", 10 * PARSE_SECONDS)
+    monkeypatch.setattr(files, "PARSE_TIMEOUT_SECONDS", 10 * PARSE_TIMEOUT_SECONDS)
 
 
 @pytest.mark.parametrize("name", BEYOND_LIMITS)
@@ -133,7 +133,9 @@ def test_stored_file_may_not_decompress_beyond_the_size_limit():
         sync_file(stored=Calendar(name="work", kind="upload", cached_content=bomb))
 
 
-def run(task: runner.SandboxTask, *arguments: object, seconds: float = PARSE_SECONDS) -> tuple[Any, list[bytes]]:
+def run(
+    task: runner.SandboxTask, *arguments: object, seconds: float = PARSE_TIMEOUT_SECONDS
+) -> tuple[Any, list[bytes]]:
     return runner.run_in_sandbox(seconds, CalendarParseError, task, *arguments)
 
 
@@ -183,7 +185,7 @@ def test_failed_process_makes_the_calendar_invalid(task, reason, capfd, monkeypa
     monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a loaded machine starts processes late
 
     with pytest.raises(CalendarParseError, match=reason):
-        run(task, seconds=1 if task is sleep else PARSE_SECONDS)
+        run(task, seconds=1 if task is sleep else PARSE_TIMEOUT_SECONDS)
 
     assert "secret" not in capfd.readouterr().err
 

@@ -42,11 +42,11 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 
 MAX_NAME_LENGTH = 100
 MAX_ACCOUNT_BYTES = 10 << 20
-READ_SECONDS = 10.0
+READ_TIMEOUT_SECONDS = 10.0
 # Twice the timeout of a request, so that there is time for other calendars after one has timed out.
-CALDAV_SECONDS = 2 * READ_SECONDS
+CALDAV_SECONDS = 2 * READ_TIMEOUT_SECONDS
 # After this time, no request is sent, and the calendars fetched so far are returned.
-REQUEST_SECONDS = CALDAV_SECONDS - 4
+DEADLINE_SECONDS = CALDAV_SECONDS - 4
 RECENT_CHANGE_SECONDS = 60
 
 # The version of a whole calendar: RFC 6578, section 4, and Apple's older property.
@@ -123,8 +123,8 @@ def fetch_account(
     """
     url, _ = normalize_url(url)
     too_large_message = f"It is larger than {MAX_ACCOUNT_BYTES >> 20} MiB. Choose other calendars."
-    limits = FetchLimits(MAX_ACCOUNT_BYTES, too_large_message, READ_SECONDS)
-    fetcher = Fetcher(policy, url, credentials, limits, time.monotonic() + REQUEST_SECONDS)
+    limits = FetchLimits(MAX_ACCOUNT_BYTES, too_large_message, READ_TIMEOUT_SECONDS)
+    fetcher = Fetcher(policy, url, credentials, limits, time.monotonic() + DEADLINE_SECONDS)
     account_hash = hashlib.sha256(orjson.dumps((url, credentials.username))).hexdigest()
     previous = _load_state(state, account_hash)
     location, calendars = find_calendars(fetcher, url, previous, {normalize_path(url) for url in selected_urls})
@@ -132,22 +132,22 @@ def fetch_account(
     if len(selected) > MAX_SELECTED_CALENDARS:
         raise UserActionRequired(f"It has more than {MAX_SELECTED_CALENDARS} calendars.")
 
-    download = _Download(fetcher, days, previous)
-    download.fetch_changed(selected)
+    downloader = _AccountDownloader(fetcher, days, previous)
+    downloader.fetch_changed(selected)
     new_state = AccountState(
         account_hash=account_hash,
-        versions=download.versions,
-        resume_url=download.resume_url,
-        expands_recurrences=download.expands_recurrences,
+        versions=downloader.versions,
+        resume_url=downloader.resume_url,
+        expands_recurrences=downloader.expands_recurrences,
         location=location,
     )
     result = AccountResult(
         state=new_state.to_json(),
         names={url: (_get_display_name(url, props), is_selected) for url, (props, is_selected) in calendars.items()},
-        event_counts={url: len(events) for url, events in download.events.items()},
-        errors={url: error.serialize() for url, error in download.errors.items()},
+        event_counts={url: len(events) for url, events in downloader.events.items()},
+        errors={url: error.serialize() for url, error in downloader.errors.items()},
     )
-    return result, [event for events in download.events.values() for event in events.values()]
+    return result, [event for events in downloader.events.values() for event in events.values()]
 
 
 def _load_state(data: Mapping[str, Any], account_hash: str) -> AccountState | None:
@@ -159,7 +159,7 @@ def _load_state(data: Mapping[str, Any], account_hash: str) -> AccountState | No
     return state if state.account_hash == account_hash else None
 
 
-class _Download:
+class _AccountDownloader:
     """Fetches the changed calendars of an account, and collects the results by URL."""
 
     def __init__(self, fetcher: Fetcher, days: range, previous: AccountState | None) -> None:

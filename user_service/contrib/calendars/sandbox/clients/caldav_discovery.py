@@ -77,9 +77,12 @@ def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) ->
         if _is_calendar(resource.properties):
             yield Location([resource.url], is_calendar=True)
             return
-        if principal_urls := _follow_hrefs(fetcher, resource.url, resource.properties, f"{DAV}current-user-principal"):
+        principal_urls = _resolve_and_trust_hrefs(
+            fetcher, resource.url, resource.properties, f"{DAV}current-user-principal"
+        )
+        if principal_urls:
             resource = fetch_resource(fetcher, principal_urls[0]) or resource
-        if homes := _follow_hrefs(fetcher, resource.url, resource.properties, f"{CALDAV}calendar-home-set"):
+        if homes := _resolve_and_trust_hrefs(fetcher, resource.url, resource.properties, f"{CALDAV}calendar-home-set"):
             yield _classify_homes(fetcher, resource, homes)
             return
         fallback_urls.append(resource.url)
@@ -99,7 +102,7 @@ def _classify_homes(fetcher: Fetcher, principal: Resource, homes: list[str]) -> 
 
 def _has_other_owner(fetcher: Fetcher, home: str, principal_url: str) -> bool:
     resource = fetch_resource(fetcher, home)
-    owner_urls = _follow_hrefs(fetcher, home, resource.properties, f"{DAV}owner") if resource else []
+    owner_urls = _resolve_and_trust_hrefs(fetcher, home, resource.properties, f"{DAV}owner") if resource else []
     return bool(owner_urls) and normalize_path(owner_urls[0]) != normalize_path(principal_url)
 
 
@@ -111,7 +114,7 @@ def _get_emails(properties: Properties) -> list[str]:
     return emails[:MAX_HREFS]
 
 
-def _follow_hrefs(fetcher: Fetcher, base_url: str, properties: Properties, name: str) -> list[str]:
+def _resolve_and_trust_hrefs(fetcher: Fetcher, base_url: str, properties: Properties, name: str) -> list[str]:
     """Return the URLs in a property. If the server that lists them is trusted with the password, so are they.
 
     iCloud, for example, serves calendars and principals from different hosts.

@@ -32,9 +32,9 @@ from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5
 MAX_VALIDATOR_LENGTH = 1024
-# For a whole feed. Together with PARSE_SECONDS, it must stay below CALENDAR_LEASE_SECONDS.
+# For a whole feed. Together with PARSE_TIMEOUT_SECONDS, it must stay below CALENDAR_LEASE_SECONDS.
 FEED_SECONDS = 25.0
-CONNECT_SECONDS = 5.0
+CONNECT_TIMEOUT_SECONDS = 5.0
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
 INVALID_URL = "Its address must begin with https:// and the name of a host."
@@ -78,7 +78,7 @@ class FetchLimits(NamedTuple):
 
     max_bytes: int
     too_large_message: str
-    read_seconds: float
+    read_timeout: float
 
 
 FEED_LIMITS = FetchLimits(MAX_FILE_BYTES, f"It is larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}", FEED_SECONDS)
@@ -291,7 +291,7 @@ class Fetcher:
         remaining_seconds = self._deadline - time.monotonic()
         if remaining_seconds <= 0:
             raise RetryableSyncError(f"{host} does not answer in time.")
-        timeout = min(CONNECT_SECONDS, remaining_seconds), min(self._limits.read_seconds, remaining_seconds)
+        timeout = min(CONNECT_TIMEOUT_SECONDS, remaining_seconds), min(self._limits.read_timeout, remaining_seconds)
         try:
             request = requests.Request(method, url, {**_DEFAULT_HEADERS, **headers}, data=body, auth=auth).prepare()
             with self._session.send(request, timeout=timeout, **self._send_options) as response:
@@ -342,7 +342,7 @@ def fetch_feed(policy: NetworkPolicy, url: str, etag: str, last_modified: str) -
         headers["If-None-Match"] = etag
     if last_modified:
         headers["If-Modified-Since"] = last_modified
-    response = _get_with_webcal_fallback(policy, url, headers)
+    response = _fetch_with_webcal_fallback(policy, url, headers)
     if response.status == HTTPStatus.NOT_MODIFIED and (etag or last_modified):
         return [etag, last_modified, ""], []
     response.raise_for_status()
@@ -366,19 +366,19 @@ def _hash_feed(content: bytes) -> str:
     return digest.hexdigest()
 
 
-def _get_with_webcal_fallback(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
+def _fetch_with_webcal_fallback(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
     """Send a GET. A `webcal` URL is tried over HTTPS first, and over HTTP if that cannot connect."""
     try:
-        return _get(policy, url, headers)
+        return _fetch_url(policy, url, headers)
     except HostUnreachable as https_error:
         if not url.lower().startswith("webcal:"):
             raise
         try:
-            return _get(policy, f"http:{url.partition(':')[2]}", headers)
+            return _fetch_url(policy, f"http:{url.partition(':')[2]}", headers)
         except SyncError:
             raise https_error from None
 
 
-def _get(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
+def _fetch_url(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
     url, credentials = normalize_url(url)
     return Fetcher(policy, url, credentials, FEED_LIMITS).fetch("GET", url, headers)

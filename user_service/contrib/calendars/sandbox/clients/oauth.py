@@ -27,7 +27,7 @@ from user_service.contrib.lib.http import limit_session
 
 PROVIDER_NAMES: dict[str, str] = {CalendarKind.GOOGLE: "Google Calendar", CalendarKind.MICROSOFT: "Microsoft 365"}
 PRIMARY_CALENDAR = "primary"  # the id of an account's default calendar
-REQUEST_SECONDS = 5.0
+REQUEST_TIMEOUT_SECONDS = 5.0
 MAX_PAGES = 20
 
 # An access token is refreshed this long before it expires.
@@ -80,7 +80,7 @@ class OAuthClient(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
     def __init__(self, app: OAuthApp, **options: Any) -> None:
         super().__init__(app.client_id, app.client_secret, token_endpoint_auth_method="client_secret_post", **options)  # noqa: S106
         self.app = app
-        limit_session(self, REQUEST_SECONDS)
+        limit_session(self, REQUEST_TIMEOUT_SECONDS)
 
 
 class AccountClient(OAuthClient):

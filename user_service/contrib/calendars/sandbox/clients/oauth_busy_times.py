@@ -14,7 +14,7 @@ from user_service.contrib.calendars.models import CalendarCredentials, CalendarK
 from user_service.contrib.calendars.sandbox.clients.oauth import (
     PRIMARY_CALENDAR,
     PROVIDER_NAMES,
-    REQUEST_SECONDS,
+    REQUEST_TIMEOUT_SECONDS,
     AccountAccessError,
     AccountClient,
     OAuthApp,
@@ -31,7 +31,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 )
 from user_service.ical.tzid import resolve_timezone
 
-ACCOUNT_SECONDS = 25.0
+ACCOUNT_TIMEOUT_SECONDS = 25.0
 # The window of one free/busy query. Google documents no maximum, but errors are reported beyond 90 days.
 GOOGLE_QUERY_MINUTES = 60 * 24 * 60
 EVENTS_PER_PAGE = 1000
@@ -60,7 +60,7 @@ class AccountResult(TypedDict):
 
 
 @dataclass(slots=True)
-class _Fetched:
+class _FetchProgress:
     """The calendars fetched so far, as in AccountResult."""
 
     covers_until: int
@@ -69,24 +69,28 @@ class _Fetched:
 
 
 def fetch_account(
-    app: OAuthApp, credentials: CalendarCredentials, now: int, previous: Mapping[str, Intervals], window: SyncWindow
+    app: OAuthApp,
+    credentials: CalendarCredentials,
+    now: int,
+    previous_busy: Mapping[str, Intervals],
+    window: SyncWindow,
 ) -> tuple[AccountResult, list[bytes]]:
     """Sandbox task: fetch the busy times of an account's selected calendars.
 
-    `previous` has the last synced busy times of each selected calendar, by id. `now` is in seconds since the epoch.
-    Errors are returned, not raised, so that refreshed tokens are not lost.
+    `previous_busy` has the last synced busy times of each selected calendar, by id. `now` is in seconds since the
+    epoch. Errors are returned, not raised, so that refreshed tokens are not lost.
     """
-    client = AccountClient(app, credentials, now, ACCOUNT_SECONDS - REQUEST_SECONDS - 1)
+    client = AccountClient(app, credentials, now, ACCOUNT_TIMEOUT_SECONDS - REQUEST_TIMEOUT_SECONDS - 1)
     fetch_busy_times = _fetch_google if app.kind == CalendarKind.GOOGLE else _fetch_microsoft
     try:
-        fetched = fetch_busy_times(client, previous, window)
+        fetched = fetch_busy_times(client, previous_busy, window)
     except AccountAccessError as exc:
-        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, exc.error))
+        fetched = _FetchProgress(window.start, errors=dict.fromkeys(previous_busy, exc.error))
     except SyncError as exc:
-        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, exc))
+        fetched = _FetchProgress(window.start, errors=dict.fromkeys(previous_busy, exc))
     except _MALFORMED_JSON_ERRORS:
         invalid_response = RetryableSyncError(f"{client.provider} sent an invalid answer.")
-        fetched = _Fetched(window.start, errors=dict.fromkeys(previous, invalid_response))
+        fetched = _FetchProgress(window.start, errors=dict.fromkeys(previous_busy, invalid_response))
     result = AccountResult(
         credentials=client.credentials,
         busy_times=fetched.busy_times,
@@ -96,14 +100,14 @@ def fetch_account(
     return result, []
 
 
-def _fetch_google(client: AccountClient, previous: Mapping[str, Intervals], window: SyncWindow) -> _Fetched:
+def _fetch_google(client: AccountClient, previous_busy: Mapping[str, Intervals], window: SyncWindow) -> _FetchProgress:
     """Query all calendars together, GOOGLE_QUERY_MINUTES at a time.
 
     An error in the first query is raised. After an error in a later one, the result covers only the time before it.
     """
-    fetched = _Fetched(covers_until=window.start)
-    busy_by_id = dict(previous)
-    items = [{"id": calendar_id} for calendar_id in previous]
+    fetched = _FetchProgress(covers_until=window.start)
+    busy_by_id = dict(previous_busy)
+    items = [{"id": calendar_id} for calendar_id in previous_busy]
     for start in range(window.start, window.end, GOOGLE_QUERY_MINUTES):
         end = min(start + GOOGLE_QUERY_MINUTES, window.end)
         query = {"timeMin": _format_minute(start), "timeMax": _format_minute(end), "items": items}
@@ -150,9 +154,11 @@ def _parse_google_busy_times(
     return busy, error
 
 
-def _fetch_microsoft(client: AccountClient, previous: Mapping[str, Intervals], window: SyncWindow) -> _Fetched:
+def _fetch_microsoft(
+    client: AccountClient, previous_busy: Mapping[str, Intervals], window: SyncWindow
+) -> _FetchProgress:
     """Fetch the events of one calendar at a time. After an error with Retry-After, the rest get the same error."""
-    fetched = _Fetched(covers_until=window.end)
+    fetched = _FetchProgress(covers_until=window.end)
     throttled: SyncError | None = None
     params = {
         "startDateTime": _format_minute(window.start),
@@ -160,7 +166,7 @@ def _fetch_microsoft(client: AccountClient, previous: Mapping[str, Intervals], w
         "$select": "start,end,showAs,isAllDay,isCancelled",
         "$top": EVENTS_PER_PAGE,
     }
-    for calendar_id in previous:
+    for calendar_id in previous_busy:
         if throttled:
             fetched.errors[calendar_id] = throttled
             continue

@@ -300,7 +300,7 @@ def test_account_with_too_many_calendars_is_rejected(hostile: Hostile) -> None:
 
 
 def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(caldav, "REQUEST_SECONDS", 2)
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 2)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
     hostile.routes |= {
         "REPORT /dav/a/": stored(SERIES),
