@@ -41,6 +41,8 @@ def copy_calendars(old_user: User, new_user: User) -> None:
 
 
 def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
+    """Return the calendar with its secrets encrypted for `new_user`, and the old email added to `owner`."""
+
     def reencrypt(ciphertext: str) -> str:
         try:
             return encrypt(decrypt(ciphertext, calendar, old_user), calendar, new_user)

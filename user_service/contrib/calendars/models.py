@@ -111,8 +111,8 @@ class SyncState:
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The names of all calendars of a CalDAV account.
         full_sync_due: When Google is next queried for the whole window, in seconds since the epoch.
-        unknown_fields: Keys of a later release, beside `parts` and `notes`. They are stored again.
-        unknown_notes: Likewise, inside `notes`.
+        unknown_fields: Top-level JSON keys that a later release has stored. `encode` preserves them.
+        unknown_notes: Such keys inside the JSON object `notes`. `encode` preserves them too.
     """
 
     remote_calendars: Mapping[str, RemoteBusyTimes] = field(default_factory=dict)
@@ -197,11 +197,12 @@ class Calendar:
         unread_events: The number of events that could not be parsed completely.
         failures: The number of consecutive failed or incomplete syncs.
         secret: The encrypted CalendarCredentials.
-        cached_content: The `reservations`, or an uploaded file, compressed. The first sync reduces it to its times.
+        cached_content: The `reservations` as JSON, or an uploaded file compressed with zlib. The first sync of an
+            upload removes everything from the file that busy times do not depend on.
         validators: The ETag and Last-Modified headers of a feed, for conditional requests.
         digest: The parameters of a feed's last sync, followed by a hash of its content.
         sync_state_json: Use `sync_state`.
-        unknown_fields: Fields of a later release. They are stored again but never shown.
+        unknown_fields: Fields that a later release has stored. They are preserved, but never shown.
     """
 
     name: str

@@ -75,7 +75,10 @@ def get_user_calendars(email: str, with_cache_of: str = "") -> tuple[User, Calen
 
 
 def iter_user_calendars(emails: Sequence[str], with_cache_of: str) -> Iterator[UserCalendars]:
-    """Like `get_user_calendars` for several users, skipping unknown ones. Reads at once, but decodes lazily."""
+    """Like `get_user_calendars` for several users, skipping unknown ones.
+
+    The call itself reads all users from Redis. Each user is decoded only when the iterator reaches them.
+    """
     commands = []
     for email in emails:
         commands += [
@@ -207,7 +210,7 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
 
     calendars_key, cache_key = keys.calendars(user.email), keys.sync_cache(user.email)
     if new is None:
-        # Delete first, so that a full Redis accepts the SET.
+        # Delete first: when Redis is out of memory, it accepts a SET only from a script that has already written.
         return [
             command("HDEL", calendars_key, name),
             command("HDEL", cache_key, name),
@@ -219,7 +222,8 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
         command("HSET", calendars_key, name, new.encode()),
         command("HSET", cache_key, name, new.encode_sync_cache()),
     ]
-    # Reservations are queued after a change of the time zone. Saving those of one event does not move the others.
+    # A time zone change queues the reservations calendar, so that the worker moves its all-day reservations. Saving
+    # the reservations of one event must leave that queue entry in place for the other events.
     if not is_reservations_calendar(new):
         commands += _build_queue_commands(user.email, name, new.next_sync)
     return commands

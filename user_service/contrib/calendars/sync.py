@@ -46,7 +46,7 @@ from user_service.contrib.calendars.services import current_minute, get_sync_win
 from user_service.models import User
 
 MAX_BACKOFF_MINUTES = 6 * 60
-MAX_COUNTED_FAILURES = 10
+MAX_COUNTED_FAILURES = 10  # caps `Calendar.failures`, the exponent of the backoff
 # The fraction of a delay that is added at random, so that calendars are not all synced at once.
 JITTER = 0.1
 MAX_STORED_FILE_BYTES = 1 << 20  # of an upload, reduced and compressed
@@ -70,13 +70,14 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     if is_incomplete:
         delay = min(2**calendar.failures, delay)
     now = current_minute()
+    not_before = synced.next_sync or 0  # `_merge_account` sets it from a server's Retry-After
     return replace(
         synced,
         state=SyncStatus.OK,
         reason="",
         failures=synced.failures if is_incomplete else 0,
         as_of=now,
-        next_sync=max(synced.next_sync or 0, now + _add_jitter(delay)),
+        next_sync=max(not_before, now + _add_jitter(delay)),
     )
 
 
@@ -136,7 +137,8 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     The window moves once a day. Each feed is then parsed again, so improvements of the parser reach all of them.
     """
     parameters = f"{user.timezone} {calendar.owner} {calendar.tentative} {calendar.transparent} {start} {end} "
-    # Earlier releases cache the content without updating the digest, so it cannot be trusted after a rollback.
+    # A feed has cached content only if an earlier release synced it last, as after a rollback. Those releases do not
+    # update the digest, so it may be outdated.
     previous_digest = "" if calendar.cached_content else calendar.digest
     etag, last_modified = calendar.validators if previous_digest.startswith(parameters) else ("", "")
     url = decrypt_credentials(calendar, user)["url"]
@@ -184,7 +186,8 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         timezone=user.timezone,
         encrypted_names=encrypt(account["names"], calendar, user),
     )
-    if len(errors) == len(names):
+    all_failed = len(errors) == len(names)
+    if all_failed:
         # Store the state anyway, so that the next sync starts with another calendar.
         error = next(iter(errors.values()))
         error.calendar = calendar.with_sync_state(sync_state)
@@ -232,6 +235,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
     sync_state = calendar.sync_state
     calendar_ids = credentials.get("calendars", [oauth.PRIMARY_CALENDAR])
     busy_times = _get_stored_busy_times(calendar, sync_state, calendar_ids)
+    # A partial sync fetches only the next weeks. It needs a recent full sync of every selected calendar.
     is_partial_sync = (
         calendar.kind == CalendarKind.GOOGLE
         and all(_hash_id(calendar_id) in sync_state.remote_calendars for calendar_id in calendar_ids)
@@ -263,7 +267,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
 
     covers_until = account["covers_until"]
     if is_partial_sync:
-        if calendar.covers:
+        if calendar.covers:  # the later busy times of the last full sync still apply
             covers_until = max(covers_until, calendar.covers[1])
     elif covers_until == end:
         sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60)
@@ -290,7 +294,7 @@ def get_network_policy() -> http.NetworkPolicy:
 def _build_parse_options(
     calendar: Calendar, user: User, start: int, end: int, server_emails: Sequence[str] = ()
 ) -> files.ParseOptions:
-    """`server_emails` are the user's addresses at a CalDAV server."""
+    """Return the options for the parser. `server_emails` are the user's addresses at a CalDAV server."""
     emails = [user.email, *filter(None, calendar.owner.split(",")), *server_emails]
     return files.ParseOptions(
         emails, user.timezone, start, end, calendar.tentative_is_busy, calendar.transparent_is_busy

@@ -68,7 +68,11 @@ def resume_abandoned_calendars(page: Iterable[User]) -> None:
 
 
 def repair_sync_statuses(page: Iterable[User]) -> None:
-    """Remove the time of the last booking, which releases up to 1.6 stored as `as_of` of users without calendars."""
+    """Recompute the sync statuses that releases up to 1.6 may have stored with a wrong `as_of`.
+
+    For a user who has only reservations, those releases stored the time of the last booking as `as_of`.
+    """
+    # A status without `until` has no synced calendar, and one without NEXT_SYNC_KEY comes from those releases.
     emails = [
         user.email
         for user in page

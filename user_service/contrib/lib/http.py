@@ -37,6 +37,7 @@ class CachedTLSAdapter(HTTPAdapter):
         self, request: requests.PreparedRequest, verify: Any, cert: Any = None
     ) -> tuple[Any, Any]:
         """Add the cached TLS context. requests calls this before each request."""
+        # Pass `verify=True`: given a path, urllib3 would load the certificates again for each connection.
         attributes: Any = super().build_connection_pool_key_attributes(request, True, cert)
         host_params, pool_kwargs = attributes
         if host_params["scheme"] == "https":
@@ -44,7 +45,7 @@ class CachedTLSAdapter(HTTPAdapter):
         return host_params, pool_kwargs
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:
-        """Leave verification to the TLS context. Only the connection to a proxy has none."""
+        """Skip loading certificates, which the TLS context already has. A connection to a proxy lacks that context."""
         if self.proxy_manager:
             super().cert_verify(conn, url, verify, cert)  # type: ignore[no-untyped-call]
 

@@ -6,6 +6,9 @@ from urllib.parse import urlsplit
 from django.conf import settings
 from django.core.checks import CheckMessage, Error
 
+# The tenant of all personal Microsoft accounts. `consumers` is its alias.
+_MICROSOFT_CONSUMERS_TENANT_ID = "9188040d-6c67-4c5b-b112-36a304b66dad"
+
 
 def check_settings(**kwargs: Any) -> list[CheckMessage]:
     """Report settings that are unsafe or incomplete."""
@@ -29,5 +32,5 @@ def allows_public_sign_up(issuer: str) -> bool:
     url = urlsplit(issuer)
     tenant = url.path.strip("/").partition("/")[0]
     if url.hostname == "login.microsoftonline.com":
-        return tenant in ("common", "organizations", "consumers", "9188040d-6c67-4c5b-b112-36a304b66dad")
+        return tenant in ("common", "organizations", "consumers", _MICROSOFT_CONSUMERS_TENANT_ID)
     return url.hostname in ("accounts.google.com", "appleid.apple.com")

@@ -98,7 +98,8 @@ def validate_metadata(metadata: Mapping[str, Any], issuer: str) -> None:
         raise ValueError(f"it names another issuer: {metadata.get('issuer')!r:.200}.")
     allowed_schemes = {"https", urlsplit(issuer).scheme}
     for name in _ENDPOINTS:
-        if name not in metadata and name != "jwks_uri":
+        is_optional = name != "jwks_uri"
+        if is_optional and name not in metadata:
             continue
         url = metadata.get(name)
         if not isinstance(url, str) or urlsplit(url).scheme not in allowed_schemes:
@@ -125,7 +126,7 @@ def build_oauth_session(metadata: Mapping[str, Any]) -> OAuth2Session:
 
 
 def _get_client_auth_method(metadata: Mapping[str, Any]) -> str:
-    """The client secret is sent in a header, unless the provider only accepts it in the body, as Apple does."""
+    """Return how to send the client secret: in a header, unless the provider accepts it only in the body (Apple)."""
     if not settings.OIDC_CLIENT_SECRET:
         return "none"
     supported = metadata.get("token_endpoint_auth_methods_supported")

@@ -45,9 +45,10 @@ def start_login(request: HttpRequest, next_path: str) -> HttpResponse:
     metadata = _get_login_metadata()
     nonce = secrets.token_urlsafe(32)
     params = {"nonce": nonce}
-    if settings.OIDC_ISSUER == APPLE_ISSUER:  # sends the email only in a cross-site POST
+    if settings.OIDC_ISSUER == APPLE_ISSUER:  # Apple sends the email only in a cross-site POST
         params["response_mode"] = "form_post"
-    if PROMPT_COOKIE in request.COOKIES:  # Google rejects prompt=login
+    if PROMPT_COOKIE in request.COOKIES:
+        # Google rejects prompt=login.
         params["prompt"] = "select_account" if settings.OIDC_ISSUER == GOOGLE_ISSUER else "login"
     session = build_oauth_session(metadata)
     authorize_url = metadata["authorization_endpoint"]
@@ -120,8 +121,8 @@ def _fetch_claims(metadata: Mapping[str, Any], token_params: Mapping[str, str], 
     id_token = session.fetch_token(metadata["token_endpoint"], **token_params)["id_token"]
     payload = verify_id_token(id_token, nonce)
     # Some providers, such as Okta, put the email or its verification only in the user info.
-    has_email_status = "email" in payload and ("email_verified" in payload or get_verified_email(payload))
-    if not has_email_status and "userinfo_endpoint" in metadata:
+    has_email_and_verification = "email" in payload and ("email_verified" in payload or get_verified_email(payload))
+    if not has_email_and_verification and "userinfo_endpoint" in metadata:
         payload = _merge_userinfo(session, metadata["userinfo_endpoint"], payload)
     claims = build_claims(payload, id_token, settings.OIDC_CLIENT_ID)
     if claims.email is None:

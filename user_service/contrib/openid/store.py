@@ -2,6 +2,9 @@
 
 A user's record lists their accounts. A sorted set of "ACCOUNT EMAIL" entries finds the user by account, for when the
 email at the provider has changed.
+
+Entries are added through `compare_and_set` without conditions: unlike a plain command, it fails if the bucket has been
+transferred to another Redis.
 """
 
 from dataclasses import replace
@@ -20,6 +23,7 @@ def get_user_for_account(account: str, email: str) -> User | None:
     Raises:
         AccountMismatch: The user with this email is linked to a different account.
     """
+    # This range selects the entries that start with "ACCOUNT ", because "!" is the character after the space.
     index_entries = run(command("ZRANGE", _index_key(account), f"[{account} ", f"({account}!", "BYLEX"))
     emails = [email, *(entry.decode().partition(" ")[2] for entry in index_entries)]
     records = dict(zip(emails, users.get_records(emails), strict=True))

@@ -63,7 +63,7 @@ def test_an_administrator_allows_a_second_account(create_user: Callable[..., Non
 
 @pytest.mark.parametrize(
     ("email", "account", "message"),
-    [(ANN, "bob", "The login page shows it"), (BOB, A, f"There is no user with the email {BOB}")],
+    [(ANN, "bob", "Copy it from the login error page"), (BOB, A, f"There is no user with the email {BOB}")],
 )
 def test_an_unknown_account_or_user_cannot_be_allowed(
     email: str, account: str, message: str, create_user: Callable[..., None]

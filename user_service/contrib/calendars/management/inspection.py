@@ -17,7 +17,7 @@ def build_sections(user: User, window: Interval) -> list[Section]:
     """Return the state of each calendar, and the busy times in a window."""
     _, calendars_by_name = store.get_user_calendars(user.email, with_cache_of=RESERVATIONS_CALENDAR)
     calendars = list(calendars_by_name.values())
-    if is_enabled("events"):  # it lists the meetings behind the reservations
+    if is_enabled("events"):  # the events app shows reservations in its own section
         calendars = [calendar for calendar in calendars if not is_reservations_calendar(calendar)]
     tz = get_timezone(user.timezone)
     return [_build_states(calendars, tz), _build_busy_times(calendars, window, tz)]

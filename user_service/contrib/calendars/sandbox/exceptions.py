@@ -84,6 +84,7 @@ RECONNECT = "Connect it again."
 SIZE_REMEDY = "Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
 # The key of the fallback in a table of error codes.
 DEFAULT_CODE = ""
+_MAX_CODE_LENGTH = 40  # a provider's error code is truncated in messages
 
 
 class ErrorTemplate(NamedTuple):
@@ -193,7 +194,7 @@ HTTP_STATUS_ERRORS: dict[int, ErrorTemplate] = {
 def error_for_code(templates: Mapping[str, ErrorTemplate], code: object, server: str) -> SyncError:
     """Look up a provider's error code in one of the tables above."""
     template = templates.get(str(code), templates[DEFAULT_CODE])
-    return template.build(server, str(code)[:40])
+    return template.build(server, str(code)[:_MAX_CODE_LENGTH])
 
 
 def error_for_status(status: int, headers: Mapping[str, str], server: str) -> SyncError:

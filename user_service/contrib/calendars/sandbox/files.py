@@ -108,7 +108,8 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
         calendars, user_tz, options.start, options.end, tentative_is_busy=options.tentative_is_busy
     )
     reduced_file = zlib.compress(serialize(*calendars))
-    covers_until = min(_compute_published_end(calendars, options.start) or options.end, options.end)
+    published_end = _compute_published_end(calendars, options.start)
+    covers_until = min(published_end, options.end) if published_end else options.end
     return ParseResult(error="", busy=busy, unread_events=unread_events, covers_until=covers_until), reduced_file
 
 

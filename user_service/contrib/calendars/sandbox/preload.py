@@ -18,5 +18,7 @@ _SAMPLE_FILE = (
 
 with suppress(OSError):  # reported when a calendar is fetched
     get_ssl_context(os.environ.get("REQUESTS_CA_BUNDLE") or True)
+# Parsing a file fills the parser's caches.
 parse_calendars([[_SAMPLE_FILE]], ParseOptions(emails=[""], timezone="UTC", start=0, end=1, tentative_is_busy=True))
+# Keep the garbage collector from writing to these objects, so that forked processes can share their memory.
 gc.freeze()

@@ -107,10 +107,14 @@ def expand_events(events: list[VEvent], resolver: TimeZoneResolver, start: int, 
 
 
 def _drop_old_revisions(events: list[VEvent]) -> list[VEvent]:
-    """Keep only the last master if the masters look like revisions: distinct SEQUENCEs, and all or none recurring."""
+    """Keep only the latest master event, and all overrides, if the masters look like revisions of one event.
+
+    A master has no RECURRENCE-ID. Masters look like revisions if their SEQUENCEs differ and all or none of them recur.
+    """
     masters = [event for event in events if not event.recurrence_id]
     sequences = {master.sequence for master in masters}
-    if len(sequences) != len(masters) or len({bool(master.rrules) for master in masters}) != 1:
+    are_revisions = len(sequences) == len(masters) and len({bool(master.rrules) for master in masters}) == 1
+    if not are_revisions:
         return events
     latest = max(sequences)
     return [event for event in events if event.recurrence_id or event.sequence == latest]
@@ -138,7 +142,7 @@ def to_interval(
     start_minute = (begin - travel_time) // MINUTE
     if not duration and not travel_time:
         return start_minute, start_minute
-    return start_minute, -(-end // MINUTE)
+    return start_minute, -(-end // MINUTE)  # the end is rounded up
 
 
 class _Segment(NamedTuple):
@@ -150,7 +154,7 @@ class _Segment(NamedTuple):
 
 
 class _Series:
-    """A master event and its recurrence. That follows the wall clock of its time zone, so all datetimes are naive."""
+    """A master event and its occurrences. They repeat in the event's local time, so all datetimes here are naive."""
 
     def __init__(self, master: VEvent, resolver: TimeZoneResolver) -> None:
         self._master = master
@@ -189,7 +193,7 @@ class _Series:
         # Widen the window, because an occurrence that starts outside it may still overlap it.
         extents = [abs(shift) + event.duration + event.travel_time for _, shift, event in segments]
         extents += [duration for _, duration in rdates if duration]
-        margin = min(max(extents), _MAX_MARGIN) + 2 * DAY
+        margin = min(max(extents), _MAX_MARGIN) + 2 * DAY  # the window is in UTC, but occurrences are in local time
         earliest = _NAIVE_EPOCH + start * MINUTE - margin
         latest = _NAIVE_EPOCH + end * MINUTE + margin
 

@@ -71,7 +71,8 @@ _DATE_PREFIX = re.compile(r"\d{8}(?:T|$)", re.ASCII)
 _DURATION_UP_TO_A_DAY = re.compile(r"P1D|PT(?:1?\dH)?(?:\d{1,3}M)?(?:\d{1,4}S)?", re.ASCII)
 # This long after its last date, an event has ended in every time zone.
 _PAST_MARGIN = timedelta(days=3)
-# An override of a past occurrence still matters if the original lasted until today. This is the longest one assumed.
+# An override of a past occurrence still matters if the original occurrence would last until today. No occurrence is
+# assumed to last longer than this.
 _MAX_OVERRIDDEN_DURATION = timedelta(days=400)
 
 
@@ -179,7 +180,10 @@ class _EventReducer:
         self._event_count = 0
 
     def accept(self, component: Component) -> bool:
-        """Return whether a component can affect busy times; reduce an event. Raise CalendarError beyond MAX_EVENTS."""
+        """Return whether to keep a component, because it can affect busy times. A kept event is reduced in place.
+
+        Raise CalendarError if there are more than MAX_EVENTS.
+        """
         if component.name != "VEVENT":
             return component.name in _ALLOWLISTS
         if self._is_past(component):
@@ -242,8 +246,10 @@ def _busy_status(vevent: Component, owner_emails: set[str], *, transparent_is_bu
     else:
         status = _BusyStatus.BUSY
 
-    # Outlook's own property is more precise (MS-OXCICAL), except that every invitation starts out as tentative.
-    if outlook_status != "TENTATIVE" or not (is_transparent or "ACCEPTED" in partstats):
+    # Outlook's own property is more precise (MS-OXCICAL). But every invitation starts out as tentative there, so that
+    # value does not override an acceptance or a transparent event.
+    ignore_outlook_status = outlook_status == "TENTATIVE" and (is_transparent or "ACCEPTED" in partstats)
+    if not ignore_outlook_status:
         status = _OUTLOOK_STATUSES.get(outlook_status, status)
 
     if status is _BusyStatus.BUSY and "TENTATIVE" in partstats:
@@ -274,4 +280,5 @@ def _reduce_property(prop: Property) -> Property:
     params, value, error = prop
     if not error and params.keys() <= _ALLOWED_PARAMETERS:
         return prop
+    # A property with a value is usable despite its error. Only one without a value stays marked as malformed.
     return Property({key: params[key] for key in params.keys() & _ALLOWED_PARAMETERS}, value, "" if value else error)

@@ -106,7 +106,7 @@ class RecurrenceRule:
         return self.filters
 
     def _skip_ahead(self, dtstart: datetime, earliest: datetime) -> datetime:
-        """Advance `dtstart` by whole intervals, up to `earliest`. Occurrences before the window would cost time too."""
+        """Advance `dtstart` by whole intervals, up to `earliest`, so that earlier occurrences are not computed."""
         if period := _FIXED_PERIODS.get(self.frequency):
             step = period * self.interval
             return dtstart + (earliest - dtstart) // step * step

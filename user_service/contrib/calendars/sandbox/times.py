@@ -26,7 +26,8 @@ _DATE_OR_TIME = re.compile(
     r"(?:[T ](?P<hour>\d\d):?(?P<minute>\d\d)(?::?(?P<second>\d\d)(?:[.,]\d+)?)? ?(?P<offset>Z|[+-]\d\d:?\d\d)?|Z)?",
     re.ASCII,
 )
-# A TZID with an offset. If a place follows, as in "(UTC-03:00) Brasilia", ignoring daylight saving time is a guess.
+# A TZID that contains an offset. If a place follows, as in "(UTC-03:00) Brasilia", the offset is only a guess, because
+# the place may have daylight saving time.
 _OFFSET_TZID = re.compile(r".*?(?:UTC|GMT) ?(?P<offset>[+-]\d\d:?\d\d)(?P<place>.*)", re.ASCII)
 # RFC 5545 requires -0700. Some programs write -700 or -07:00, or omit a plus.
 _TZOFFSET_LINE = re.compile(rb"^(TZOFFSET(?:FROM|TO):)([+-]?)(\d\d??):?(\d\d)(?::?(\d\d))?$", re.MULTILINE)
@@ -103,7 +104,8 @@ class TimeZoneResolver:
         """Return the date that a time denotes in an all-day event.
 
         Outlook writes local midnight in UTC, which is the previous date east of Greenwich. Other programs write the
-        last second of the day. If the time is neither in any of the calendar's time zones, its date is used as written.
+        last second of the day. So this looks for a time zone, the user's or one of the calendar's, in which the time is
+        the start or the end of a day. If there is none, the date is used as written.
         """
         if not isinstance(value, datetime):
             return value

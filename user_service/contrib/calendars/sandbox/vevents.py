@@ -77,6 +77,7 @@ def parse_vevent(component: Component, resolver: TimeZoneResolver, *, tentative_
         start=start,
         duration=duration,
         travel_time=_parse_travel_time(resolver, properties.get(TRAVEL_DURATION, [])),
+        # After `extract_calendars`, only free events have TRANSP, and only free or tentative ones have STATUS.
         is_free="TRANSP" in properties or ("STATUS" in properties and not tentative_is_busy),
         sequence=int(sequence),
         recurrence_id=_parse_first_time(resolver, recurrence_id_props, tz) if is_override else None,
@@ -89,7 +90,10 @@ def parse_vevent(component: Component, resolver: TimeZoneResolver, *, tentative_
 
 
 def _is_date_written_as_time(prop: Property, start: DateOrTime, duration: timedelta) -> bool:
-    """Return whether a start such as `VALUE=DATE:20300107T000000` means whole days, and is no mislabeled time."""
+    """Return whether a start such as `VALUE=DATE:20300107T000000` belongs to an all-day event.
+
+    It does if the event has no duration, or lasts whole days from midnight. Otherwise `VALUE=DATE` is the mistake.
+    """
     if not isinstance(start, datetime) or prop.params.get("VALUE", "").upper() != "DATE":
         return False
     return not duration or (start.time() == time() and not duration % DAY)
@@ -208,6 +212,7 @@ def _parse_rules(resolver: TimeZoneResolver, props: list[Property], start: DateO
             rule, is_complete = parse_rrule(
                 prop.value, lambda until: resolver.parse(until, None, tz), is_all_day=is_all_day
             )
+            # An upper bound: it counts both the first and the last day, and one more for time zone differences.
             days = rule.until.toordinal() - start.toordinal() + 2 if rule.until else _WINDOW_DAYS
             if rule.is_too_frequent(min(days, _WINDOW_DAYS)):
                 raise ValueError("the rule has too many occurrences")

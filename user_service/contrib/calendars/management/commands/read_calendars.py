@@ -11,7 +11,7 @@ from user_service.contrib.lib.worker import Worker
 
 
 class Command(ServiceCommand):
-    """Syncs calendars and runs the periodic tasks of other apps, which all depend on this one."""
+    """Syncs calendars, and runs the periodic tasks of other apps. Every app with such tasks requires this app."""
 
     help = (
         "Run the background worker, which syncs the calendars that are due, until it is stopped.\n\n"

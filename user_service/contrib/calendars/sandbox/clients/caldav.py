@@ -43,9 +43,9 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 MAX_NAME_LENGTH = 100
 MAX_ACCOUNT_BYTES = 10 << 20
 READ_TIMEOUT_SECONDS = 10.0
-# Twice the timeout of a request, so that there is time for other calendars after one has timed out.
+# The sandbox's time limit for an account. It leaves time for other calendars after a request has timed out.
 CALDAV_SECONDS = 2 * READ_TIMEOUT_SECONDS
-# After this time, no request is sent, and the calendars fetched so far are returned.
+# After this time, no request is sent. The margin is for returning the calendars fetched so far before the time limit.
 DEADLINE_SECONDS = CALDAV_SECONDS - 4
 RECENT_CHANGE_SECONDS = 60
 
@@ -198,6 +198,7 @@ class _AccountDownloader:
             self.expands_recurrences = any(is_matched_by_recurrence(event, self._days) for event in events.values())
         if not self.expands_recurrences:
             events.update(fetch_missed_series(self._fetcher, url, events, "RRULE"))
+            # The deadline may have cut that query short. Fail, so that the next sync starts with this calendar.
             if self._fetcher.is_past_deadline and not is_first:
                 raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
         return events

@@ -167,6 +167,7 @@ def fetch_resource(fetcher: Fetcher, url: str) -> Resource | None:
 
 def _propfind(fetcher: Fetcher, url: str, depth: int, body: str) -> list[Resource]:
     response = webdav.send_request(fetcher, "PROPFIND", url, depth, body)
+    # A WebDAV resource responds with 207, so a 200 comes from an ordinary web page.
     if response.status in _NOT_FOUND_STATUSES or response.status == HTTPStatus.OK:
         return []
     return webdav.parse_multistatus(response)

@@ -35,6 +35,7 @@ _MULTIGET = f"<C:calendar-multiget {NAMESPACES}><prop><C:calendar-data/></prop>{
 
 # A placeholder for an event that the server lists but does not send. The parser counts it as unread.
 _UNREADABLE_EVENT = b"BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
+_PLACEHOLDER_PATH = ""  # no real event has this path
 _VTIMEZONE = re.compile(rb"^BEGIN:VTIMEZONE.*?^END:VTIMEZONE", re.DOTALL | re.MULTILINE)
 _START_OR_END_DATE = re.compile(rb"^DT(?:START|END)\b.*?:(\d{8})", re.MULTILINE)
 
@@ -66,19 +67,20 @@ def fetch_missed_series(fetcher: Fetcher, url: str, fetched: Collection[str], ru
     Xandikos and Zimbra match only the first occurrence of a series, and so does sabre/dav for an RDATE. Some releases
     of Stalwart never match anything. If the RRULE query fails, one unread event stands in for the missing series.
     """
-    if url in fetched:  # a VFREEBUSY
+    if url in fetched:  # `fetch_calendar` returned a VFREEBUSY, not events
         return {}
     remaining_bytes = fetcher.remaining_bytes  # this workaround must not use up the budget of other calendars
     try:
         query = _CALENDAR_QUERY.format(prop="<getetag/>", filter=f'<C:prop-filter name="{rule_property}"/>')
         paths = set(_query_events(fetcher, url, query, ignored_statuses=_UNSUPPORTED_QUERY_STATUSES))
         if rule_property == "RRULE" and not fetched and not paths:
+            # No query has matched anything, so queries may be broken. List all events with PROPFIND instead.
             paths = set(_query_events(fetcher, url, _PROPFIND_MEMBERS, "PROPFIND"))
             if paths and _query_events(fetcher, url, _CALENDAR_QUERY.format(prop="<getetag/>", filter="")):
                 return {}  # queries work, so all events are outside the window
         return _multiget_events(fetcher, url, sorted(paths.difference(fetched)))
     except RetryableSyncError:
-        return {"": _UNREADABLE_EVENT} if rule_property == "RRULE" else {}
+        return {_PLACEHOLDER_PATH: _UNREADABLE_EVENT} if rule_property == "RRULE" else {}
     finally:
         fetcher.remaining_bytes = remaining_bytes
 
@@ -112,6 +114,7 @@ def _query_events(
 def is_matched_by_recurrence(event: bytes, days: range) -> bool:
     """Return whether the server had to expand a series to match it: its first occurrence ends before the window."""
     text = _VTIMEZONE.sub(b"", event)
+    # The query starts one day before `days`. The second day allows for the event's time zone.
     cutoff = f"{EPOCH + (days.start - 2) * DAY:%Y%m%d}".encode()
     is_series = b"\nRRULE" in text and b"\nDTEND" in text and b"\nRECURRENCE-ID" not in text
     return is_series and all(day < cutoff for day in _START_OR_END_DATE.findall(text))

@@ -74,7 +74,13 @@ class NetworkPolicy:
 
 
 class FetchLimits(NamedTuple):
-    """The size of all responses of a sync, the message if they exceed it, and how long a server may be silent."""
+    """The limits of one sync.
+
+    Attributes:
+        max_bytes: The maximum total size of all responses.
+        too_large_message: The error message if they exceed it.
+        read_timeout: How many seconds to wait for the next data from a server.
+    """
 
     max_bytes: int
     too_large_message: str

@@ -9,7 +9,7 @@ from urllib.parse import quote
 from zoneinfo import ZoneInfo
 
 from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
-from common.domain.timezones import EPOCH, MINUTE, from_local
+from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, from_local
 from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
 from user_service.contrib.calendars.sandbox.clients.oauth import (
     PRIMARY_CALENDAR,
@@ -31,9 +31,12 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 )
 from user_service.ical.tzid import resolve_timezone
 
+# The sandbox's time limit for an account.
 ACCOUNT_TIMEOUT_SECONDS = 25.0
+# No request starts after this time, so that the last one ends a second before the time limit.
+DEADLINE_SECONDS = ACCOUNT_TIMEOUT_SECONDS - REQUEST_TIMEOUT_SECONDS - 1
 # The window of one free/busy query. Google documents no maximum, but errors are reported beyond 90 days.
-GOOGLE_QUERY_MINUTES = 60 * 24 * 60
+GOOGLE_QUERY_MINUTES = 60 * DAY_MINUTES
 EVENTS_PER_PAGE = 1000
 
 # What JSON of an unexpected shape raises.
@@ -80,7 +83,7 @@ def fetch_account(
     `previous_busy` has the last synced busy times of each selected calendar, by id. `now` is in seconds since the
     epoch. Errors are returned, not raised, so that refreshed tokens are not lost.
     """
-    client = AccountClient(app, credentials, now, ACCOUNT_TIMEOUT_SECONDS - REQUEST_TIMEOUT_SECONDS - 1)
+    client = AccountClient(app, credentials, now, DEADLINE_SECONDS)
     fetch_busy_times = _fetch_google if app.kind == CalendarKind.GOOGLE else _fetch_microsoft
     try:
         fetched = fetch_busy_times(client, previous_busy, window)
@@ -135,6 +138,7 @@ def _parse_google_busy_times(
     response: dict[str, Any], calendar_id: str
 ) -> tuple[list[Interval] | None, SyncError | None]:
     """Return the busy times of a calendar or of a group's members, or None if all failed, and the first error."""
+    # Treat an ordinary calendar as a group with one member.
     group = response.get("groups", {}).get(calendar_id, {"calendars": [calendar_id]})
     members = [response.get("calendars", {}).get(member_id, {}) for member_id in group.get("calendars", [])]
     busy_lists = [member["busy"] for member in members if "busy" in member and not member.get("errors")]

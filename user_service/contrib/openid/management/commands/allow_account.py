@@ -26,7 +26,9 @@ class Command(ServiceCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         account = options["account"]
         if not ACCOUNT_ID_PATTERN.fullmatch(account):
-            raise CommandError("ACCOUNT is 8 and 24 characters with a hyphen between them. The login page shows it.")
+            raise CommandError(
+                "ACCOUNT must be 8 hexadecimal digits, a hyphen and 24 more. Copy it from the login error page."
+            )
         user = store.link_account(account, options["email"], allow_multiple=True)
         self.log_change("linked an account", identify_user(user.id))
         if options["json"]:
