@@ -1,41 +1,44 @@
 """The availability grid of an event page: the event's dates and hours in any time zone.
 
-A cell is one hour, with a name such as `2030-01-08.09` or `monday.09`. An evening that continues past midnight stays in
-one column, so the rows can be 22:00, 23:00, 00:00. An all-day event has a single row, with cells such as
-`2030-01-08.24`, and must be shown in the event's time zone.
+A cell is one hour; `selection.py` describes its form value. An evening that continues past midnight stays in one
+column, so the rows can be 22:00, 23:00, 00:00. An all-day event has a single row, and must be shown in the event's
+time zone.
 
 A day is an ISO date or the name of a weekday. A span is a start and an end, in minutes since the Unix epoch.
 """
 
-from collections.abc import Collection, Iterable, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, field
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
 from datetime import date, datetime, time
 from functools import lru_cache
-from itertools import islice
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext
 
-from common.contrib.people.cells import ALL_QUARTERS, format_cell, parse_cell
 from common.domain import timezones, week
 from common.domain.intervals import Intervals, get_utc_offsets, iter_whole_days, subtract
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local, next_full_hour, to_local
 from common.domain.yielding import YieldingList, yield_often
 from common.web.formatting import format_date, format_hour, format_weekday
 from user_service.contrib.events.models import Event, EventAggregate, Hours, Participant, hours_to_intervals
-from user_service.contrib.events.serializers.events import MAX_DATES
 from user_service.contrib.events.services.availability import (
     compute_earliest_start,
     get_unavailable_intervals,
     get_user_availability,
 )
+from user_service.contrib.pages.selection import (
+    ALL_DAY_ROW,
+    QUARTERS_PER_HOUR,
+    Selection,
+    encode_cell,
+    encode_selection,
+    get_hour_quarters,
+    get_row_hours,
+)
 
 Span = tuple[int, int]
 
-_ALL_DAY_ROW = week.HOURS_PER_DAY  # the "hour" of the only row of an all-day event
-_QUARTERS_PER_HOUR = 4
 _WEEK = 7 * DAY
 _MAX_WEEKS_AHEAD = 52
 
@@ -90,24 +93,6 @@ class Grid:
 
 
 @dataclass(frozen=True, slots=True)
-class Selection:
-    """The selected quarters of each day, in the grid's time zone. `if_needed` is a subset of `hours`."""
-
-    hours: Hours = field(default_factory=dict)
-    if_needed: Hours = field(default_factory=dict)
-
-    def rebase(self, initial: "Selection", stored: "Selection") -> "Selection":
-        """Return `stored` with the changes that lead from `initial` to this selection: a three-way merge."""
-        hours, if_needed = {}, {}
-        for day in {*self.hours, *initial.hours, *stored.hours}:
-            changed = self.hours.get(day, 0) ^ initial.hours.get(day, 0)
-            changed |= self.if_needed.get(day, 0) ^ initial.if_needed.get(day, 0)
-            hours[day] = (self.hours.get(day, 0) & changed) | (stored.hours.get(day, 0) & ~changed)
-            if_needed[day] = (self.if_needed.get(day, 0) & changed) | (stored.if_needed.get(day, 0) & ~changed)
-        return Selection(_without_empty_days(hours), _without_empty_days(if_needed))
-
-
-@dataclass(frozen=True, slots=True)
 class UserFreeTime:
     """When a user is free during the hours of an event."""
 
@@ -151,10 +136,10 @@ def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now
     first_hour = _compute_first_hour(offered)
 
     cells: dict[tuple[int, str], Cell] = {}
-    row_hours = _get_row_hours(event)
+    row_hours = get_row_hours(event)
     for day, day_quarters in yield_often(offered.items()):
         for hour in row_hours:
-            if quarters := _get_hour_quarters(day_quarters, hour):
+            if quarters := get_hour_quarters(day_quarters, hour):
                 column_day = day if hour >= first_hour else _previous_day(day)
                 cells[hour, column_day] = _build_cell(day, hour, quarters, selection, language)
 
@@ -169,46 +154,6 @@ def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now
         rows.append(Row(_format_start(hour, earliest_quarters, language), row_cells))
 
     return Grid(columns, rows, first_hour, hidden_values=encode_selection(event, selection, exclude=offered))
-
-
-def parse_shown_hours(values: Iterable[str]) -> Hours:
-    """Parse the submitted `Column.shown_hours`. Invalid values are ignored."""
-    hours = {}
-    for value in islice(values, 2 * MAX_DATES):  # overnight hours belong to two days
-        day, _, digits = value.partition(".")
-        with suppress(ValueError):
-            hours[_parse_day(day)] = week.day_from_hex(digits)
-    return hours
-
-
-def parse_selection(values: Iterable[str]) -> Selection:
-    """Parse the values of the selected cells. Invalid values are ignored."""
-    hours: dict[str, int] = {}
-    if_needed: dict[str, int] = {}
-    for value in values:
-        try:
-            name, free_quarters, if_needed_quarters = parse_cell(value)
-            day, _, hour = name.partition(".")
-            day = _parse_day(day)
-            free_mask = _to_day_quarters(int(hour), free_quarters)
-            if_needed_mask = _to_day_quarters(int(hour), if_needed_quarters)
-        except ValueError:
-            continue
-        hours[day] = hours.get(day, 0) | free_mask | if_needed_mask
-        if_needed[day] = if_needed.get(day, 0) | if_needed_mask
-    return Selection(_without_empty_days(hours), _without_empty_days(if_needed))
-
-
-def encode_selection(event: Event, selection: Selection, exclude: Hours | None = None) -> list[str]:
-    """Return the values of the selected cells, except for the cells that overlap `exclude`."""
-    exclude = exclude or {}
-    row_hours = _get_row_hours(event)
-    return [
-        _encode_cell(day, hour, ALL_QUARTERS, selection)
-        for day, day_quarters in yield_often(selection.hours.items())
-        for hour in row_hours
-        if _get_hour_quarters(day_quarters, hour) and not _get_hour_quarters(exclude.get(day, 0), hour)
-    ]
 
 
 def get_stored_selection(aggregate: EventAggregate, participant: Participant, tz: ZoneInfo, now: datetime) -> Selection:
@@ -318,19 +263,14 @@ def _encode_shown_hours(event: Event, tz: ZoneInfo, days: Sequence[str], first_h
 def _compute_first_hour(offered: Hours) -> int:
     """Return 0 or, if an evening continues past midnight, the first hour that is unused on all days."""
     is_overnight = any(
-        _get_hour_quarters(quarters, 0)
-        and _get_hour_quarters(offered.get(_previous_day(day), 0), week.HOURS_PER_DAY - 1)
+        get_hour_quarters(quarters, 0) and get_hour_quarters(offered.get(_previous_day(day), 0), week.HOURS_PER_DAY - 1)
         for day, quarters in offered.items()
     )
     if is_overnight:
         for hour in range(week.HOURS_PER_DAY):
-            if not any(_get_hour_quarters(quarters, hour) for quarters in offered.values()):
+            if not any(get_hour_quarters(quarters, hour) for quarters in offered.values()):
                 return hour
     return 0
-
-
-def _get_row_hours(event: Event) -> Sequence[int]:
-    return (_ALL_DAY_ROW,) if event.is_all_day else range(week.HOURS_PER_DAY)
 
 
 @lru_cache(maxsize=4096)
@@ -343,45 +283,18 @@ def _build_column(day: str, language: str) -> Column:
 
 def _build_cell(day: str, hour: int, quarters: int, selection: Selection, language: str) -> Cell:
     column = _build_column(day, language)
-    time_label = "" if hour == _ALL_DAY_ROW else _format_start(hour, quarters, language)
+    time_label = "" if hour == ALL_DAY_ROW else _format_start(hour, quarters, language)
     label = " ".join(filter(None, [column.weekday_label, column.date_label, time_label]))
-    is_selected = bool(_get_hour_quarters(selection.hours.get(day, 0), hour) & quarters)
-    return Cell(_encode_cell(day, hour, quarters, selection), label, quarters, is_selected)
-
-
-def _encode_cell(day: str, hour: int, quarters: int, selection: Selection) -> str:
-    if_needed = _get_hour_quarters(selection.if_needed.get(day, 0), hour) & quarters
-    free = _get_hour_quarters(selection.hours.get(day, 0), hour) & quarters & ~if_needed
-    return format_cell(f"{day}.{hour:02}", free, if_needed)
+    is_selected = bool(get_hour_quarters(selection.hours.get(day, 0), hour) & quarters)
+    return Cell(encode_cell(day, hour, quarters, selection), label, quarters, is_selected)
 
 
 def _format_start(hour: int, quarters: int, language: str) -> str:
     """Return when the first of these quarters begins, such as `18:30`."""
-    if hour == _ALL_DAY_ROW:
+    if hour == ALL_DAY_ROW:
         return gettext("All day")
-    skipped_quarters = _QUARTERS_PER_HOUR - quarters.bit_length()
+    skipped_quarters = QUARTERS_PER_HOUR - quarters.bit_length()
     return format_hour(hour, language, skipped_quarters * week.QUARTER_MINUTES)
-
-
-def _get_hour_quarters(day_quarters: int, hour: int) -> int:
-    """Extract the four bits of one hour from the bitmask of a day."""
-    if hour == _ALL_DAY_ROW:
-        return ALL_QUARTERS if day_quarters == week.ALL_DAY else 0
-    return (day_quarters >> _QUARTERS_PER_HOUR * (week.HOURS_PER_DAY - 1 - hour)) & ALL_QUARTERS
-
-
-def _to_day_quarters(hour: int, quarters: int) -> int:
-    """The inverse of `_get_hour_quarters`. Raises ValueError for an invalid hour."""
-    if hour == _ALL_DAY_ROW:
-        return week.ALL_DAY if quarters else 0
-    if not 0 <= hour < week.HOURS_PER_DAY:
-        raise ValueError(hour)
-    return quarters << _QUARTERS_PER_HOUR * (week.HOURS_PER_DAY - 1 - hour)
-
-
-def _parse_day(text: str) -> str:
-    """Return the normalized day. Raises ValueError."""
-    return text if text in week.DAYS else date.fromisoformat(text).isoformat()
 
 
 def _format_day(event: Event, day: date) -> str:
@@ -392,7 +305,3 @@ def _previous_day(day: str) -> str:
     if day in week.DAYS:
         return week.DAYS[week.DAYS.index(day) - 1]
     return (date.fromisoformat(day) - DAY).isoformat()
-
-
-def _without_empty_days(hours: Hours) -> Hours:
-    return {day: quarters for day, quarters in hours.items() if quarters}

@@ -11,7 +11,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from common.contrib.people.fields import split_addresses
-from common.contrib.people.forms import AvailabilityQueryForm
+from common.contrib.people.queries import AvailabilityQueryForm
 from tests.support.factories import emails
 from tests.support.reference_model import minute
 

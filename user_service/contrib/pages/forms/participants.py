@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy
 from common.contrib.people.forms import SerializerForm
 from user_service.contrib.events.exceptions import NameTaken
 from user_service.contrib.events.models import Participant
-from user_service.contrib.pages.grid import Selection
+from user_service.contrib.pages.selection import Selection
 from user_service.contrib.pages.serializers import ResponseFormSerializer
 
 

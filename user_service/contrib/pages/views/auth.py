@@ -1,4 +1,4 @@
-"""Log in with a token or through an OpenID provider, log out, and manage tokens and sessions."""
+"""Log in with a token or through an OpenID provider, and log out."""
 
 from http import HTTPStatus
 from typing import Any
@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.decorators import method_decorator
-from django.utils.translation import gettext, gettext_lazy
+from django.utils.translation import gettext_lazy
 from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import APIException, PermissionDenied
 
@@ -15,14 +15,11 @@ from common.contrib.people.views import render_cross_service_form
 from common.web.links import LOGIN_PATH, START_PATH, get_next_url
 from common.web.views import PageView, format_exception
 from user_service.access.authentication import end_session, get_optional_caller, set_session_cookie
-from user_service.access.models import Caller, Scope
-from user_service.access.permissions import get_caller
-from user_service.access.services import issue_token, require_any_scope, start_session, validate_grant
+from user_service.access.services import start_session
 from user_service.contrib.openid import services as openid
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.pages import cookies
-from user_service.contrib.pages.forms.auth import LoginForm, TokenCreateForm
-from user_service.store import tokens as token_store
+from user_service.contrib.pages.forms.auth import LoginForm
 
 EMAIL_NOT_VERIFIED = gettext_lazy(
     "Your login provider does not confirm your email address. Verify it there and log in again. If it is verified, ask "
@@ -103,55 +100,6 @@ class LogoutView(PageView):
         if "forget" in request.POST:
             cookies.forget_events(request, response)
         return response
-
-
-class TokensPageView(PageView):
-    """List, create and revoke the caller's tokens and sessions. The secret of a new token is shown once."""
-
-    template_name = "user_service/tokens.html"
-
-    def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        return self._render(TokenCreateForm(get_caller(request)))
-
-    def post(self, request: HttpRequest) -> HttpResponse:
-        caller = get_caller(request)
-        email = _require_token_owner(caller)
-        if token_id := request.POST.get("revoke"):
-            if token_id == caller.token_id:
-                response = HttpResponseRedirect(LOGIN_PATH)
-                end_session(caller, response)
-                return response
-            token_store.revoke(email, token_id)
-            return HttpResponseRedirect(request.path)
-
-        form = TokenCreateForm(caller, request.POST)
-        if form.is_valid():
-            validate_grant(caller, form.cleaned_data["scopes"])
-        issued = form.save(lambda: issue_token(email, **form.cleaned_data))
-        if issued is None:
-            return self._render(form)
-        return self._render(TokenCreateForm(caller), secret=issued.secret)
-
-    def _render(self, form: TokenCreateForm, secret: str = "") -> HttpResponse:
-        caller = get_caller(self.request)
-        tokens = token_store.get_all(_require_token_owner(caller))
-        tokens = sorted(tokens, key=lambda token: token.id != caller.token_id)  # the current session first
-        context = {
-            "form": form,
-            "secret": secret,
-            "current_session_id": caller.token_id,
-            "sessions": [token for token in tokens if token.is_session],
-            "tokens": [token for token in tokens if not token.is_session],
-        }
-        return self.render_to_response(context, status=form.status, headers={"Cache-Control": "no-store"})
-
-
-def _require_token_owner(caller: Caller) -> str:
-    """Return the caller's email. Raises PermissionDenied if the caller cannot have tokens."""
-    if caller.email is None:
-        raise PermissionDenied(gettext("You don’t need tokens here."))
-    require_any_scope(caller, (Scope.SELF,), caller.email)
-    return caller.email
 
 
 def _render_login(

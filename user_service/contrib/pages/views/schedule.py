@@ -1,15 +1,11 @@
-"""Schedule an event, and download its meeting as a calendar file."""
-
-from typing import Any
+"""Schedule an event, and skip or restore the dates of its series."""
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
-from django.utils.http import content_disposition_header
 from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
 
-from common import ical
-from common.api.exceptions import Conflict, InvalidRequest, flatten_errors
+from common.api.exceptions import InvalidRequest, flatten_errors
 from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day
@@ -17,8 +13,6 @@ from common.web.i18n import get_page_language
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
 from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
-from user_service.contrib.events.ical import build_appointment_calendar
-from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
 from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.services.rescheduling import compute_dropped_meetings, get_restore_conflicts
@@ -33,7 +27,7 @@ from user_service.contrib.pages.context.schedule import format_conflicts, format
 from user_service.contrib.pages.forms.schedule import parse_schedule_form
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
-from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
+from user_service.contrib.pages.views.base import Confirmation, ConfirmView
 from user_service.contrib.pages.views.reschedule import submit_reschedule_form
 
 _SCHEDULE_ANYWAY = "agree"  # the action that confirms a time despite conflicts
@@ -217,21 +211,3 @@ def _format_errors(exc: ValidationError) -> str:
         prefix = f"{gettext('Until')}: " if error["field"] == "until" else ""
         messages.append(prefix + error["message"])
     return " ".join(messages)
-
-
-class CalendarDownloadView(EventPageView):
-    """The meeting as an iCalendar file. A series omits the dates that the visitor has declined."""
-
-    def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
-        aggregate = event_store.get(event_id)
-        if participant := get_credentials(request).get_own_participant(aggregate):
-            aggregate = aggregate.with_event(aggregate.event.without_dates(participant.absences))
-        event = aggregate.event
-        if event.slot is None:
-            raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
-        filename = f"{event.title.replace('/', '-')}.{ical.FORMAT}"
-        return HttpResponse(
-            build_appointment_calendar(aggregate, build_event_url(event, request)).to_ical(),
-            content_type=f"{ical.MEDIA_TYPE}; charset=utf-8",
-            headers={"Content-Disposition": str(content_disposition_header(as_attachment=True, filename=filename))},
-        )

@@ -1,7 +1,5 @@
-"""Subscribe to an event's emails, and the pages that the links in those emails open."""
+"""Subscribe to the emails of an event, and unsubscribe from them."""
 
-from contextlib import suppress
-from http import HTTPStatus
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
@@ -12,23 +10,23 @@ from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
-from common.api.exceptions import Conflict, InvalidRequest
+from common.api.exceptions import InvalidRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import NotFree, TooManyParticipants, UnknownParticipant
+from user_service.contrib.events.exceptions import TooManyParticipants
 from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.events.permissions import Credentials, RateLimit
-from user_service.contrib.events.services.attendance import set_absence, undo_decline
-from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication, cookies
-from user_service.contrib.pages.context.attendance import build_attendance_context
 from user_service.contrib.pages.paths import event_path
+from user_service.contrib.pages.views.attendance import (
+    ATTENDANCE_ACTIONS,
+    format_unsubscribe_text,
+    render_attendance,
+    update_attendance,
+)
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
-
-# `remove` declines the meeting, and `rejoin` undoes that. `miss` declines one date of a series, and `come` undoes that.
-_ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
 
 
 # Email clients post the one-click unsubscribe without a CSRF token, and browsers send no event key across sites.
@@ -41,7 +39,7 @@ class SubscriptionView(ConfirmView):
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Ask for confirmation only, because virus scanners open the links in emails too."""
         if "stop" in request.GET:
-            return self._render_attendance(event_id, tokens.parse_unsubscribe_token(event_id, request.GET["stop"]))
+            return render_attendance(request, event_id, tokens.parse_unsubscribe_token(event_id, request.GET["stop"]))
         if "token" in request.GET:
             email = tokens.parse_recipient(event_id, request.GET["token"])
             confirmation = Confirmation(
@@ -56,46 +54,13 @@ class SubscriptionView(ConfirmView):
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         if "stop" in request.GET:
             email = tokens.parse_unsubscribe_token(event_id, request.GET["stop"])
-            if any(request.POST.get(action) for action in _ATTENDANCE_ACTIONS):
-                return self._update_attendance(event_id, email)
+            if any(request.POST.get(action) for action in ATTENDANCE_ACTIONS):
+                return update_attendance(request, event_id, email)
             subscriptions.unsubscribe(event_id, email)
-            return self._render_message(gettext("No more mail about this event"), _describe_unsubscribe(email))
+            return self._render_message(gettext("No more mail about this event"), format_unsubscribe_text(email))
         if "token" in request.GET:
             return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
         return self._send_opt_in(event_id)
-
-    def _render_attendance(
-        self, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
-    ) -> HttpResponse:
-        language = get_page_language(self.request)
-        context = build_attendance_context(
-            event_store.get(event_id), email, language, self.request.POST.get("come", "")
-        )
-        context.update(back_url=event_path(event_id), unsubscribe_text=_describe_unsubscribe(email), **extra_context)
-        return render(self.request, "user_service/event_attendance.html", context, status=status)
-
-    def _update_attendance(self, event_id: str, email: str) -> HttpResponse:
-        aggregate = event_store.get(event_id)
-        if aggregate.event.slot is None:
-            raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
-        data = self.request.POST
-        credentials = Credentials(notification_email=email)
-        try:
-            if name := data.get("remove"):
-                if name == email and (participant := credentials.get_own_participant(aggregate)):
-                    name = participant.name  # forms of release 1.6 name some attendees by their email
-                with suppress(UnknownParticipant):  # the form was submitted twice
-                    remove_participant(event_id, name, credentials)
-            elif name := data.get("rejoin"):
-                undo_decline(event_id, name, credentials)
-                return self._render_attendance(event_id, email, has_rejoined=True)
-            else:
-                day = data.get("miss") or data.get("come", "")
-                set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
-        except NotFree as exc:
-            error = gettext("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
-            return self._render_attendance(event_id, email, exc.status_code, error=error)
-        return self._render_attendance(event_id, email)
 
     def _subscribe(self, event_id: str, subscription: tokens.Subscription) -> HttpResponse:
         subscriptions.subscribe(event_id, subscription)
@@ -158,7 +123,3 @@ def _parse_response_count(text: str) -> int:
 
 def _describe_subscription() -> str:
     return gettext("We’ll mail you the agreed time for your calendar, and any changes.")
-
-
-def _describe_unsubscribe(email: str) -> str:
-    return gettext("We won’t mail %(email)s again, even if the time changes.") % {"email": email}

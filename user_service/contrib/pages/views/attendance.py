@@ -1,0 +1,59 @@
+"""The page behind the link in an invitation email, on which an attendee declines. `SubscriptionView` serves it."""
+
+from contextlib import suppress
+from http import HTTPStatus
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.utils.translation import gettext
+
+from common.api.exceptions import Conflict
+from common.web.i18n import get_page_language
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.exceptions import NotFree, UnknownParticipant
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.attendance import set_absence, undo_decline
+from user_service.contrib.events.services.participants import remove_participant
+from user_service.contrib.pages.context.attendance import build_attendance_context
+from user_service.contrib.pages.paths import event_path
+
+# `remove` declines the meeting, and `rejoin` undoes that. `miss` declines one date of a series, and `come` undoes that.
+ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
+
+
+def render_attendance(
+    request: HttpRequest, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
+) -> HttpResponse:
+    language = get_page_language(request)
+    context = build_attendance_context(event_store.get(event_id), email, language, request.POST.get("come", ""))
+    context.update(back_url=event_path(event_id), unsubscribe_text=format_unsubscribe_text(email), **extra_context)
+    return render(request, "user_service/event_attendance.html", context, status=status)
+
+
+def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpResponse:
+    aggregate = event_store.get(event_id)
+    if aggregate.event.slot is None:
+        raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
+    data = request.POST
+    credentials = Credentials(notification_email=email)
+    try:
+        if name := data.get("remove"):
+            if name == email and (participant := credentials.get_own_participant(aggregate)):
+                name = participant.name  # forms of release 1.6 name some attendees by their email
+            with suppress(UnknownParticipant):  # the form was submitted twice
+                remove_participant(event_id, name, credentials)
+        elif name := data.get("rejoin"):
+            undo_decline(event_id, name, credentials)
+            return render_attendance(request, event_id, email, has_rejoined=True)
+        else:
+            day = data.get("miss") or data.get("come", "")
+            set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
+    except NotFree as exc:
+        error = gettext("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
+        return render_attendance(request, event_id, email, exc.status_code, error=error)
+    return render_attendance(request, event_id, email)
+
+
+def format_unsubscribe_text(email: str) -> str:
+    return gettext("We won’t mail %(email)s again, even if the time changes.") % {"email": email}

@@ -1,0 +1,173 @@
+"""The page of an event, on which participants respond."""
+
+from http import HTTPStatus
+from typing import Any
+from urllib.parse import urlencode
+from zoneinfo import ZoneInfo
+
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.utils import timezone
+from django.utils.translation import gettext
+
+from common.contrib.people.cookies import get_visitor_timezone
+from common.contrib.people.forms import ConfirmationRequired
+from common.domain import timezones
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.identifiers import generate_key, to_participant_name
+from user_service.contrib.events.models import Event, EventAggregate, Hours, Participant, ResponseInput
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.participants import (
+    SavedResponse,
+    add_participant,
+    get_responding_user,
+    save_own_response,
+)
+from user_service.contrib.pages import cookies, grid
+from user_service.contrib.pages.authentication import get_tab_credentials
+from user_service.contrib.pages.context.events import EventPageContext
+from user_service.contrib.pages.forms.participants import ResponseForm, ResponseFormState
+from user_service.contrib.pages.selection import Selection, encode_selection, parse_selection, parse_shown_hours
+from user_service.contrib.pages.views.base import EventPageView
+
+
+class EventDetailView(EventPageView):
+    """The page of an event: the visitor's response, and the availability of the group.
+
+    With `?person=NAME` the organizer edits that participant, and with `?person=` adds a new one. An open tab polls with
+    `?as=NAME`, see `get_tab_credentials`.
+    """
+
+    template_name = "user_service/event.html"
+
+    def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
+        aggregate = event_store.get(event_id)
+        credentials = get_tab_credentials(request, aggregate, request.GET.get("as"))
+        participant = self._get_participant(aggregate, credentials)
+        tz = self._get_timezone(aggregate.event)
+
+        name, selection = "", Selection()
+        if participant:
+            name = participant.name
+            selection = grid.get_stored_selection(aggregate, participant, tz, timezone.now())
+        form = ResponseForm(
+            initial={
+                "name": name,
+                "before": name or request.GET.get("as", ""),  # a tab whose participant was removed stays blank
+                "timezone": tz.key,
+                "asked_in": aggregate.event.timezone,
+                "shown": " ".join(encode_selection(aggregate.event, selection)),
+            }
+        )
+        response = self._render(aggregate, credentials, ResponseFormState(form, selection, tz, participant))
+
+        if cookies.get_key(request) is None:
+            # Issue the key now, so that submitting the form twice does not add a second participant.
+            cookies.set_key(request, response, aggregate.event.id, generate_key())
+        cookies.add_recent_event(request, response, event_id)
+        cookies.remember_timezone_choice(request, response)
+        cookies.clear_saved_flash(request, response)
+        return response
+
+    def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
+        aggregate = event_store.get(event_id)
+        credentials = get_tab_credentials(request, aggregate, request.POST.get("before") or None)
+        form = ResponseForm(request.POST)
+        form_state = ResponseFormState(
+            form=form,
+            selection=parse_selection(request.POST.getlist("free")),
+            tz=self._get_timezone(aggregate.event),
+            participant=self._get_participant(aggregate, credentials),
+        )
+        saved = form.save(lambda: self._save(aggregate, credentials, form_state))
+        if saved is None:
+            if form.status == HTTPStatus.CONFLICT:  # the event may have been scheduled in the meantime
+                aggregate = event_store.get(event_id)
+            return self._render(aggregate, credentials, form_state)
+
+        if "person" in request.GET and credentials.is_organizer(aggregate.event):
+            response = HttpResponseRedirect(f"?{urlencode({'person': saved.participant.name})}")
+        else:
+            response = HttpResponseRedirect(request.path)
+        if saved.key:
+            cookies.set_key(request, response, event_id, saved.key)
+        if "by_itself" not in request.POST:  # an autosave does not reload the page
+            cookies.set_saved_flash(request, response)
+        return response
+
+    def _save(
+        self, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState
+    ) -> SavedResponse:
+        """Save the response. Raises ConfirmationRequired for a changed name: somebody else may be responding."""
+        data = form_state.form.cleaned_data
+        name = data["name"]
+        participant = form_state.participant
+        if participant and name and not aggregate.get_participant(name) and "sure" not in self.request.POST:
+            raise ConfirmationRequired(
+                gettext("Is %(before)s now called %(name)s?") % {"before": participant.name, "name": name}
+            )
+        if not name:
+            name = to_participant_name(get_responding_user(data["week"], credentials).name)
+
+        event = aggregate.event
+        response_input = self._build_response_input(aggregate, form_state)
+        if self.request.GET.get("person") == "" and credentials.is_organizer(event):
+            return add_participant(event.id, name, response_input, credentials)
+        return save_own_response(event.id, name, response_input, credentials, previous_name=data["before"])
+
+    def _build_response_input(self, aggregate: EventAggregate, form_state: ResponseFormState) -> ResponseInput | None:
+        """Return the submitted availability, or None if the participant keeps responding with their week."""
+        data = form_state.form.cleaned_data
+        shown_hours: Hours = {}
+        shown_timezone = ""
+        if data["asked_in"] in timezones.get_timezone_names():
+            shown_hours, shown_timezone = parse_shown_hours(self.request.POST.getlist("asked")), data["asked_in"]
+        if data["week"]:
+            return ResponseInput(email=data["week"], shown_hours=shown_hours, shown_timezone=shown_timezone)
+
+        participant = form_state.participant
+        selection = form_state.selection
+        initial_selection = parse_selection(data["shown"].split())
+        if participant and participant.is_user and selection == initial_selection:
+            return None
+        if participant and "shown" in self.request.POST:  # another tab may have saved a newer response
+            stored_selection = grid.get_stored_selection(aggregate, participant, form_state.tz, timezone.now())
+            selection = selection.rebase(initial_selection, stored_selection)
+        return ResponseInput(
+            hours=selection.hours,
+            if_needed=selection.if_needed,
+            timezone=data["timezone"],
+            shown_hours=shown_hours,
+            shown_timezone=shown_timezone,
+        )
+
+    def _get_participant(self, aggregate: EventAggregate, credentials: Credentials) -> Participant | None:
+        """Return the participant in `?person=` if the visitor may edit them, or else the visitor's own entry."""
+        name = self.request.GET.get("person")
+        participant = aggregate.get_participant(name) if name else None
+        if name is not None and credentials.is_organizer(aggregate.event):
+            return participant
+        if participant and credentials.is_participant(participant):
+            return participant
+        return credentials.get_own_participant(aggregate)
+
+    def _get_timezone(self, event: Event) -> ZoneInfo:
+        """Return the time zone of the grid: the submitted one, else the visitor's, else the event's."""
+        if not event.is_all_day:  # a whole day is the same date everywhere
+            submitted = self.request.POST.get("timezone", "")
+            if submitted in timezones.get_timezone_names():
+                return timezones.get_timezone(submitted)
+            visitor_timezone = get_visitor_timezone(self.request)
+            if visitor_timezone and not cookies.prefers_event_timezone(self.request):
+                return timezones.get_timezone(visitor_timezone)
+        return timezones.get_timezone(event.timezone)
+
+    def _render(
+        self, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState
+    ) -> HttpResponse:
+        context = EventPageContext(self.request, aggregate, credentials, form_state).build()
+        form = form_state.form
+        if context["is_editing_other"]:
+            form.fields["name"].label = gettext("Name")
+        elif context["user_availability"] and not form_state.participant:
+            form.initial["name"] = to_participant_name(context["user_availability"].name)
+        return self.render_to_response(context, status=form.status)
