@@ -43,7 +43,7 @@ class LastDayInput(DateInput):
 class TimeZoneSelect(forms.Select):
     """A list of time zones. One template renders all options, because Django's widget needs 150 ms for 600."""
 
-    template_name = "common/zone_select.html"
+    template_name = "common/timezone_select.html"
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         context = super().get_context(name, value, attrs)

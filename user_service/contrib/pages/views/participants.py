@@ -67,7 +67,7 @@ class ManageParticipantsView(ConfirmView):
         key = renew_participant_key(event.id, name, credentials)
         personal_link = f"{build_event_url(event, self.request)}#{key}"
         context = {"name": name, "personal_link": personal_link, "back_url": event_path(event.id)}
-        return render(self.request, "user_service/event_link.html", context)
+        return render(self.request, "user_service/event_renewed_link.html", context)
 
 
 def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) -> Confirmation:

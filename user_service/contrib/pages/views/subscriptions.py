@@ -34,7 +34,7 @@ from user_service.contrib.pages.views.base import Confirmation, ConfirmView
 class SubscriptionView(ConfirmView):
     """Request a subscription, confirm it (`?token=`), or decline the meeting or unsubscribe (`?stop=`)."""
 
-    template_name = "user_service/event_mail.html"
+    template_name = "user_service/event_message.html"
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Ask for confirmation only, because virus scanners open the links in emails too."""
