@@ -10,6 +10,7 @@ from django.utils.safestring import SafeString
 from availability_service.contrib.heatmap import grid
 from availability_service.contrib.heatmap.models import Heatmap
 from common.domain.timezones import to_local
+from common.domain.week import HOURS_PER_DAY
 from common.domain.yielding import yield_often
 from common.scheduling import formatting
 
@@ -35,7 +36,7 @@ def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
     query, window, reason = common_time.query, common_time.query.window, common_time.empty_reason
     days = grid.build_cells(heatmap, language)
     cells = list(chain.from_iterable(days))
-    visible_hours = grid.get_visible_hours(days)
+    visible_hours = grid.compute_visible_hours(days)
     return {
         "has_result": True,
         "people": formatting.format_attendees(query.all_attendees, common_time.names),
@@ -46,9 +47,10 @@ def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
         "blockers": formatting.format_blockers(common_time, common_time.names),
         "calendar_notes": formatting.format_calendar_notes(common_time, language),
         "tables": [_build_table(week, visible_hours) for week in yield_often(grid.split_into_weeks(days))],
+        # Each is 0 if the map reaches midnight on that side, so that no hours are hidden there.
         "free_from": visible_hours.start,
-        "free_until": visible_hours.stop % 24,
-        "levels": grid.list_levels(len(common_time.attendee_index.emails)),
+        "free_until": visible_hours.stop % HOURS_PER_DAY,
+        "levels": grid.build_legend_levels(len(common_time.attendee_index.emails)),
         "details": grid.build_details(heatmap, cells),
         "include_names": query.include_names,
         "best_cells": [cell for cell in cells if cell.is_best],

@@ -33,7 +33,7 @@ class Cell(NamedTuple):
         level: The color, from 0 (nobody is available) to MAX_LEVEL (everyone is).
         text: The number of available attendees, with `+` if more are available for a part of the hour.
         anchor: The id of the page element that lists the attendees. Hours with the same attendees share one.
-        is_best: No hour meets the quorum for longer, or for as long with more attendees.
+        is_best: The hour ranks first: by the minutes in which the quorum is met, then by the available attendees.
         lacks_quorum: The hour has as many attendees as the best ones, but not those who are required.
     """
 
@@ -105,7 +105,7 @@ def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
             cell = Cell(
                 hour=hour,
                 start=start.replace(tzinfo=None),
-                level=_get_level(free_count, attendee_count),
+                level=_compute_level(free_count, attendee_count),
                 text=f"{free_count or ''}{'+' if partly_count else ''}",
                 label=(partly_label if partly_count else label) % label_values,
                 anchor=anchors.setdefault(details_key, f"who-{len(anchors)}"),
@@ -131,20 +131,20 @@ def _get_details_key(hour: Hour, *, include_names: bool) -> Hashable:
     return hour.throughout, tuple((end - start, present & hour.partly) for start, end, present in hour.segments)
 
 
-def _get_level(count: int, attendee_count: int) -> int:
+def _compute_level(count: int, attendee_count: int) -> int:
     return math.ceil(count * MAX_LEVEL / attendee_count)
 
 
-def list_levels(attendee_count: int) -> list[Level]:
+def build_legend_levels(attendee_count: int) -> list[Level]:
     """Return the legend for a group of this size."""
     levels = []
-    for level, group in groupby(range(attendee_count + 1), key=lambda count: _get_level(count, attendee_count)):
+    for level, group in groupby(range(attendee_count + 1), key=lambda count: _compute_level(count, attendee_count)):
         counts = list(group)
         levels.append(Level(level, counts[0], counts[-1]))
     return levels
 
 
-def get_visible_hours(days: Days) -> range:
+def compute_visible_hours(days: Days) -> range:
     """Return the hours of the day to display: from the first to the last in which anyone is ever available."""
     cells = [cell for day in days for cell in day]
     free_hours = {cell.start.hour for cell in cells if cell.hour.throughout or cell.hour.partly}
@@ -163,7 +163,8 @@ def split_into_weeks(days: Days) -> list[Days]:
 def build_details(heatmap: Heatmap, cells: Iterable[Cell]) -> dict[str, list[NameList]]:
     """Return the attendee lists of the cells, by anchor. The more anchors there are, the shorter each list is."""
     hours = {cell.anchor: cell.hour for cell in cells}
-    max_names = max(MIN_NAMES_PER_LIST, min(MAX_NAMES_PER_LIST, MAX_NAMES_PER_PAGE // (2 * len(hours))))
+    list_count = 2 * len(hours)  # most hours have two lists: free and not free
+    max_names = max(MIN_NAMES_PER_LIST, min(MAX_NAMES_PER_LIST, MAX_NAMES_PER_PAGE // list_count))
     return {anchor: _build_name_lists(heatmap.common_time, hour, max_names) for anchor, hour in hours.items()}
 
 

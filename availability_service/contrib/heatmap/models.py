@@ -11,8 +11,8 @@ class Hour(NamedTuple):
     """An hour of local time. It is shorter at the ends of the window and at DST changes.
 
     Attributes:
-        throughout: The set of attendees who are available for the whole hour.
-        partly: The set of attendees who are available for only a part of it.
+        throughout: The bitmask of attendees who are available for the whole hour.
+        partly: The bitmask of attendees who are available for only a part of it.
         quorum_minutes: For how many minutes enough attendees are available together.
     """
 
@@ -24,11 +24,11 @@ class Hour(NamedTuple):
     quorum_minutes: int
 
     def get_missing(self, index: AttendeeIndex) -> int:
-        """Return the set of attendees who are not available at any time of the hour."""
+        """Return the bitmask of attendees who are not available at any time of the hour."""
         return index.everyone & ~self.throughout & ~self.partly
 
     def count_minutes(self, index: AttendeeIndex, attendees: int) -> Counter[str]:
-        """Return for how many minutes each of a set of attendees is available, by email."""
+        """Return for how many minutes each attendee in the bitmask is available, by email."""
         minutes: Counter[str] = Counter()
         for start, end, present in self.segments:
             minutes.update(dict.fromkeys(index.to_emails(present & attendees), end - start))

@@ -23,6 +23,12 @@ SWATCH_WIDTH = 28
 DIGIT_WIDTH = 7
 MIN_HEIGHT_FOR_TEXT = 6
 MIN_HEIGHT_FOR_LARGE_TEXT = 13
+TIME_LABEL_GAP = 5  # between a time of day and its row
+FRAME_INSET = 2.5  # of the frame around the best hours
+# Text baselines, from the top of the row or the header.
+TIME_BASELINE = 13
+WEEKDAY_BASELINE = 14
+DATE_BASELINE = 28
 
 
 class Label(NamedTuple):
@@ -67,7 +73,7 @@ class Layout(NamedTuple):
 def build_layout(heatmap: Heatmap, *, has_note: bool) -> Layout:
     """Lay out the weeks one below the other. With `has_note`, leave room for a line below the legend."""
     days = grid.build_cells(heatmap)
-    visible_hours = grid.get_visible_hours(days)
+    visible_hours = grid.compute_visible_hours(days)
     weeks = grid.split_into_weeks(days)
     week_height = HEADER_HEIGHT + len(visible_hours) * ROW_HEIGHT + FOOTER_HEIGHT
     column_width = min(MAX_COLUMN_WIDTH, (IMAGE_WIDTH - LEFT_MARGIN) / len(weeks[0]))
@@ -78,13 +84,19 @@ def build_layout(heatmap: Heatmap, *, has_note: bool) -> Layout:
         top = week_number * week_height
         midnight_y = top + HEADER_HEIGHT - visible_hours.start * ROW_HEIGHT
         labels.extend(
-            Label(LEFT_MARGIN - 5, midnight_y + hour * ROW_HEIGHT + 13, f"{hour:02d}:00", is_time=True)
+            Label(
+                LEFT_MARGIN - TIME_LABEL_GAP,
+                midnight_y + hour * ROW_HEIGHT + TIME_BASELINE,
+                f"{hour:02d}:00",
+                is_time=True,
+            )
             for hour in visible_hours
         )
         for column, cells in enumerate(yield_often(week)):
             left = LEFT_MARGIN + column * column_width
             center, day = round(left + column_width / 2, 2), cells[0].start
-            labels += [Label(center, top + 14, f"{day:%a}"), Label(center, top + 28, f"{day:%-d %b}")]
+            labels.append(Label(center, top + WEEKDAY_BASELINE, f"{day:%a}"))
+            labels.append(Label(center, top + DATE_BASELINE, f"{day:%-d %b}"))
             visible_cells = [cell for cell in cells if cell.start.hour in visible_hours]
             boxes.extend(_build_day_boxes(visible_cells, left, midnight_y, column_width))
 
@@ -111,9 +123,10 @@ def _build_day_boxes(cells: Sequence[grid.Cell], left: float, midnight_y: float,
 
 def _build_legend(attendee_count: int) -> list[Swatch]:
     swatches = []
-    for position, (level, min_count, max_count) in enumerate(grid.list_levels(attendee_count)):
+    for position, (level, min_count, max_count) in enumerate(grid.build_legend_levels(attendee_count)):
         # If colors stand for ranges of numbers, only both ends of the scale are labeled.
-        if max_count in (min_count, attendee_count):
+        is_single_count = min_count == max_count
+        if is_single_count or max_count == attendee_count:
             text = str(max_count)
         elif min_count == 1:
             text = "1"
@@ -135,8 +148,8 @@ def _render_box(box: Box) -> SafeString:
     shapes = f'<rect x="{x}" y="{y}" width="{width}" height="{height}" rx="2"/>'
     if cell.text and height >= MIN_HEIGHT_FOR_TEXT:
         if cell.is_best:
-            frame_width, frame_height = round(width - 5, 2), round(height - 5, 2)
-            corner = f"{round(x + 2.5, 2)} {round(y + 2.5, 2)}"
+            frame_width, frame_height = round(width - 2 * FRAME_INSET, 2), round(height - 2 * FRAME_INSET, 2)
+            corner = f"{round(x + FRAME_INSET, 2)} {round(y + FRAME_INSET, 2)}"
             shapes += f'<path d="M{corner}h{frame_width}v{frame_height}h-{frame_width}z"/>'
         is_small = height < MIN_HEIGHT_FOR_LARGE_TEXT or len(cell.text) * DIGIT_WIDTH > width - 1
         baseline = round(y + height / 2 + (3 if is_small else 4.5), 2)

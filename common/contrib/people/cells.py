@@ -19,7 +19,7 @@ class CellValue(NamedTuple):
 
     name: str
     free: int
-    maybe: int
+    if_needed: int
 
 
 def parse_cell(value: str) -> CellValue:
@@ -27,12 +27,12 @@ def parse_cell(value: str) -> CellValue:
     match = _CELL_VALUE.fullmatch(value)
     if match is None:
         raise ValueError(value[:64])
-    name, free, maybe = match.groups()
-    return CellValue(name, free=ALL_QUARTERS if free is None else int(free), maybe=int(maybe or 0))
+    name, free, if_needed = match.groups()
+    return CellValue(name, free=ALL_QUARTERS if free is None else int(free), if_needed=int(if_needed or 0))
 
 
-def format_cell(name: str, free: int, maybe: int = 0) -> str:
+def format_cell(name: str, free: int, if_needed: int = 0) -> str:
     """Return the value of a checkbox. If both bitmasks are 0, the caller must render the checkbox unchecked."""
-    if maybe:
-        return f"{name}/{free}/{maybe}"
+    if if_needed:
+        return f"{name}/{free}/{if_needed}"
     return name if free in (0, ALL_QUARTERS) else f"{name}/{free}"

@@ -70,7 +70,7 @@ class AvailabilityQueryForm(SerializerForm):
         super().__init__(*args, **kwargs)
         self.api_params: dict[str, Any] = {}  # the input of the serializer: the fields that are not empty
         self.validated_data: dict[str, Any] = {}  # its output
-        if self["timezone"].value() not in timezones.get_timezone_names():
+        if self["timezone"].value() not in timezones.get_timezone_names():  # a script selects the browser's time zone
             self.fields["timezone"].widget.attrs["data-own-zone"] = True
 
     @classmethod
@@ -104,15 +104,19 @@ class AvailabilityQueryForm(SerializerForm):
         for name, value in self.cleaned_data.items():
             if not value:
                 continue
-            if name != "last_day":
+            if name == "last_day":
+                self.api_params["end"] = self._get_end_param(value)
+            else:
                 self.api_params[name] = value
-            elif "last_day" in self.data:
-                self.api_params["end"] = (value + timedelta(days=1)).isoformat()
-            else:  # the widget derived the day from `end`, which may be more precise
-                self.api_params["end"] = self.data["end"]
         # A script selects the browser's time zone. Without JavaScript, times are in UTC.
         data = {"timezone": timezones.DEFAULT_TIMEZONE, **self.api_params}
         self.validated_data = self.validate_with(self.serializer_class, data)
+
+    def _get_end_param(self, last_day: date) -> Any:
+        """Return the API's exclusive `end` for the inclusive last day."""
+        if "last_day" in self.data:
+            return (last_day + timedelta(days=1)).isoformat()
+        return self.data["end"]  # the widget derived the day from `end`, which may be more precise
 
     def get_error_message(self, error: Mapping[str, str]) -> str:
         if error["code"] == "invalid_window":
@@ -146,5 +150,5 @@ def pack_emails(emails: list[str]) -> list[str]:
 
 
 def encode_params(params: QueryDict) -> str:
-    """Return a readable query string, which does not escape the characters that a query may contain."""
+    """Return a query string that keeps emails, times and time zones readable: `@:/,` need no escaping there."""
     return params.urlencode(safe="@:/,")

@@ -57,9 +57,12 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
     alternatives = suggestions.alternatives
     if form.rescheduled_event_id:  # a booking can only move to a time at which all of its attendees are free
         required = common_time.attendee_index.to_bitmask(query.attendees)
-        alternatives = [alternative for alternative in alternatives if alternative.present & required == required]
+        alternatives = [alternative for alternative in alternatives if (alternative.present & required) == required]
+    # By default, a series needs one attendee, and a single meeting needs all.
+    has_custom_quorum = query.quorum > 1 if suggestions.series else query.quorum < len(query.attendees)
     return {
         "query": query,
+        "has_custom_quorum": has_custom_quorum,
         "criteria": criteria,
         "people": format_attendees(query.attendees, names),
         "optional": format_attendees(query.optional_attendees, names),
@@ -111,8 +114,8 @@ def _build_range(
         return f"{text} ({time:%Z})" if show_offset else text  # a range could otherwise go "from 02:00 to 02:00"
 
     first_day, last_day = format_day(to_local(start, tz), language), format_day(to_local(end, tz), language)
-    all_starts = range(start, end - criteria.duration + 1, _get_step(criteria))
-    starts, selected_start = _offer_starts(form, all_starts, criteria.duration, best=start)
+    all_starts = range(start, end - criteria.duration + 1, _compute_step(criteria))
+    starts, selected_start = _choose_starts(form, all_starts, criteria.duration, best=start)
     selected_end = selected_start + criteria.duration
     schedule = {"start": format_rfc3339(selected_start, tz), "end": format_rfc3339(selected_end, tz)}
     attendees = common_time.attendee_index.to_emails(present)
@@ -129,18 +132,18 @@ def _build_range(
         ],
         "available_count": present.bit_count(),
         "missing": _list_missing(common_time, present),
-        # A window as long as the meeting can contain no other meeting, even if the attendees' availability changes.
+        # The link repeats the search. Its window is exactly this meeting, so it can never return a different time.
         "calendar_url": links.build_calendar_url(form, query, selected_start, selected_end, title=title),
         "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
         "reschedule_query_string": links.build_reschedule_query_string(schedule),
     }
 
 
-def _get_step(criteria: Criteria) -> int:
+def _compute_step(criteria: Criteria) -> int:
     return math.lcm(criteria.step, criteria.align or 1)
 
 
-def _offer_starts(form: FindForm, starts: Sequence[int], duration: int, best: int) -> tuple[Sequence[int], int]:
+def _choose_starts(form: FindForm, starts: Sequence[int], duration: int, best: int) -> tuple[Sequence[int], int]:
     """Return the starts to offer, and the selected one.
 
     When a booking is moved, its current time is not offered, and a start that overlaps it is only selected as a last
@@ -153,6 +156,7 @@ def _offer_starts(form: FindForm, starts: Sequence[int], duration: int, best: in
 
     def rank(start: int) -> tuple[bool, bool, int]:
         overlaps = start < current_end and current_start < start + duration
+        # The lowest rank wins: no overlap, then not earlier than the best start, then closest to it.
         return overlaps, start < best, abs(start - best)
 
     return offered, min(offered, key=rank, default=best)
@@ -184,9 +188,9 @@ def _build_series(
     query, repeat = common_time.query, criteria.repeat
     assert repeat is not None
     window, tz = query.window, query.window.tz
-    equivalents = list_equivalent_series(best, common_time, criteria.duration, _get_step(criteria))
+    equivalents = list_equivalent_series(best, common_time, criteria.duration, _compute_step(criteria))
     series_by_start = {equivalent.meetings[0].start: equivalent for equivalent in equivalents}
-    starts, selected_start = _offer_starts(form, list(series_by_start), criteria.duration, best.meetings[0].start)
+    starts, selected_start = _choose_starts(form, list(series_by_start), criteria.duration, best.meetings[0].start)
     series = summarize_series(series_by_start[selected_start], common_time)
 
     def build_option(minute: int) -> StartOption:
@@ -203,8 +207,9 @@ def _build_series(
         "until": series.until.isoformat(),
         "skipped": [day.isoformat() for day in series.skipped],
     }
+    # The series is booked for everyone who can attend at least one of its meetings.
     attendees = [email for email in query.all_attendees if len(series.absences.get(email, ())) < series.meetings_count]
-    suits_required = set(query.attendees) <= set(attendees)
+    includes_required = set(query.attendees) <= set(attendees)
     absentees = list(get_display_names(series.absences, common_time.names).items())[:MAX_ABSENTEES_SHOWN]
     return {
         "schedule": formatting.format_series_schedule(series, repeat, tz, language),
@@ -212,30 +217,32 @@ def _build_series(
         "attendance": formatting.format_series_attendance(series),
         "is_complete": series.complete_count == series.meetings_count,
         "absences": [_build_absence(form, query, series, absentee, language) for absentee in absentees],
-        "skipped": _link_dates(form, query, series.skipped, language),
+        "skipped": _build_date_links(form, query, series.skipped, language),
         "local_times": formatting.format_local_times(series, tz, language),
         # `first_meeting` keeps identifying this series even if its rank changes.
         "calendar_url": links.build_calendar_url(
             form, query, window.start, window.end, title=title, first_meeting=start
         ),
         "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
-        "reschedule_query_string": links.build_reschedule_query_string(schedule) if suits_required else "",
+        "reschedule_query_string": links.build_reschedule_query_string(schedule) if includes_required else "",
     }
 
 
 def _build_absence(
     form: FindForm, query: ResolvedQuery, series: SeriesSummary, absentee: tuple[str, str], language: str
 ) -> dict[str, Any]:
-    """Return the dates that an attendee misses or, if a required one misses all, a search for a second series."""
+    """Return the dates that an attendee misses. For a required one who misses all, link to a second series instead."""
     email, name = absentee
     days = series.absences[email]
     if len(days) == series.meetings_count and email in query.attendees:
         return {"name": name, "second_series_query_string": links.build_second_series_query_string(form, query, email)}
     omitted_count = max(len(days) - formatting.MAX_DATES_SHOWN, 0)
-    return {"name": name, "dates": _link_dates(form, query, days, language), "omitted_count": omitted_count}
+    return {"name": name, "dates": _build_date_links(form, query, days, language), "omitted_count": omitted_count}
 
 
-def _link_dates(form: FindForm, query: ResolvedQuery, days: Sequence[date], language: str) -> list[tuple[str, str]]:
+def _build_date_links(
+    form: FindForm, query: ResolvedQuery, days: Sequence[date], language: str
+) -> list[tuple[str, str]]:
     """Return the first few dates as text, each with the query string of a search in its week."""
     return [
         (format_date(day, language), links.build_week_query_string(form, query, day))

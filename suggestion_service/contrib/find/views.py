@@ -42,8 +42,9 @@ class FindView(AvailabilityQueryView):
         """
         params = _apply_defaults(request.GET)
         emails = _list_emails(params, default_attendee=self._get_visitor_email())
-        describes_meeting = "duration" in request.GET or "last_day" in request.GET
-        if "attendees" in request.GET and (len(emails) != 1 or describes_meeting):
+        has_meeting_params = "duration" in request.GET or "last_day" in request.GET
+        is_prefill_link = len(emails) == 1 and not has_meeting_params
+        if "attendees" in request.GET and not is_prefill_link:
             return FindForm.from_query(params)
         params["attendees"] = "".join(f"{email}\n" for email in emails)
         return FindForm.prefilled(params)

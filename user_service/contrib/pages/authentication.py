@@ -18,6 +18,10 @@ from user_service.contrib.pages import cookies
 # A key follows a "#", which email clients may have URL-encoded once or several times.
 _KEY_IN_LINK = re.compile(rf"(?:^|#|%(?:25)*23)([0-9a-z]{{{KEY_LENGTH}}})(?![0-9a-z])")
 
+# Placeholders in the result of `get_other_identities`.
+ORGANIZER_NAME = ""  # the name of an organizer who has not responded
+LOGIN_KEY = ""  # the key of the logged-in user, who needs none
+
 
 def parse_personal_link(text: str) -> str:
     """Return the key in a personal link, or "" if there is none."""
@@ -42,20 +46,22 @@ def get_credentials(request: HttpRequest) -> Credentials:
 
 
 def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None) -> Credentials:
-    """Return the credentials for a tab that shows the participant `name`, or "" for an organizer without a response.
+    """Return the credentials of the participant whom a browser tab shows.
 
-    The active key may belong to somebody else, who has responded in this browser since the tab was opened.
+    All tabs share the active key, which changes if somebody else responds in this browser. A tab therefore sends the
+    `name` that it shows, which may be ORGANIZER_NAME. If `name` is None, the active key is used.
     """
     credentials = get_credentials(request)
     active = credentials.get_own_participant(aggregate)
-    active_name = active.name if active else ""
-    if name is None or name == active_name or "person" in request.GET:
+    active_name = active.name if active else ORGANIZER_NAME
+    is_editing_by_name = "person" in request.GET
+    if name is None or name == active_name or is_editing_by_name:
         return credentials
     key = get_other_identities(request, aggregate, credentials.caller).get(name)
     if key is not None:
         return replace(credentials, key=key)
     if name and active and active.former_name != aggregate.resolve_name(name):
-        # The tab's participant was removed, so its next response creates a new one.
+        # The tab's participant was removed, not renamed. Without a key, its next response creates a new one.
         return Credentials(address=credentials.address)
     return credentials
 
@@ -63,7 +69,7 @@ def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: s
 def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller: Caller | None) -> dict[str, str]:
     """Return the keys that the visitor can switch to, by participant name.
 
-    An organizer without a response has the name "". The logged-in user needs no key, and has the key "".
+    The result can contain ORGANIZER_NAME as a name, and LOGIN_KEY as a key.
     """
     keys_by_name: dict[str, str] = {}
     for key in cookies.get_other_keys(request):
@@ -71,9 +77,9 @@ def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller
         if participant := credentials.get_own_participant(aggregate):
             keys_by_name.setdefault(participant.name, key)
         elif credentials.is_organizer(aggregate.event):
-            keys_by_name.setdefault("", key)
+            keys_by_name.setdefault(ORGANIZER_NAME, key)
     if participant := Credentials(caller=caller).get_own_participant(aggregate):
-        keys_by_name.setdefault(participant.name, "")
+        keys_by_name.setdefault(participant.name, LOGIN_KEY)
     return keys_by_name
 
 

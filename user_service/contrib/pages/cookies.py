@@ -21,6 +21,7 @@ MAX_RECENT_EVENTS = 20
 _MAX_AGE_SECONDS = 400 * 24 * 3600
 _FLASH_SECONDS = 60
 _SEPARATOR = "."
+_EVENT_TIMEZONE_CHOICE = "event"
 
 
 def get_key(request: HttpRequest) -> str | None:
@@ -69,12 +70,13 @@ def forget_events(request: HttpRequest, response: HttpResponse) -> None:
 
 def prefers_event_timezone(request: HttpRequest) -> bool:
     """Return whether the visitor chose the event's time zone, with `?clock=event` in this request or an earlier one."""
-    return request.GET.get("clock", request.COOKIES.get(_TIMEZONE_CHOICE_COOKIE)) == "event"
+    return request.GET.get("clock", request.COOKIES.get(_TIMEZONE_CHOICE_COOKIE)) == _EVENT_TIMEZONE_CHOICE
 
 
 def remember_timezone_choice(request: HttpRequest, response: HttpResponse) -> None:
     if "clock" in request.GET:
-        _set_cookie(request, response, _TIMEZONE_CHOICE_COOKIE, request.GET["clock"][: len("event")], request.path)
+        choice = request.GET["clock"][: len(_EVENT_TIMEZONE_CHOICE)]  # limits the size of the cookie
+        _set_cookie(request, response, _TIMEZONE_CHOICE_COOKIE, choice, request.path)
 
 
 def has_saved_flash(request: HttpRequest) -> bool:

@@ -39,6 +39,7 @@ from user_service.contrib.pages.selection import (
 
 Span = tuple[int, int]
 
+_HOUR_MINUTES = 60
 _WEEK = 7 * DAY
 _MAX_WEEKS_AHEAD = 52
 
@@ -114,9 +115,10 @@ def compute_span(aggregate: EventAggregate, visitor_tz: ZoneInfo, now: datetime)
 
 
 def find_typical_week(tzs: Collection[ZoneInfo], today: date) -> date:
-    """Return the next Monday of a week without a DST change, in which the offsets differ as they do four weeks later.
+    """Return the Monday of the next week in which these time zones are their usual distance apart.
 
     New York changes to DST two weeks before Berlin. Hours that are selected in between would be wrong in other weeks.
+    A typical week has no DST change, and the differences between its UTC offsets are the same four weeks later.
     """
     next_monday = datetime.combine(today + (len(week.DAYS) - today.weekday()) * DAY, time())
 
@@ -125,7 +127,8 @@ def find_typical_week(tzs: Collection[ZoneInfo], today: date) -> date:
 
     for weeks_ahead in range(_MAX_WEEKS_AHEAD):
         monday = next_monday + weeks_ahead * _WEEK
-        if elapsed_minutes(monday, 1) == {_WEEK // MINUTE} and len(elapsed_minutes(monday, 4)) == 1:
+        has_dst_change = elapsed_minutes(monday, weeks=1) != {_WEEK // MINUTE}
+        if not has_dst_change and len(elapsed_minutes(monday, weeks=4)) == 1:
             return monday.date()
     return next_monday.date()
 
@@ -150,7 +153,7 @@ def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now
     rows: list[Row] = YieldingList()
     for hour in sorted({hour for hour, _ in cells}, key=lambda hour: (hour - first_hour) % week.HOURS_PER_DAY):
         row_cells = [cells.get((hour, day)) for day in days]
-        earliest_quarters = max(cell.quarters for cell in row_cells if cell)
+        earliest_quarters = max(cell.quarters for cell in row_cells if cell)  # the first quarter is the highest bit
         rows.append(Row(_format_start(hour, earliest_quarters, language), row_cells))
 
     return Grid(columns, rows, first_hour, hidden_values=encode_selection(event, selection, exclude=offered))
@@ -203,7 +206,7 @@ def _get_remaining_intervals(event: Event, span: Span, tz: ZoneInfo, now: dateti
     earliest_start = span_start
     if event.dates:
         earliest_start = compute_earliest_start(event, tz, now)
-        current_row_start = earliest_start if event.is_all_day else next_full_hour(now, tz) - 60
+        current_row_start = earliest_start if event.is_all_day else next_full_hour(now, tz) - _HOUR_MINUTES
         span_start = max(span_start, current_row_start)
     if span_start >= span_end:
         return ()
@@ -233,11 +236,11 @@ def _to_local_hours(event: Event, intervals: Intervals, tz: ZoneInfo) -> dict[st
             last_quarter = (end - 1 + offset_seconds // 60) // week.QUARTER_MINUTES
             for day_number in range(first_quarter // week.QUARTERS_PER_DAY, last_quarter // week.QUARTERS_PER_DAY + 1):
                 midnight = day_number * week.QUARTERS_PER_DAY
-                run = week.day_from_range(
+                quarters = week.day_from_range(
                     max(first_quarter - midnight, 0), min(last_quarter + 1 - midnight, week.QUARTERS_PER_DAY)
                 )
                 key = _format_day(event, (EPOCH + day_number * DAY).date())
-                hours[key] = hours.get(key, 0) | run
+                hours[key] = hours.get(key, 0) | quarters
     return hours
 
 
@@ -261,7 +264,10 @@ def _encode_shown_hours(event: Event, tz: ZoneInfo, days: Sequence[str], first_h
 
 
 def _compute_first_hour(offered: Hours) -> int:
-    """Return 0 or, if an evening continues past midnight, the first hour that is unused on all days."""
+    """Return the hour at which a column starts.
+
+    That is midnight, unless an evening continues past it. Then it is the first hour that no day uses, if there is one.
+    """
     is_overnight = any(
         get_hour_quarters(quarters, 0) and get_hour_quarters(offered.get(_previous_day(day), 0), week.HOURS_PER_DAY - 1)
         for day, quarters in offered.items()

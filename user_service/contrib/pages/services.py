@@ -59,7 +59,7 @@ def build_booking(
     names = [participant.name for participant in participants.values()]
     default_title = format_truncated_list(names)[:TITLE_MAX_LENGTH]
     event = Event(
-        id=derive_key(key, "")[:ID_LENGTH],
+        id=derive_key(key, name="")[:ID_LENGTH],  # a hash, so the public id does not reveal the key
         created_at=now,
         key_digest=hash_key(key),
         title=booking.title or default_title,
@@ -127,7 +127,7 @@ def _build_participants(
         name = choose_unique_name(user.name, [*taken_names, *participants])
         participants[normalize_name(name)] = Participant(
             name=name,
-            key_digest=NO_KEY + user_id,
+            key_digest=NO_KEY + user_id,  # unique for each participant, but no key matches it
             responded_at=now,
             timezone=user.timezone,
             email=user.email,

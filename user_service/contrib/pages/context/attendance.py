@@ -10,7 +10,7 @@ from user_service.contrib.events.models import Event, EventAggregate, Participan
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.notifications.formatting import format_meeting_time
 
-DATES_SHOWN = 4  # later dates of a series are folded
+EXPANDED_DATES = 4  # later dates of a series are collapsed
 
 
 class DateRow(NamedTuple):
@@ -21,7 +21,7 @@ class DateRow(NamedTuple):
     is_declined: bool
 
 
-class Attendee(NamedTuple):
+class AttendeeRow(NamedTuple):
     """A participant for whom the recipient can decline. A single meeting has no dates."""
 
     name: str
@@ -46,7 +46,9 @@ def build_attendance_context(
             if participant in declined or not event.is_organized_by(participant):
                 dates = _build_date_rows(event, participant, timezone_name, language)
                 attendees.append(
-                    Attendee(participant.name, participant in declined, dates[:DATES_SHOWN], dates[DATES_SHOWN:])
+                    AttendeeRow(
+                        participant.name, participant in declined, dates[:EXPANDED_DATES], dates[EXPANDED_DATES:]
+                    )
                 )
     later_dates = [row for attendee in attendees for row in attendee.later_dates]
     return {

@@ -95,6 +95,9 @@ class EventPageContext:
 
     def build(self) -> dict[str, Any]:
         event = self.event
+        # What is still ahead: the meetings of a scheduled event, or else the hours in which one is possible.
+        upcoming = event.upcoming_meetings(self.now) if event.meetings else self.grid.rows
+        is_choosing_another_time = self.is_organizer and "another" in self.request.GET
         return {
             "event": event,
             "state": event.state(self.now),
@@ -104,9 +107,9 @@ class EventPageContext:
             "grid": self.grid,
             "is_organizer": self.is_organizer,
             "is_editing_other": self.is_editing_other,
-            "is_over": not event.upcoming_meetings(self.now) if event.meetings else not self.grid.rows,
-            # With ?another, the organizer is choosing a new time.
-            "is_final": bool(event.slot) and not (self.is_organizer and "another" in self.request.GET),
+            "is_over": not upcoming,
+            # The event is scheduled, so the page hides the controls for choosing a time.
+            "is_time_fixed": bool(event.slot) and not is_choosing_another_time,
             "schedule": self._build_schedule_summary(),
             "group": self._build_group_queries(),
             **self._build_header_context(),
@@ -119,9 +122,12 @@ class EventPageContext:
         """The line below the title: the days, the duration, the deadline and the time zones."""
         event = self.event
         visitor_timezone = get_visitor_timezone(self.request) or event.timezone
+        # The page offers to switch between the event's time zone and the visitor's, if their times differ.
         other_timezone = visitor_timezone if self.tz.key == event.timezone else event.timezone
         utc_offsets = {name: _get_utc_offsets(event, name, self.now) for name in (self.tz.key, other_timezone)}
-        is_same_time = _without_names(utc_offsets[self.tz.key]) == _without_names(utc_offsets[other_timezone])
+        is_same_time = _without_abbreviations(utc_offsets[self.tz.key]) == _without_abbreviations(
+            utc_offsets[other_timezone]
+        )
 
         deadline = ""
         if event.closes_at:
@@ -168,7 +174,7 @@ class EventPageContext:
         rows = build_participant_rows(aggregate, self.credentials, self.tz, self.now, self.language)
         outdated_names = [row.name for row in rows if row.is_outdated and not row.is_visitor]
         shown_name = self.participant.name if self.participant else None
-        own_declined = None if self.participant else self.credentials.get_own_declined(aggregate)
+        declined_visitor = None if self.participant else self.credentials.get_own_declined(aggregate)
         withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
         return {
             "participants": rows,
@@ -176,10 +182,10 @@ class EventPageContext:
             "participant_names": format_truncated_list([row.name for row in rows]) if rows else "",
             "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
             "is_response_outdated": any(row.is_outdated for row in rows if row.name == shown_name),
-            "is_alone": len(rows) <= (1 if self.participant else 0),
+            "has_no_others": len(rows) <= (1 if self.participant else 0),  # besides the participant who is shown
             "is_below_quorum": len(rows) < (self.event.min_attendees or 0),
             "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
-            "own_declined": own_declined,
+            "declined_visitor": declined_visitor,
             "withdrawn_names": withdrawn_names if self.is_organizer else [],
             "absences": format_absences(aggregate, self.tz, self.now, self.language) if self.is_organizer else [],
         }
@@ -207,7 +213,7 @@ class EventPageContext:
             "personal_link": f"{self.event_url}#{key}" if has_personal_link else "",
             "can_subscribe": can_email and takes_part and not gets_email,
             "is_everyone_emailed": can_email and bool(others) and all(other.notification_email for other in others),
-            "subscription": links.build_subscription_links(
+            "feed_links": links.build_subscription_links(
                 urljoin(self.event_url, f"/events/{self.event.id}?{feed_query}")
             ),
         }
@@ -310,10 +316,12 @@ def _get_utc_offsets(event: Event, timezone_name: str, now: datetime) -> list[Ut
     ]
 
 
-def _without_names(utc_offsets: Sequence[UtcOffset]) -> list[tuple[int, int]]:
+def _without_abbreviations(utc_offsets: Sequence[UtcOffset]) -> list[tuple[int, int]]:
     return [(offset.since, offset.minutes) for offset in utc_offsets]
 
 
 def _last_day_of_month(day: date, months_ahead: int) -> date:
+    """Return the last day of the month that is `months_ahead` months after that of `day`."""
     years, month_index = divmod(day.month + months_ahead, 12)
-    return date(day.year + years, month_index + 1, 1) - DAY
+    first_of_following_month = date(day.year + years, month_index + 1, 1)
+    return first_of_following_month - DAY

@@ -8,7 +8,7 @@ from django.utils.translation import gettext
 
 from common.web.formatting import format_day
 from user_service.contrib.events.formatting import format_day_hours
-from user_service.contrib.pages.forms.overrides import AWAY, CHOICES
+from user_service.contrib.pages.forms.overrides import AVAILABILITY_CHOICES, AWAY
 from user_service.models import Overrides, group_consecutive_dates
 
 
@@ -30,9 +30,10 @@ def build_override_ranges(overrides: Overrides, language: str) -> list[OverrideR
         for quarters, group in groupby(consecutive_dates, key=lambda day: overrides[day]):
             days = list(group)
             first, last = days[0], days[-1]
-            label = (
-                gettext("Free %(times)s") % {"times": format_day_hours(quarters)} if quarters else str(CHOICES[AWAY])
-            )
+            if quarters:
+                label = gettext("Free %(times)s") % {"times": format_day_hours(quarters)}
+            else:
+                label = str(AVAILABILITY_CHOICES[AWAY])
             ranges.append(
                 OverrideRange(
                     first=first,

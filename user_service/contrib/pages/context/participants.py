@@ -16,10 +16,10 @@ from user_service.contrib.events.services.participants import get_organizer
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ParticipantRow:
-    """An entry in the list of participants. `states` are short labels, such as "Organizer"."""
+    """An entry in the list of participants. `labels` follow the name, such as "Organizer"."""
 
     name: str
-    states: list[str]
+    labels: list[str]
     edit_query: str
     is_outdated: bool  # the event has hours that the participant has not responded to
     is_required: bool
@@ -46,24 +46,25 @@ def build_participant_rows(
         can_edit = is_organizer or credentials.is_participant(participant)
         absences = {day.isoformat() for day in participant.absences} if can_edit else set()
         declined_dates = [day.label for day in dates if day.value in absences]
+        is_visiting_organizer = is_visitor and is_organizer
 
-        states = []
+        labels = []
         if participant is organizer:
-            states.append(gettext("Organizer"))
-        elif event.is_booking and not declined_dates and not (is_visitor and is_organizer):
-            states.append(gettext("Invited"))
+            labels.append(gettext("Organizer"))
+        elif event.is_booking and not declined_dates and not is_visiting_organizer:
+            labels.append(gettext("Invited"))
         if declined_dates:
-            states.append(gettext("Declined %(dates)s") % {"dates": format_truncated_list(declined_dates)})
+            labels.append(gettext("Declined %(dates)s") % {"dates": format_truncated_list(declined_dates)})
         if is_required:
-            states.append(gettext("must come"))
+            labels.append(gettext("must come"))
         if participant.is_user and not event.is_booking and not is_visitor:
-            states.append(gettext("by their week"))
+            labels.append(gettext("by their week"))
         if is_outdated and not is_visitor:
-            states.append(gettext("hasn’t seen all hours"))
+            labels.append(gettext("hasn’t seen all hours"))
         rows.append(
             ParticipantRow(
                 name=participant.name,
-                states=states,
+                labels=labels,
                 edit_query=urlencode({"person": participant.name}),
                 is_outdated=is_outdated,
                 is_required=is_required,

@@ -1,5 +1,6 @@
 """The calendar from which an organizer picks the dates of an event."""
 
+from calendar import MONDAY, SUNDAY
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -52,8 +53,8 @@ class DatePicker:
     def _build_weeks(self) -> list[_Week]:
         days = [self.first_day + number * _WEEK for number in range(PAGE_WEEKS)]
         days += self.extra_dates
-        shift = 1 if self.starts_on_sunday else 0
-        week_starts = {day - (day.weekday() + shift) % 7 * DAY for day in days}
+        first_weekday = SUNDAY if self.starts_on_sunday else MONDAY
+        week_starts = {day - ((day.weekday() - first_weekday) % 7) * DAY for day in days}
         weeks: list[_Week] = []
         for week_start in sorted(week_starts):
             week_days = [week_start + number * DAY for number in range(7)]

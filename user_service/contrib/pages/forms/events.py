@@ -145,7 +145,8 @@ class EventForm(SerializerForm):
     @cached_property
     def date_picker(self) -> DatePicker:
         selected = self["dates"].value() or ()
-        # The dates may be on another page of the picker. Each can add a row, so their number is limited.
+        # The dates may be on another page of the picker. Each can add a row, so their number is limited:
+        # to MAX_DATES stored dates and as many selected ones.
         extra_dates = [*self.initial.get("dates", ()), *selected][: 2 * MAX_DATES]
         return DatePicker(
             today=self.today,
@@ -195,15 +196,19 @@ class EventForm(SerializerForm):
         return other_hours
 
     def check_duration(self, event: Event, changed_fields: Collection[str]) -> None:
-        """Add an error if the meeting does not fit into the hours of a day. The API allows that."""
+        """Add an error if the meeting does not fit into the hours of a day. Only the form checks this, not the API."""
         if {"start", "end", "duration"}.isdisjoint(changed_fields):
             return
+        # The modulo covers hours that continue past midnight. It gives 0 for a whole day.
         quarters = (event.end - event.start) % week.QUARTERS_PER_DAY or week.QUARTERS_PER_DAY
         if event.duration > quarters * week.QUARTER_MINUTES:
             self.add_error("duration", gettext("That’s longer than the hours you ask about."))
 
     def resolve_deadline(self, event: Event, changed_fields: Collection[str]) -> int | None:
-        """Return `closes_at` if the form has a deadline that needs saving. Adds an error if it is out of range."""
+        """Return the deadline in minutes since the epoch, or None if it is empty, unchanged or out of range.
+
+        A new time zone changes the deadline too, because it is a local time. One that is out of range adds an error.
+        """
         deadline = self.cleaned_data["closes_at"]
         if not deadline or {"closes_at", "timezone"}.isdisjoint(changed_fields):
             return None
@@ -231,8 +236,8 @@ class EventCreateForm(EventForm):
             return
         event_input = EventCreateSerializer().create(values)
         event = event_input.to_event(created_at=timezone.now())
-        self.check_duration(event, values)
-        self.event_input = replace(event_input, closes_at=self.resolve_deadline(event, values))
+        self.check_duration(event, changed_fields=values.keys())
+        self.event_input = replace(event_input, closes_at=self.resolve_deadline(event, changed_fields=values.keys()))
 
 
 class EventUpdateForm(EventForm):
@@ -271,8 +276,8 @@ class EventUpdateForm(EventForm):
         values = self.validate_with(EventUpdateSerializer, changed_data)
         self.changes = EventUpdateSerializer().create(values)
         event = apply_changes(self.event, self.changes)
-        self.check_duration(event, values)
-        if (closes_at := self.resolve_deadline(event, values)) is not None:
+        self.check_duration(event, changed_fields=values.keys())
+        if (closes_at := self.resolve_deadline(event, changed_fields=values.keys())) is not None:
             self.changes["closes_at"] = closes_at
 
 

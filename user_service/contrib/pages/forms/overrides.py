@@ -15,7 +15,7 @@ from user_service.services.overrides import remove_dates, replace_dates
 from user_service.timeparse import parse_times
 
 AWAY, CUSTOM_TIMES, USUAL_WEEK = "away", "times", "week"
-CHOICES = {
+AVAILABILITY_CHOICES = {
     AWAY: gettext_lazy("Away all day"),
     CUSTOM_TIMES: gettext_lazy("Free only at these times"),
     USUAL_WEEK: gettext_lazy("Back to my usual week"),
@@ -59,7 +59,7 @@ class SetOverridesForm(OverridesForm):
     first = forms.CharField(label=gettext_lazy("First day"), widget=DateInput)
     last = forms.CharField(label=gettext_lazy("Last day (optional)"), widget=DateInput, required=False)
     choice = forms.ChoiceField(
-        label=gettext_lazy("On these days"), choices=CHOICES, widget=forms.RadioSelect, initial=AWAY
+        label=gettext_lazy("On these days"), choices=AVAILABILITY_CHOICES, widget=forms.RadioSelect, initial=AWAY
     )
     times = forms.CharField(
         label=gettext_lazy("Times"),
@@ -76,7 +76,7 @@ class SetOverridesForm(OverridesForm):
         choice = data["choice"]
         if data["times"] and choice != CUSTOM_TIMES:
             message = gettext("To be free at the times that you entered, choose “%(choice)s”.")
-            self.add_error("choice", message % {"choice": CHOICES[CUSTOM_TIMES]})
+            self.add_error("choice", message % {"choice": AVAILABILITY_CHOICES[CUSTOM_TIMES]})
         try:
             intervals = parse_times(data["times"])
         except ValueError as exc:

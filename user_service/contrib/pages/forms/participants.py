@@ -14,7 +14,15 @@ from user_service.contrib.pages.serializers import ResponseFormSerializer
 
 
 class ResponseForm(SerializerForm):
-    """All fields of a response except the cells of the grid."""
+    """All fields of a response except the cells of the grid.
+
+    The view reads these other inputs of the page directly:
+
+    - `free`: The selected cells.
+    - `asked`: The hours of the event that the visitor has seen, in the time zone `asked_in`.
+    - `sure`: The visitor has confirmed a new name.
+    - `by_itself`: The request is an autosave.
+    """
 
     name = forms.CharField(
         label=gettext_lazy("Your name"),
@@ -22,7 +30,7 @@ class ResponseForm(SerializerForm):
         widget=forms.TextInput({"autocomplete": "name", "dir": "auto"}),
     )
     timezone = forms.CharField(widget=forms.HiddenInput)  # of the grid
-    asked_in = forms.CharField(widget=forms.HiddenInput, required=False)  # the event's time zone when it was rendered
+    asked_in = forms.CharField(widget=forms.HiddenInput, required=False)  # the event's time zone at page load
     before = forms.CharField(widget=forms.HiddenInput, required=False)  # the initial name
     shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the initially selected cells
     week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week

@@ -46,6 +46,7 @@ class RescheduleForm(SerializerForm):
         defaults = _to_form_data(event)
         if data is not None:
             submitted = {name: value for name, value in data.items() if value}
+            # The start has no default, so that an empty one is an error.
             data = {**defaults, "begin": "", "suggested": "", **submitted}
         super().__init__(data, initial=defaults)
         self.fields["begin"].label = gettext("Start, in %(zone)s time") % {"zone": self["timezone"].value()}
@@ -75,7 +76,8 @@ class RescheduleForm(SerializerForm):
             self.add_error("begin", gettext("Choose a day and a time."))
         if self.errors:
             return
-        # Clocks go back by 30 or 60 minutes.
+        # When DST ends, a local time occurs twice, 30 or 60 minutes apart. `start` is the first occurrence. Use the
+        # second if that was suggested.
         for later in (start + 30, start + 60):
             if values["suggested"] == str(later) and to_local(later, tz) == to_local(start, tz):
                 start = later

@@ -47,15 +47,16 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
         return ScheduleRequest(replace(event, slot=None, series=None), if_free=None)
 
     start, _, rest = data.get("slot", "").partition("/")
-    end, *extras = rest.split("/")
+    end, *names_or_dates = rest.split("/")
     if_free: ParticipantSelection
     if start:
-        if_free = [*extras, *_get_unseen_names(data, aggregate)]
+        if_free = [*names_or_dates, *_get_unseen_names(data, aggregate)]
     else:
         start, end = _parse_typed_time(data, event)
-        if_free = True
+        if_free = True  # all required participants
 
-    serializer = ScheduleSerializer(data={"start": start, "end": end, **_get_series_data(data, event, extras)})
+    series_data = _get_series_data(data, event, skipped=names_or_dates)
+    serializer = ScheduleSerializer(data={"start": start, "end": end, **series_data})
     serializer.is_valid(raise_exception=True)
     values = serializer.validated_data
     return ScheduleRequest(replace(event, slot=to_slot(values), series=to_series(values)), if_free)

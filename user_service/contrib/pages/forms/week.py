@@ -192,7 +192,8 @@ class WeekForm(SerializerForm):
         if sharing is not None and not keeps_default_rule:
             changes["sharing"] = sharing
         new_week = self._parse_week()
-        if stored.has_week or new_week:  # a user who only changes their name is not "never free"
+        # An empty grid does not give a week to a user who has none yet: an empty week would mean "never free".
+        if stored.has_week or new_week:
             changes["week"] = new_week
 
         submitted = apply_changes(stored, stored.updated_at, **changes)

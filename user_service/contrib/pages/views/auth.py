@@ -106,6 +106,7 @@ def _render_login(
     request: HttpRequest, form: LoginForm, *, provider_error: str = "", status: int = HTTPStatus.OK
 ) -> HttpResponse:
     caller = get_optional_caller(request)
+    # Logging out sets this cookie, but so does a denied login at the provider.
     has_logged_out = openid.PROMPT_COOKIE in request.COOKIES and not (caller or provider_error or form.is_bound)
     context = {
         "form": form,

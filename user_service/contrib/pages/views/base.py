@@ -72,6 +72,7 @@ class Confirmation:
         cancel_label: Replaces "Cancel".
         cancel_url: Replaces the link back to the event.
         alternative_slot: A value for `slot` that the page offers as a third button.
+        redirects: Whether the confirmed request returns a redirect. Only then can a script submit the form.
     """
 
     action: str
@@ -81,6 +82,7 @@ class Confirmation:
     cancel_label: str = ""
     cancel_url: str = ""
     alternative_slot: str = ""
+    redirects: bool = True
 
 
 class ConfirmView(EventPageView):

@@ -49,7 +49,8 @@ class BookingCreateView(PageView):
             raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
         booking = self._build_booking(key)
         # Limit by user if possible, because a whole company may share one IP address.
-        Credentials(address=get_caller(request).email or get_client_address(request)).check_rate_limit(RateLimit.EMAIL)
+        rate_limit_key = get_caller(request).email or get_client_address(request)
+        Credentials(address=rate_limit_key).check_rate_limit(RateLimit.EMAIL)
         try:
             services.save_booking(booking)
         except NotFree as exc:
@@ -66,7 +67,7 @@ class BookingCreateView(PageView):
         form_data = request.POST or request.GET  # a link can prefill the form
         title = form_data.get("title", "").strip()
         data = request.GET.copy()
-        data["title"] = title or "-"  # required by the API, but optional here
+        data["title"] = title or "-"  # the serializer requires a title; this placeholder is removed below
         data["place"] = form_data.get("place", "")
         serializer = PageBookingSerializer(data=data)
         serializer.is_valid(raise_exception=True)

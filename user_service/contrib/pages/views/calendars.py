@@ -49,7 +49,14 @@ class CalendarsPageView(PageView):
         return self._render(email, expanded_name=name, choices=connections.list_choices(email, name))
 
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
-        """Run the action of the button that was pressed."""
+        """Run the action of the button that was pressed.
+
+        - `choose`: Select which calendars of an account are synced. `counts` has their ids.
+        - `feed`: Replace the secret of the bookings feed. The value is the current secret.
+        - `read`: Sync a calendar now.
+        - `remove`: Remove a calendar.
+        - `add`: Add a calendar of this kind.
+        """
         email = require_user_access(request, email)
         if name := request.POST.get("choose"):
             _require_owner(request, email, connections.ONLY_OWNER_CHOOSES)
@@ -102,14 +109,16 @@ class CalendarsPageView(PageView):
         # Render before the policy is built, because it lists the inline styles that have been rendered so far.
         response = render(self.request, self.template_name, context, status=status)
         response.headers["Cache-Control"] = "no-store"  # the form may contain the secret URL of a feed
-        set_security_headers(
-            response, forms=" ".join([CSP_SELF, *get_authorization_origins()])
-        )  # `form-action` applies to redirects too
+        # Adding an account redirects to its provider, and CSP `form-action` applies to redirects too.
+        set_security_headers(response, forms=" ".join([CSP_SELF, *get_authorization_origins()]))
         return response
 
 
 class ConnectView(PageView):
-    """Redirect to the provider's consent page, which redirects back to `ConnectCallbackView`."""
+    """Redirect to the provider's consent page, which redirects back to `ConnectCallbackView`.
+
+    `?lists` also requests the permission to list the calendars of the account.
+    """
 
     http_method_names = ["get"]
 
@@ -140,7 +149,7 @@ class ConnectCallbackView(PageView):
 
 
 def _require_owner(request: HttpRequest, email: str, message: Any) -> None:
-    """Raise PermissionDenied for administrators and API clients."""
+    """Raise PermissionDenied unless the caller is this user. Administrators and API clients are denied too."""
     if not is_owner(request, email):
         raise PermissionDenied(message)
 

@@ -17,7 +17,7 @@ from common.web.views import PageView
 from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.models import EventAggregate, EventChanges
+from user_service.contrib.events.models import Event, EventAggregate, EventChanges
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.services.events import EventWithKey, create_event, delete_event, update_event
 from user_service.contrib.pages import cookies
@@ -73,11 +73,10 @@ class EventCreateView(PageView):
     def _build_form(self, data: QueryDict | None) -> EventCreateForm:
         """Return the form. `?again=ID` fills it in from that event."""
         initial = None
-        if data is None and (template_id := self.request.GET.get("again")):
-            initial = build_initial_data(event_store.get(template_id).event)
-        today = timezone.localdate(
-            timezone=timezones.get_timezone(get_visitor_timezone(self.request) or timezones.DEFAULT_TIMEZONE)
-        )
+        if data is None and (source_event_id := self.request.GET.get("again")):
+            initial = build_initial_data(event_store.get(source_event_id).event)
+        visitor_tz = timezones.get_timezone(get_visitor_timezone(self.request) or timezones.DEFAULT_TIMEZONE)
+        today = timezone.localdate(timezone=visitor_tz)
         return EventCreateForm(data, today=today, starts_on_sunday=week_starts_on_sunday(self.request), initial=initial)
 
 
@@ -157,7 +156,11 @@ class EventUpdateView(ConfirmView):
         )
 
     def _get_confirmation(self, aggregate: EventAggregate, changes: EventChanges) -> Confirmation | None:
-        """Ask before responses become outdated, and before keeping a scheduled time that may no longer fit."""
+        """Return the next confirmation that the changes need, if any."""
+        return self._get_days_confirmation(aggregate, changes) or self._get_time_confirmation(aggregate.event, changes)
+
+    def _get_days_confirmation(self, aggregate: EventAggregate, changes: EventChanges) -> Confirmation | None:
+        """Confirm a switch between dates and weekdays, which makes all responses outdated."""
         event = aggregate.event
         count = len(aggregate.participants)
         other_days_field = "weekdays" if event.dates else "dates"
@@ -174,13 +177,15 @@ class EventUpdateView(ConfirmView):
             return Confirmation(
                 action=other_days_field, title=title, text=text, confirm_label=gettext("Change the days")
             )
+        return None
 
+    def _get_time_confirmation(self, event: Event, changes: EventChanges) -> Confirmation | None:
+        """Confirm that the scheduled time stays, although it may no longer fit the event."""
         if event.slot and changes.keys() & _TIME_FIELDS and not self.is_confirmed("keep"):
+            time = format_slot(event.slot, timezones.get_timezone(event.timezone), get_page_language(self.request))
             text = gettext(
                 "You have agreed on %(time)s. This change doesn’t move it: for that, choose another time on the page."
-            ) % {
-                "time": format_slot(event.slot, timezones.get_timezone(event.timezone), get_page_language(self.request))
-            }
+            ) % {"time": time}
             return Confirmation(
                 action="keep",
                 title=gettext("Keep the agreed time?"),

@@ -61,6 +61,7 @@ class ManageParticipantsView(ConfirmView):
                 title=gettext("New link for %(name)s?") % {"name": name},
                 text=text % {"name": name},
                 confirm_label=gettext("Make a new link"),
+                redirects=False,
             )
             return self.render_confirmation(confirmation)
 
@@ -113,7 +114,9 @@ class SwitchParticipantView(EventPageView):
             keys_by_name = authentication.get_other_identities(request, aggregate, caller)
             name = request.POST.get("person")
             if name in keys_by_name:
-                key = keys_by_name[name] or generate_key()
+                key = keys_by_name[name]
+                if key == authentication.LOGIN_KEY:
+                    key = generate_key()  # it belongs to no participant, so the login identifies the visitor
             else:
                 key = generate_key()
                 if Credentials(caller=caller).get_own_participant(aggregate):

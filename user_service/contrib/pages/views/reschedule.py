@@ -80,15 +80,17 @@ def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> Que
     """Return the query of *Find a time*, or None if the booking has no attendees. Those who declined are optional."""
     event, caller, now = aggregate.event, get_credentials(request).caller, timezone.now()
     check_can_book(caller, aggregate)  # the URL reveals the attendees' emails
-    attendees = [participant.email for participant in aggregate.user_participants]
-    declined = [participant.email for participant in get_invitable_again(caller, aggregate)]
+    required = [participant.email for participant in aggregate.user_participants]
+    optional = [participant.email for participant in get_invitable_again(caller, aggregate)]
+    if not required:  # everyone has declined, but a search needs required attendees
+        required, optional = optional, []
     current = event.next_meeting(now)
-    if not (current and (attendees or declined)):
+    if not (current and required):
         return None
     start, end = compute_search_dates(event, now)
     params = QueryDict(mutable=True)
-    params.setlist("attendees", pack_emails(attendees or declined))
-    params.setlist("optional_attendees", pack_emails(declined if attendees else []))
+    params.setlist("attendees", pack_emails(required))
+    params.setlist("optional_attendees", pack_emails(optional))
     values = {
         "duration": min(event.duration, MAX_DURATION_MINUTES),
         "repeat": event.series.repeat if event.series else None,

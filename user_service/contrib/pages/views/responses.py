@@ -101,7 +101,8 @@ class EventDetailView(EventPageView):
         data = form_state.form.cleaned_data
         name = data["name"]
         participant = form_state.participant
-        if participant and name and not aggregate.get_participant(name) and "sure" not in self.request.POST:
+        is_confirmed = "sure" in self.request.POST
+        if participant and name and not is_confirmed and not aggregate.get_participant(name):  # a rename
             raise ConfirmationRequired(
                 gettext("Is %(before)s now called %(name)s?") % {"before": participant.name, "name": name}
             )
@@ -145,7 +146,7 @@ class EventDetailView(EventPageView):
         name = self.request.GET.get("person")
         participant = aggregate.get_participant(name) if name else None
         if name is not None and credentials.is_organizer(aggregate.event):
-            return participant
+            return participant  # None if the organizer is adding a participant
         if participant and credentials.is_participant(participant):
             return participant
         return credentials.get_own_participant(aggregate)

@@ -63,7 +63,7 @@ class ScheduleView(ConfirmView):
     ) -> HttpResponse:
         """Schedule the poll, or ask for confirmation if that replaces another time or causes conflicts."""
         event = aggregate.event
-        # The current schedule is the action, so a confirmation becomes invalid when the schedule changes.
+        # The confirmation is identified by the schedule that it replaces, so it becomes invalid if that changes.
         current_schedule = format_meetings_value(event.occurrences, event.meetings)
         if current_schedule and not self.is_confirmed(current_schedule):
             if new_event == event:  # the form was submitted twice
@@ -95,14 +95,13 @@ class ScheduleView(ConfirmView):
         return self._schedule(new_event, if_free=None)
 
     def _toggle_date(self, aggregate: EventAggregate, series: Series) -> HttpResponse:
+        """Skip or restore one date. The series then starts with its first remaining meeting."""
         event = aggregate.event
         occurrences = event.all_occurrences
         meetings = event.meetings
-        skipped = set()
-        for day, slot in occurrences.items():
-            is_skipped = slot not in meetings or str(day) == self.request.POST.get("skip")
-            if is_skipped and str(day) != self.request.POST.get("hold"):
-                skipped.add(day)
+        date_to_skip, date_to_restore = self.request.POST.get("skip"), self.request.POST.get("hold")
+        skipped = {day for day, slot in occurrences.items() if slot not in meetings or str(day) == date_to_skip}
+        skipped = {day for day in skipped if str(day) != date_to_restore}
         remaining = [slot for day, slot in occurrences.items() if day not in skipped]
         if not remaining:
             raise InvalidRequest(gettext("Choose a day and a time."))
@@ -119,11 +118,12 @@ class ScheduleView(ConfirmView):
     def _get_series_confirmation(
         self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection
     ) -> Confirmation | None:
-        """Ask if, on some date of the series, nobody is free, or a participant who is required or in `if_free` is not.
+        """Return a confirmation if the series has a date on which it lacks a needed participant, or everyone.
 
-        The suggestion has already shown which other participants are missing.
+        A participant is needed if they are required or in `if_free`. The suggestion has already shown which other
+        participants are missing.
         """
-        if if_free is True:
+        if if_free is True:  # all required participants
             needed_names = [participant.name for participant in aggregate.required_participants]
         else:
             needed_names = [
@@ -140,13 +140,13 @@ class ScheduleView(ConfirmView):
         days_by_absent_names: dict[str, list[str]] = {}
         for meeting in new_event.meetings:
             absent_names = [name for name, slots in conflicts.items() if meeting in slots]
-            if len(absent_names) != len(participants):
+            is_everyone_absent = len(absent_names) == len(participants)
+            if not is_everyone_absent:
                 absent_names = [name for name in needed_names if name in absent_names]
             if absent_names:
                 start, _ = meeting
-                days_by_absent_names.setdefault(format_truncated_list(absent_names), []).append(
-                    format_day(to_local(start, tz), language)
-                )
+                day = format_day(to_local(start, tz), language)
+                days_by_absent_names.setdefault(format_truncated_list(absent_names), []).append(day)
             else:
                 possible_meetings.append(meeting)
         if not days_by_absent_names:

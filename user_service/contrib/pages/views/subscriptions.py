@@ -14,7 +14,7 @@ from common.api.exceptions import InvalidRequest
 from common.web.i18n import get_page_language
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants
-from user_service.contrib.events.models import MAX_PARTICIPANTS
+from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
@@ -45,8 +45,9 @@ class SubscriptionView(ConfirmView):
             confirmation = Confirmation(
                 action="mail",
                 title=gettext("Mail to %(email)s?") % {"email": email},
-                text=_describe_subscription(),
+                text=_format_subscription_text(),
                 confirm_label=gettext("Yes, mail me"),
+                redirects=False,
             )
             return self.render_confirmation(confirmation)
         return super().get(request, event_id)
@@ -64,7 +65,7 @@ class SubscriptionView(ConfirmView):
 
     def _subscribe(self, event_id: str, subscription: tokens.Subscription) -> HttpResponse:
         subscriptions.subscribe(event_id, subscription)
-        response = self._render_message(gettext("We’ll keep you posted"), _describe_subscription())
+        response = self._render_message(gettext("We’ll keep you posted"), _format_subscription_text())
         if subscription.participant_key:  # the email may be opened on another device
             cookies.set_key(self.request, response, event_id, subscription.participant_key)
         return response
@@ -86,17 +87,19 @@ class SubscriptionView(ConfirmView):
         language = get_page_language(self.request)
         if is_organizer:
             response_count = _parse_response_count(self.request.POST.get("count") or "0")
-            subscriptions.request_subscription(event, tokens.Subscription(email, "", response_count, language))
+            subscription = tokens.Subscription(
+                email=email, participant_digest="", response_count=response_count, language=language
+            )
+            subscriptions.request_subscription(event, subscription)
         elif participant:
-            # A participant who is identified by their login may hold a key that belongs to nobody.
-            key = (
-                credentials.key
-                if credentials.key and Credentials(key=credentials.key).get_own_participant(aggregate)
-                else ""
+            subscription = tokens.Subscription(
+                email=email,
+                participant_digest=participant.key_digest,
+                response_count=0,
+                language=language,
+                participant_key=_get_participant_key(aggregate, credentials.key),
             )
-            subscriptions.request_subscription(
-                event, tokens.Subscription(email, participant.key_digest, 0, language, key)
-            )
+            subscriptions.request_subscription(event, subscription)
         else:
             subscriptions.resend_unsubscribe_link(aggregate, email)
 
@@ -108,6 +111,11 @@ class SubscriptionView(ConfirmView):
         return render(self.request, self.template_name, context)
 
 
+def _get_participant_key(aggregate: EventAggregate, key: str | None) -> str:
+    """Return the key if it belongs to a participant, or else "". That of a logged-in user may belong to nobody."""
+    return key if key and Credentials(key=key).get_own_participant(aggregate) else ""
+
+
 def _parse_email(text: str) -> str:
     try:
         return parse_email(text)
@@ -116,10 +124,11 @@ def _parse_email(text: str) -> str:
 
 
 def _parse_response_count(text: str) -> int:
+    # Only the first digits are converted, because int() raises ValueError for thousands of them.
     if not text.isdecimal() or int(text[:4]) > MAX_PARTICIPANTS:
         raise TooManyParticipants
     return int(text)
 
 
-def _describe_subscription() -> str:
+def _format_subscription_text() -> str:
     return gettext("We’ll mail you the agreed time for your calendar, and any changes.")

@@ -41,7 +41,8 @@ class JoinView(PageView):
 
         caller = get_caller(request)
         visitor_email = caller.email or get_visitor_email(request)
-        if "email" in request.GET and (not visitor_email or caller.has_scope(Scope.WRITE_USERS)):
+        may_choose_user = not visitor_email or caller.has_scope(Scope.WRITE_USERS)
+        if "email" in request.GET and may_choose_user:
             form = UserLookupForm(request.GET)
             if form.is_valid():
                 return _redirect_to_week(request, form.cleaned_data["email"])
@@ -127,4 +128,5 @@ def _render_join(
         "notice": notice,
         "next_url": get_next_url(request),
     }
-    return render(request, "user_service/join.html", context, status=max(create_form.status, lookup_form.status))
+    status = max(create_form.status, lookup_form.status)  # the error status of either form, or else 200
+    return render(request, "user_service/join.html", context, status=status)
