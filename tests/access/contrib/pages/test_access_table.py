@@ -37,7 +37,7 @@ ELSEWHERE = ("/login/", "/connect/", "/nothing")
 class Row(NamedTuple):
     """An endpoint, and who may use it."""
 
-    call: str
+    endpoint: str
     callers: set[str]
 
 
@@ -45,21 +45,21 @@ class Caller(NamedTuple):
     """A caller's credentials, and the path parameters of their own records, if any."""
 
     name: str
-    sent: dict[str, Any]
+    request_kwargs: dict[str, Any]
     own: dict[str, str]
 
 
-def read_table() -> Iterator[Row]:
+def parse_table() -> Iterator[Row]:
     """Return the rows of the table, one for each endpoint."""
     page = (SOURCE / "user_service/access/README.md").read_text()
     lines = page.partition("## Who sees what")[2].partition("## Scopes")[0].splitlines()
     for line in [line for line in lines if line.startswith("|")][2:]:
         _, _, who, where, _ = line.split("|")
-        for call in re.findall("`([^`]+)`", where):
-            yield Row(call, set(who.replace("`", "").strip().split(", ")))
+        for endpoint in re.findall("`([^`]+)`", where):
+            yield Row(endpoint, set(who.replace("`", "").strip().split(", ")))
 
 
-TABLE = list(read_table())
+TABLE = list(parse_table())
 
 
 @pytest.fixture
@@ -113,20 +113,22 @@ def may_see(caller: Caller, row: Row, *, is_own: bool) -> bool:
     return caller.name in row.callers and (is_own or caller.name != PERSON)
 
 
-def is_permitted(session: requests.Session, url: str, call: str, values: dict[str, str], sent: dict[str, Any]) -> bool:
+def is_permitted(
+    session: requests.Session, url: str, endpoint: str, values: dict[str, str], request_kwargs: dict[str, Any]
+) -> bool:
     """Send a request, and return whether it was permitted."""
-    path, _, name = call.removeprefix("POST ").format(**values).partition("?")
+    path, _, name = endpoint.removeprefix("POST ").format(**values).partition("?")
     value = values["event" if name == "event" else "email"]
-    if call.startswith("POST "):
-        headers = {"Sec-Fetch-Site": "same-origin", **sent.get("headers", {})}
+    if endpoint.startswith("POST "):
+        headers = {"Sec-Fetch-Site": "same-origin", **request_kwargs.get("headers", {})}
         body = {name: {"event": value, "events": {values["event"]: 0}}.get(name, [value])}
-        response = session.post(url + path, json=body, timeout=30, **sent | {"headers": headers})
+        response = session.post(url + path, json=body, timeout=30, **request_kwargs | {"headers": headers})
     else:
         query = {name: value} if name else {}
-        response = session.get(url + path, params=query, timeout=30, allow_redirects=False, **sent)
+        response = session.get(url + path, params=query, timeout=30, allow_redirects=False, **request_kwargs)
     session.cookies.clear()
     is_denied = response.status_code in (401, 403, 404) or response.headers.get("Location", "").startswith("/login")
-    assert is_denied or response.status_code in (200, 302), (call, response.status_code, response.text)
+    assert is_denied or response.status_code in (200, 302), (endpoint, response.status_code, response.text)
     return not is_denied
 
 
@@ -138,29 +140,29 @@ def test_access_matches_the_documented_table(
     with requests.Session() as session:
         for caller, row in product(callers, TABLE):
             redis.delete(keys.rate_limit(ANN))  # this many requests would exceed the rate limit
-            if EVERYONE in row.callers and caller.sent:
+            if EVERYONE in row.callers and caller.request_kwargs:
                 continue  # test_every_route.py shows that these ignore credentials
-            is_personal = re.search("{(email|name|token)}|[?](attendees|email)", row.call)
+            is_personal = re.search("{(email|name|token)}|[?](attendees|email)", row.endpoint)
             records = [caller.own, others] if is_personal and caller.own is not others else [caller.own]
-            for values, service in product(records, get_services(row.call)):
+            for values, service in product(records, get_services(row.endpoint)):
                 is_own = values is not others
-                is_seen = is_permitted(session, system[service].url, row.call, values, caller.sent)
+                is_seen = is_permitted(session, system[service].url, row.endpoint, values, caller.request_kwargs)
                 if is_seen != may_see(caller, row, is_own=is_own):
-                    wrong.append(f"{caller.name}, {row.call}, {service}, own: {is_own}, seen: {is_seen}")
+                    wrong.append(f"{caller.name}, {row.endpoint}, {service}, own: {is_own}, seen: {is_seen}")
 
     assert wrong == []
 
 
-def get_services(call: str) -> list[str]:
+def get_services(endpoint: str) -> list[str]:
     """Return the services that serve the path of an endpoint."""
-    pattern = build_pattern(call)
+    pattern = build_pattern(endpoint)
     names = ("user-service", "availability-service", "suggestion-service")
     return [name for name in names if any(pattern.fullmatch(route.path) for route in get_routes(name))]
 
 
-def build_pattern(call: str) -> re.Pattern[str]:
+def build_pattern(endpoint: str) -> re.Pattern[str]:
     """Return the pattern of the example paths of an endpoint."""
-    path = call.removeprefix("POST ").partition("?")[0]
+    path = endpoint.removeprefix("POST ").partition("?")[0]
     return re.compile(re.sub(r"\{(\w+)\}", lambda found: PATTERNS.get(found[1], "[^/]+"), path))
 
 
@@ -171,7 +173,7 @@ PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["
 def test_table_lists_every_readable_endpoint(service: str, root: str, system: dict[str, Service]) -> None:
     missing = []
     for path in sorted({route.path for route in get_routes(service)}):
-        if path.startswith(ELSEWHERE) or any(build_pattern(row.call).fullmatch(path) for row in TABLE):
+        if path.startswith(ELSEWHERE) or any(build_pattern(row.endpoint).fullmatch(path) for row in TABLE):
             continue
         response = requests.get(
             system[service].url + path, headers=auth_headers(root), timeout=30, allow_redirects=False

@@ -331,14 +331,14 @@ def test_browsable_api_works_under_a_session(ann: str, browser: Browser) -> None
     )
 
 
-def at_provider(email: str) -> str:
+def log_in_at_provider(email: str) -> str:
     """Log in at an OpenID provider that has verified this email, and return the session."""
     return start_session(authenticate_claims(Claims("anyone", "1-anyone", email, frozenset(), "-"))).secret
 
 
 @pytest.mark.parametrize("page", [None, "/week"])
 def test_session_continues_after_signing_up(api_request: APIRequest, page: str | None) -> None:
-    session = at_provider(ANN)
+    session = log_in_at_provider(ANN)
     if page:
         browser = Client()
         browser.cookies[authentication.SESSION_COOKIE] = session
@@ -352,7 +352,7 @@ def test_session_continues_after_signing_up(api_request: APIRequest, page: str |
 
 def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(api_request: APIRequest, root: str) -> None:
     """The email may belong to another person by then, whose record the first owner must not read."""
-    first = at_provider(ANN)
+    first = log_in_at_provider(ANN)
     assert api_request("GET", "/me", first).status_code == 200
 
     with time_machine.travel(datetime.now(UTC) + timedelta(days=2), tick=True):
@@ -366,7 +366,7 @@ def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(api_reque
             == 201
         )
         assert api_request("GET", f"/users/{ANN}", first).status_code == 401
-        assert api_request("GET", f"/users/{ANN}", at_provider(ANN)).status_code == 200
+        assert api_request("GET", f"/users/{ANN}", log_in_at_provider(ANN)).status_code == 200
 
 
 @pytest.mark.parametrize("forget", [True, False])
@@ -408,7 +408,7 @@ def test_responses_to_a_token_or_a_session_are_in_no_shared_cache(api_request: A
 def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, browser: Browser, settings: Any) -> None:
     settings.OIDC_CLIENT_ID = "w2meet"
 
-    def read(client: Client, path: str, language: str) -> set[str]:
+    def get_texts(client: Client, path: str, language: str) -> set[str]:
         response = client.get(path, headers={"Accept-Language": language})
         assert response.status_code in (200, 403, 404, 503), path
         texts = re.findall(r">([^<>]*[a-z]{2}[^<>]*)<", response.content.decode().partition("<body>")[2])
@@ -419,6 +419,6 @@ def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, brows
     pages = [(stranger, "/login"), (stranger, "/login/provider"), (stranger, "/login/callback")]
     with closed_port() as settings.OIDC_ISSUER:
         for client, path in [*pages, (logged_in, "/login"), (logged_in, "/login/tokens")]:
-            same = read(client, path, "en") & read(client, path, language)
+            same = get_texts(client, path, "en") & get_texts(client, path, language)
 
             assert {text for text in same if ANN not in text} <= {"W2Meet", "Token", "A test"}, path

@@ -17,11 +17,11 @@ WEEK = f"/week/{ANN}"
 def visitor(ann: str) -> Client:
     """A browser without scripts in which Ann has logged in."""
     visitor = Client(enforce_csrf_checks=True)
-    send(visitor, "/login", token=ann)
+    submit(visitor, "/login", token=ann)
     return visitor
 
 
-def read(page: Any) -> dict[str, Any]:
+def get_form_data(page: Any) -> dict[str, Any]:
     """Return what the form of a page would send, without the hours."""
     text = page.content.decode()
     fields = re.findall(r'<input type="(?:hidden|text)" name="(\w+)"[^>]*? value="([^"]*)"', text)
@@ -30,36 +30,36 @@ def read(page: Any) -> dict[str, Any]:
     return {name: html.unescape(value) for name, value in fields} | {"timezone": "UTC"}
 
 
-def send(visitor: Client, path: str, **changes: Any) -> Any:
+def submit(visitor: Client, path: str, **changes: Any) -> Any:
     """Submit the form of a page as a browser does."""
-    return visitor.post(path, read(visitor.get(path)) | changes, headers={"Origin": OWN})
+    return visitor.post(path, get_form_data(visitor.get(path)) | changes, headers={"Origin": OWN})
 
 
-def sharing(visitor: Client) -> Any:
+def fetch_sharing(visitor: Client) -> Any:
     """Return Ann's sharing rule from the API."""
     return visitor.get(f"/users/{ANN}/sharing").json()
 
 
 def test_rule_is_saved_together_with_the_week(visitor: Client) -> None:
-    shown = read(visitor.get(WEEK))
+    shown = get_form_data(visitor.get(WEEK))
     assert (shown["rule"], shown["people"]) == ("everyone", "")
 
     people = f'"Builder, Bob" <{BOB.upper()}>, cyd@example.org\nmailto:dan@example.org'
-    saved = send(visitor, WEEK, rule="list", people=people, hours=["6.8"])
+    saved = submit(visitor, WEEK, rule="list", people=people, hours=["6.8"])
 
     assert (saved.status_code, saved["Location"]) == (302, f"{WEEK}#saved")
     listed = [BOB, "cyd@example.org", "dan@example.org"]
-    assert sharing(visitor) == {"rule": "list", "people": listed}
+    assert fetch_sharing(visitor) == {"rule": "list", "people": listed}
     (interval,) = visitor.get(f"/users/{ANN}/availability").json()["intervals"]
     assert interval == {"day": "sunday", "start": "08:00", "end": "09:00"}
     page = visitor.get(WEEK)
-    assert (read(page)["rule"], read(page)["people"].split()) == ("list", listed)
+    assert (get_form_data(page)["rule"], get_form_data(page)["people"].split()) == ("list", listed)
     assert "Who can see when I’m free: <b>Only these people</b>" in page.content.decode()
 
 
 def test_saved_rule_applies(visitor: Client, bob: str, api_request: APIRequest) -> None:
     for rule, people, status in (("nobody", BOB, 404), ("list", "", 404), ("list", BOB, 200), ("everyone", "", 200)):
-        assert send(visitor, WEEK, rule=rule, people=people).status_code == 302
+        assert submit(visitor, WEEK, rule=rule, people=people).status_code == 302
 
         assert api_request("GET", f"/users/{ANN}/availability", bob).status_code == status
 
@@ -72,32 +72,32 @@ def test_saved_rule_applies(visitor: Client, bob: str, api_request: APIRequest) 
     ],
 )
 def test_error_appears_at_its_field_and_nothing_is_saved(people: str, message: str, visitor: Client) -> None:
-    response = send(visitor, WEEK, rule="list", people=people, name="Changed")
+    response = submit(visitor, WEEK, rule="list", people=people, name="Changed")
 
     assert response.status_code == 400
     page = response.content.decode()
     assert message in re.findall(r'id="id_people_error">(.*?)</ul>', page, re.DOTALL)[0]
     assert re.search(r"<details[^>]* open>\s*<summary>Who can see", page)
     assert re.search(r'<textarea name="people"[^>]*autofocus', page)
-    assert (read(response)["rule"], read(response)["people"]) == ("list", people)
-    assert sharing(visitor) == {"rule": "everyone", "people": []}
+    assert (get_form_data(response)["rule"], get_form_data(response)["people"]) == ("list", people)
+    assert fetch_sharing(visitor) == {"rule": "everyone", "people": []}
     assert visitor.get(f"/users/{ANN}").json()["name"] == "Ann"
 
 
 def test_unchanged_rule_follows_the_setting(visitor: Client, settings: Any) -> None:
-    assert send(visitor, WEEK, name="Anna").status_code == 302
+    assert submit(visitor, WEEK, name="Anna").status_code == 302
     settings.SHARING = "nobody"
-    assert sharing(visitor)["rule"] == "nobody"
+    assert fetch_sharing(visitor)["rule"] == "nobody"
 
     settings.SHARING = "everyone"
-    assert send(visitor, WEEK, rule="nobody").status_code == 302
-    assert send(visitor, WEEK, rule="everyone").status_code == 302
+    assert submit(visitor, WEEK, rule="nobody").status_code == 302
+    assert submit(visitor, WEEK, rule="everyone").status_code == 302
     settings.SHARING = "nobody"
-    assert sharing(visitor)["rule"] == "everyone"
+    assert fetch_sharing(visitor)["rule"] == "everyone"
 
 
 def test_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRequest) -> None:
-    form = read(visitor.get(WEEK))
+    form = get_form_data(visitor.get(WEEK))
     api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB]})
 
     stale = visitor.post(WEEK, form | {"rule": "nobody"}, headers={"Origin": OWN})
@@ -105,18 +105,18 @@ def test_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRe
     assert stale.status_code == 412
     rows = re.findall(r"<th scope=\"row\">(.*?)</th><td>(.*?)</td><td>(.*?)</td>", stale.content.decode())
     assert rows[-1] == ("Who can see it ≠", f"Only these people: {BOB}", "Nobody")
-    assert visitor.post(WEEK, read(stale), headers={"Origin": OWN}).status_code == 302
-    assert sharing(visitor)["rule"] == "nobody"
+    assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN}).status_code == 302
+    assert fetch_sharing(visitor)["rule"] == "nobody"
 
 
 def test_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:
-    send(visitor, WEEK, rule="list", people=BOB)
-    form = read(visitor.get(WEEK))
+    submit(visitor, WEEK, rule="list", people=BOB)
+    form = get_form_data(visitor.get(WEEK))
     for name in ("rule", "people", "is_default"):
         del form[name]
 
     assert visitor.post(WEEK, form, headers={"Origin": OWN}).status_code == 302
-    assert sharing(visitor) == {"rule": "list", "people": [BOB]}
+    assert fetch_sharing(visitor) == {"rule": "list", "people": [BOB]}
 
 
 @pytest.mark.usefixtures("ann")

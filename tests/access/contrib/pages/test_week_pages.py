@@ -24,7 +24,7 @@ def _keys(settings: Any) -> None:
     settings.CALENDAR_KEYS = ["MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="]
 
 
-def stored(api_request: APIRequest, token: str) -> list[int]:
+def count_stored(api_request: APIRequest, token: str) -> list[int]:
     """Return how many overrides and calendars Ann has."""
     return [len(api_request("GET", f"/users/{ANN}/{what}", token).json()[what]) for what in ("overrides", "calendars")]
 
@@ -42,7 +42,7 @@ def test_users_change_their_own_pages(ann: str, api_request: APIRequest) -> None
     for path, change in CHANGES.items():
         assert submit_form(browser, path, **change).status_code == 302
 
-    assert stored(api_request, ann) == [1, 1]
+    assert count_stored(api_request, ann) == [1, 1]
 
 
 def test_other_pages_need_an_administrator(ann: str, bob: str, root: str, api_request: APIRequest) -> None:
@@ -55,18 +55,18 @@ def test_other_pages_need_an_administrator(ann: str, bob: str, root: str, api_re
         for rejected in read, changed:
             assert rejected.status_code == 403
             assert f"This is the week of {ANN}, and you are logged in as bob@example.org." in rejected.content.decode()
-    assert stored(api_request, ann) == [0, 0]
+    assert count_stored(api_request, ann) == [0, 0]
 
     administrator = log_in(root)
     for path, change in CHANGES.items():
         assert submit_form(administrator, path, **change).status_code == 302
-    assert stored(api_request, ann) == [1, 1]
+    assert count_stored(api_request, ann) == [1, 1]
 
 
 @pytest.mark.parametrize("path", CHANGES)
 def test_cross_origin_changes_are_rejected(ann: str, api_request: APIRequest, path: str) -> None:
     assert submit_form(log_in(ann), path, origin=OTHER_ORIGIN, **CHANGES[path]).status_code == 403
-    assert stored(api_request, ann) == [0, 0]
+    assert count_stored(api_request, ann) == [0, 0]
 
 
 def test_too_many_requests_return_a_page_with_the_time_to_wait(ann: str, settings: Any) -> None:

@@ -38,15 +38,15 @@ def draw(client: APIClient, users: Service) -> Draw:
     return send_query
 
 
-def hours(drawn: ET.Element) -> list[ET.Element]:
+def get_hours(image: ET.Element) -> list[ET.Element]:
     """Return the hours of an image, without its legend."""
-    return [group for group in drawn.iter("g") if group.find("title") is not None]
+    return [group for group in image.iter("g") if group.find("title") is not None]
 
 
-def areas(drawn: ET.Element) -> list[tuple[float, float, float, float]]:
+def get_areas(image: ET.Element) -> list[tuple[float, float, float, float]]:
     """Return left, top, width and height of each hour, relative to the first day and including the line after it."""
     actual = []
-    for group in hours(drawn):
+    for group in get_hours(image):
         sides = {name: float(value) for name, value in group.find("rect").attrib.items()}  # type: ignore[union-attr]
         actual.append((sides["x"] - LEFT_MARGIN, sides["y"] - HEADER_HEIGHT, sides["width"] + 1, sides["height"] + 1))
     return actual
@@ -55,13 +55,13 @@ def areas(drawn: ET.Element) -> list[tuple[float, float, float, float]]:
 def test_cells_match_the_json(store_user: StoreUser, draw: Draw, client: APIClient) -> None:
     group = store_user("ann", "monday 09-12"), store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 
-    drawn = draw(*group, **WEEK)
+    image = draw(*group, **WEEK)
 
     actual = client.get(PATH, {"attendees": group, **WEEK}).json()
     expected = [hour for day in actual["days"] for hour in day["hours"]]
     expected = [hour for hour in expected if 9 <= int(hour["start"][11:13]) < 13]  # no one is free earlier or later
-    assert len(hours(drawn)) == len(expected) == 7 * 4
-    for cell, hour in zip(hours(drawn), expected, strict=True):
+    assert len(get_hours(image)) == len(expected) == 7 * 4
+    for cell, hour in zip(get_hours(image), expected, strict=True):
         free, partly = hour["available_count"], hour["partly_count"]
         assert cell.findtext("text", "") == f"{free or ''}{'+' if partly else ''}"
         assert f"{hour['start'][11:16]} to {hour['end'][11:16]}: {free} of 2 free" in (cell.findtext("title") or "")
@@ -70,11 +70,11 @@ def test_cells_match_the_json(store_user: StoreUser, draw: Draw, client: APIClie
 
 
 def test_image_has_a_title_and_description_for_screen_readers(store_user: StoreUser, draw: Draw) -> None:
-    drawn = draw(store_user("ann", "monday 09-11"), **MONDAY)
+    image = draw(store_user("ann", "monday 09-11"), **MONDAY)
 
-    assert drawn.attrib["role"] == "img"
-    texts = {element.get("id"): element.text for element in drawn.iter()}
-    title, description = (texts[name] for name in drawn.attrib["aria-labelledby"].split())
+    assert image.attrib["role"] == "img"
+    texts = {element.get("id"): element.text for element in image.iter()}
+    title, description = (texts[name] for name in image.attrib["aria-labelledby"].split())
     assert title == "When the one person asked is free, from 2026-11-23 to 2026-11-24, UTC"
     assert description == "Best is Mon 23 Nov 09:00 to 10:00: 1 of 1 free. There are 2 such hours."
 
@@ -87,17 +87,17 @@ def test_best_hours_are_those_in_which_the_meeting_is_possible(store_user: Store
         store_user("ben", "monday 09-10"),
     )
 
-    drawn = draw(teacher, optional_attendees=others, **MONDAY)
+    image = draw(teacher, optional_attendees=others, **MONDAY)
 
-    marks = [(cell.findtext("text"), cell.attrib["class"].split()[1:]) for cell in hours(drawn)]
+    marks = [(cell.findtext("text"), cell.attrib["class"].split()[1:]) for cell in get_hours(image)]
     assert marks == [("2", ["unfit"]), ("1", []), ("2", ["best"])]
 
 
 def test_no_hour_is_best_if_no_one_is_free(store_user: StoreUser, draw: Draw) -> None:
-    drawn = draw(store_user("ann"), **MONDAY)
+    image = draw(store_user("ann"), **MONDAY)
 
-    assert not [cell for cell in hours(drawn) if "best" in cell.attrib["class"]]
-    assert "No one is free for a whole hour." in [element.text for element in drawn.iter("desc")]
+    assert not [cell for cell in get_hours(image) if "best" in cell.attrib["class"]]
+    assert "No one is free for a whole hour." in [element.text for element in image.iter("desc")]
 
 
 @pytest.mark.parametrize(
@@ -108,13 +108,13 @@ def test_no_hour_is_best_if_no_one_is_free(store_user: StoreUser, draw: Draw) ->
 def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
     store_user: StoreUser, draw: Draw, date: str, end: str, cells: int, row: int
 ) -> None:
-    drawn = draw(store_user("ann", *ALWAYS), start=date, end=end, timezone="Europe/Berlin")
+    image = draw(store_user("ann", *ALWAYS), start=date, end=end, timezone="Europe/Berlin")
 
-    rows = Counter(round(top / ROW_HEIGHT) for _, top, _, _ in areas(drawn))
+    rows = Counter(round(top / ROW_HEIGHT) for _, top, _, _ in get_areas(image))
     assert rows.total() == cells
     assert rows[row] == cells - 23
     assert all(count == 1 for hour, count in rows.items() if hour != row)
-    assert not overlapping(areas(drawn))
+    assert not overlapping(get_areas(image))
 
 
 @pytest.mark.parametrize(
@@ -133,18 +133,18 @@ def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
 def test_times_near_a_dst_change_include_their_offset(
     store_user: StoreUser, draw: Draw, zone: str, date: str, expected: list[str]
 ) -> None:
-    drawn = draw(store_user("ann", *ALWAYS), start=date, end=f"{date[:-2]}{int(date[-2:]) + 1:02}", timezone=zone)
+    image = draw(store_user("ann", *ALWAYS), start=date, end=f"{date[:-2]}{int(date[-2:]) + 1:02}", timezone=zone)
 
-    labels = [group.findtext("title") or "" for group in hours(drawn)]
+    labels = [group.findtext("title") or "" for group in get_hours(image)]
     day = f"{datetime.fromisoformat(date):%a %-d %b}"
     assert all(f"{day} {label}: 1 of 1 free" in labels for label in expected)
     assert len(set(labels)) == len(labels)
 
 
 def test_partial_hour_fills_a_part_of_its_row(store_user: StoreUser, draw: Draw) -> None:
-    drawn = draw(store_user("ann"), start="2026-11-23T08:00Z", end="2026-11-23T10:00Z", timezone="Asia/Kathmandu")
+    image = draw(store_user("ann"), start="2026-11-23T08:00Z", end="2026-11-23T10:00Z", timezone="Asia/Kathmandu")
 
-    actual = [(top / ROW_HEIGHT, height / ROW_HEIGHT) for _, top, _, height in areas(drawn)]
+    actual = [(top / ROW_HEIGHT, height / ROW_HEIGHT) for _, top, _, height in get_areas(image)]
     assert actual == [(0.75, 0.25), (1, 1), (2, 0.75)]
 
 
@@ -153,7 +153,7 @@ def test_cells_do_not_overlap_at_a_dst_change_of_30_minutes(store_user: StoreUse
     end = start.replace("04-04", "04-06").replace("10-03", "10-05")
 
     assert not overlapping(
-        areas(draw(store_user("ann", *ALWAYS), start=start, end=end, timezone="Australia/Lord_Howe"))
+        get_areas(draw(store_user("ann", *ALWAYS), start=start, end=end, timezone="Australia/Lord_Howe"))
     )
 
 
@@ -170,16 +170,16 @@ def overlapping(actual: list[tuple[float, float, float, float]]) -> list[Any]:
 @pytest.mark.parametrize("days", [1, 7, 8, 9, 92])
 def test_image_fits_a_phone_and_shows_all_days(store_user: StoreUser, draw: Draw, days: int) -> None:
     end = {1: "2026-11-24", 7: "2026-11-30", 8: "2026-12-01", 9: "2026-12-02", 92: "2027-02-23"}[days]
-    drawn = draw(store_user("ann", *ALWAYS), start="2026-11-23", end=end)
+    image = draw(store_user("ann", *ALWAYS), start="2026-11-23", end=end)
 
-    width, height = float(drawn.attrib["width"]), float(drawn.attrib["height"])
+    width, height = float(image.attrib["width"]), float(image.attrib["height"])
     assert width <= 400
-    assert len(hours(drawn)) == days * 24
+    assert len(get_hours(image)) == days * 24
     assert all(
         x + LEFT_MARGIN + across <= width + 1 and y + HEADER_HEIGHT + down <= height
-        for x, y, across, down in areas(drawn)
+        for x, y, across, down in get_areas(image)
     )
-    assert len(ET.tostring(drawn)) < 1_000_000
+    assert len(ET.tostring(image)) < 1_000_000
 
 
 def test_accept_header_or_format_selects_the_image(store_user: StoreUser, client: APIClient) -> None:

@@ -12,7 +12,7 @@ ANN = "/users/ann@example.org"
 OWN, FOREIGN = "http://testserver", "http://evil.example"
 
 
-def send(client: APIClient, path: str, headers: dict[str, str], **fields: str) -> Any:
+def submit(client: APIClient, path: str, headers: dict[str, str], **fields: str) -> Any:
     """Send a form as REST framework's page does."""
     return client.post(path, fields, format="multipart", headers={"Accept": BROWSER, **headers})
 
@@ -20,7 +20,7 @@ def send(client: APIClient, path: str, headers: dict[str, str], **fields: str) -
 def test_form_of_the_browsable_api_creates_a_user(client: APIClient) -> None:
     fields = {"email": "eve@example.org", "name": "Eve", "timezone": "", "csrfmiddlewaretoken": "x"}
 
-    response = send(client, "/users?limit=5", {"Origin": OWN}, **fields)
+    response = submit(client, "/users?limit=5", {"Origin": OWN}, **fields)
 
     assert (response.status_code, response["Location"]) == (201, "/users/eve@example.org")
     assert client.get("/users/eve@example.org").json()["timezone"] == "UTC"
@@ -28,7 +28,7 @@ def test_form_of_the_browsable_api_creates_a_user(client: APIClient) -> None:
 
 @pytest.mark.parametrize("site", ["same-origin", "none"])
 def test_sec_fetch_site_replaces_a_missing_origin(client: APIClient, site: str) -> None:
-    assert send(client, "/users", {"Sec-Fetch-Site": site}, email="eve@example.org", name="Eve").status_code == 201
+    assert submit(client, "/users", {"Sec-Fetch-Site": site}, email="eve@example.org", name="Eve").status_code == 201
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ FORGED = {"email": "eve@example.org", "name": "Eve", "_method": "DELETE"}
 
 
 def test_errors_are_shown_at_their_fields_and_input_is_kept(client: APIClient) -> None:
-    response = send(client, "/users", {"Origin": OWN}, email="eve", name="Eve <b>", nmae="typo")
+    response = submit(client, "/users", {"Origin": OWN}, email="eve", name="Eve <b>", nmae="typo")
 
     assert response.status_code == 400
     for text in ("Enter a valid email address.", "Unknown field.", 'value="eve"', 'value="Eve &lt;b&gt;"'):
@@ -75,7 +75,7 @@ def test_errors_are_shown_at_their_fields_and_input_is_kept(client: APIClient) -
 
 
 def test_form_for_an_existing_user_stays_filled_in(client: APIClient, ann: dict[str, Any]) -> None:
-    response = send(client, "/users", {"Origin": OWN}, email="ann@example.org", name="Another")
+    response = submit(client, "/users", {"Origin": OWN}, email="ann@example.org", name="Another")
 
     assert response.status_code == 409
     assert 'value="Another"' in response.text
@@ -101,7 +101,7 @@ def test_invalid_raw_data_is_not_shown_larger_than_sent(client: APIClient) -> No
 
 @pytest.mark.long
 def test_list_that_is_too_long_keeps_all_items(client: APIClient) -> None:
-    response = send(client, "/users/availability/query", {"Origin": OWN}, emails="a\n" * 100_000)
+    response = submit(client, "/users/availability/query", {"Origin": OWN}, emails="a\n" * 100_000)
 
     assert response.status_code == 400
     area = response.text.partition('name="emails"')[2].partition("</textarea>")[0]

@@ -74,7 +74,7 @@ def fetch_calendar(client: APIClient, name: str = "Work") -> dict[str, Any]:
     return found
 
 
-def lines(page: Any) -> list[str]:
+def get_row_texts(page: Any) -> list[str]:
     """Return the text of each calendar on the page, without its buttons."""
     listed = re.findall(r"<li>\s*<div>(.*?)</div>", page.content.decode(), re.DOTALL)
     return [" ".join(html.unescape(re.sub("<[^>]*>", " ", line)).split()) for line in listed]
@@ -92,13 +92,13 @@ def format_timestamp(timestamp: str) -> str:
 
 
 def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, client: APIClient) -> None:
-    assert lines(visitor.get(PAGE)) == []
+    assert get_row_texts(visitor.get(PAGE)) == []
     with StubServer() as feed:
         feed.behave = respond_with(file(BUSY, TENTATIVE, UNREADABLE).read(), "200 OK", "text/calendar")
         added = add_feed(visitor, feed, is_free="on")
 
         assert (added.status_code, added["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
-        assert lines(visitor.get(PAGE)) == [
+        assert get_row_texts(visitor.get(PAGE)) == [
             f"Work Link to {HOST} Being read. This takes a few seconds. You’re free during tentative events."
         ]
         sync_due()
@@ -107,7 +107,7 @@ def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, clien
     page = visitor.get(PAGE)
     read, due = format_timestamp(stored_calendar["as_of"]), format_timestamp(stored_calendar["next_read"])
     counts = "Busy times: 1. Events that couldn’t be read: 1. You’re free during tentative events."
-    assert lines(page) == [f"Work Link to {HOST} Up to date. Last read: {read}. Next: {due}. {counts}"]
+    assert get_row_texts(page) == [f"Work Link to {HOST} Up to date. Last read: {read}. Next: {due}. {counts}"]
     assert SECRET not in page.content.decode()
     assert "Times are in Europe/Berlin time." in page.content.decode()
     assert stored_calendar["tentative"] == "free"
@@ -127,7 +127,7 @@ def test_page_shows_the_sync_error_and_can_retry(visitor: Client, client: APICli
             assert submit(visitor, read="Work").status_code == HTTPStatus.FOUND
             sync_due()
 
-            (line,) = lines(visitor.get(PAGE))
+            (line,) = get_row_texts(visitor.get(PAGE))
             assert line.startswith(f"Work Link to {HOST} {state}")
             assert f"Last read: {format_timestamp(fetch_calendar(client)['as_of'])}. " in line
             assert "Busy times: 1." in line
@@ -164,7 +164,7 @@ def test_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: A
     sync_due()
 
     as_of = format_timestamp(fetch_calendar(client, "Büro")["as_of"])
-    assert lines(visitor.get(PAGE)) == [f"Büro Uploaded file Read. Last read: {as_of}. Busy times: 1."]
+    assert get_row_texts(visitor.get(PAGE)) == [f"Büro Uploaded file Read. Last read: {as_of}. Busy times: 1."]
 
 
 def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APIClient) -> None:
@@ -173,7 +173,7 @@ def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APICli
     submit(visitor, add="upload", name="Ignored", file=file(holidays))
     sync_due()
 
-    counted, ignored = lines(visitor.get(PAGE))
+    counted, ignored = get_row_texts(visitor.get(PAGE))
     assert counted.endswith("Busy times: 1. You’re busy during events marked as free.")
     assert ignored.endswith("Busy times: 0.")
     assert fetch_calendar(client, "Counted")["transparent"] == "busy"
@@ -184,7 +184,7 @@ def test_invalid_upload_cannot_be_synced_again(visitor: Client) -> None:
     sync_due()
 
     page = visitor.get(PAGE)
-    (line,) = lines(page)
+    (line,) = get_row_texts(page)
     assert line.startswith("Old Uploaded file Can’t be read. Remove it, or upload another file.")
     assert 'name="read"' not in page.content.decode()
 
@@ -194,7 +194,7 @@ def test_pushed_busy_times_can_be_removed(visitor: Client, client: APIClient) ->
     client.put(f"{CALENDARS}/Robot", body, format="json")
     page = visitor.get(PAGE)
     sent_at = format_timestamp(fetch_calendar(client, "Robot")["as_of"])
-    assert lines(page) == [f"Robot Sent by an app Up to date. Sent: {sent_at}. Busy times: 1."]
+    assert get_row_texts(page) == [f"Robot Sent by an app Up to date. Sent: {sent_at}. Busy times: 1."]
     text = page.content.decode()
     assert 'name="read"' not in text
     # The button is in a closed <details>, which asks for confirmation.
@@ -294,7 +294,7 @@ def test_too_many_calendars_return_409(visitor: Client, client: APIClient) -> No
 
     assert response.status_code == HTTPStatus.CONFLICT
     assert "A user has at most 20 calendars." in response.content.decode()
-    assert len(lines(response)) == 20
+    assert len(get_row_texts(response)) == 20
 
 
 @pytest.mark.parametrize("headers", [{"Origin": "http://evil.example"}, {"Cookie": ""}])

@@ -17,7 +17,7 @@ from user_service.contrib.events import store as event_store
 BERLIN = ZoneInfo("Europe/Berlin")
 
 
-def read(browser: Client, path: str) -> str:
+def fetch_page(browser: Client, path: str) -> str:
     """Return the text of a page."""
     return str(browser.get(path).content.decode())
 
@@ -31,7 +31,7 @@ def test_organizer_sees_the_public_link_first_and_the_personal_link_with_a_warni
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
 
-    page = read(organizer, path)
+    page = fetch_page(organizer, path)
 
     (everyone, copy), (personal, copy_personal) = get_share_links(page)
     assert (everyone, copy) == (f"http://testserver{path}", "Copy link")
@@ -46,7 +46,7 @@ def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> N
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
 
-    page = read(guest, path)
+    page = fetch_page(guest, path)
 
     assert [copy for _, copy in get_share_links(page)] == ["Copy link", "Copy my personal link"]
     assert "Anyone who has it can change your answer." in page
@@ -55,23 +55,23 @@ def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> N
 def test_share_text_names_the_participants(organizer: Client, guest: Client) -> None:
     path = create(organizer, title="Dinner")
     save(organizer, path, "Ann", f"{DAY}.09")
-    assert 'data-tell="Dinner: when can you come?"' in read(organizer, path)
+    assert 'data-tell="Dinner: when can you come?"' in fetch_page(organizer, path)
 
     save(guest, path, "Ben & Co", f"{DAY}.09")
 
     for browser in (organizer, guest):
-        assert 'data-tell="Dinner: Ann and Ben &amp; Co have answered. Who is missing?"' in read(browser, path)
+        assert 'data-tell="Dinner: Ann and Ben &amp; Co have answered. Who is missing?"' in fetch_page(browser, path)
 
 
 def test_empty_response_shows_a_warning(organizer: Client, guest: Client) -> None:
     path = create(organizer)
 
     save(guest, path, "Ben")
-    assert "<b>Saved: no time suits you.</b> Mark the times below if that is wrong." in read(guest, path)
+    assert "<b>Saved: no time suits you.</b> Mark the times below if that is wrong." in fetch_page(guest, path)
     save(guest, path, "Ben", f"{DAY}.09")
-    assert "<b>Saved.</b>" in read(guest, path)
+    assert "<b>Saved.</b>" in fetch_page(guest, path)
     corrected = save(organizer, f"{path}?person=Ben", "Ben")
-    assert "<b>Saved: no time suits Ben.</b>" in read(organizer, f"{path}{corrected['Location']}")
+    assert "<b>Saved: no time suits Ben.</b>" in fetch_page(organizer, f"{path}{corrected['Location']}")
 
 
 def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) -> None:
@@ -79,13 +79,13 @@ def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) 
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
     poll_texts = ["5 people are needed", "Who must come", 'name="required"', "Who is missing?"]
-    before = read(organizer, path)
+    before = fetch_page(organizer, path)
     assert [text for text in poll_texts if text not in before] == []
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
 
     for browser in (organizer, guest):
-        page = read(browser, path)
+        page = fetch_page(browser, path)
         assert [text for text in poll_texts if text in page] == []
         assert (
             f'Agreed: <span class="phrase">{DAY:%a %-d %b},</span> <span class="phrase">12:30 to 13:30</span>' in page
@@ -100,7 +100,7 @@ def test_past_event_has_no_response_form(organizer: Client, guest: Client, time_
     time_machine.move_to(datetime.combine(DAY + timedelta(days=1), time(12), UTC))
 
     for browser in (organizer, guest):
-        page = read(browser, path)
+        page = fetch_page(browser, path)
         assert "This event is over." in page
         for text in ("people are needed", "Best times", "who must come", "for someone else", "Invite others", ">Edit<"):
             assert text not in page
@@ -114,11 +114,11 @@ def test_scheduled_event_is_over_when_the_meeting_ends(
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T17:00", timezone="Europe/Berlin")
 
     time_machine.move_to(datetime.combine(DAY, time(17, 30), BERLIN))
-    assert "Add to my calendar" in read(guest, path)
-    assert "Tell everyone" in read(organizer, path)
+    assert "Add to my calendar" in fetch_page(guest, path)
+    assert "Tell everyone" in fetch_page(organizer, path)
     time_machine.move_to(datetime.combine(DAY, time(18, 1), BERLIN))
     for browser in (organizer, guest):
-        page = read(browser, path)
+        page = fetch_page(browser, path)
         assert "This event is over." in page
         assert "Add to my calendar" not in page
         assert "Tell everyone" not in page
@@ -130,11 +130,11 @@ def test_event_is_over_once_no_meeting_can_begin(organizer: Client, time_machine
     save(organizer, path, "Ann", f"{DAY}.09", f"{DAY}.17")
 
     time_machine.move_to(datetime.combine(DAY, time(16, 58), BERLIN))
-    page = read(organizer, path)
+    page = fetch_page(organizer, path)
     assert "This event is over." not in page
     assert "When the group can meet" in page
     time_machine.move_to(datetime.combine(DAY, time(17, 1), BERLIN))
-    page = read(organizer, path)
+    page = fetch_page(organizer, path)
     assert "This event is over." in page
     assert "When the group can meet" not in page
 
@@ -194,8 +194,8 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
     confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": ["monday"]})
     assert "1 person has answered about other days" in confirmation.content.decode()
     assert organizer.post(change, read_form(confirmation)).status_code == 302
-    assert 'Monday · <span class="phrase">1 hour' in read(guest, path)
-    assert "you haven’t answered yet" in read(guest, path)
+    assert 'Monday · <span class="phrase">1 hour' in fetch_page(guest, path)
+    assert "you haven’t answered yet" in fetch_page(guest, path)
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
     form = read_form(organizer.get(change))
@@ -210,8 +210,8 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
     save(organizer, path, "Ann", f"{DAY}.12")
     save(guest, path, "Ben", f"{DAY}.12")
     organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": f"{DAY}T12:00"})
-    assert ">Decline</button>" in read(guest, path)
-    assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
+    assert ">Decline</button>" in fetch_page(guest, path)
+    assert "Answers are closed. Want to come, too? Tell the organizer." in fetch_page(Client(), path)
 
     for browser, title in ((guest, "Decline Lunch?"), (organizer, "Remove Ben?")):
         prompt = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": "Ben"})
@@ -219,10 +219,10 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
         assert ("the organizer sees it" if browser is guest else "The answer of Ben is deleted") in prompt.text
     confirm(guest, f"{path}/people", remove="Ben")
 
-    assert "<b>Can’t come any more:</b> Ben" in read(organizer, path)
-    assert "any more" not in read(guest, path)
-    assert "You declined this meeting." in read(guest, path)
-    assert "Answers are closed. Want to come, too? Tell the organizer." in read(Client(), path)
+    assert "<b>Can’t come any more:</b> Ben" in fetch_page(organizer, path)
+    assert "any more" not in fetch_page(guest, path)
+    assert "You declined this meeting." in fetch_page(guest, path)
+    assert "Answers are closed. Want to come, too? Tell the organizer." in fetch_page(Client(), path)
 
 
 def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client, api_request: Any) -> None:
@@ -310,7 +310,7 @@ def test_deleted_user_is_removed_from_events(organizer: Client, guest: Client, a
         (participant["name"], participant["required"]) for participant in api_request("GET", event).json()["people"]
     ] == [("Ben", True)]
     assert api_request("POST", "/events/query", {"event": path[7:]}).json()["event"]["attendees"] == ["Ben"]
-    assert "Ann" not in read(organizer, path)
+    assert "Ann" not in fetch_page(organizer, path)
     save(organizer, path, "Ben", f"{DAY}.10")
     assert list(event_store.get(path[7:]).participants) == ["ben"]
 
@@ -322,7 +322,7 @@ def test_date_picker_covers_more_than_a_year(organizer: Client) -> None:
         organizer, dates=[str(DAY), str(summer)] if (summer - DAY).days <= 90 else [str(summer)], all_day="on"
     )
 
-    change = read(organizer, f"{path}/change")
+    change = fetch_page(organizer, f"{path}/change")
 
     assert re.search(f'value="{summer}" checked', change)
     assert f'value="{DAY}" aria' in change
@@ -354,11 +354,11 @@ def test_paging_the_date_picker_keeps_the_input(organizer: Client) -> None:
     created = organizer.post(
         "/start", read_form(later) | {"dates": ["2060-01-05"], "all_day": "on", "duration": "1440"}
     )
-    assert 'value="2060-01-05" checked' in read(organizer, f"{created['Location']}/change")
+    assert 'value="2060-01-05" checked' in fetch_page(organizer, f"{created['Location']}/change")
 
 
 def test_query_prefills_the_event_form(organizer: Client) -> None:
-    page = read(organizer, "/start?month=2060-01-01&title=Choir&dates=2060-01-05")
+    page = fetch_page(organizer, "/start?month=2060-01-01&title=Choir&dates=2060-01-05")
 
     assert 'value="Choir"' in page
     assert 'value="2060-01-05" checked' in page

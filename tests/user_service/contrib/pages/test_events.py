@@ -400,7 +400,7 @@ def test_response_is_outdated_for_days_that_were_added_or_never_shown(organizer:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=9))])
     [first, second] = read_form(organizer.get(path))["asked"]
 
-    def describe() -> list[bool]:
+    def fetch_outdated_flags() -> list[bool]:
         people = organizer.get(path.replace("/event/", "/events/"), headers={"Accept": "application/json"}).json()[
             "people"
         ]
@@ -410,16 +410,16 @@ def test_response_is_outdated_for_days_that_were_added_or_never_shown(organizer:
     form = read_form(guest.get(path)) | {"name": "Ben", "free": [f"{DAY}.09/f"]}
     assert form["asked"] == [first, second]
     guest.post(path, form | {"asked": [first]})
-    assert describe() == [True]
+    assert fetch_outdated_flags() == [True]
     assert "you haven’t answered yet" in guest.get(path).text
     guest.post(path, read_form(guest.get(path)) | {"asked": [second]})
-    assert describe() == [False]
+    assert fetch_outdated_flags() == [False]
     guest.post(path, read_form(guest.get(path)) | {"asked": [first]})
-    assert describe() == [False]
+    assert fetch_outdated_flags() == [False]
 
     change = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", change | {"dates": [*change["dates"], str(DAY + timedelta(days=1))]})
-    assert describe() == [True]
+    assert fetch_outdated_flags() == [True]
 
 
 def test_event_time_zone_is_offered_if_it_differs_and_the_choice_is_remembered(

@@ -44,7 +44,7 @@ def remove(visitor: Client, dates: str) -> Any:
     return save(visitor, remove=dates)
 
 
-def stored(client: APIClient) -> dict[str, str]:
+def fetch_overrides(client: APIClient) -> dict[str, str]:
     """Return the free times that the API has for each date."""
     overrides = client.get(OVERRIDES).json()["overrides"]
     return {
@@ -53,7 +53,7 @@ def stored(client: APIClient) -> dict[str, str]:
     }
 
 
-def lines(page: Any) -> list[str]:
+def get_row_texts(page: Any) -> list[str]:
     """Return the text of each override on the page."""
     listed = re.findall(r"<li>\s*<div>(.*?)</div>", page.content.decode(), re.DOTALL)
     return [" ".join(html.unescape(re.sub("<[^>]*>", " ", line)).split()) for line in listed]
@@ -71,9 +71,9 @@ def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient
     response = save(visitor, first=day(0), last=day(20))
 
     assert (response.status_code, response["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
-    assert stored(client) == {day(number): "" for number in range(21)}
+    assert fetch_overrides(client) == {day(number): "" for number in range(21)}
     page = visitor.get(PAGE)
-    assert lines(page) == [f"{format_range(0, 20)} (21 days) Away all day"]
+    assert get_row_texts(page) == [f"{format_range(0, 20)} (21 days) Away all day"]
     assert "Times are in Europe/Berlin time." in page.content.decode()
 
 
@@ -88,8 +88,8 @@ def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient
 def test_times_can_be_written_in_any_usual_way(visitor: Client, client: APIClient, times: str, hours: str) -> None:
     assert save(visitor, first=day(0), choice="times", times=times).status_code == HTTPStatus.FOUND
 
-    assert stored(client) == {day(0): hours}
-    assert lines(visitor.get(PAGE)) == [f"{format_range(0)} Free {hours}"]
+    assert fetch_overrides(client) == {day(0): hours}
+    assert get_row_texts(visitor.get(PAGE)) == [f"{format_range(0)} Free {hours}"]
 
 
 def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, client: APIClient) -> None:
@@ -97,14 +97,14 @@ def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, cli
     save(visitor, first=day(3), choice="times", times="9 to 12")
     save(visitor, first=day(5), last=day(6), choice="week")
 
-    assert lines(visitor.get(PAGE)) == [
+    assert get_row_texts(visitor.get(PAGE)) == [
         f"{format_range(0, 2)} (3 days) Away all day",
         f"{format_range(3)} Free 09:00 to 12:00",
         f"{format_range(4)} Away all day",
         f"{format_range(7, 9)} (3 days) Away all day",
     ]
     assert remove(visitor, f"{day(0)}/{day(2)}").status_code == HTTPStatus.FOUND
-    assert stored(client).keys() == {day(number) for number in (3, 4, 7, 8, 9)}
+    assert fetch_overrides(client).keys() == {day(number) for number in (3, 4, 7, 8, 9)}
 
 
 def test_past_overrides_are_collapsed_and_can_be_removed_together(visitor: Client, client: APIClient) -> None:
@@ -118,7 +118,7 @@ def test_past_overrides_are_collapsed_and_can_be_removed_together(visitor: Clien
     assert [page.count(f'"{day}/{day}"') for day in old] == [folded.count(f'"{day}/{day}"') for day in old]
     assert remove(visitor, f"{old[0]}/{old[1]}").status_code == HTTPStatus.FOUND
 
-    assert list(stored(client)) == [day(0)]
+    assert list(fetch_overrides(client)) == [day(0)]
     assert "Past exceptions" not in visitor.get(PAGE).content.decode()
 
 
@@ -162,7 +162,7 @@ def test_error_is_shown_at_its_field_and_nothing_is_saved(
     assert f'value="{fields.get("first", day(0))}"' in page or not fields.get("first", "x")
     assert "data-unsaved" in page
     assert "autofocus" in page
-    assert stored(client) == {}
+    assert fetch_overrides(client) == {}
 
 
 @pytest.mark.parametrize("dates", ["", "x", "2030-01-01", "2030-01-02/2030-01-01", "2030-01-01/" + "9" * 50])
@@ -170,7 +170,7 @@ def test_invalid_dates_remove_nothing(visitor: Client, client: APIClient, dates:
     save(visitor, first="2030-01-01")
 
     assert save(visitor, remove=dates).status_code == HTTPStatus.BAD_REQUEST
-    assert list(stored(client)) == ["2030-01-01"]
+    assert list(fetch_overrides(client)) == ["2030-01-01"]
 
 
 def test_too_many_overrides_are_rejected_atomically(visitor: Client, client: APIClient) -> None:
@@ -181,7 +181,7 @@ def test_too_many_overrides_are_rejected_atomically(visitor: Client, client: API
 
     assert response.status_code == HTTPStatus.CONFLICT
     assert "A user can have at most 1000 overrides" in response.content.decode()
-    assert len(stored(client)) == 732
+    assert len(fetch_overrides(client)) == 732
 
 
 def test_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client: APIClient) -> None:
@@ -198,10 +198,10 @@ def test_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client
 
     assert stale.status_code == HTTPStatus.PRECONDITION_FAILED
     assert "Your exceptions were changed after you opened this page." in stale.content.decode()
-    assert lines(stale) == [f"{format_range(0)} Free 09:00 to 10:00"]
+    assert get_row_texts(stale) == [f"{format_range(0)} Free 09:00 to 10:00"]
     assert f'name="first" value="{day(0)}"' in stale.content.decode()
     assert visitor.post(PAGE, own_form | {"version": read_form(stale)["version"][0]}).status_code == HTTPStatus.FOUND
-    assert stored(client) == {day(0): ""}
+    assert fetch_overrides(client) == {day(0): ""}
     assert visitor.post(PAGE, own_form).status_code == HTTPStatus.FOUND  # a second submit changes nothing
 
 
@@ -212,7 +212,7 @@ def test_form_without_csrf_token_is_rejected(visitor: Client, client: APIClient,
         visitor.cookies.clear()
 
     assert visitor.post(PAGE, form | {"choice": "away"}, headers=headers).status_code == HTTPStatus.FORBIDDEN
-    assert stored(client) == {}
+    assert fetch_overrides(client) == {}
 
 
 def test_pages_of_my_week_link_to_each_other(visitor: Client) -> None:

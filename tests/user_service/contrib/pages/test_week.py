@@ -29,7 +29,7 @@ def save(visitor: Client, path: str = ANN, **changes: Any) -> Any:
     return visitor.post(path, read_form(visitor.get(path)) | changes)
 
 
-def read_intervals(client: APIClient, email: str = "ann@example.org") -> list[dict[str, str]]:
+def fetch_intervals(client: APIClient, email: str = "ann@example.org") -> list[dict[str, str]]:
     """Return the week from the API."""
     intervals: list[dict[str, str]] = client.get(f"/users/{email}/availability").json()["intervals"]
     return intervals
@@ -64,21 +64,21 @@ def test_partly_free_hour_is_kept_until_its_checkbox_is_cleared(
     assert 'value="0.8/3" aria-label="Monday 08:00" checked' in visitor.get(ANN).content.decode()
 
     assert save(visitor, name="Anna", sure="renamed").status_code == HTTPStatus.FOUND
-    assert read_intervals(client) == [half_past]
+    assert fetch_intervals(client) == [half_past]
     ticked = [place for place in read_form(visitor.get(ANN))["hours"] if place != "0.8/3"]
     save(visitor, hours=ticked)
 
-    assert read_intervals(client) == [half_past | {"start": "09:00"}]
+    assert fetch_intervals(client) == [half_past | {"start": "09:00"}]
 
 
 @pytest.mark.parametrize(
     "place", ["0.8/16", "0.8/", "0.8/3/1/1", "0.24", "7.0", "0.8.3", "-1.2", "0.\N{ARABIC-INDIC DIGIT ONE}"]
 )
 def test_invalid_hour_is_rejected(visitor: Client, client: APIClient, ann: dict[str, Any], place: str) -> None:
-    before = read_intervals(client)
+    before = fetch_intervals(client)
 
     assert save(visitor, hours=[place]).status_code == HTTPStatus.BAD_REQUEST
-    assert read_intervals(client) == before
+    assert fetch_intervals(client) == before
 
 
 @pytest.mark.parametrize(
@@ -143,12 +143,12 @@ def test_saving_works_without_javascript(visitor: Client, client: APIClient, ann
 
     assert (response.status_code, response["Location"]) == (HTTPStatus.FOUND, f"{ANN}#saved")
     assert client.get("/users/ann@example.org").json().items() >= {"name": "Anna", "timezone": "Asia/Kathmandu"}.items()
-    assert read_intervals(client) == [
+    assert fetch_intervals(client) == [
         {"day": "monday", "start": "09:00", "end": "10:00"},
         {"day": "sunday", "start": "23:00", "end": "24:00"},
     ]
     assert save(visitor, hours=[]).status_code == HTTPStatus.FOUND
-    assert read_intervals(client) == []
+    assert fetch_intervals(client) == []
 
 
 def test_user_has_no_week_until_hours_are_marked(visitor: Client, client: APIClient) -> None:
@@ -181,7 +181,7 @@ def test_error_keeps_the_painted_hours(
     assert "errorlist" in page
     assert ('<details class="who" open>' in page) == (field != "hours")
     assert read_form(response)["hours"] == (["0.9"] if field == "hours" else ["2.14"])
-    assert len(read_intervals(client)) == 1
+    assert len(fetch_intervals(client)) == 1
 
 
 @pytest.fixture
@@ -206,14 +206,14 @@ def test_stale_save_changes_nothing_and_shows_both_weeks(stale: Any, client: API
         ("Saturday", "not free", "not free"),
         ("Sunday ≠", "10:00 to 11:00", "not free"),
     ]
-    assert read_intervals(client) == [{"day": "sunday", "start": "10:00", "end": "11:00"}]
+    assert fetch_intervals(client) == [{"day": "sunday", "start": "10:00", "end": "11:00"}]
 
 
 def test_after_a_conflict_my_week_can_be_kept(stale: Any, visitor: Client, client: APIClient) -> None:
     assert visitor.post(ANN, read_form(stale))["Location"] == f"{ANN}#saved"
 
     assert client.get("/users/ann@example.org").json()["name"] == "Anna"
-    assert read_intervals(client) == [{"day": "wednesday", "start": "14:00", "end": "15:00"}]
+    assert fetch_intervals(client) == [{"day": "wednesday", "start": "14:00", "end": "15:00"}]
 
 
 def test_after_a_conflict_my_week_can_be_discarded(stale: Any, visitor: Client) -> None:
