@@ -123,7 +123,9 @@ def _parse_line(line: str) -> tuple[str, Property]:
     else:
         name, value = line.partition(":")[0].partition(";")[0].strip().upper(), ""
 
-    if name in _TIME_PROPERTIES and (not match or ":" in value) and (unquoted := _UNQUOTED_TIME_LINE.fullmatch(line)):
+    # A valid time contains no colon. If the value does, the line was probably split inside an unquoted TZID.
+    may_have_unquoted_tzid = name in _TIME_PROPERTIES and (not match or ":" in value)
+    if may_have_unquoted_tzid and (unquoted := _UNQUOTED_TIME_LINE.fullmatch(line)):
         pairs = _UNQUOTED_PARAMETER.findall(unquoted[1] or "")
         value = unquoted[2].strip()
         if unquoted[1] and not pairs:

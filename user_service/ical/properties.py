@@ -60,7 +60,10 @@ def get_single(component: Component, name: str) -> Property:
 
 
 def parse_priority(vavailability: Component) -> int:
-    """Return the priority, from 1 (the highest) to LOWEST_PRIORITY, which stands for 0 (RFC 7953, section 3.1)."""
+    """Return the priority as a number that sorts the highest first.
+
+    In a file, 1 is the highest priority and 0 the lowest (RFC 7953, section 3.1). So 0 becomes LOWEST_PRIORITY.
+    """
     if "PRIORITY" not in vavailability.properties:
         return LOWEST_PRIORITY
     value = get_single(vavailability, "PRIORITY").value
@@ -114,7 +117,7 @@ def parse_length(component: Component, start: LocalTime) -> tuple[str, timedelta
         return "DTSTART", DAY
     end = parse_time(component, "DTEND")
     if (end.timezone, end.is_date) != (start.timezone, start.is_date):
-        raise PropertyError("DTEND", "Write the end like the start: a time in the same time zone, or a date.")
+        raise PropertyError("DTEND", "DTSTART and DTEND must both be dates, or times in the same time zone.")
     return "DTEND", end.value - start.value
 
 
@@ -161,6 +164,6 @@ def parse_weekdays(available: Component, start: datetime) -> set[int]:
         and weekdays <= set(WEEKDAYS)
     )
     if not is_supported:
-        hint = "A week repeats with FREQ=WEEKLY or FREQ=DAILY and, if needed, BYDAY. Other parts are not supported."
+        hint = "Unsupported rule. Use FREQ=WEEKLY or FREQ=DAILY, optionally with BYDAY, and no other parts."
         raise PropertyError("RRULE", hint)
     return {WEEKDAYS.index(weekday) for weekday in weekdays}

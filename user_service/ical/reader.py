@@ -114,7 +114,9 @@ def _get_vavailabilities(root: Component) -> list[Component]:
     if any(available.name != "AVAILABLE" for child in children for available in child.components):
         raise _build_error("VAVAILABILITY", "A VAVAILABILITY can contain only AVAILABLE components.")
     if sum(len(child.components) for child in children if not _has_end(child)) > MAX_WEEK_INTERVALS:
-        raise _build_error("VAVAILABILITY", f"A week can have at most {MAX_WEEK_INTERVALS} AVAILABLE components.")
+        raise _build_error(
+            "VAVAILABILITY", f"Weekly availability can have at most {MAX_WEEK_INTERVALS} AVAILABLE components."
+        )
     if sum(len(child.components) for child in children if _has_end(child)) > MAX_OVERRIDE_INTERVALS:
         raise _build_error(
             "VAVAILABILITY", f"Overrides can have at most {MAX_OVERRIDE_INTERVALS} AVAILABLE components."
@@ -158,7 +160,7 @@ class _AvailabilityParser:
         weekly = []
         dated = []
         for vavailability in self.vavailabilities:
-            priority = 0  # if it is invalid
+            priority = 0  # stays if PRIORITY is invalid. It outranks all others, so the component is still validated
             with self._collect_errors(vavailability):
                 priority = parse_priority(vavailability)
             if _has_end(vavailability):
@@ -167,11 +169,17 @@ class _AvailabilityParser:
                 weekly.append(_Prioritized(priority, vavailability))
 
         if not weekly:
-            message = "The week is missing: a VAVAILABILITY without an end. One with an end has overrides."
+            message = (
+                "The weekly availability is missing. Add a VAVAILABILITY without an end: "
+                "those with an end become overrides."
+            )
             raise _build_error("VAVAILABILITY.DTEND", message)
         week_priority = min(item.priority for item in weekly)
         if any(item.priority == week_priority for item in dated):
-            message = "Overrides need a higher PRIORITY than the week: 1 is the highest, 0 (the default) the lowest."
+            message = (
+                "Overrides need a higher PRIORITY than the weekly availability: "
+                "1 is the highest, 0 (the default) the lowest."
+            )
             raise _build_error("VAVAILABILITY.PRIORITY", message)
         return (
             [item.vavailability for item in weekly if item.priority == week_priority],
@@ -263,15 +271,24 @@ def _validate_has_started(vavailability: Component) -> None:
 
 
 def _count_days_until(start: LocalTime) -> int:
-    """Return how many dates a time lies after today. For a floating time, today is the latest date on Earth."""
-    name = timezones.DEFAULT_TIMEZONE if start.timezone == UTC_SUFFIX else start.timezone or _EARLIEST_TIMEZONE
-    return (start.value.date() - now().astimezone(timezones.get_timezone(name)).date()).days
+    """Return the number of days from today to the date of `start`, in its time zone.
+
+    A floating time has no time zone. It uses the one in which a date begins first, so that today is never rejected.
+    """
+    name = start.timezone or _EARLIEST_TIMEZONE
+    if name == UTC_SUFFIX:
+        name = timezones.DEFAULT_TIMEZONE
+    today = now().astimezone(timezones.get_timezone(name)).date()
+    return (start.value.date() - today).days
 
 
 def _parse_weekly_available(available: Component) -> tuple[int, str | None]:
     """Return the bitmask of the week that an AVAILABLE covers, and its time zone."""
-    span = parse_span(available, "A week has no exceptions. Write them as a VAVAILABILITY with an end.")
-    if _count_days_until(span.start) > len(week.DAYS):  # up to then, it can be the next occurrence
+    span = parse_span(
+        available, "Weekly availability cannot have exceptions. Send them as a VAVAILABILITY with an end."
+    )
+    # A start within the next seven days is allowed, because it can simply be the next occurrence.
+    if _count_days_until(span.start) > len(week.DAYS):
         raise PropertyError("DTSTART", _STARTS_LATER.format(date=span.start.value.date()))
     quarters = {
         (weekday * week.QUARTERS_PER_DAY + span.first_quarter + offset) % week.QUARTERS_PER_WEEK
@@ -331,7 +348,8 @@ def expand_free_times(period: Period, free_times: Iterable[FreeTime]) -> dict[da
         else:
             add_occurrence(free_time.first, free_time.bitmasks)
 
-    # Merge the recurrences that have begun into one pattern per weekday, so the cost per date does not depend on them.
+    # `patterns[weekday]` combines the `bitmasks` of all recurrences on that weekday that have begun so far. This way,
+    # the cost of a date does not grow with the number of recurrences.
     patterns = [[0] * _MAX_DATES_PER_SPAN for _ in week.DAYS]
     for offset in range(_MAX_DATES_PER_SPAN + period.days):
         day = scan_start + offset * DAY

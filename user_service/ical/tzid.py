@@ -19,7 +19,7 @@ _FIXED_OFFSET = re.compile(r"(?:UTC|GMT)([+-])(\d\d?)(?::?00)?", re.ASCII)
 _OUTLOOK_DISPLAY_NAME = re.compile(r"(\((?:UTC|GMT)([+-][01]\d:[0-5]\d)?\) )?(.+)", re.ASCII)
 # python-vobject names a time zone by its abbreviation in winter: GMT, EST, MST. Like an empty name, that is ambiguous.
 _AMBIGUOUS_TZID = re.compile(r"(?:[A-Z]{3,4})?", re.ASCII)
-_EMPTY_TZID_SUBSTITUTE = "Blank"
+_EMPTY_TZID_SUBSTITUTE = "Blank"  # the name that a VTIMEZONE with an empty TZID gets, and so do the times that use it
 _WINTER_AND_SUMMER = [datetime(2026, month, 1, tzinfo=UTC) for month in (1, 7)]
 
 
@@ -45,11 +45,11 @@ def normalize_timezones(calendar: Component) -> None:
 
     def normalize(tzid: str) -> str:
         stripped = tzid.strip()
-        if stripped in vtimezones and _AMBIGUOUS_TZID.fullmatch(stripped):
+        if stripped in vtimezones and _AMBIGUOUS_TZID.fullmatch(stripped):  # only its location can identify it
             return locations[stripped] or stripped or _EMPTY_TZID_SUBSTITUTE
-        if tzid in tzids_without_dst:
+        if tzid in tzids_without_dst:  # the definition contradicts the name, and takes precedence
             return tzid
-        if tzid in vtimezones:
+        if tzid in vtimezones:  # the file's own definition is better than a guess
             return _look_up(tzid) or locations[tzid] or tzid
         return _look_up(tzid) or _guess(tzid) or tzid
 
@@ -144,7 +144,7 @@ def _guess_from_display_name(tzid: str) -> str | None:
 def _get_timezones_by_name() -> dict[str, str]:
     """Return IANA names by lower-case IANA and Windows names."""
     by_name = {windows_name.lower(): name for windows_name, name in WINDOWS_TO_OLSON.items()}
-    by_name["asia/beijing"] = "Asia/Shanghai"
+    by_name["asia/beijing"] = "Asia/Shanghai"  # not an IANA name, although it looks like one
     by_name.update({name.lower(): name for name in sorted(timezones.get_timezone_names())})
     return by_name
 

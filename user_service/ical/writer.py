@@ -20,7 +20,7 @@ from user_service.exceptions import TooManyIntervals
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY
 from user_service.models import Overrides, User, group_consecutive_dates
 
-# In all overrides together. Exporting more would delay other requests.
+# The limit for all overrides of a user together. Exporting more would delay other requests.
 MAX_OVERRIDE_INTERVALS = 1500
 # Starts a week in which no time zone changes its offset. A test checks this against the tz database.
 FIRST_MONDAY = datetime(2024, 1, 1)  # noqa: DTZ001
@@ -41,7 +41,8 @@ def build_calendar(user: User) -> Calendar:
     validate_size(user.overrides)
     tz = timezones.get_timezone(user.timezone)
     has_early_overrides = any(day < FIRST_MONDAY.date() for day in user.overrides)
-    vtimezones = ical.build_vtimezones(tz, 0 if has_early_overrides else _FIRST_MINUTE, _LAST_MINUTE)
+    first_minute = 0 if has_early_overrides else _FIRST_MINUTE  # minute 0 is the start of 1970, the first valid year
+    vtimezones = ical.build_vtimezones(tz, first_minute, _LAST_MINUTE)
     overrides = [_build_overrides(user, tz, dates) for dates in group_consecutive_dates(user.overrides)]
     calendar = ical.build_calendar(*vtimezones, _build_week(user, tz), *overrides)
     # Times in UTC alone would not show that the user's time zone is UTC.
