@@ -28,7 +28,11 @@ NodeExecutor = Callable[[redis.Redis, Sequence[Command], bool], list[Any]]
 
 
 class Route(NamedTuple):
-    """The node for a command. `is_asking` if the hash slot is still migrating there, so that ASKING is required."""
+    """The node for a command.
+
+    `is_asking` is set after an ASK redirection: the hash slot is still migrating to this node, so the command must be
+    preceded by ASKING.
+    """
 
     node: ClusterNode
     is_asking: bool = False
@@ -149,7 +153,8 @@ class ClusterConnectionFactory:
             cluster = Cluster(
                 startup_nodes=[ClusterNode(host, port) for host, port in self.options["NODES"]],
                 require_full_coverage=False,
-                # `Cluster.refresh` does this. After its own refresh, redis-py would contact the same frozen node again.
+                # In effect, disable redis-py's own refresh, after which it would contact the same frozen node again.
+                # `Cluster.refresh` reloads the topology instead.
                 topology_refresh_min_interval=3600,
                 # This applies to the commands that discover the nodes. Each retry goes to another node.
                 retry=Retry(NoBackoff(), 2),

@@ -46,7 +46,8 @@ def build_cache_config(address: RedisURL, *, password: str, sentinel_password: s
         "ssl": address.is_encrypted,
         **_parse_options(address),
     }
-    # django-redis keeps one pool or cluster client per location, so the location must contain everything that differs.
+    # Pools and cluster clients are cached by location. It contains the timeouts and the hosts, so that
+    # configurations that differ in these do not share one.
     query = "&".join(filter(None, [address.query, urlencode(timeouts)]))
 
     if address.kind == CLUSTER:

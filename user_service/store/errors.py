@@ -22,14 +22,14 @@ class RedisWarning(StrEnum):
     FULL = "redis-full"
     READ_ONLY = "redis-read-only"
     REPLICAS = "redis-replicas"
-    RIGHTS = "redis-rights"
+    PERMISSIONS = "redis-rights"
 
 
 class TooFewReplicas(redis.RedisError):
     """A write succeeded, but fewer than REDIS_REPLICAS replicas have acknowledged it."""
 
 
-# By the error code of Redis.
+# The warning and the message for each error code of Redis. CLOSED is our own: see `connection.bucket_script`.
 _REJECTIONS = {
     "CLOSED": (RedisWarning.CLOSED, "The data has moved to another Redis and cannot be changed here."),
     "MISCONF": (RedisWarning.DISK, "Redis cannot write to its disk, so nothing can be changed."),
@@ -54,7 +54,7 @@ def translate_error(exc: Exception) -> ServiceUnavailable:
     if isinstance(exc, redis.TimeoutError):
         return ServiceUnavailable(str(TIMEOUT_MESSAGE))
     if isinstance(exc, redis.AuthenticationError):
-        return ServiceUnavailable("Redis rejects the user or the password of user-service.")
+        return ServiceUnavailable("Redis rejected the username or password of user-service.")
     if isinstance(exc, redis.ResponseError):
         # redis-py moves the codes that it knows from the message to `status_code`.
         if match := _ERROR_CODE.search(exc.status_code or "") or _ERROR_CODE.search(str(exc)):
@@ -62,7 +62,7 @@ def translate_error(exc: Exception) -> ServiceUnavailable:
         if _PERMISSION_ERROR.search(str(exc)):
             match = _DENIED_COMMAND.search(str(exc))
             action = f"run {match[1].upper()}" if match else "do all that is needed"
-            return _build_rejection(RedisWarning.RIGHTS, f"Redis does not let its user {action}.")
+            return _build_rejection(RedisWarning.PERMISSIONS, f"Redis does not let its user {action}.")
     return ServiceUnavailable(gettext("Redis cannot be reached."))
 
 

@@ -55,8 +55,8 @@ return redis.call('ZREM', 'users', ARGV[1])
 def upgrade() -> bool:
     """Move and rename all users of the first release. Return True if this never has to run again.
 
-    That is the case in a cluster, which the first release did not support. Checking there again would block all
-    requests whenever a single node is frozen.
+    A cluster needs only one successful run, because the first release did not support clusters. Repeating the check
+    there would block all requests whenever a single node is frozen.
 
     Raises:
         LegacyServiceRunning: A user-service of the first release is connected.
@@ -140,7 +140,8 @@ def _rename_user(old_email: str, new_email: str) -> None:
         return
     create = [command("SET", new_key, record), command("ZADD", _index_key(new_email), 0, new_email)]
     # The new key must be unused, or already have this record from an interrupted attempt.
-    if any(write(compare_and_set({command("GET", new_key): expected}, create)) for expected in ("", record)):
+    is_copied = any(write(compare_and_set({command("GET", new_key): expected}, create)) for expected in ("", record))
+    if is_copied:
         write(compare_and_set({}, [command("DEL", old_key), command("ZREM", _index_key(old_email), old_email)]))
 
 

@@ -1,7 +1,14 @@
 """Transfer all data to another Redis (the target) while the services keep using this one (the source).
 
-A transfer calls `begin`, `copy_all`, `close`, `copy_all` again for the latest changes, and `finish`. Short-lived data
-is not copied: rate limits, and OAuth flows in progress.
+A transfer has five steps:
+
+1. `begin` stores a random `migration_id` in the target. Writes check it, so that only the latest transfer proceeds.
+2. `copy_all` copies the data, which can still change.
+3. `close` makes the source read-only.
+4. `copy_all` copies the latest changes.
+5. `finish` removes the `migration_id`.
+
+Short-lived data is not copied: rate limits, and OAuth flows in progress.
 """
 
 import secrets
@@ -34,25 +41,25 @@ _SKIPPED_PREFIXES = {"rate", "login", "closed", "mover"}
 _OTHER_PREFIXES = keys.PREFIXES - _USER_PREFIXES - _SKIPPED_PREFIXES  # copied key by key
 _COPIED_TYPES = {"hash", "set", "zset"}
 
-_SUPERSEDED_MESSAGE = "Another migrate_store has taken over, and this one has stopped."
+_SUPERSEDED_MESSAGE = "Stopped, because a newer migrate_store has superseded this one."
 
 
 def begin() -> str:
-    """Mark the target as being filled, and return the id of this migration. It supersedes any earlier one.
+    """Mark the target as being filled, and return the id of this transfer. It supersedes any earlier one.
 
     Raises:
         InvalidTransferTarget: The target is in use, or the source was already transferred.
     """
     is_resumed = any(run_all([command("EXISTS", keys.migration_id(tag)) for tag in keys.TAGS], TARGET_ALIAS))
     if is_closed() and not is_resumed:
-        raise InvalidTransferTarget("All has been moved to another Redis already.")
+        raise InvalidTransferTarget("The data has already been transferred to another Redis.")
     if not is_resumed and any(run_all([command("ZCARD", keys.user_index(tag)) for tag in keys.TAGS], TARGET_ALIAS)):
-        raise InvalidTransferTarget("The other Redis already has users.")
+        raise InvalidTransferTarget("The target Redis already has users.")
     migration_id = secrets.token_hex(8)
     write_all([command("SET", keys.migration_id(tag), migration_id) for tag in keys.TAGS], TARGET_ALIAS)
-    if _has_migration_id(DEFAULT_ALIAS, migration_id):
+    if _has_migration_id(DEFAULT_ALIAS, migration_id):  # the id that was written to the target appears in the source
         finish(migration_id)
-        raise InvalidTransferTarget("The other Redis is the one that is in use.")
+        raise InvalidTransferTarget("The target is the same Redis as the source.")
     return migration_id
 
 
@@ -60,7 +67,7 @@ def copy_all(migration_id: str) -> Iterator[int]:
     """Make the target equal to the source. Yield the number of users in each compared batch.
 
     Raises:
-        InvalidTransferTarget: Another migration has begun, so the target may be in use by now.
+        InvalidTransferTarget: Another transfer has begun, so the target may be in use by now.
     """
     for tag in keys.TAGS:
         for emails in _iter_email_batches(tag, DEFAULT_ALIAS):
@@ -89,7 +96,7 @@ def reopen() -> None:
 
 
 def finish(migration_id: str) -> None:
-    """Mark the target as complete. Raise InvalidTransferTarget if another migration has begun."""
+    """Mark the target as complete. Raise InvalidTransferTarget if another transfer has begun."""
     _write_to_target(migration_id, [[command("DEL", keys.migration_id(tag))] for tag in keys.TAGS])
 
 
@@ -99,7 +106,7 @@ def _iter_email_batches(tag: str, alias: str) -> Iterator[list[str]]:
     while members := run(command("ZRANGE", index, lower_bound, "+", "BYLEX", "LIMIT", 0, BATCH_SIZE), alias):
         emails = [member.decode() for member in members]
         yield emails
-        lower_bound = f"({emails[-1]}"
+        lower_bound = f"({emails[-1]}"  # the parenthesis makes the bound exclusive
 
 
 def _copy_changed_users(migration_id: str, emails: Sequence[str]) -> None:
@@ -145,7 +152,7 @@ def _replace_users(migration_id: str, commands_by_email: Mapping[str, Sequence[C
                 command("DEL", keys.user(email)),
                 command("DEL", keys.calendars(email)),
                 command("DEL", keys.sync_cache(email)),
-                *(command("ZREM", keys.sync_queue(tag), f"{email}\n{name.decode()}") for name in names),
+                *(command("ZREM", keys.sync_queue(tag), _sync_queue_member(email, name)) for name in names),
                 command("ZREM", keys.user_index(tag), email),
                 *commands,
             ]
@@ -165,9 +172,13 @@ def _calendar_commands(email: str) -> Iterator[Command]:
         yield command("HSET", keys.calendars(email), name, record)
         due_minute = orjson.loads(record).get("next_read")
         if due_minute is not None:
-            yield command("ZADD", queue, due_minute * 60, f"{email}\n{name.decode()}")
+            yield command("ZADD", queue, due_minute * 60, _sync_queue_member(email, name))
     for name, content in run(command("HGETALL", keys.sync_cache(email))).items():
         yield command("HSET", keys.sync_cache(email), name, content)
+
+
+def _sync_queue_member(email: str, calendar_name: bytes) -> str:
+    return f"{email}\n{calendar_name.decode()}"
 
 
 def _copy_other_keys(migration_id: str) -> None:
@@ -217,7 +228,7 @@ def _scan_other_keys(alias: str) -> Iterator[list[str]]:
 
 
 def _write_to_target(migration_id: str, transactions: Iterable[Sequence[Command]]) -> None:
-    """Run each list of commands atomically, unless superseded: a stalled migration must not overwrite newer data."""
+    """Run each list of commands atomically, unless superseded: a stalled transfer must not overwrite newer data."""
     commands = []
     for changes in transactions:
         id_key = keys.migration_id(keys.parse_tag(changes[0].key))
@@ -227,7 +238,10 @@ def _write_to_target(migration_id: str, transactions: Iterable[Sequence[Command]
 
 
 def _check_not_superseded(migration_id: str) -> None:
-    """Make the check of `_write_to_target` separately, for keys that are in no bucket, such as tokens."""
+    """Raise InvalidTransferTarget if another transfer has begun.
+
+    Call this before writing keys that may be in no bucket, such as tokens. `_write_to_target` cannot write those.
+    """
     if not _has_migration_id(TARGET_ALIAS, migration_id):
         raise InvalidTransferTarget(_SUPERSEDED_MESSAGE)
 

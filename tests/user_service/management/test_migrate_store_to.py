@@ -25,7 +25,7 @@ from user_service.store import keys, tokens, transfer
 
 # CYD has calendars, and DEE a token.
 CYD, DEE = "cyd@example.org", "dee@example.org"
-UNREACHABLE = "Redis cannot be reached.\nThe other Redis was looked for"
+UNREACHABLE = "Redis cannot be reached.\nThe target Redis is expected"
 
 
 @pytest.fixture(autouse=True)
@@ -131,7 +131,7 @@ def test_no_acknowledged_change_is_lost(store: redis.Redis, server: Service, oth
 def test_reopen_accepts_changes_again(source_redis: redis.Redis, other: Redis, client: APIClient) -> None:
     assert run("user_service", "migrate_store", "--to", other.url).code == 0
 
-    assert call("migrate_store", "--reopen").out == "This Redis accepts changes again.\n"
+    assert call("migrate_store", "--reopen").out == "This Redis is writable again.\n"
 
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
 
@@ -143,7 +143,7 @@ def test_redis_with_other_users_is_rejected(source_redis: redis.Redis, other: Re
 
     rejected = run("user_service", "migrate_store", "--to", other.url)
 
-    assert (rejected.code, rejected.err) == (1, "CommandError: The other Redis already has users.\n")
+    assert (rejected.code, rejected.err) == (1, "CommandError: The target Redis already has users.\n")
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
     with other.client() as target:
         assert target.zcard(keys.user_index(keys.bucket_tag("eve@example.org"))) == 1
@@ -155,7 +155,7 @@ def test_second_copy_is_rejected(source_redis: redis.Redis, other: Redis) -> Non
 
     again = run("user_service", "migrate_store", "--to", other.url)
 
-    assert (again.code, again.err) == (1, "CommandError: All has been moved to another Redis already.\n")
+    assert (again.code, again.err) == (1, "CommandError: The data has already been transferred to another Redis.\n")
 
 
 @pytest.mark.long
@@ -203,7 +203,7 @@ def test_copy_without_an_address_fails(source_redis: redis.Redis, client: APICli
     rejected = run("user_service", "migrate_store", *options, OTHER_REDIS_URL="")
 
     assert rejected.code != 0
-    assert "names no Redis" in rejected.err or "not allowed with argument" in rejected.err
+    assert "The target URL is missing" in rejected.err or "not allowed with argument" in rejected.err
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
 
 
@@ -246,6 +246,6 @@ def test_stalled_copy_does_not_overwrite_newer_data(source_redis: redis.Redis, o
 
         assert frozen.returncode == 1
         assert (
-            errors.splitlines()[-1] == "CommandError: Another migrate_store has taken over, and this one has stopped."
+            errors.splitlines()[-1] == "CommandError: Stopped, because a newer migrate_store has superseded this one."
         )
         assert dump_transferred_data(target) == in_use
