@@ -25,7 +25,8 @@ def format_day(value: date, language: str = BRITISH) -> str:
 
 def format_date(value: date, language: str = BRITISH) -> str:
     """Format a date without its weekday, such as `7 Jan`."""
-    return format_day(value, language).partition(" ")[2]
+    _weekday, _, day_and_month = format_day(value, language).partition(" ")
+    return day_and_month
 
 
 def format_time_of_day(value: datetime, language: str = BRITISH) -> str:

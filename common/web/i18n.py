@@ -23,7 +23,8 @@ _ENGLISH_VARIANTS = {
     "en-in": AUSTRALIAN,
 }
 
-# Language tags whose week starts on Sunday, according to CLDR: a language without a region, or any with one of these.
+# According to CLDR, the week starts on Sunday if a language tag is one of these languages without a region, or any
+# language with one of these regions.
 _SUNDAY_LANGUAGES = "af|am|as|bn|en|fil|gu|he|hi|id|is|ja|km|kn|ko|lo|ml|mr|my|ne|or|pa|pt|ta|te|th|ur|zu"
 _SUNDAY_REGIONS = (
     "ag|as|bd|br|bs|bt|bw|bz|ca|co|dm|do|et|gt|gu|hk|hn|id|il|in|is|jm|jp|ke|kh|kr|la|mh|mm|mo|mt|mx|mz|ni|np|pa|pe|ph|"

@@ -73,7 +73,7 @@ class PageView(TemplateView):
 def _redirect_to_login(request: HttpRequest) -> HttpResponse:
     next_url = request.get_full_path()
     if request.method == "POST":
-        next_url += "#kept"  # makes the page restore the fields of its [data-keep] form
+        next_url += "#kept"  # after the login, the page's script restores the form from the draft that it has saved
     return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: next_url})}")
 
 
@@ -99,7 +99,7 @@ def render_exception(request: HttpRequest, exc: APIException, back_url: str = ""
         format_exception(exc),
         status=exc.status_code,
         back_url=back_url,
-        offers_other_account=isinstance(exc, PermissionDenied) and not isinstance(exc, DeniedForEveryAccount),
+        show_switch_account=isinstance(exc, PermissionDenied) and not isinstance(exc, DeniedForEveryAccount),
     )
     if seconds := get_retry_after(exc):
         response.headers["Retry-After"] = str(seconds)
@@ -107,9 +107,9 @@ def render_exception(request: HttpRequest, exc: APIException, back_url: str = ""
 
 
 def render_error_page(
-    request: HttpRequest, detail: str, *, status: int, back_url: str = "", offers_other_account: bool = False
+    request: HttpRequest, detail: str, *, status: int, back_url: str = "", show_switch_account: bool = False
 ) -> HttpResponse:
-    context = {"detail": detail, "back_url": back_url, "offers_other_account": offers_other_account}
+    context = {"detail": detail, "back_url": back_url, "show_switch_account": show_switch_account}
     return render(request, "common/error.html", context, status=status)
 
 

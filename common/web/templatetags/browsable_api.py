@@ -14,12 +14,12 @@ class FieldGroups:
     """The fields that a form always shows, and those that it shows on request."""
 
     visible: list[BoundField]
-    folded: list[BoundField]
+    collapsed: list[BoundField]
 
     @property
-    def is_unfolded(self) -> bool:
-        """Whether a folded field has a value or an error, which must not be hidden."""
-        return any(field.value or field.errors for field in self.folded)
+    def is_expanded(self) -> bool:
+        """Whether a collapsed field has a value or an error, which must not be hidden."""
+        return any(field.value or field.errors for field in self.collapsed)
 
 
 @register.filter
@@ -27,4 +27,4 @@ def group_fields(serializer: Serializer[object]) -> FieldGroups:
     """Group the writable fields of a serializer by its `main_fields`. Without these, all fields are visible."""
     fields = {field.name: field for field in serializer if not field.read_only}
     visible = [fields.pop(name) for name in getattr(serializer, "main_fields", ()) or list(fields)]
-    return FieldGroups(visible, folded=list(fields.values()))
+    return FieldGroups(visible, collapsed=list(fields.values()))
