@@ -17,12 +17,15 @@ def identify_token(token_id: str) -> AuditObject:
 
 
 def look_up_user(email: str) -> AuditObject:
-    """Identify the user who has this normalized email now. The id is empty if there is none."""
+    """Identify the current owner of a normalized email. The id is empty if there is none."""
     return identify_user(users.get_ids([email]).get(email, ""))
 
 
 def identify_user_in_path(email: str) -> AuditObject:
-    """Like `look_up_user`, for a request that already has its response: a failure of Redis must not replace that."""
+    """Identify the user whose email is in the request's path. The id is empty if Redis is unavailable.
+
+    This runs after the view, so an error must not replace the view's response.
+    """
     with suppress(ServiceUnavailable):
         return look_up_user(normalize_email(email))
     return identify_user("")

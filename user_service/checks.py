@@ -13,4 +13,4 @@ def check_redis_password(**kwargs: Any) -> list[CheckMessage]:
     if not settings.PRODUCTION or len(settings.REDIS_PASSWORD) >= MIN_PASSWORD_LENGTH:
         return []
     hint = f"Set REDIS_PASSWORD to a secret of at least {MIN_PASSWORD_LENGTH} characters, for Redis and user-service."
-    return [Error("The password of Redis is missing or too short.", hint=hint, id="user_service.E001")]
+    return [Error("The Redis password is missing or too short.", hint=hint, id="user_service.E001")]

@@ -26,6 +26,7 @@ def ical_etag(user: User) -> str:
 
 
 def sharing_etag(user: User) -> str:
+    # This looks like a `repr`, but is spelled out so that renaming a field of `Sharing` does not change the ETags.
     if user.sharing is None:
         return _hash(b"None")
     rule, emails, user_ids = user.sharing

@@ -33,8 +33,8 @@ class RedisStatus(NamedTuple):
 
     Attributes:
         used_memory: In bytes, or None if Redis does not report it.
-        max_memory: Likewise. 0 means that there is no limit.
-        warnings: Messages by the value of their `RedisWarning`.
+        max_memory: In bytes, or None if Redis does not report it. 0 means that there is no limit.
+        warnings: The message of each warning, by its `RedisWarning` code.
     """
 
     used_memory: int | None
@@ -55,7 +55,7 @@ def get_redis_status() -> RedisStatus:
         policy = node.get("maxmemory_policy", _NO_EVICTION)
         if policy != _NO_EVICTION:
             warnings[RedisWarning.EVICTS.value] = (
-                f"Redis may delete data to make room: its maxmemory-policy is {policy}. Set it to {_NO_EVICTION}."
+                f"Redis may evict keys: its maxmemory-policy is {policy}. Set it to {_NO_EVICTION}."
             )
 
     try:
@@ -72,13 +72,17 @@ def _memory_utilization(info: dict[str, Any]) -> float:
 
 
 def _probe_writes() -> None:
-    """Send each node a write that can fail like any other, but changes nothing: `SET XX` of a missing key."""
+    """Check that each node accepts writes, without changing data. Raise RedisRejected if one does not.
+
+    The probe is `SET XX`, which only updates an existing key. Its key exists only in a read-only bucket, and there
+    `compare_and_set` fails before it runs the command.
+    """
     tags = keys.TAGS if settings.REDIS.kind == CLUSTER else keys.TAGS[:1]
     write_all([compare_and_set({}, [command("SET", keys.closed(tag), 1, "XX")]) for tag in tags], HEALTH_ALIAS)
 
 
 class RedisCheck:
-    """Reports Redis in /health. The other services have the client of their downstream service in this role."""
+    """The health check of Redis. It is the DOWNSTREAM_CLIENT of user-service, so /health calls it."""
 
     name = DOWNSTREAM_NAME
 
@@ -88,7 +92,7 @@ class RedisCheck:
         if warnings := get_redis_status().warnings:
             details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]
         if legacy.count_legacy_users(HEALTH_ALIAS):
-            LegacyUpgrade.due_at = 0.0  # an old backup was restored
+            LegacyUpgrade.due_at = 0.0  # an old backup was restored: upgrade it before the next command
             details["layout"] = "old, to be moved by migrate_store"
         else:
             details["layout"] = "buckets"

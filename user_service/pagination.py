@@ -30,7 +30,7 @@ T = TypeVar("T")
 class CursorField(serializers.CharField):
     """An opaque cursor. Its internal value is the key of the last item on the previous page."""
 
-    default_error_messages = {"invalid": "Use the cursor of a page's `next`, unchanged."}
+    default_error_messages = {"invalid": "Invalid cursor. Copy it unchanged from `next` of the previous page."}
 
     def to_internal_value(self, data: Any) -> str:
         if not isinstance(data, str) or not _BASE64URL.fullmatch(data):

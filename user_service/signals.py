@@ -28,8 +28,9 @@ user_deleting = Signal()
 user_deleted = Signal()
 
 # A command is about to delete users. Receivers scan for the references that have no index. Arguments:
-# `users`, by email, with None for an email that has no user any more; `track`, a ProgressTracker; and `report`, a
-# function that takes the email of one of these users and the URL of something that continues without them.
+# - `users`: the users by email. The value is None if the user has already been deleted.
+# - `track`: a ProgressTracker.
+# - `report`: call it with a user's email and the URL of each event that they organize and that continues without them.
 deletion_scan_due = Signal()
 
 # An email is about to change, and nothing has been written yet. Receivers may raise to prevent it. Argument: `user`.

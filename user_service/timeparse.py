@@ -19,8 +19,9 @@ _PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})
 _DASH = re.compile(r"\s*(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
 _SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
 _UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
-# On a 12-hour clock, hardly anyone means the night with an earlier start.
+# A range that starts earlier and has no am or pm, such as 1-5, probably means the afternoon.
 _EARLIEST_UNAMBIGUOUS_START = "06:00"
+_NO_DAY = ""  # the `day` of a range in a text without days
 
 
 class AmbiguousRangeError(ValueError):
@@ -28,7 +29,15 @@ class AmbiguousRangeError(ValueError):
 
 
 class _Range(NamedTuple):
-    """A parsed range, with times as HH:MM. It `is_explicit` if it has am, pm, or an hour such as 09 or 13."""
+    """A parsed range.
+
+    Attributes:
+        text: The range as it appears in error messages.
+        start: The start, as HH:MM.
+        end: The end, as HH:MM.
+        is_explicit: Whether the half of the day is clear, from am or pm, a leading zero, or `has_24_hour_time`.
+        has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
+    """
 
     text: str
     start: str
@@ -59,8 +68,8 @@ def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
     """
     ranges = []
     current_days = list(days)
-    ranges_by_day_list: list[list[_Range]] = [[]]
-    days_lack_times = False
+    range_groups: list[list[_Range]] = [[]]  # one group for each list of days, such as "Mon, Wed"
+    is_awaiting_times = False
     part = ""
     for part in _split(text):
         match = _PART.fullmatch(part)
@@ -68,29 +77,29 @@ def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
             raise _syntax_error(part)
         first_day, last_day, start_hour = match.group(1, 2, 3)
         if first_day:
-            if not days_lack_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
+            if not is_awaiting_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
                 current_days = []
-                ranges_by_day_list.append([])
+                range_groups.append([])
             current_days += _expand_days(first_day, last_day or first_day)
-            days_lack_times = True
+            is_awaiting_times = True
         if start_hour:
             if not current_days:
                 raise _syntax_error(part)
             time_range = _parse_range(match)
-            ranges_by_day_list[-1].append(time_range)
+            range_groups[-1].append(time_range)
             ranges += [{"day": day, "start": time_range.start, "end": time_range.end} for day in current_days]
-            days_lack_times = False
-    if days_lack_times:
+            is_awaiting_times = False
+    if is_awaiting_times:
         raise ValueError(f"{part!r} has no times.")
-    for day_ranges in ranges_by_day_list:
+    for day_ranges in range_groups:
         _reject_ambiguous_ranges(day_ranges)
     return ranges
 
 
 def parse_times(text: str) -> list[dict[str, str]]:
     """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
-    ranges = parse_ranges(text, days=[""])
-    if any(time_range["day"] for time_range in ranges):
+    ranges = parse_ranges(text, days=[_NO_DAY])
+    if any(time_range["day"] != _NO_DAY for time_range in ranges):
         raise ValueError("These times are for the dates above, so leave out the days of the week.")
     return [{"start": time_range["start"], "end": time_range["end"]} for time_range in ranges]
 

@@ -32,6 +32,7 @@ class Caller:
         is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
         sees_all: Whether the caller bypasses all sharing settings.
         user_id: Empty if no user has this email.
+        account: The account at an OpenID provider with which the caller logged in. Empty if there is none.
     """
 
     is_authenticated: ClassVar[bool] = True

@@ -44,8 +44,11 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
     """
     if not scopes:
         return
-    is_about_caller = Scope.SELF in scopes if owner is None else owner == caller.email
-    if is_about_caller and Scope.SELF in scopes and caller.is_self(caller.email or ""):
+    accepts_self = Scope.SELF in scopes
+    # Without an owner, an endpoint that accepts `self` is about the caller's own data, such as their tokens.
+    is_about_caller = accepts_self if owner is None else owner == caller.email
+    is_program = caller.email is None
+    if accepts_self and is_about_caller and not is_program and caller.has_scope(Scope.SELF):
         return
 
     granted = [scope for scope in scopes if scope != Scope.SELF and caller.has_scope(scope)]
@@ -56,7 +59,7 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
     if not is_about_caller and any(scope in _ADMIN_SCOPES for scope in granted):
         authentication.acts_on_other_user.set(True)
         if owner is not None and not settings.IS_OPEN:  # with ACCESS=open, requests have no audit log
-            add_request_object(look_up_user(owner))  # now, because the request may delete the user
+            add_request_object(look_up_user(owner))  # before the view runs, because it may delete the user
 
 
 def validate_grant(caller: Caller, scopes: Collection[str]) -> None:
@@ -144,15 +147,18 @@ def verify_token(secret: str) -> Caller:
 
 
 def _is_valid_for(token: Token, user: User | None) -> bool:
-    """Return whether a token may act as the user who has its email now. None means that there is no such user."""
+    """Return whether a token is valid for `user`, the current owner of its email. None means that there is none."""
     if not token.is_provider_verified:
         return user is not None and user.id == token.user_id
     if user is None:
         return True  # the caller has yet to sign up
     if user.accounts and not token.account:
         return False  # the session is from release 1.4 or earlier, which admitted any account with this email
-    # The provider verified the email when the session started. A user who was created later may be another person.
-    return user.id == token.user_id or user.created_at < token.created_at + _TIMESTAMP_PRECISION
+    if user.id == token.user_id:
+        return True
+    # The provider verified the email when the session started, so the session is valid for a user who existed then.
+    # A user who was created later may be another person.
+    return user.created_at < token.created_at + _TIMESTAMP_PRECISION
 
 
 def enforce_rate_limit(wait_milliseconds: int) -> None:

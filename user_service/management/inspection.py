@@ -1,4 +1,4 @@
-"""What the commands that list and show stored objects share, including those of optional apps."""
+"""Helpers for the commands that list and show stored objects, including the commands of optional apps."""
 
 import heapq
 import shlex

@@ -37,8 +37,8 @@ def remove_references(
 ) -> None:
     """Before users are deleted, revoke their tokens, and scan all data for references to them.
 
-    For an email without a user, this removes what refers to a deleted user who had it. See `deletion_scan_due` for
-    `track` and `report`.
+    If a user has already been deleted, this still removes the references to them. For `track` and `report`, see the
+    signal `deletion_scan_due`.
 
     Raises:
         UnfinishedEmailChange: One of the users also exists under another email.
@@ -56,11 +56,7 @@ def remove_references(
 
 
 def _remove_from_list(users_by_email: Mapping[str, User | None], sharing: Sharing) -> Sharing:
-    # Keep an entry that has neither an id nor a user: it is for someone who has not signed up yet.
-    return sharing.without(
-        [
-            email
-            for email in sharing.emails
-            if email in users_by_email and (users_by_email[email] or email in sharing.user_ids)
-        ]
-    )
+    """Return the sharing settings without the users who are being deleted, or who already were."""
+    listed_emails = [email for email in sharing.emails if email in users_by_email]
+    # Keep an entry that has neither a user nor an id: it is for someone who has not signed up yet.
+    return sharing.without([email for email in listed_emails if users_by_email[email] or email in sharing.user_ids])

@@ -39,6 +39,7 @@ def change_email(old_email: str, new_email: str, *, track: signals.ProgressTrack
     edit_all_lists(partial(_replace_in_list, old_user, new_email), track)
 
     def copy_latest(user: User) -> None:
+        """Copy what has changed during the scans, and mark the copy as complete."""
         if user.id != user_id:  # deleted and created again during the scans
             raise UnknownUser(old_email)
         _copy(user, new_email)
@@ -104,8 +105,8 @@ def _copy(old_user: User, new_email: str) -> User:
 
 
 def _replace_in_list(user: User, new_email: str, sharing: Sharing) -> Sharing:
-    # An entry with another id is for an earlier owner of the email.
-    if user.email not in sharing.emails or sharing.user_ids.get(user.email, user.id) != user.id:
+    is_entry_of_earlier_owner = sharing.user_ids.get(user.email, user.id) != user.id
+    if user.email not in sharing.emails or is_entry_of_earlier_owner:
         return sharing
     emails = dict.fromkeys(new_email if email == user.email else email for email in sharing.emails)
     user_ids = {**sharing.without([user.email]).user_ids, new_email: user.id}

@@ -33,12 +33,13 @@ def get_current_sharing(user: User) -> Sharing:
 
 
 def hide_deleted_users(owners: Sequence[User]) -> list[User]:
-    """Return these users without the entries of their lists whose user has since been deleted."""
+    """Return copies of `owners` whose sharing lists omit deleted users. Nothing is written."""
     listed_emails = {email for owner in owners if owner.sharing for email in owner.sharing.user_ids}
     current_ids = users.get_ids(list(listed_emails))
 
     def hide(sharing: Sharing) -> Sharing:
-        return sharing.without([email for email, id_ in sharing.user_ids.items() if current_ids.get(email) != id_])
+        deleted_emails = [email for email, user_id in sharing.user_ids.items() if current_ids.get(email) != user_id]
+        return sharing.without(deleted_emails)
 
     return [_edit_list(hide, owner) for owner in owners]
 
@@ -52,7 +53,7 @@ def edit_all_lists(edit: Callable[[Sharing], Sharing], track: ProgressTracker) -
 
 
 def bind_to_current_users(sharing: Sharing) -> Sharing:
-    """Tie the entries that had no user when the list was saved to the users who have these emails now."""
+    """Add the missing `user_ids`, for listed emails whose users were created after the list was saved."""
     user_ids = users.get_ids([email for email in sharing.emails if email not in sharing.user_ids])
     return sharing._replace(user_ids={**sharing.user_ids, **user_ids})
 

@@ -61,6 +61,6 @@ def test_pools_are_checked_as_in_a_request(pool: tuple[str, ...], message: str) 
 
 @pytest.mark.parametrize("arguments", [(), (OPTIONAL, ANN)])
 def test_missing_attendees_exit_with_2(arguments: tuple[str, ...]) -> None:
-    with pytest.raises(CommandError, match="Name the attendees") as exc_info:
+    with pytest.raises(CommandError, match="The attendees are missing") as exc_info:
         parse_attendees(*arguments)
     assert exc_info.value.returncode == 2

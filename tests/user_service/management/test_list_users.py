@@ -59,7 +59,7 @@ def test_json_matches_the_api_response(client: APIClient, ann: dict[str, Any]) -
     [
         (["--limit", "1001"], "limit: Ensure this value is less than or equal to 1000."),
         (["--limit", "many"], "limit: A valid integer is required."),
-        (["--cursor", "?"], "cursor: Use the cursor of a page's `next`, unchanged."),
+        (["--cursor", "?"], "cursor: Invalid cursor. Copy it unchanged from `next` of the previous page."),
     ],
 )
 def test_invalid_option_prints_one_line(options: list[str], error: str) -> None:

@@ -34,8 +34,8 @@ class Command(ServiceCommand):
             self.confirm(f"Delete {', '.join(emails)} and everything that belongs to them?")
 
         self.as_json = options["json"]
-        self.organized: dict[str, str] = {}  # the organizer's email, by URL
-        remove_references(emails, track=self.track_pages, report=self._report_organized)
+        self.organizers_by_url: dict[str, str] = {}  # of the events that continue without them
+        remove_references(emails, track=self.track_pages, report=self._report_orphaned_event)
 
         deleted = []
         unknown = []
@@ -50,7 +50,7 @@ class Command(ServiceCommand):
                 self.log_change("deleted", identify_user(user.id))
 
         if self.as_json:
-            organized = [{"organizer": email, "url": url} for url, email in self.organized.items()]
+            organized = [{"organizer": email, "url": url} for url, email in self.organizers_by_url.items()]
             self.write_json({"deleted": deleted, "unknown": unknown, "organized": organized})
         else:
             for email in deleted:
@@ -58,7 +58,7 @@ class Command(ServiceCommand):
         if unknown:
             raise CommandError(f"There is no user with the email {', '.join(unknown)}.")
 
-    def _report_organized(self, email: str, url: str) -> None:
-        if not self.as_json and url not in self.organized:
+    def _report_orphaned_event(self, email: str, url: str) -> None:
+        if not self.as_json and url not in self.organizers_by_url:
             self.write(f"continues without its organizer {email}: {url}")
-        self.organized[url] = email
+        self.organizers_by_url[url] = email
