@@ -18,10 +18,10 @@ def check_production(**kwargs: Any) -> list[CheckMessage]:
         return errors
     if settings.DEBUG:
         hint = "Set DEBUG=false."
-        errors.append(Error("DEBUG shows the inside of the service to strangers.", hint=hint, id="common.E001"))
+        errors.append(Error("DEBUG exposes tracebacks and settings to clients.", hint=hint, id="common.E001"))
     if "*" in settings.ALLOWED_HOSTS:
         hint = "Set ALLOWED_HOSTS to the names under which the system is reached, separated by commas."
-        errors.append(Error("ALLOWED_HOSTS allows any name.", hint=hint, id="common.E002"))
+        errors.append(Error("ALLOWED_HOSTS allows any host name.", hint=hint, id="common.E002"))
     if settings.IS_OPEN:
         hint = "Set ACCESS=token, for all three services. See user_service/access/README.md."
         errors.append(Error("Without a token, every caller can read and change all data.", hint=hint, id="common.E003"))
@@ -29,7 +29,7 @@ def check_production(**kwargs: Any) -> list[CheckMessage]:
 
 
 def check_allowed_hosts(**kwargs: Any) -> list[CheckMessage]:
-    """Warn of each entry that no request can match. These are errors if no entry is valid."""
+    """Warn of each entry in ALLOWED_HOSTS that no request can match. If no entry is valid, report errors."""
     valid_hosts = {entry.lower() for entry in settings.ALLOWED_HOSTS if _is_host_pattern(entry)}
     level, check_id = (WARNING, "common.W001") if valid_hosts else (ERROR, "common.E004")
     messages = []

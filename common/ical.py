@@ -186,7 +186,8 @@ def _build_vtimezone(
     if not has_transition_before_start or all(observance.is_daylight for observance in observances):
         observances.insert(0, _build_initial_observance(tz, offsets[0]))
     onsets = observances[0].onsets
-    if len(onsets) == 2 and len(offsets) > 2 and offsets[2].since > start and not _find_yearly_rule(onsets, naive_end):
+    has_at_most_one_earlier_transition = len(offsets) > 2 and offsets[2].since > start
+    if len(onsets) == 2 and has_at_most_one_earlier_transition and not _find_yearly_rule(onsets, naive_end):
         onsets[0] = _backdate_onset(onsets[1], naive_start) or onsets[0]
     vtimezone = icalendar.Timezone()
     vtimezone.add("TZID", tz.key)

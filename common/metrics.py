@@ -15,7 +15,7 @@ _BUCKETS = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 
 _process_registry = CollectorRegistry()
 _request_seconds = Histogram(
     "w2meet_request_seconds",
-    "Requests answered, and how long it took.",
+    "Duration of handled requests.",
     ["method", "route", "status"],
     registry=_process_registry,
     buckets=_BUCKETS,

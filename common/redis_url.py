@@ -72,7 +72,7 @@ def split_url(text: str) -> SplitResult:
 def _parse(text: str) -> RedisURL:
     url = split_url(text)
     scheme = _SCHEME_PATTERN.fullmatch(url.scheme)
-    # These indicate a password that is not percent-encoded, part of which would be misinterpreted.
+    # A fragment, an @ in the query, or whitespace indicates a password that is not percent-encoded.
     if not scheme or url.fragment or "@" in url.query or re.search(r"\s", text):
         raise InvalidRedisURLError(_FORMAT_HINT)
     kind = scheme[2] or STANDALONE
@@ -104,10 +104,10 @@ def _parse_hosts(text: str, kind: str) -> tuple[tuple[str, int], ...]:
     for part in text.split(","):
         host = urlsplit(f"//{part}")
         if not host.hostname or not _HOST_PATTERN.fullmatch(part) or host.port == 0:
-            raise InvalidRedisURLError("each host must be a name, and perhaps a colon and a port")
+            raise InvalidRedisURLError("each host must be a name, optionally followed by a colon and a port")
         hosts.append((host.hostname, host.port or _DEFAULT_PORTS[kind]))
     if kind == STANDALONE and len(hosts) > 1:
-        raise InvalidRedisURLError("several hosts are those of redis+sentinel:// or redis+cluster://")
+        raise InvalidRedisURLError("several hosts require redis+sentinel:// or redis+cluster://")
     return tuple(hosts)
 
 
@@ -128,5 +128,5 @@ def _parse_path(url: SplitResult, kind: str) -> tuple[str, int]:
         raise InvalidRedisURLError("it must end with the number of a database, such as redis://127.0.0.1:6379/0")
     database = int(url.path.strip("/") or 0)
     if kind == CLUSTER and (database or "db" in parse_qs(url.query)):
-        raise InvalidRedisURLError("a cluster has one database, of the number 0")
+        raise InvalidRedisURLError("a cluster has one database, so the number must be 0")
     return "", database

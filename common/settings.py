@@ -92,7 +92,7 @@ PUBLIC_URLS = {
     name: env.url(f"{name.replace('-', '_').upper()}_PUBLIC_URL")
     for name in ("user-service", "availability-service", "suggestion-service")
 }
-# The pages that the navigation links to. Optional apps add them.
+# The service and the path of each page that the navigation links to, by name. Optional apps add them.
 PAGES: dict[str, tuple[str, str]] = {}
 # The domain of the session cookie. By default, a session is valid on one host name, on all its ports.
 SESSION_DOMAIN = env.string("SESSION_DOMAIN", "") or None

@@ -51,7 +51,7 @@ class RootView(PublicView, ServiceView):
     def get(self, request: Request) -> HttpResponseBase:
         """Return the name and links of the service. If it serves the start page, redirect a first visit there."""
         start_url = web_links.get_page_url(request, "start")
-        if start_url == web_links.START_PATH and not request.query_params and web_links.is_first_visit(request):
+        if start_url == web_links.START_PATH and not request.query_params and web_links.is_external_navigation(request):
             return HttpResponseRedirect(start_url)
         links = {"docs": "/docs", "schema": "/schema", "health": "/health", **_filter_existing(self.links)}
         self.examples = _filter_existing(self.examples)

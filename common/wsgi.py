@@ -36,7 +36,7 @@ GC_THRESHOLD = 20_000
 
 _TOO_LARGE_MESSAGE = "A body can have at most {} bytes."
 _CALENDAR_REMEDY = "Upload a larger calendar as a ZIP file, or add it as a feed."
-_INCOMPLETE_MESSAGE = "The body ended before its announced length."
+_INCOMPLETE_MESSAGE = "The request body is incomplete."
 
 
 def load_application(settings_module: str) -> Application:
@@ -119,7 +119,7 @@ class BodyReader:
         try:
             with gevent.Timeout(settings.BODY_SECONDS, TimeoutError):
                 while chunk := environ["wsgi.input"].read(CHUNK_BYTES):
-                    if buffer.tell():
+                    if buffer.tell():  # the first chunk is exempt
                         if self._bytes_in_flight + len(chunk) > MAX_BYTES_IN_FLIGHT:
                             raise Overloaded
                         self._bytes_in_flight += len(chunk)

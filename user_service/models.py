@@ -72,10 +72,10 @@ class User:
         id: Never reused, unlike the email. Empty in records of early releases.
         sharing: None if the default applies, which is the setting SHARING.
         overrides: The dates on which the weekly availability does not apply.
-        busy: The busy times of all calendars, packed.
-        calendars: The combined sync status of these calendars.
+        busy: The busy times of all calendars, encoded by `intervals.pack`.
+        calendars: The combined sync status of these calendars, not the calendars themselves. Empty without any.
         accounts: The accounts at OpenID providers that can log in as this user.
-        feed: The secret in the URL of the user's bookings feed.
+        feed_secret: The secret in the URL of the user's bookings feed.
         new_email: The email to which `change_email` is moving the user.
         old_email: While this user is an incomplete copy that `change_email` made, the email of the original.
         unknown_fields: Fields that a later release has stored. They are written back, but never shown.
@@ -94,7 +94,7 @@ class User:
     busy: str = ""
     calendars: Mapping[str, Any] = field(default_factory=dict)
     accounts: tuple[str, ...] = ()
-    feed: str = ""
+    feed_secret: str = ""
     new_email: str = ""
     old_email: str = ""
     unknown_fields: Mapping[str, Any] = field(default_factory=dict)
@@ -110,7 +110,7 @@ class User:
         }
         if self.has_week:
             digits = week.to_hex(self.week)
-            # In an export, 42 digits mean one bit per hour. Any other week needs the long form.
+            # An export has 42 hexadecimal digits for a week of whole hours, and 672 binary digits for any other week.
             data["week"] = digits if len(digits) == week.HOURS_PER_WEEK // 4 else week.to_binary(self.week)
         if self.sharing:
             data["sharing"] = self.sharing.to_json()
@@ -132,8 +132,8 @@ class User:
             data["calendars"] = self.calendars
         if self.accounts:
             data["accounts"] = self.accounts
-        if self.feed:
-            data["feed"] = self.feed
+        if self.feed_secret:
+            data["feed"] = self.feed_secret
         if self.new_email:
             data["new_email"] = self.new_email
         if self.old_email:
@@ -178,7 +178,7 @@ def decode_user(email: str, record: bytes) -> User:
         busy=data.pop("busy", ""),
         calendars=data.pop("calendars", {}),
         accounts=tuple(data.pop("accounts", ())),
-        feed=data.pop("feed", ""),
+        feed_secret=data.pop("feed", ""),
         new_email=data.pop("new_email", ""),
         old_email=data.pop("old_email", ""),
         unknown_fields=data,

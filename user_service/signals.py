@@ -31,7 +31,7 @@ user_deleted = Signal()
 # - `users`: the users by email. The value is None if the user has already been deleted.
 # - `track`: a ProgressTracker.
 # - `report`: call it with a user's email and the URL of each event that they organize and that continues without them.
-deletion_scan_due = Signal()
+deletion_scan_requested = Signal()
 
 # An email is about to change, and nothing has been written yet. Receivers may raise to prevent it. Argument: `user`.
 email_change_requested = Signal()
@@ -40,7 +40,7 @@ email_change_requested = Signal()
 email_changing = Signal()
 
 # Like `email_changing`, for the references that need a scan. It also has the argument `track`, a ProgressTracker.
-email_change_scan_due = Signal()
+email_change_scan_requested = Signal()
 
 # `seed_demo` needs a calendar for a demo user. Arguments: `email`, the calendar's `name`, and `busy`, its intervals in
 # minutes since the Unix epoch. A receiver returns whether it has changed anything.

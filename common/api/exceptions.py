@@ -19,7 +19,7 @@ _STANDARD_MEMBERS = frozenset({"type", "title", "status", "detail", "instance", 
 class APIProblem(APIException):
     """The base of our API exceptions. `extra` becomes additional members of the problem document (RFC 9457).
 
-    An error that nothing catches needs no subclass: pass its `code` and, if it differs from the class's, its `status`.
+    Define a subclass only for an error that some code catches. Otherwise pass a `code` and, if needed, a `status`.
     """
 
     headers: Mapping[str, str] = {}
@@ -59,7 +59,7 @@ class UnknownAttendees(APIProblem):
     default_code = "unknown-attendees"
 
     def __init__(self, emails: list[str]) -> None:
-        super().__init__(f"Not users: {format_names(emails)}.", unknown_attendees=emails)
+        super().__init__(f"Unknown attendees: {format_names(emails)}.", unknown_attendees=emails)
 
 
 class UnknownEvent(APIProblem):
@@ -75,7 +75,7 @@ class PreconditionFailed(APIProblem):
 
     status_code = HTTPStatus.PRECONDITION_FAILED
     default_code = "precondition-failed"
-    default_detail = "It has changed since you read it. Read it again, then repeat your change."
+    default_detail = "The resource has changed since you read it. Fetch it again, then repeat your change."
 
 
 class BodyTooLarge(APIProblem):

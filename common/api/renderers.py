@@ -119,7 +119,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         content = super().get_content(renderer, data, accepted_media_type, renderer_context)
         content = _NUMBER_LIST.sub(lambda match: f"[{' '.join(match[1].split())}]", content)
         if len(content) > MAX_DISPLAYED_CHARACTERS:
-            return f"{content[:MAX_DISPLAYED_CHARACTERS]} ... Programs get all of it."
+            return f"{content[:MAX_DISPLAYED_CHARACTERS]} ... Truncated. API clients get the full response."
         return content
 
     def get_rendered_html_form(self, data: Any, view: Any, method: str, request: Request) -> Any:
@@ -172,7 +172,7 @@ def _build_initial_body(view: Any, request: Request, method: str, response_data:
     body = {name: field.get_initial() for name, field in fields.items() if field.required}
     if method in ("PUT", "PATCH") and request.method in ("GET", method) and isinstance(response_data, Mapping):
         body.update({name: response_data[name] for name in fields if name in response_data})
-    for name in view.serializer_class.alternatives[:-1]:
+    for name in view.serializer_class.alternatives[:-1]:  # a request needs only one of them, so keep the last
         body.pop(name, None)
     if any(body.values()):
         return body

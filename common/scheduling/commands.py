@@ -41,7 +41,7 @@ class QueryCommand(ServiceCommand):
         self.write(format_empty_reason(reason, align))
         blockers = [f"{email} ({cause})" if cause else email for email, cause in format_blockers(common_time, {})]
         if blockers:
-            self.write(f"In the way: {', '.join(blockers)}")
+            self.write(f"Blocked by: {', '.join(blockers)}")
 
     def write_intervals(
         self, common_time: CommonTime, intervals: Sequence[Segment], *, show_minutes: bool, show_attendance: bool

@@ -7,9 +7,7 @@ from rest_framework.exceptions import ErrorDetail
 from common.api.exceptions import APIProblem
 from common.domain.window import WindowError
 
-TIMEZONE_REQUIRED_MESSAGE = (
-    "The attendees have different time zones. Name the one in which the meetings keep their time."
-)
+TIMEZONE_REQUIRED_MESSAGE = "The attendees have different time zones. Specify the one in which the meetings recur."
 
 
 class TooManyNames(APIProblem):

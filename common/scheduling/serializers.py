@@ -140,14 +140,14 @@ class AvailabilityQuerySerializer(StrictSerializer):
         """Add `window`, and drop optional attendees who are also required."""
         try:
             window = _build_window(attrs)
-        except WindowError as exc:  # the default start has moved on since `validate_partial`
+        except WindowError as exc:  # the default start is the current time, which has advanced since `validate_partial`
             raise ValidationError(get_window_errors(exc)) from None
         return {**attrs, "window": window, "optional_attendees": _get_optional_attendees(attrs)}
 
     def create(self, validated_data: dict[str, Any]) -> AvailabilityQuery:
         optional_attendees = validated_data["optional_attendees"]
         pools = [Pool(**pool) for pool in validated_data.get("pools", ())]
-        # Otherwise all attendees are available in every interval, and there is nothing to report.
+        # Without any of these, all attendees are available in every interval, so there is no attendance to report.
         attendance_varies = (
             "min_attendees" in validated_data or "event" in validated_data or optional_attendees or pools
         )
@@ -187,7 +187,11 @@ class AvailabilityQuerySerializer(StrictSerializer):
         if emails:
             errors |= _get_quorum_errors(attrs)
         if duplicates := [email for email, count in Counter(emails).items() if count > 1]:
-            errors["pools"] = [ErrorDetail(f"Nobody can take two places: {format_names(duplicates)}.", code="repeated")]
+            errors["pools"] = [
+                ErrorDetail(
+                    f"A pool member cannot be listed anywhere else: {format_names(duplicates)}.", code="repeated"
+                )
+            ]
         return errors
 
 
@@ -221,7 +225,7 @@ def _get_quorum_errors(attrs: Mapping[str, Any]) -> Errors:
 
 def _get_event_errors(attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
     """Return an error for each parameter that cannot be combined with `event`."""
-    message = "Leave this out: an event has its own people."
+    message = "This parameter cannot be combined with `event`."
     names = ("attendees", "optional_attendees", "pools", "buffer", "booking")
     return {name: [ErrorDetail(message, code="one_of")] for name in names if attrs.get(name) or name in errors}
 

@@ -21,7 +21,10 @@ EncodedWindow = tuple[int, int, str]  # start, end, and the name of the time zon
 
 
 def encode_query(query: AvailabilityQuery, run_over: int) -> dict[str, Any]:
-    """Return the request body that forwards a query to the next service. Unset parameters are omitted."""
+    """Return the request body that forwards a query to the next service. Unset parameters are omitted.
+
+    `run_over` is the number of minutes by which that service extends the end of the window.
+    """
     body: dict[str, Any] = {}
     if query.event_id:
         body["event"] = query.event_id

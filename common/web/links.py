@@ -56,7 +56,7 @@ def get_next_url(request: HttpRequest) -> str:
     return next_url if is_safe else ""
 
 
-def is_first_visit(request: HttpRequest) -> bool:
+def is_external_navigation(request: HttpRequest) -> bool:
     """Return whether the visitor typed the URL or followed a link from another site."""
     if fetch_mode := request.headers.get("Sec-Fetch-Mode"):
         return fetch_mode == "navigate" and request.headers.get("Sec-Fetch-Site") != "same-origin"

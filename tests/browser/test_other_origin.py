@@ -32,5 +32,5 @@ def test_page_of_another_origin_finds_a_time(browser: Browser, tmp_path: Path) -
 
             page.get_by_role("textbox").fill("zoe@example.org")
             page.get_by_role("button").click()
-            expect(page.locator("#answer")).to_contain_text("Not users")
+            expect(page.locator("#answer")).to_contain_text("Unknown attendees")
         server.shutdown()

@@ -73,7 +73,7 @@ def test_every_example_is_valid(address: str) -> None:
         ("redis+sentinel://:s3cret@one,,two/name", "each host must be a name"),
         ("redis+cluster://:s3cret@one,", "each host must be a name"),
         ("redis+cluster://:s3cret@", "each host must be a name"),
-        ("redis://:s3cret@one,two", "several hosts are those of redis+sentinel:// or redis+cluster://"),
+        ("redis://:s3cret@one,two", "several hosts require redis+sentinel:// or redis+cluster://"),
         ("redis://one/name", "it must end with the number of a database"),
         ("redis://one/0/1", "it must end with the number of a database"),
         ("redis://one/-1", "it must end with the number of a database"),

@@ -124,7 +124,7 @@ def test_redis_that_may_delete_data(tmp_path: Path) -> None:
 @pytest.mark.parametrize("command", ["wait", "info", "set"])
 def test_redis_that_denies_a_command(command: str, tmp_path: Path) -> None:
     account = ("--user", "w2meet", "on", ">secret", "~*", "&*", "+@all", f"-{command}")
-    text = f"Redis does not let its user run {command.upper()}."
+    text = f"The Redis user has no permission to run {command.upper()}."
     with Redis(tmp_path, None, *account) as redis:
         url = redis.url.replace("//", "//w2meet:secret@")
         env = {"REDIS_REPLICAS": "1"} if command == "wait" else {}
@@ -166,7 +166,7 @@ def test_acl_without_the_client_command_is_reported(tmp_path: Path) -> None:
             response = requests.get(f"{users.url}/health", timeout=TIMEOUT_SECONDS)
 
     assert response.status_code == 503
-    assert response.json()["dependencies"]["redis"]["error"] == "Redis does not let its user run CLIENT."
+    assert response.json()["dependencies"]["redis"]["error"] == "The Redis user has no permission to run CLIENT."
 
 
 def test_lost_redis_is_logged_once_and_again_when_it_is_back(redis: Redis, services: Sequence[Service]) -> None:

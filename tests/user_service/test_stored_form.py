@@ -25,7 +25,7 @@ FULL_USER = replace(
     busy="AA",
     calendars={"as_of": 1},
     accounts=("x",),
-    feed="s",
+    feed_secret="s",
     unknown_fields={"later": 1},
 )
 FULL_RECORD = (

@@ -6,7 +6,7 @@ from functools import partial
 from user_service import signals
 from user_service.models import Sharing, User, decode_user
 from user_service.services.email_change import check_no_unfinished_change
-from user_service.services.sharing import edit_all_lists
+from user_service.services.sharing import edit_all_sharing_lists
 from user_service.services.users import Precondition
 from user_service.store import tokens, users
 
@@ -38,7 +38,7 @@ def remove_references(
     """Before users are deleted, revoke their tokens, and scan all data for references to them.
 
     If a user has already been deleted, this still removes the references to them. For `track` and `report`, see the
-    signal `deletion_scan_due`.
+    signal `deletion_scan_requested`.
 
     Raises:
         UnfinishedEmailChange: One of the users also exists under another email.
@@ -51,8 +51,8 @@ def remove_references(
     # Revoke tokens first, so that these users cannot add references to data that has already been scanned.
     for user in existing_users:
         tokens.revoke_all(user.email)
-    signals.deletion_scan_due.send(User, users=users_by_email, track=track, report=report)
-    edit_all_lists(partial(_remove_from_list, users_by_email), track)
+    signals.deletion_scan_requested.send(User, users=users_by_email, track=track, report=report)
+    edit_all_sharing_lists(partial(_remove_from_list, users_by_email), track)
 
 
 def _remove_from_list(users_by_email: Mapping[str, User | None], sharing: Sharing) -> Sharing:

@@ -15,7 +15,7 @@ from common.optional_apps import is_enabled
 from user_service import signals
 from user_service.exceptions import CannotChangeEmail, EmailTaken, UnfinishedEmailChange, UnknownUser
 from user_service.models import Sharing, User
-from user_service.services.sharing import edit_all_lists
+from user_service.services.sharing import edit_all_sharing_lists
 from user_service.store import keys, tokens, users
 from user_service.store.connection import scan
 
@@ -35,8 +35,8 @@ def change_email(old_email: str, new_email: str, *, track: signals.ProgressTrack
     tokens.revoke_all(old_email)
 
     new_user = _copy(old_user, new_email)
-    signals.email_change_scan_due.send(User, old_user=old_user, new_user=new_user, track=track)
-    edit_all_lists(partial(_replace_in_list, old_user, new_email), track)
+    signals.email_change_scan_requested.send(User, old_user=old_user, new_user=new_user, track=track)
+    edit_all_sharing_lists(partial(_replace_in_list, old_user, new_email), track)
 
     def copy_latest(user: User) -> None:
         """Copy what has changed during the scans, and mark the copy as complete."""

@@ -22,14 +22,14 @@ def select_overrides(user: User, first: date, last: date) -> UserOverrides:
     return UserOverrides(user.email, user.timezone, overrides)
 
 
-def replace_dates(first: date, last: date, free: int, weekdays: Collection[str] = week.DAYS) -> OverridesEdit:
+def build_range_replacement(first: date, last: date, free: int, weekdays: Collection[str] = week.DAYS) -> OverridesEdit:
     """Return an edit that sets the bitmask `free` on these weekdays from `first` through `last`."""
     dates = (first + timedelta(days=offset) for offset in range((last - first).days + 1))
     new_overrides = {day: free for day in dates if week.DAYS[day.weekday()] in weekdays}
     return lambda overrides: {**overrides, **new_overrides}
 
 
-def remove_dates(first: date, last: date) -> OverridesEdit:
+def build_range_removal(first: date, last: date) -> OverridesEdit:
     """Return an edit that removes the overrides from `first` through `last`."""
     return lambda overrides: {day: free for day, free in overrides.items() if not first <= day <= last}
 

@@ -21,15 +21,15 @@ def build_sharing(rule: str, emails: Sequence[str]) -> Sharing:
     return Sharing(rule, tuple(emails), users.get_ids(emails))
 
 
-def get_effective_sharing(user: User | Availability) -> Sharing:
+def get_sharing_or_default(user: User | Availability) -> Sharing:
     """Return the stored settings of a user, or the default from the setting SHARING."""
     return user.sharing or Sharing(settings.SHARING, ())
 
 
-def get_current_sharing(user: User) -> Sharing:
-    """Like `get_effective_sharing`, but without listed users who have since been deleted. This reads from Redis."""
+def get_displayed_sharing(user: User) -> Sharing:
+    """Like `get_sharing_or_default`, but without listed users who have since been deleted. This reads from Redis."""
     [current] = hide_deleted_users([user])
-    return get_effective_sharing(current)
+    return get_sharing_or_default(current)
 
 
 def hide_deleted_users(owners: Sequence[User]) -> list[User]:
@@ -44,7 +44,7 @@ def hide_deleted_users(owners: Sequence[User]) -> list[User]:
     return [_edit_list(hide, owner) for owner in owners]
 
 
-def edit_all_lists(edit: Callable[[Sharing], Sharing], track: ProgressTracker) -> None:
+def edit_all_sharing_lists(edit: Callable[[Sharing], Sharing], track: ProgressTracker) -> None:
     """Scan all users, and replace their sharing settings by the result of `edit`."""
     for user in track(users.iter_pages(SCAN_PAGE_SIZE), "Sharing lists", users.count()):
         if user.sharing and edit(user.sharing) != user.sharing:
@@ -66,7 +66,7 @@ def is_visible(caller: Caller, user: User | Availability) -> bool:
     """Return whether the caller may see the availability of a user."""
     if caller.sees_all or caller.email == user.email:
         return True
-    sharing = get_effective_sharing(user)
+    sharing = get_sharing_or_default(user)
     if sharing.rule == SharingRule.LIST:
         return caller.has_scope(Scope.FREEBUSY_ALL) or _is_listed(caller, sharing)
     return sharing.rule == SharingRule.EVERYONE

@@ -61,8 +61,8 @@ def translate_error(exc: Exception) -> ServiceUnavailable:
             return _build_rejection(*_REJECTIONS[match[1]])
         if _PERMISSION_ERROR.search(str(exc)):
             match = _DENIED_COMMAND.search(str(exc))
-            action = f"run {match[1].upper()}" if match else "do all that is needed"
-            return _build_rejection(RedisWarning.PERMISSIONS, f"Redis does not let its user {action}.")
+            action = f"run {match[1].upper()}" if match else "run a required command"
+            return _build_rejection(RedisWarning.PERMISSIONS, f"The Redis user has no permission to {action}.")
     return ServiceUnavailable(gettext("Redis cannot be reached."))
 
 

@@ -28,9 +28,9 @@ from user_service.serializers.overrides import (
     OverrideRangeInputSerializer,
 )
 from user_service.services.overrides import (
+    build_range_removal,
+    build_range_replacement,
     delete_override,
-    remove_dates,
-    replace_dates,
     select_overrides,
     set_override,
     update_overrides,
@@ -74,7 +74,7 @@ class OverrideListView(ServiceView):
         serializer = OverrideRangeInputSerializer(data=request.data)
         serializer.is_valid(raise_exception=True)
         data = serializer.validated_data
-        edit = replace_dates(data["from"], data["to"], data["free"], data.get("days", week.DAYS))
+        edit = build_range_replacement(data["from"], data["to"], data["free"], data.get("days", week.DAYS))
         user = update_overrides(normalize_email(email), edit, self._check_etag)
         return _render_overrides(user, data["from"], data["to"])
 
@@ -83,7 +83,7 @@ class OverrideListView(ServiceView):
         """Delete the overrides in a range of dates."""
         query = DateRangeSerializer(data=request.query_params)
         query.is_valid(raise_exception=True)
-        edit = remove_dates(query.validated_data["from"], query.validated_data["to"])
+        edit = build_range_removal(query.validated_data["from"], query.validated_data["to"])
         update_overrides(normalize_email(email), edit, self._check_etag)
         return Response(status=status.HTTP_204_NO_CONTENT)
 

@@ -26,7 +26,7 @@ from user_service.serializers.users import (
     UserUpdateSerializer,
 )
 from user_service.services.deletion import delete_user
-from user_service.services.sharing import build_sharing, get_current_sharing, hide_deleted_users
+from user_service.services.sharing import build_sharing, get_displayed_sharing, hide_deleted_users
 from user_service.services.users import create_user, update_user
 from user_service.store import users
 
@@ -126,7 +126,7 @@ class SharingView(ServiceView):
         """Return who may see a user's availability."""
         user = users.get(normalize_email(email))
         return Response(
-            SharingSerializer(get_current_sharing(user)).data, headers={"ETag": _current_sharing_etag(user)}
+            SharingSerializer(get_displayed_sharing(user)).data, headers={"ETag": _displayed_sharing_etag(user)}
         )
 
     @extend_schema(operation_id="replace_sharing", responses=SharingSerializer)
@@ -141,14 +141,14 @@ class SharingView(ServiceView):
         user = update_user(
             normalize_email(email),
             {"sharing": sharing},
-            precondition=lambda stored: check_preconditions(request, _current_sharing_etag(stored)),
+            precondition=lambda stored: check_preconditions(request, _displayed_sharing_etag(stored)),
         )
         return Response(
-            SharingSerializer(get_current_sharing(user)).data, headers={"ETag": _current_sharing_etag(user)}
+            SharingSerializer(get_displayed_sharing(user)).data, headers={"ETag": _displayed_sharing_etag(user)}
         )
 
 
-def _current_sharing_etag(user: User) -> str:
+def _displayed_sharing_etag(user: User) -> str:
     """Return the ETag of the list as it is shown, so that it changes when a listed user is deleted."""
     [current] = hide_deleted_users([user])
     return sharing_etag(current)

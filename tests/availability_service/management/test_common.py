@@ -79,7 +79,7 @@ def test_reason_and_blockers_are_printed_without_common_time() -> None:
     assert output.code == 0
     assert output.out.splitlines() == [
         "Nothing found: everyone has free time, but not at the same time.",
-        f"In the way: {CYD} (usually not free then)",
+        f"Blocked by: {CYD} (usually not free then)",
     ]
 
 

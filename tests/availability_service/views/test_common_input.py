@@ -23,7 +23,7 @@ def test_unknown_attendees_are_all_listed(store_user: StoreUser, common: SendQue
     assert result["type"] == "urn:w2meet:problem:unknown-attendees"
     assert result["title"] == "Not Found"
     assert result["unknown_attendees"] == [email("bob"), email("max"), email("zoe")]
-    assert result["detail"] == "Not users: bob@example.org, max@example.org, zoe@example.org."
+    assert result["detail"] == "Unknown attendees: bob@example.org, max@example.org, zoe@example.org."
 
 
 @pytest.mark.parametrize(

@@ -132,7 +132,7 @@ def test_slot_must_be_the_integer_0_or_1(slot: object) -> None:
     grid = [[*EMPTY_DAY] for _ in range(7)]
     grid[2][5] = slot  # type: ignore[call-overload]
 
-    assert week.get_grid_errors(grid) == [("[2][5]", "A slot is 0 or 1.")]
+    assert week.get_grid_errors(grid) == [("[2][5]", "An hour must be 0 or 1.")]
 
 
 @pytest.mark.parametrize("row", NOT_A_ROW)

@@ -60,7 +60,10 @@ def test_members_of_a_pool_that_lacks_its_quorum_are_blockers(send_query: Any) -
 def test_an_attendee_cannot_fill_two_roles(send_query: Any) -> None:
     [error] = send_query(pool("eve", "rob"), status=400)["errors"]
 
-    assert (error["field"], error["message"]) == ("pools", "Nobody can take two places: eve@example.org.")
+    assert (error["field"], error["message"]) == (
+        "pools",
+        "A pool member cannot be listed anywhere else: eve@example.org.",
+    )
 
 
 def test_pools_need_enough_attendees(send_query: Any) -> None:

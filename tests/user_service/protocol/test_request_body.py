@@ -89,7 +89,7 @@ def test_large_chunked_bodies_return_413(server: Service) -> None:
 def test_broken_chunks_end_the_connection(server: Service, chunks: bytes) -> None:
     response = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
 
-    assert_problem_sent(response, 400, "The body ended before its announced length.")
+    assert_problem_sent(response, 400, "The request body is incomplete.")
 
 
 def test_pipelined_requests_get_responses_in_order(server: Service) -> None:

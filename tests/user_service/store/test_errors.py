@@ -24,10 +24,16 @@ from user_service.store.errors import translate_error
         ("MISCONF Errors writing to the AOF file: No space left on device", "Redis cannot write to its disk"),
         (
             "this user has no permissions to run the 'wait' command or its subcommand",
-            "Redis does not let its user run W",
+            "The Redis user has no permission to run W",
         ),
-        ("unknown command `WAIT`, with args beginning with: `1`, `1000`, ", "Redis does not let its user run WAIT."),
-        ("The user executing the script can't run this command or subcommand", "Redis does not let its user do all"),
+        (
+            "unknown command `WAIT`, with args beginning with: `1`, `1000`, ",
+            "The Redis user has no permission to run WAIT.",
+        ),
+        (
+            "The user executing the script can't run this command or subcommand",
+            "The Redis user has no permission to run a required command",
+        ),
         ("WRONGTYPE Operation against a key", "Redis cannot be reached"),
     ],
 )

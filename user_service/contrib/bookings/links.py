@@ -11,7 +11,7 @@ from user_service.models import User
 
 def build_feed_url(request: HttpRequest, user: User) -> str:
     """Return the secret URL of a user's booking feed, or "" if they have none."""
-    if not user.feed:
+    if not user.feed_secret:
         return ""
-    path = f"/users/{quote(user.email, safe='@')}/bookings/{user.feed}?format={ical.FORMAT}"
+    path = f"/users/{quote(user.email, safe='@')}/bookings/{user.feed_secret}?format={ical.FORMAT}"
     return build_public_url(request, path)

@@ -222,7 +222,7 @@ def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
         user = users.get(email)
     except UnknownUser:
         user = None
-    if user is None or not compare_digest(user.feed.encode(), secret.encode()):
+    if user is None or not compare_digest(user.feed_secret.encode(), secret.encode()):
         raise NotFound("There is no such calendar. Its owner may have replaced the URL.")
     event_ids = get_reserved_events([user.email], to_epoch_minutes(timezone.now() - RETENTION), FOREVER)
     bookings = []
@@ -235,7 +235,9 @@ def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
 
 def renew_feed_secret(email: str, current_secret: str) -> None:
     """Give a user's feed a new secret, unless `current_secret` has already been replaced. Raise UnknownUser."""
-    users.transform(email, lambda user: replace(user, feed=generate_key()) if user.feed == current_secret else user)
+    users.transform(
+        email, lambda user: replace(user, feed_secret=generate_key()) if user.feed_secret == current_secret else user
+    )
 
 
 def _get_attendees(emails: Sequence[str]) -> _Attendees:

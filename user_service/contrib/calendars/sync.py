@@ -143,7 +143,7 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     etag, last_modified = calendar.validators if previous_digest.startswith(parameters) else ("", "")
     url = decrypt_credentials(calendar, user)["url"]
     (etag, last_modified, content_hash), contents = run_in_sandbox(
-        http.FEED_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, etag, last_modified
+        http.FEED_TIMEOUT_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, etag, last_modified
     )
     if not contents:  # 304 Not Modified
         return calendar
@@ -206,7 +206,7 @@ def _fetch_caldav_account(
     # All-day events depend on the user's time zone, so a new one invalidates the state.
     caldav_state = sync_state.caldav_state if sync_state.timezone == user.timezone else None
     return run_in_sandbox(
-        caldav.CALDAV_SECONDS,
+        caldav.CALDAV_TIMEOUT_SECONDS,
         RetryableSyncError,
         caldav.fetch_account,
         get_network_policy(),

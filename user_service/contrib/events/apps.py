@@ -25,9 +25,9 @@ class EventsConfig(AppConfig):
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
         signals.user_deleting.connect(receivers.remove_from_meetings)
-        signals.deletion_scan_due.connect(receivers.remove_from_all_events)
+        signals.deletion_scan_requested.connect(receivers.remove_from_all_events)
         signals.email_changing.connect(receivers.change_email_in_meetings)
-        signals.email_change_scan_due.connect(receivers.change_email_in_all_events)
+        signals.email_change_scan_requested.connect(receivers.change_email_in_all_events)
         reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_due.connect(tasks.release_orphaned_reservations)

@@ -105,7 +105,7 @@ class Credentials:
                 return participant
         return next(filter(self.is_participant, participants), None)
 
-    def get_own_declined(self, aggregate: EventAggregate) -> Participant | None:
+    def get_own_declined_participant(self, aggregate: EventAggregate) -> Participant | None:
         """Return the visitor's participant if they have declined the meeting."""
         return next(filter(self.is_participant, aggregate.declined_participants.values()), None)
 

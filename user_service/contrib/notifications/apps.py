@@ -21,8 +21,8 @@ class NotificationsConfig(AppConfig):
         # Connect these even without MAIL_URL. Delivery logs still exist if it was set earlier, or is only set for
         # the worker.
         event_users_changing.connect(receivers.build_log_transaction)
-        signals.deletion_scan_due.connect(receivers.remove_from_all_logs)
-        signals.email_change_scan_due.connect(receivers.move_in_all_logs)
+        signals.deletion_scan_requested.connect(receivers.remove_from_all_logs)
+        signals.email_change_scan_requested.connect(receivers.move_in_all_logs)
         if not settings.MAIL_URL:
             return
 

@@ -123,7 +123,7 @@ def test_wrong_calendar_key_changes_nothing(team: Team, primaries: Primaries, se
     assert primaries.read_all() == before
 
 
-@pytest.mark.parametrize("signal", [signals.email_change_scan_due, signals.email_changing])
+@pytest.mark.parametrize("signal", [signals.email_change_scan_requested, signals.email_changing])
 def test_concurrent_changes_of_the_old_user_are_not_lost(team: Team, signal: Any) -> None:
     """With `email_changing`, the second change comes after the last copy, just before the deletion."""
     hours = iter([15, 16])

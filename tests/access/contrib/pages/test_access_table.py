@@ -75,7 +75,7 @@ def others(api_request: APIRequest, ann: str, bob: str, root: str) -> dict[str, 
     assert api_request("PUT", "/bookings/talk", root, meeting).status_code == 201
     token_id = api_request("GET", "/tokens", bob).json()["results"][0]["id"]
     records = {"email": BOB, "name": BOB, "calendar": "work", "token": token_id, "folder": "common", "booking": "talk"}
-    return records | {"event": event["id"], "key": event["key"], "secret": users.get(BOB).feed}
+    return records | {"event": event["id"], "key": event["key"], "secret": users.get(BOB).feed_secret}
 
 
 @pytest.fixture
@@ -89,7 +89,7 @@ def callers(api_request: APIRequest, ann: str, create_token: CreateToken, others
         "email": ANN,
         "name": ANN,
         "token": authenticate_token(ann).token_id,
-        "secret": users.get(ANN).feed,
+        "secret": users.get(ANN).feed_secret,
     }
     all_callers = [
         Caller("nobody", {}, others),

@@ -96,7 +96,7 @@ def test_no_op_update_keeps_the_version(
         ("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [BEN, RED]}),
     ]
     # Enable replicas only in the event store, because this Redis has none that could confirm a write.
-    monkeypatch.setattr("user_service.contrib.events.store.settings", SimpleNamespace(REDIS_REPLICAS=replicas))
+    monkeypatch.setattr("user_service.contrib.events.store.writes.settings", SimpleNamespace(REDIS_REPLICAS=replicas))
     now = datetime.now(UTC)
     for method, path, body in changes:
         versions = []

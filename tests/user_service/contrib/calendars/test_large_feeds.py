@@ -41,7 +41,11 @@ def test_work_calendar_of_eight_years_is_synced(client: APIClient, size: int) ->
 
 
 def test_lease_outlasts_the_longest_sync() -> None:
-    longest = max(http.FEED_SECONDS, caldav.CALDAV_SECONDS) + files.PARSE_TIMEOUT_SECONDS + 2 * runner.GRACE_SECONDS
+    longest = (
+        max(http.FEED_TIMEOUT_SECONDS, caldav.CALDAV_TIMEOUT_SECONDS)
+        + files.PARSE_TIMEOUT_SECONDS
+        + 2 * runner.GRACE_SECONDS
+    )
 
     assert longest < defaults.CALENDAR_LEASE_SECONDS
 

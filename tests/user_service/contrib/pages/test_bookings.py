@@ -329,7 +329,7 @@ def test_page_booking_is_in_the_feed_but_not_in_the_api_list(
     book(organizer, attendees)
     renew_feed_secret(BEN, "")
 
-    feed = api_request("GET", f"/users/{BEN}/bookings/{users.get(BEN).feed}").content.decode()
+    feed = api_request("GET", f"/users/{BEN}/bookings/{users.get(BEN).feed_secret}").content.decode()
 
     assert "SUMMARY:Ann\\, Ben and Cleo" in feed
     assert api_request("GET", f"/bookings?attendees={BEN}&start=2030-01-01&end=2030-02-01").json()["results"] == []

@@ -159,7 +159,7 @@ def test_long_response_is_shortened_on_the_page(client: APIClient, create_user: 
 
     page = browse(client, "/users")
 
-    assert "Programs get all of it." in page.content.decode()
+    assert "Truncated. API clients get the full response." in page.content.decode()
     assert len(page.content) < 100_000
 
 

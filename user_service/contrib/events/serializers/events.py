@@ -96,7 +96,7 @@ class MeetingDetailsSerializer(ServiceSerializer):
     )
 
 
-class PlainFieldsSerializer(MeetingDetailsSerializer):
+class BaseEventSerializer(MeetingDetailsSerializer):
     """The fields of an event that have the same form in requests, in the model and in responses."""
 
     timezone = TimeZoneField()
@@ -115,7 +115,7 @@ class PlainFieldsSerializer(MeetingDetailsSerializer):
     )
 
 
-class EventFieldsSerializer(StrictSerializer, PlainFieldsSerializer):
+class EventFieldsSerializer(StrictSerializer, BaseEventSerializer):
     """The writable fields of an event."""
 
     dates = ListField(
@@ -271,7 +271,7 @@ class ParticipantSummarySerializer(ServiceSerializer):
 
 @with_examples({"An event": examples.EVENT})
 @extend_schema_serializer(component_name="Event")
-class EventSerializer(PlainFieldsSerializer):
+class EventSerializer(BaseEventSerializer):
     """An event, with the names of its participants but not their responses."""
 
     id = serializers.CharField()
@@ -294,7 +294,7 @@ class EventSerializer(PlainFieldsSerializer):
     def get_fields(self) -> dict[str, Any]:
         """Mark the inherited fields as required: a response always has them, even those with defaults in requests."""
         fields = super().get_fields()
-        for name in PlainFieldsSerializer().get_fields():
+        for name in BaseEventSerializer().get_fields():
             fields[name].required = True
             fields[name].default = serializers.empty
         return fields

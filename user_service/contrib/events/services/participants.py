@@ -34,7 +34,7 @@ from user_service.contrib.events.services.attendance import record_vacated_slots
 from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.contrib.events.services.schedule import update_if_free
 from user_service.models import SharingRule, User
-from user_service.services.sharing import get_effective_sharing
+from user_service.services.sharing import get_sharing_or_default
 from user_service.store import users
 
 
@@ -186,7 +186,7 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
     user = users.get_with_id(email)
     if not (caller.sees_all or caller.is_self(email)):
         # Anyone with the link would see when the user is free.
-        if get_effective_sharing(user).rule == SharingRule.NOBODY:
+        if get_sharing_or_default(user).rule == SharingRule.NOBODY:
             raise PermissionDenied(
                 gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
             )

@@ -207,7 +207,7 @@ def check_can_book(caller: Caller | None, aggregate: EventAggregate) -> None:
         raise HiddenUsers(hidden_emails)
 
 
-def get_invitable_again(caller: Caller | None, aggregate: EventAggregate) -> list[Participant]:
+def get_reinvitable_participants(caller: Caller | None, aggregate: EventAggregate) -> list[Participant]:
     """Return the participants who declined a booking and can be invited again: the caller may still book them."""
     declined = {participant.email: participant for participant in aggregate.declined_participants.values()}
     if not declined:
@@ -273,7 +273,7 @@ def build_rescheduled_booking(
 
 def _reinvite_declined(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
     """Return the moved booking. Attendees who had declined are invited to the new meetings at which they are free."""
-    declined = get_invitable_again(caller, old)
+    declined = get_reinvitable_participants(caller, old)
     partly_declined = [participant for participant in old.participants.values() if participant.absences]
     candidates = {participant.name: participant for participant in [*declined, *partly_declined]}
     aggregate = old.with_event(new_event)

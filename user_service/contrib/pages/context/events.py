@@ -174,7 +174,7 @@ class EventPageContext:
         rows = build_participant_rows(aggregate, self.credentials, self.tz, self.now, self.language)
         outdated_names = [row.name for row in rows if row.is_outdated and not row.is_visitor]
         shown_name = self.participant.name if self.participant else None
-        declined_visitor = None if self.participant else self.credentials.get_own_declined(aggregate)
+        declined_visitor = None if self.participant else self.credentials.get_own_declined_participant(aggregate)
         withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
         return {
             "participants": rows,

@@ -12,7 +12,7 @@ from user_service.contrib.events.formatting import format_day_hours
 from user_service.contrib.pages.forms.week import SHARING_RULE_LABELS, EditConflict, WeekForm
 from user_service.contrib.pages.paths import week_path
 from user_service.models import User
-from user_service.services.sharing import get_current_sharing
+from user_service.services.sharing import get_displayed_sharing
 
 
 class ComparisonRow(NamedTuple):
@@ -48,6 +48,6 @@ def _format_days(user: User) -> list[str]:
 
 
 def _format_sharing(user: User) -> str:
-    sharing = get_current_sharing(user)
+    sharing = get_displayed_sharing(user)
     label = SHARING_RULE_LABELS[sharing.rule]
     return f"{label}: {', '.join(sharing.emails)}" if sharing.emails else str(label)

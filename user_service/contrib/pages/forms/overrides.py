@@ -11,7 +11,7 @@ from common.contrib.people.widgets import DateInput
 from user_service.etags import overrides_etag
 from user_service.models import Overrides, User
 from user_service.serializers.overrides import DateRangeSerializer, OverrideRangeInputSerializer
-from user_service.services.overrides import remove_dates, replace_dates
+from user_service.services.overrides import build_range_removal, build_range_replacement
 from user_service.timeparse import parse_times
 
 AWAY, CUSTOM_TIMES, USUAL_WEEK = "away", "times", "week"
@@ -48,7 +48,7 @@ class RemoveOverridesForm(OverridesForm):
     def clean(self) -> None:
         first, _, last = self.cleaned_data.get("remove", "").partition("/")
         if values := self.validate_with(DateRangeSerializer, {"from": first, "to": last}):
-            self.edit = remove_dates(values["from"], values["to"])
+            self.edit = build_range_removal(values["from"], values["to"])
 
 
 class SetOverridesForm(OverridesForm):
@@ -90,6 +90,6 @@ class SetOverridesForm(OverridesForm):
         if not values:
             return
         if choice == USUAL_WEEK:
-            self.edit = remove_dates(values["from"], values["to"])
+            self.edit = build_range_removal(values["from"], values["to"])
         else:
-            self.edit = replace_dates(values["from"], values["to"], values["free"])
+            self.edit = build_range_replacement(values["from"], values["to"], values["free"])

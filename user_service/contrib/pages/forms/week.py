@@ -20,7 +20,7 @@ from user_service.etags import user_etag
 from user_service.exceptions import EmailTaken
 from user_service.models import Sharing, SharingRule, User, apply_changes
 from user_service.serializers.users import PROFILE_FIELDS, SharingSerializer, UserCreateSerializer, UserUpdateSerializer
-from user_service.services.sharing import build_sharing, get_current_sharing
+from user_service.services.sharing import build_sharing, get_displayed_sharing
 
 SHARING_RULE_LABELS: dict[str, Any] = {
     SharingRule.EVERYONE: gettext_lazy("Everyone who has logged in"),
@@ -152,7 +152,7 @@ class WeekForm(SerializerForm):
             for hour in range(week.HOURS_PER_DAY)
             if (quarters := week.get_hour_quarters(user.week, day, hour))
         ]
-        sharing = get_current_sharing(user)
+        sharing = get_displayed_sharing(user)
         form = cls(
             initial={
                 **{name: getattr(user, name) for name in PROFILE_FIELDS},

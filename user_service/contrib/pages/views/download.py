@@ -9,7 +9,7 @@ from django.utils.translation import gettext
 from common import ical
 from common.api.exceptions import Conflict
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.ical import build_appointment_calendar
+from user_service.contrib.events.ical import build_event_calendar
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.views.base import EventPageView
@@ -27,7 +27,7 @@ class CalendarDownloadView(EventPageView):
             raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
         filename = f"{event.title.replace('/', '-')}.{ical.FORMAT}"
         return HttpResponse(
-            build_appointment_calendar(aggregate, build_event_url(event, request)).to_ical(),
+            build_event_calendar(aggregate, build_event_url(event, request)).to_ical(),
             content_type=f"{ical.MEDIA_TYPE}; charset=utf-8",
             headers={"Content-Disposition": str(content_disposition_header(as_attachment=True, filename=filename))},
         )

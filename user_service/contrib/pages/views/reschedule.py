@@ -18,7 +18,7 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.services.rescheduling import SchedulePreview, compute_search_dates, preview_schedule
-from user_service.contrib.events.services.schedule import check_can_book, get_invitable_again, schedule_event
+from user_service.contrib.events.services.schedule import check_can_book, get_reinvitable_participants, schedule_event
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.forms.reschedule import RescheduleForm
@@ -81,7 +81,7 @@ def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> Que
     event, caller, now = aggregate.event, get_credentials(request).caller, timezone.now()
     check_can_book(caller, aggregate)  # the URL reveals the attendees' emails
     required = [participant.email for participant in aggregate.user_participants]
-    optional = [participant.email for participant in get_invitable_again(caller, aggregate)]
+    optional = [participant.email for participant in get_reinvitable_participants(caller, aggregate)]
     if not required:  # everyone has declined, but a search needs required attendees
         required, optional = optional, []
     current = event.next_meeting(now)

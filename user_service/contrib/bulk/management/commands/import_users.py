@@ -24,7 +24,7 @@ from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
 from user_service.contrib.calendars.exceptions import TooManyCalendars
-from user_service.services.sharing import bind_to_current_users, edit_all_lists
+from user_service.services.sharing import bind_to_current_users, edit_all_sharing_lists
 
 STDIN = "-"
 OUTCOMES = ("created", "updated", "unchanged", "bad")
@@ -122,7 +122,7 @@ class Command(ServiceCommand):
         if has_unknown_sharing_emails and not self.dry_run:
             # A sharing list can name users that later rows have created. Store their ids in the list now. Otherwise it
             # would also grant access to whoever gets one of these emails in the future.
-            edit_all_lists(bind_to_current_users, self.track_pages)
+            edit_all_sharing_lists(bind_to_current_users, self.track_pages)
 
     def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
         """Yield the rows to import. Report or count the others."""

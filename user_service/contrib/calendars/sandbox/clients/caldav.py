@@ -44,9 +44,9 @@ MAX_NAME_LENGTH = 100
 MAX_ACCOUNT_BYTES = 10 << 20
 READ_TIMEOUT_SECONDS = 10.0
 # The sandbox's time limit for an account. It leaves time for other calendars after a request has timed out.
-CALDAV_SECONDS = 2 * READ_TIMEOUT_SECONDS
+CALDAV_TIMEOUT_SECONDS = 2 * READ_TIMEOUT_SECONDS
 # After this time, no request is sent. The margin is for returning the calendars fetched so far before the time limit.
-DEADLINE_SECONDS = CALDAV_SECONDS - 4
+DEADLINE_SECONDS = CALDAV_TIMEOUT_SECONDS - 4
 RECENT_CHANGE_SECONDS = 60
 
 # The version of a whole calendar: RFC 6578, section 4, and Apple's older property.

@@ -33,7 +33,7 @@ from user_service.contrib.lib.http import CachedTLSAdapter
 MAX_REDIRECTS = 5
 MAX_VALIDATOR_LENGTH = 1024
 # For a whole feed. Together with PARSE_TIMEOUT_SECONDS, it must stay below CALENDAR_LEASE_SECONDS.
-FEED_SECONDS = 25.0
+FEED_TIMEOUT_SECONDS = 25.0
 CONNECT_TIMEOUT_SECONDS = 5.0
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
@@ -87,7 +87,9 @@ class FetchLimits(NamedTuple):
     read_timeout: float
 
 
-FEED_LIMITS = FetchLimits(MAX_FILE_BYTES, f"It is larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}", FEED_SECONDS)
+FEED_LIMITS = FetchLimits(
+    MAX_FILE_BYTES, f"It is larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}", FEED_TIMEOUT_SECONDS
+)
 
 
 class HostUnreachable(RetryableSyncError):  # noqa: N818

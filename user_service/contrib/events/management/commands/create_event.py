@@ -9,9 +9,9 @@ from common.domain.week import DAYS
 from common.management.base import ServiceCommand
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.serializers.events import (
+    BaseEventSerializer,
     EventCreateSerializer,
     EventWithKeySerializer,
-    PlainFieldsSerializer,
 )
 from user_service.contrib.events.services.events import create_event
 
@@ -33,7 +33,7 @@ class Command(ServiceCommand):
         days.add_argument("--weekdays", nargs="+", metavar="DAY", help=f"Some of {', '.join(DAYS)}.")
         parser.add_argument("--start", required=True, metavar="TIME", help="Start of each day, such as 09:00.")
         parser.add_argument("--end", required=True, metavar="TIME", help="End of each day, such as 17:00.")
-        for name, field in PlainFieldsSerializer().fields.items():
+        for name, field in BaseEventSerializer().fields.items():
             if name != "title":
                 option_type = int if isinstance(field, IntegerField) else str
                 option = f"--{name.replace('_', '-')}"

@@ -533,7 +533,7 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
 
 
 def test_trickling_server_times_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(caldav, "CALDAV_SECONDS", 0.5)
+    monkeypatch.setattr(caldav, "CALDAV_TIMEOUT_SECONDS", 0.5)
     hostile.routes["PROPFIND /dav/"] = hostile.drip(b"HTTP/1.1 207 Multi-Status\r\nX: ")
 
     with pytest.raises(RetryableSyncError, match=r"It took longer than 0\.5 s\."):

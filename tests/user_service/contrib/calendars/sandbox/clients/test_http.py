@@ -75,7 +75,7 @@ def _private_networks(settings: Any) -> None:
 @pytest.fixture
 def short_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """Limit each fetch to half a second."""
-    monkeypatch.setattr(http, "FEED_SECONDS", 0.5)
+    monkeypatch.setattr(http, "FEED_TIMEOUT_SECONDS", 0.5)
 
 
 def fetch_in_process(policy: NetworkPolicy, url: str) -> bytes:
