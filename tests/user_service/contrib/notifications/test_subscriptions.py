@@ -171,7 +171,8 @@ def test_invalid_input_is_rejected(organizer: Client, receive_emails: Any) -> No
     path = create(organizer)
 
     assert request_subscription(organizer, path, "no email").status_code == 400
-    assert request_subscription(organizer, path, count=str(MAX_PARTICIPANTS + 1)).status_code == 409
+    for count in (str(MAX_PARTICIPANTS + 1), f"0000{MAX_PARTICIPANTS + 1}", "0000" + "9" * 5000, "-1", "many"):
+        assert request_subscription(organizer, path, count=count).status_code == 409
     for link in ("token=x", "stop="):
         assert organizer.get(f"{path}/mail?{link}").status_code == 404
         assert organizer.post(f"{path}/mail?{link}").status_code == 404

@@ -124,10 +124,13 @@ def _parse_email(text: str) -> str:
 
 
 def _parse_response_count(text: str) -> int:
-    # Only the first digits are converted, because int() raises ValueError for thousands of them.
-    if not text.isdecimal() or int(text[:4]) > MAX_PARTICIPANTS:
+    try:
+        count = int(text)
+    except ValueError:
+        raise TooManyParticipants from None
+    if not 0 <= count <= MAX_PARTICIPANTS:
         raise TooManyParticipants
-    return int(text)
+    return count
 
 
 def _format_subscription_text() -> str:
