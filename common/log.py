@@ -7,14 +7,13 @@ from typing import Any
 
 import orjson
 
-from common.request_context import (
-    request_id,
-)
+from common.request_context import request_id
 
 TEXT: str = "text"
 JSON: str = "json"
-# No format uses thread or process information, so skip collecting it (Logging HOWTO, "Optimization").
+# No format uses the thread, the process or the source line, so skip collecting them (Logging HOWTO, "Optimization").
 logging.logThreads = logging.logProcesses = logging.logMultiprocessing = False
+logging._srcfile = None  # noqa: SLF001
 
 
 class JsonFormatter(logging.Formatter):
