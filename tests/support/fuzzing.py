@@ -118,11 +118,11 @@ def _fix_texts(value: Any) -> Any:
 
 
 def _restore_user(case: Case[Any]) -> None:
-    """Store the user of the path, whom an earlier request may have deleted, and what is to be refreshed or deleted."""
+    """Store the user of the path and the calendar or override that the request needs. They may have been deleted."""
     user = {"email": unquote(case.path_parameters["email"]), "name": "Someone"}
     url = f"{str(case.operation.base_url).rstrip('/')}/users"
     requests.post(url, json=user, timeout=30)
-    if case.path.endswith("/refresh"):
+    if "name" in case.path_parameters and case.method != "PUT":
         calendar = f"{url}/{case.path_parameters['email']}/calendars/{case.path_parameters['name']}"
         requests.put(calendar, json={"kind": "busy", "intervals": []}, timeout=30)
     if case.method == "DELETE" and "date" in case.path_parameters:
