@@ -209,15 +209,25 @@ def send_without_reading(service: Service) -> socket.socket:
     return connection
 
 
-def test_clients_that_do_not_read_are_disconnected(redis: Redis) -> None:
-    env = {"REDIS_URL": redis.url, "WEB_CONCURRENCY": "1", "READER_SECONDS": "10"}
+def test_memory_for_unread_responses_is_bounded(redis: Redis) -> None:
+    env = {"REDIS_URL": redis.url, "WEB_CONCURRENCY": "1", "READER_SECONDS": "3600"}
     with Service("user-service", None, **env) as service, ExitStack() as stack:
-        responded = [status(stack.enter_context(send_without_reading(service))) for _ in range(READERS)]
+        statuses = [status(stack.enter_context(send_without_reading(service))) for _ in range(READERS)]
 
-        assert responded == sorted(responded)
-        assert set(responded) == {200, 503}
+        assert statuses == sorted(statuses)
+        assert set(statuses) == {200, 503}
         assert send_request(service) == 503
         assert get(service).status_code == 200
-        eventually(lambda: send_request(service) == 200, "the end of all clients that do not read", pause_seconds=0.5)
-        assert "connections: Disconnected a client that read nothing for 10 s" in service.log
+
+
+def test_clients_that_do_not_read_are_disconnected_and_their_memory_is_released(redis: Redis) -> None:
+    env = {"REDIS_URL": redis.url, "WEB_CONCURRENCY": "1", "READER_SECONDS": "3"}
+    message = "connections: Disconnected a client that read nothing for 3 s"
+    with Service("user-service", None, **env) as service, ExitStack() as stack:
+        # Together, these responses exceed the memory limit.
+        statuses = [status(stack.enter_context(send_without_reading(service))) for _ in range(READERS)]
+
+        assert 200 in statuses
+        eventually(lambda: service.log.count(message) >= statuses.count(200), "the disconnection of all clients")
+        assert send_request(service) == 200
         assert "Traceback" not in service.log
