@@ -41,7 +41,7 @@ OPTIONAL_APPS = {
     "notifications": OptionalApp(("user_service/contrib/notifications",), requires=("events",)),
     "pages": OptionalApp(
         (
-            "common/contrib/people",
+            "common/contrib/pages",
             "user_service/contrib/pages",
             "availability_service/contrib/heatmap",
             "suggestion_service/contrib/find",

@@ -156,6 +156,6 @@ SPECTACULAR_SETTINGS = {
 }
 
 if is_enabled("pages"):
-    from common.contrib.people.settings import *
+    from common.contrib.pages.settings import *
 
-    INSTALLED_APPS += ["common.contrib.people"]
+    INSTALLED_APPS += ["common.contrib.pages"]

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from common.contrib.people.queries import AvailabilityQueryForm
+from common.contrib.pages.queries import AvailabilityQueryForm
 from common.domain.timezones import DAY, from_local, to_local
 from common.domain.window import DEFAULT_DAYS
 

@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.fields import EVENT_ID_PATTERN, MAX_DURATION_MINUTES
-from common.contrib.people.queries import AvailabilityQueryForm
+from common.contrib.pages.queries import AvailabilityQueryForm
 from common.domain.timezones import next_full_hour
 from common.scheduling.models import AvailabilityQuery
 from suggestion_service.models import RequestedCriteria

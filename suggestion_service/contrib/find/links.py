@@ -11,7 +11,7 @@ from django.urls import reverse
 from rest_framework.settings import api_settings
 
 from common import ical
-from common.contrib.people.queries import MAX_QUERY_STRING_LENGTH, build_modified_query_string, encode_params
+from common.contrib.pages.queries import MAX_QUERY_STRING_LENGTH, build_modified_query_string, encode_params
 from common.domain.group import Segment
 from common.domain.timezones import DAY, format_rfc3339
 from common.scheduling.models import CommonTime, ResolvedQuery

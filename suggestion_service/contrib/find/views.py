@@ -7,9 +7,9 @@ from urllib.parse import urljoin
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect, QueryDict
 
-from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
-from common.contrib.people.fields import split_addresses
-from common.contrib.people.views import AvailabilityQueryView
+from common.contrib.pages.cookies import get_visitor_email, get_visitor_timezone
+from common.contrib.pages.fields import split_addresses
+from common.contrib.pages.views import AvailabilityQueryView
 from common.middleware import set_security_headers
 from common.scheduling.models import AvailabilityQuery
 from common.web.i18n import get_page_language

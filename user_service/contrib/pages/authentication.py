@@ -6,7 +6,7 @@ from dataclasses import replace
 from django.conf import settings
 from django.http import HttpRequest
 
-from common.contrib.people.cookies import get_visitor_email
+from common.contrib.pages.cookies import get_visitor_email
 from user_service.access.authentication import get_optional_caller
 from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events.authentication import get_client_address

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from itertools import islice
 
-from common.contrib.people.cells import ALL_QUARTERS, format_cell, parse_cell
+from common.contrib.pages.cells import ALL_QUARTERS, format_cell, parse_cell
 from common.domain import week
 from common.domain.yielding import yield_often
 from user_service.contrib.events.models import Event, Hours

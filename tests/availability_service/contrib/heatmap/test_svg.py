@@ -12,7 +12,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from rest_framework.test import APIClient
 
-import common.contrib.people
+import common.contrib.pages
 from availability_service.contrib.heatmap.svg import HEADER_HEIGHT, LEFT_MARGIN, ROW_HEIGHT
 from tests.support.factories import ALWAYS, StoreUser
 from tests.support.queries import WEEK
@@ -21,7 +21,7 @@ from tests.support.servers import Service
 Draw = Callable[..., ET.Element]
 MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}
 PATH = "/availability/heatmap"
-STYLE = Path(common.contrib.people.__file__).parent / "static/common/heat.css"
+STYLE = Path(common.contrib.pages.__file__).parent / "static/common/heat.css"
 COLORS = re.compile(r"\.heat \.h(\d) { fill: (#\w{6}); background-color: \2; color: (#\w{6}); }")
 
 

@@ -8,7 +8,7 @@ import icalendar
 import pytest
 from django.test import RequestFactory
 
-from common.contrib.people.links import build_google_calendar_url
+from common.contrib.pages.links import build_google_calendar_url
 from user_service.contrib.events.authentication import get_client_address
 
 

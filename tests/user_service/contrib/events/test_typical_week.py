@@ -10,7 +10,7 @@ import pytest
 import time_machine
 from django.test import Client
 
-from common.contrib.people.cookies import TIMEZONE_COOKIE
+from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from tests.support.pages import read_form
 from user_service.contrib.pages.grid import find_typical_week
 

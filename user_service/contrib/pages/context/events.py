@@ -12,8 +12,8 @@ from django.utils import timezone
 from django.utils.translation import get_language, gettext
 
 from common import ical
-from common.contrib.people import links
-from common.contrib.people.cookies import get_visitor_email, get_visitor_timezone
+from common.contrib.pages import links
+from common.contrib.pages.cookies import get_visitor_email, get_visitor_timezone
 from common.domain import timezones, week
 from common.domain.intervals import get_utc_offsets
 from common.domain.recurrence import WEEKLY

@@ -8,7 +8,7 @@ from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.translation import gettext_lazy
 
-from common.contrib.people.cookies import get_visitor_timezone
+from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.web.formatting import format_slot

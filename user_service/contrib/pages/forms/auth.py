@@ -7,7 +7,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import AuthenticationFailed
 
 from common.api import authentication
-from common.contrib.people.forms import SerializerForm
+from common.contrib.pages.forms import SerializerForm
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import DEFAULT_SCOPES, Caller
 from user_service.access.serializers import DEFAULT_TOKEN_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, TokenCreateSerializer

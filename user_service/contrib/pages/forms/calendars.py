@@ -7,7 +7,7 @@ from django.conf import settings
 from django.utils.translation import gettext_lazy
 from rest_framework.exceptions import APIException
 
-from common.contrib.people.forms import SerializerForm
+from common.contrib.pages.forms import SerializerForm
 from common.web.views import format_exception
 from user_service.contrib.calendars.connect.providers import get_configured_kinds
 from user_service.contrib.calendars.connect.services import save_connection

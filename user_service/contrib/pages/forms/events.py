@@ -14,8 +14,8 @@ from django.utils.html import format_html_join
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext, gettext_lazy
 
-from common.contrib.people.forms import SerializerForm
-from common.contrib.people.widgets import TimeZoneSelect
+from common.contrib.pages.forms import SerializerForm
+from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.domain.timezones import to_aware, to_local
 from common.domain.window import LAST_YEAR

@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 from django import forms
 from django.utils.translation import gettext_lazy
 
-from common.contrib.people.forms import SerializerForm
+from common.contrib.pages.forms import SerializerForm
 from user_service.contrib.events.exceptions import NameTaken
 from user_service.contrib.events.models import Participant
 from user_service.contrib.pages.selection import Selection

@@ -8,8 +8,8 @@ from django.http import QueryDict
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.fields import MAX_DURATION_MINUTES
-from common.contrib.people.forms import SerializerForm
-from common.contrib.people.widgets import DateInput
+from common.contrib.pages.forms import SerializerForm
+from common.contrib.pages.widgets import DateInput
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, format_rfc3339, to_local
 from user_service.contrib.events.models import Event, Series, Slot

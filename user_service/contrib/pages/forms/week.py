@@ -9,10 +9,10 @@ from django.conf import settings
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import PreconditionFailed
-from common.contrib.people.cells import format_cell, parse_cell
-from common.contrib.people.fields import MultiEmailField
-from common.contrib.people.forms import ConfirmationRequired, SerializerForm
-from common.contrib.people.widgets import TimeZoneSelect
+from common.contrib.pages.cells import format_cell, parse_cell
+from common.contrib.pages.fields import MultiEmailField
+from common.contrib.pages.forms import ConfirmationRequired, SerializerForm
+from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.web.formatting import format_weekday
 from user_service.contrib.pages.serializers import EmailSerializer

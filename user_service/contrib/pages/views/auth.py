@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import APIException, PermissionDenied
 
-from common.contrib.people.views import render_cross_service_form
+from common.contrib.pages.views import render_cross_service_form
 from common.web.links import LOGIN_PATH, START_PATH, get_next_url
 from common.web.views import PageView, format_exception
 from user_service.access.authentication import end_session, get_optional_caller, set_session_cookie

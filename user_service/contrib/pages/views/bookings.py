@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
-from common.contrib.people.cookies import get_visitor_email
+from common.contrib.pages.cookies import get_visitor_email
 from common.domain import timezones
 from common.web.formatting import join_words
 from common.web.i18n import get_page_language

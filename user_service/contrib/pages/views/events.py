@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, ngettext
 from rest_framework.exceptions import NotAuthenticated, PermissionDenied
 
-from common.contrib.people.cookies import get_visitor_timezone
+from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.web.formatting import format_slot
 from common.web.i18n import get_page_language, week_starts_on_sunday

@@ -9,7 +9,7 @@ from django.shortcuts import render
 from django.utils import timezone
 
 from common.api.fields import MAX_DURATION_MINUTES
-from common.contrib.people.queries import encode_params, pack_emails
+from common.contrib.pages.queries import encode_params, pack_emails
 from common.domain import timezones
 from common.web.formatting import join_words
 from common.web.i18n import get_page_language

@@ -9,8 +9,8 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.contrib.people.cookies import get_visitor_timezone
-from common.contrib.people.forms import ConfirmationRequired
+from common.contrib.pages.cookies import get_visitor_timezone
+from common.contrib.pages.forms import ConfirmationRequired
 from common.domain import timezones
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import generate_key, to_participant_name

@@ -8,8 +8,8 @@ from django.shortcuts import render
 from django.utils.translation import gettext
 
 from common.api.exceptions import PreconditionFailed
-from common.contrib.people.cookies import delete_visitor_email, get_visitor_email, set_visitor_email
-from common.contrib.people.views import render_cross_service_form
+from common.contrib.pages.cookies import delete_visitor_email, get_visitor_email, set_visitor_email
+from common.contrib.pages.views import render_cross_service_form
 from common.web.links import get_next_url
 from common.web.views import PageView
 from user_service import exceptions

@@ -11,7 +11,7 @@ from django.test import Client
 from icalendar import Calendar
 from time_machine import TimeMachineFixture
 
-from common.contrib.people.cookies import TIMEZONE_COOKIE
+from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from tests.support.event_pages import click, create, press, save
 from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
 from tests.support.pages import read_form

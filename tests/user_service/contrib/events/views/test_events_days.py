@@ -7,7 +7,7 @@ import icalendar
 import pytest
 import time_machine
 
-from common.contrib.people.links import build_subscription_links
+from common.contrib.pages.links import build_subscription_links
 from common.domain.timezones import EPOCH, MINUTE
 from common.domain.week import DAYS
 from tests.support.commands import call as call_command

@@ -9,7 +9,7 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 from rest_framework.test import APIClient
 
-from common.contrib.people.cookies import TIMEZONE_COOKIE
+from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from common.domain.week import DAYS
 from tests.support.pages import BROWSER
 from user_service.contrib.pages.cookies import KEY_COOKIE

@@ -9,9 +9,9 @@ from django.core.validators import MaxValueValidator
 from django.http import QueryDict
 from django.utils.translation import gettext, gettext_lazy, gettext_noop
 
-from common.contrib.people.fields import MultiEmailField
-from common.contrib.people.forms import SerializerForm
-from common.contrib.people.widgets import DateInput, LastDayInput, TimeZoneSelect
+from common.contrib.pages.fields import MultiEmailField
+from common.contrib.pages.forms import SerializerForm
+from common.contrib.pages.widgets import DateInput, LastDayInput, TimeZoneSelect
 from common.domain import timezones
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS, MAX_WINDOW_DAYS
 from common.scheduling.models import AvailabilityQuery

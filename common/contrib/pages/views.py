@@ -9,7 +9,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 
 from common.api.exceptions import APIProblem, get_retry_after
-from common.contrib.people.queries import (
+from common.contrib.pages.queries import (
     MAX_QUERY_STRING_LENGTH,
     AvailabilityQueryForm,
     build_modified_query_string,

@@ -10,7 +10,7 @@ from rest_framework.exceptions import ValidationError
 from common.api.emails import INVISIBLE_CHARACTERS
 from common.api.fields import EmailListField
 from common.api.limits import MAX_BODY_BYTES
-from common.contrib.people.widgets import MultiEmailInput
+from common.contrib.pages.widgets import MultiEmailInput
 
 MAX_LISTED_ERRORS = 5
 MAX_SHOWN_LENGTH = 60

@@ -10,8 +10,8 @@ from django.http import QueryDict
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from common.contrib.people.fields import split_addresses
-from common.contrib.people.queries import AvailabilityQueryForm
+from common.contrib.pages.fields import split_addresses
+from common.contrib.pages.queries import AvailabilityQueryForm
 from tests.support.factories import emails
 from tests.support.reference_model import minute
 
