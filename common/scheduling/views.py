@@ -10,7 +10,7 @@ from rest_framework.response import Response
 from common.api.views import ServiceView
 from common.scheduling.models import AvailabilityQuery
 from common.scheduling.permissions import EventLinkPermission
-from common.scheduling.serializers import AvailabilityQuerySerializer
+from common.scheduling.serializers.queries import AvailabilityQuerySerializer
 
 
 class EventLinkView(ServiceView):

@@ -16,6 +16,7 @@ from common import ical
 from common.domain import timezones, week
 from common.domain.timezones import DAY, EPOCH, MINUTE
 from common.domain.window import LAST_YEAR
+from common.vtimezone import build_vtimezones
 from user_service.exceptions import TooManyIntervals
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY
 from user_service.models import Overrides, User, group_consecutive_dates
@@ -42,7 +43,7 @@ def build_calendar(user: User) -> Calendar:
     tz = timezones.get_timezone(user.timezone)
     has_early_overrides = any(day < FIRST_MONDAY.date() for day in user.overrides)
     first_minute = 0 if has_early_overrides else _FIRST_MINUTE  # minute 0 is the start of 1970, the first valid year
-    vtimezones = ical.build_vtimezones(tz, first_minute, _LAST_MINUTE)
+    vtimezones = build_vtimezones(tz, first_minute, _LAST_MINUTE)
     overrides = [_build_overrides(user, tz, dates) for dates in group_consecutive_dates(user.overrides)]
     calendar = ical.build_calendar(*vtimezones, _build_week(user, tz), *overrides)
     # Times in UTC alone would not show that the user's time zone is UTC.

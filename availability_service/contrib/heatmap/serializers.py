@@ -16,11 +16,10 @@ from common.domain.timezones import format_rfc3339, to_local
 from common.domain.week import DAYS
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
-from common.scheduling.serializers import (
+from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer
+from common.scheduling.serializers.results import (
     EXAMPLE_RESULT,
-    MAX_ATTENDEES_IN_URL,
     AttendeeListField,
-    AvailabilityQuerySerializer,
     QueryResultSerializer,
     serialize_diagnostics,
     serialize_query,

@@ -15,7 +15,7 @@ from common.contrib.pages.widgets import DateInput, LastDayInput, TimeZoneSelect
 from common.domain import timezones
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS, MAX_WINDOW_DAYS
 from common.scheduling.models import AvailabilityQuery
-from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer
+from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer
 
 MAX_QUERY_STRING_LENGTH = 32_000  # servers accept request lines of up to 64 kB
 INVALID_WINDOW_MESSAGE = gettext_noop(

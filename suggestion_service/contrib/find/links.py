@@ -15,7 +15,7 @@ from common.contrib.pages.queries import MAX_QUERY_STRING_LENGTH, build_modified
 from common.domain.group import Segment
 from common.domain.timezones import DAY, format_rfc3339
 from common.scheduling.models import CommonTime, ResolvedQuery
-from common.scheduling.serializers import MAX_ATTENDEES_IN_URL
+from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL
 from suggestion_service.contrib.find.forms import RESCHEDULE_FIELDS, FindForm
 
 

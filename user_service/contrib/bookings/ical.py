@@ -6,6 +6,7 @@ from icalendar import Calendar, Component
 
 from common import ical
 from common.domain import timezones
+from common.vtimezone import build_vtimezones
 from user_service.contrib.events.ical import (
     add_subscription_properties,
     build_meeting,
@@ -41,7 +42,7 @@ def build_bookings_feed(aggregates: Sequence[EventAggregate]) -> Calendar:
         start = min(meeting.start for meeting in meetings)
         end = max(meeting.last_end for meeting in meetings)
         for name in sorted(timezone_names):
-            components += ical.build_vtimezones(timezones.get_timezone(name), start, end)
+            components += build_vtimezones(timezones.get_timezone(name), start, end)
     components += [build_vevent(meeting) for meeting in meetings]
     calendar = ical.build_calendar(*components)
     add_subscription_properties(calendar, "W2Meet")

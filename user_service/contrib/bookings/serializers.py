@@ -24,7 +24,7 @@ from common.api.serializers import Errors, IgnoredField, ImmutableField, Service
 from common.domain import timezones
 from common.domain.timezones import format_rfc3339
 from common.optional_apps import is_enabled
-from common.scheduling.serializers import MAX_ATTENDEES_IN_URL, get_local_time_errors, localize_times
+from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, get_local_time_errors, localize_times
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking
 from user_service.contrib.events.formatting import format_utc
 from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, Slot, from_epoch_minutes

@@ -4,7 +4,8 @@ from typing import Any
 
 from django.core.management.base import CommandParser
 
-from common.management.base import ServiceCommand, add_email_argument
+from common.management.base import ServiceCommand
+from common.management.options import add_email_argument
 from user_service.audit import identify_token, look_up_user
 from user_service.store import tokens
 

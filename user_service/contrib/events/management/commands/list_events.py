@@ -8,7 +8,8 @@ from django.core.management.base import CommandParser
 from django.utils import timezone
 
 from common.domain.timezones import get_timezone
-from common.management.base import ServiceCommand, add_serializer_arguments, validate_options
+from common.management.base import ServiceCommand
+from common.management.options import add_serializer_arguments, validate_options
 from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.management.inspection import summarize_event

@@ -6,7 +6,8 @@ from django.core.management.base import CommandParser
 from django.utils import timezone
 
 from common.domain.timezones import get_day_bounds, get_timezone
-from common.management.base import ServiceCommand, add_email_argument
+from common.management.base import ServiceCommand
+from common.management.options import add_email_argument
 from user_service.contrib.events.management.inspection import Occurrence, build_meeting_section
 from user_service.contrib.events.services.meetings import get_user_meetings
 from user_service.management.inspection import add_from_argument

@@ -6,8 +6,8 @@ import pytest
 from django.core.management.base import CommandError, CommandParser
 from rest_framework.exceptions import ValidationError
 
-from common.management import base
-from common.scheduling.serializers import AvailabilityQuerySerializer
+from common.management.options import add_serializer_arguments, validate_options
+from common.scheduling.serializers.queries import AvailabilityQuerySerializer
 
 ANN, BOB, CYD, DEE, EVE = (f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eve"))
 OPTIONAL = "--optional-attendees"
@@ -15,8 +15,8 @@ OPTIONAL = "--optional-attendees"
 
 def parse_attendees(*arguments: str) -> tuple[Any, ...]:
     parser = CommandParser()
-    base.add_serializer_arguments(parser, AvailabilityQuerySerializer, "attendees")
-    values = base.validate_options(
+    add_serializer_arguments(parser, AvailabilityQuerySerializer, "attendees")
+    values = validate_options(
         AvailabilityQuerySerializer, vars(parser.parse_args(arguments)), "attendees"
     ).validated_data
     return values.get("attendees", []), values["optional_attendees"], values.get("pools", [])

@@ -10,12 +10,13 @@ from hypothesis import strategies as st
 from common import ical
 from common.domain import timezones
 from common.domain.timezones import get_timezone
+from common.vtimezone import build_vtimezones
 from tests.support import ical_parsers
 from tests.support.reference_model import DAY, dst_transitions, minute
 
 
 def vtimezone_text(tz: ZoneInfo, start: int, end: int) -> str:
-    text: bytes = ical.build_calendar(*ical.build_vtimezones(tz, start, end)).to_ical()
+    text: bytes = ical.build_calendar(*build_vtimezones(tz, start, end)).to_ical()
     return text.decode()
 
 

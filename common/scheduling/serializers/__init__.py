@@ -1,0 +1,1 @@
+"""Serializers of availability queries and their results."""
