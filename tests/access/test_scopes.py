@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
 from tests.support.problems import assert_problem
-from user_service.access.services import SCOPE_DESCRIPTIONS
+from user_service.access.services.scopes import SCOPE_DESCRIPTIONS
 
 WEEK = {"intervals": [{"day": "tuesday", "start": "09:00", "end": "12:00"}]}
 CALLS: dict[str, tuple[str, str, Any]] = {

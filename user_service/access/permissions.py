@@ -9,7 +9,7 @@ from rest_framework.request import Request
 
 from common.api.emails import normalize_email
 from user_service.access.models import Caller
-from user_service.access.services import require_any_scope
+from user_service.access.services.scopes import require_any_scope
 
 
 def get_caller(request: Request | HttpRequest) -> Caller:

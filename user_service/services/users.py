@@ -8,7 +8,7 @@ from django.conf import settings
 from common.api.validators import validate_new_timezone
 from common.audit import add_request_object
 from user_service.access.models import Caller, Scope
-from user_service.access.services import require_any_scope
+from user_service.access.services.scopes import require_any_scope
 from user_service.audit import identify_user
 from user_service.models import User
 from user_service.signals import user_signed_up

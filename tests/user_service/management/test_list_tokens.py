@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.commands import call
 from user_service.access.models import Caller
-from user_service.access.services import start_session
+from user_service.access.services.tokens import start_session
 from user_service.store import users
 
 

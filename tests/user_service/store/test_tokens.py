@@ -8,7 +8,7 @@ import pytest
 from common.api.exceptions import ServiceUnavailable
 from tests.support.redis_data import unwritable
 from tests.support.user_requests import CreateUser
-from user_service.models import Token
+from user_service.access.models import Token
 from user_service.store import tokens, users
 
 ANN = "ann@example.org"

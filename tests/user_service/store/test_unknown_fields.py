@@ -10,7 +10,7 @@ from tests.support.commands import call
 from tests.support.user_records import ANN, ANN_PATH, FUTURE_FIELDS, get_future_fields, store_future_fields
 from user_service.access.authentication import authenticate_token
 from user_service.access.crypto import hash_secret
-from user_service.access.services import issue_token
+from user_service.access.services.tokens import issue_token
 from user_service.store import keys
 
 

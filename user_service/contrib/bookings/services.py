@@ -21,7 +21,7 @@ from common.domain.yielding import yield_often
 from common.scheduling.exceptions import TIMEZONE_REQUIRED_MESSAGE
 from common.web.i18n import BRITISH
 from user_service.access.models import Caller, Scope
-from user_service.access.services import require_any_scope
+from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.bookings.exceptions import UnknownBooking
 from user_service.contrib.bookings.ical import build_booking_uid
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, BookingPosition, ListedBooking, get_etags

@@ -12,7 +12,7 @@ from rest_framework.exceptions import APIException, PermissionDenied
 
 from common.api.exceptions import DeniedForEveryAccount
 from user_service.access.models import Caller, Scope
-from user_service.access.services import enforce_rate_limit
+from user_service.access.services.tokens import enforce_rate_limit
 from user_service.contrib.events.exceptions import KeyRequired
 from user_service.contrib.events.identifiers import NO_KEY, hash_key
 from user_service.contrib.events.models import Event, EventAggregate, Participant

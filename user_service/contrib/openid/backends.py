@@ -6,7 +6,8 @@ from django.conf import settings
 
 from common.api.authentication import audit_token_id
 from user_service.access.models import DEFAULT_SCOPES, Caller, Scope
-from user_service.access.services import SCOPE_DESCRIPTIONS, enforce_rate_limit
+from user_service.access.services.scopes import SCOPE_DESCRIPTIONS
+from user_service.access.services.tokens import enforce_rate_limit
 from user_service.contrib.openid import store
 from user_service.contrib.openid.exceptions import AccountMismatch
 from user_service.contrib.openid.models import Claims

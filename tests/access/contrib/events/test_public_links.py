@@ -10,8 +10,8 @@ from common.api import authentication
 from tests.support.access import ANN, BOB, APIRequest, CreateToken, auth_headers
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
-from user_service.access import services
 from user_service.access.authentication import authenticate_token
+from user_service.access.services.tokens import start_session
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.permissions import Credentials
@@ -38,7 +38,7 @@ def expired_session(ann: str, create_token: CreateToken, api_request: APIRequest
     """The cookie of a session whose token has been revoked."""
     token = create_token(ANN)
     caller = authenticate_token(token)
-    session = services.start_session(caller, token).secret
+    session = start_session(caller, token).secret
     assert api_request("DELETE", f"/tokens/{caller.token_id}", ann).status_code == 204
     assert api_request("GET", "/me", session).status_code == 401
     return session

@@ -14,7 +14,7 @@ from tests.support import commands
 from tests.support.access import ANN, BOB, APIRequest
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import Caller
-from user_service.access.services import start_session
+from user_service.access.services.tokens import start_session
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.exceptions import AccountMismatch
 from user_service.contrib.openid.models import Claims

@@ -21,7 +21,7 @@ from tests.support.pages import FormReader
 from tests.support.problems import assert_problem
 from tests.support.servers import HOST, Service, free_port
 from tests.support.stub_server import closed_port
-from user_service.access.services import issue_token, start_session
+from user_service.access.services.tokens import issue_token, start_session
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims

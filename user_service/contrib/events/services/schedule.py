@@ -18,7 +18,7 @@ from common.domain import timezones, week
 from common.domain.recurrence import MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
 from common.domain.timezones import to_local
 from user_service.access.models import Caller, Scope
-from user_service.access.services import require_any_scope
+from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import (
     KeyRequired,

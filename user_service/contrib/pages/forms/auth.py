@@ -11,7 +11,7 @@ from common.contrib.pages.forms import SerializerForm
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import DEFAULT_SCOPES, Caller
 from user_service.access.serializers import DEFAULT_TOKEN_DAYS, MAX_TOKEN_DAYS, NAME_MAX_LENGTH, TokenCreateSerializer
-from user_service.access.services import SCOPE_DESCRIPTIONS
+from user_service.access.services.scopes import SCOPE_DESCRIPTIONS
 
 
 class LoginForm(SerializerForm):

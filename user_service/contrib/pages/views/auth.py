@@ -15,7 +15,7 @@ from common.contrib.pages.views import render_cross_service_form
 from common.web.links import LOGIN_PATH, START_PATH, get_next_url
 from common.web.views import PageView, format_exception
 from user_service.access.authentication import end_session, get_optional_caller, set_session_cookie
-from user_service.access.services import start_session
+from user_service.access.services.tokens import start_session
 from user_service.contrib.openid import services as openid
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.pages import cookies
