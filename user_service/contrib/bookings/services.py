@@ -39,8 +39,9 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.permissions import Precondition, no_precondition
 from user_service.contrib.events.services.availability import exclude_reservations
+from user_service.contrib.events.services.conflicts import ParticipantsByName, update_if_free
 from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations
-from user_service.contrib.events.services.schedule import ParticipantsByName, update_if_free, validate_series
+from user_service.contrib.events.services.validation import validate_series
 from user_service.exceptions import UnknownUser
 from user_service.models import Availability
 from user_service.store import availability, users

@@ -30,7 +30,8 @@ from user_service.contrib.events.identifiers import (
 )
 from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.contrib.events.serializers.events import TITLE_MAX_LENGTH
-from user_service.contrib.events.services.schedule import get_bookable_users, update_if_free, with_booking_time
+from user_service.contrib.events.services.booking import get_bookable_users, with_booking_time
+from user_service.contrib.events.services.conflicts import update_if_free
 from user_service.contrib.notifications.services import subscriptions
 from user_service.store import users
 

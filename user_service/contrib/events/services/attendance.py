@@ -22,8 +22,8 @@ from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import EventAggregate, Participant, PastSchedule, Slot, to_epoch_minutes
 from user_service.contrib.events.permissions import Credentials, RateLimit, owns_email
 from user_service.contrib.events.services.availability import get_conflicts, get_seen_intervals
+from user_service.contrib.events.services.conflicts import MAX_ATTEMPTS, MAX_BACKOFF_SECONDS
 from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
-from user_service.contrib.events.services.schedule import MAX_ATTEMPTS, MAX_BACKOFF_SECONDS
 
 _Edit = Callable[[EventAggregate], EventAggregate]
 

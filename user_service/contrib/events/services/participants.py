@@ -31,8 +31,8 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.events.services.attendance import record_vacated_slots
+from user_service.contrib.events.services.conflicts import update_if_free
 from user_service.contrib.events.services.reservations import sync_reservations
-from user_service.contrib.events.services.schedule import update_if_free
 from user_service.models import SharingRule, User
 from user_service.services.sharing import get_sharing_or_default
 from user_service.store import users

@@ -10,7 +10,8 @@ from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.models import Event, EventAggregate, Participant, Series, Slot
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.events.services.schedule import build_rescheduled_booking, check_conflicts
+from user_service.contrib.events.services.booking import build_rescheduled_booking
+from user_service.contrib.events.services.conflicts import check_conflicts
 
 _WEEK = 7 * DAY
 _SEARCH_WEEKS = 2  # for a single meeting

@@ -17,8 +17,9 @@ from common.web.links import get_page_url
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions
 from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants
 from user_service.contrib.events.services.rescheduling import SchedulePreview, compute_search_dates, preview_schedule
-from user_service.contrib.events.services.schedule import check_can_book, get_reinvitable_participants, schedule_event
+from user_service.contrib.events.services.schedule import schedule_event
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.forms.reschedule import RescheduleForm

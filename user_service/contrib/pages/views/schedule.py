@@ -16,12 +16,8 @@ from user_service.contrib.events.formatting import format_meetings_value, format
 from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
 from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.services.rescheduling import compute_dropped_meetings, get_restore_conflicts
-from user_service.contrib.events.services.schedule import (
-    ParticipantSelection,
-    check_within_hours,
-    schedule_event,
-    validate_series,
-)
+from user_service.contrib.events.services.schedule import ParticipantSelection, schedule_event
+from user_service.contrib.events.services.validation import check_within_hours, validate_series
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.forms.schedule import parse_schedule_form

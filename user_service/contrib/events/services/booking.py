@@ -1,0 +1,130 @@
+"""Check whom a caller may book, and set or change the time of a booking."""
+
+from collections.abc import Collection
+from dataclasses import replace
+from math import ceil
+
+from common.api.authentication import acts_on_other_user
+from common.api.exceptions import Conflict
+from common.domain import timezones, week
+from common.domain.timezones import to_local
+from user_service.access.models import Caller, Scope
+from user_service.access.services.scopes import require_any_scope
+from user_service.contrib.events.exceptions import (
+    KeyRequired,
+)
+from user_service.contrib.events.models import (
+    MAX_PARTICIPANTS,
+    Event,
+    EventAggregate,
+    Participant,
+    Series,
+    Slot,
+)
+from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.events.services.conflicts import filter_blocking_conflicts, has_new_meetings
+from user_service.contrib.events.services.validation import validate_series
+from user_service.exceptions import HiddenUsers
+from user_service.models import Availability
+from user_service.services.availability import get_visible_availability
+
+
+def with_booking_time(event: Event, slot: Slot, series: Series | None) -> Event:
+    """Return a booking that is scheduled at this time. Raise ValidationError if it cannot have the series.
+
+    The event's hours become those of the meeting, because its link reveals the participants' availability in them.
+    """
+    start, end = slot
+    tz = timezones.get_timezone(event.timezone)
+    local_start, local_end = to_local(start, tz), to_local(end, tz)
+    start_quarter = (local_start.hour * 60 + local_start.minute) // week.QUARTER_MINUTES
+    end_quarter = ceil((local_end.hour * 60 + local_end.minute) / week.QUARTER_MINUTES)
+    event = replace(
+        event,
+        slot=slot,
+        series=series,
+        dates=(local_start.date(),),
+        start=start_quarter,
+        end=end_quarter or week.QUARTERS_PER_DAY,
+        duration=end - start,
+    )
+    validate_series(event)
+    return event
+
+
+def get_bookable_users(caller: Caller | None, emails: Collection[str]) -> tuple[list[Availability], list[str]]:
+    """Return the users whom the caller may book, and the other emails. Booking someone requires seeing their free time.
+
+    Raises:
+        KeyRequired: There is no caller.
+        PermissionDenied: The caller lacks a scope.
+    """
+    if caller is None:
+        raise KeyRequired("Log in to book a meeting.")
+    require_any_scope(caller, (Scope.SELF, Scope.WRITE_USERS))
+    require_any_scope(caller, (Scope.FREEBUSY, Scope.WRITE_USERS))
+    acts_on_other_user.set(True)  # for the audit log
+    return get_visible_availability(caller, sorted(emails))
+
+
+def check_can_book(caller: Caller | None, aggregate: EventAggregate) -> None:
+    """Raise HiddenUsers unless the caller may see when all participants are free. See also `get_bookable_users`."""
+    _, hidden_emails = get_bookable_users(caller, [participant.email for participant in aggregate.user_participants])
+    if hidden_emails:
+        raise HiddenUsers(hidden_emails)
+
+
+def get_reinvitable_participants(caller: Caller | None, aggregate: EventAggregate) -> list[Participant]:
+    """Return the participants who declined a booking and can be invited again: the caller may still book them."""
+    declined = {participant.email: participant for participant in aggregate.declined_participants.values()}
+    if not declined:
+        return []
+    try:
+        users, _ = get_bookable_users(caller, declined)
+    except HiddenUsers as exc:
+        users, _ = get_bookable_users(caller, declined.keys() - set(exc.extra["hidden_attendees"]))
+    return [declined[user.email] for user in users if user.id == declined[user.email].user_id]
+
+
+def build_rescheduled_booking(
+    aggregate: EventAggregate, slot: Slot | None, series: Series | None, caller: Caller | None
+) -> EventAggregate:
+    """Return the booking at another time. The caller must be allowed to see when its users are free.
+
+    If all of its meetings move, those who have declined are invited to the meetings at which they are free.
+    """
+    if slot is None:
+        raise Conflict("A booking cannot be reopened. Delete the event to cancel it.")
+    event = with_booking_time(aggregate.event, slot, series)
+    if has_new_meetings(aggregate.event, event):
+        check_can_book(caller, aggregate)
+    if set(event.meetings).isdisjoint(aggregate.event.meetings):
+        return _reinvite_declined(aggregate, event, caller)
+    return aggregate.with_event(event)
+
+
+def _reinvite_declined(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
+    """Return the moved booking. Attendees who had declined are invited to the new meetings at which they are free."""
+    declined = get_reinvitable_participants(caller, old)
+    partly_declined = [participant for participant in old.participants.values() if participant.absences]
+    candidates = {participant.name: participant for participant in [*declined, *partly_declined]}
+    aggregate = old.with_event(new_event)
+    if not candidates:
+        return aggregate
+    conflicts = get_conflicts(old, candidates, new_event.meetings, new_event.buffer or 0)
+    busy_dates = {
+        name: tuple(day for day, slot in new_event.occurrences.items() if slot in conflicts.get(name, ()))
+        for name in candidates
+    }
+    for participant in partly_declined:
+        absences = tuple(day for day in participant.absences if day in busy_dates[participant.name])
+        aggregate = aggregate.with_participant(participant.name, replace(participant, absences=absences))
+
+    blocking_conflicts = filter_blocking_conflicts(new_event, conflicts)
+    for participant in declined:
+        if participant.name not in blocking_conflicts and len(aggregate.participants) < MAX_PARTICIPANTS:
+            restored = replace(participant, absences=busy_dates[participant.name])
+            aggregate = aggregate.with_restored_participant(participant).with_participant(participant.name, restored)
+            withdrawn_names = tuple(name for name in aggregate.event.withdrawn_names if name != participant.name)
+            aggregate = aggregate.with_event(replace(aggregate.event, withdrawn_names=withdrawn_names))
+    return aggregate

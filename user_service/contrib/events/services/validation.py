@@ -1,0 +1,44 @@
+"""Validate the slot and the series of an event."""
+
+from django.utils.translation import gettext
+from rest_framework.exceptions import ErrorDetail, ValidationError
+
+from common.domain import timezones
+from common.domain.recurrence import MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
+from common.domain.timezones import to_local
+from user_service.contrib.events.exceptions import (
+    OutsideHours,
+)
+from user_service.contrib.events.models import (
+    Event,
+    hours_to_intervals,
+)
+
+
+def check_within_hours(event: Event) -> None:
+    """Raise OutsideHours unless the slot is within the event's hours.
+
+    Call this before checking for conflicts, so that an organizer cannot probe users' availability at other times.
+    """
+    if event.slot and hours_to_intervals(event.hours, event.timezone, *event.slot) != (event.slot,):
+        raise OutsideHours
+
+
+def validate_series(event: Event) -> None:
+    """Raise ValidationError if the event cannot have its series."""
+    if not (event.slot and event.series):
+        return
+    if event.dates and not event.is_booking:
+        message = gettext("This event asks about single dates. Only an event on weekdays can repeat.")
+        raise build_field_error("repeat", message, "single_dates")
+    start, _ = event.slot
+    first_date = to_local(start, timezones.get_timezone(event.timezone)).date()
+    if event.series.repeat == MONTHLY and weekday_ordinal(first_date) > MAX_WEEKDAY_ORDINAL:
+        message = gettext("Not every month has a fifth one. Choose a start in the first four weeks of a month.")
+        raise build_field_error("start", message, "fifth_week")
+    if event.meetings[:1] != [event.slot]:
+        raise build_field_error("skipped", "The first meeting is on this date. Choose a later start.", "first_meeting")
+
+
+def build_field_error(field: str, message: str, code: str) -> ValidationError:
+    return ValidationError({field: [ErrorDetail(message, code=code)]})
