@@ -29,7 +29,7 @@ from user_service.contrib.calendars.models import (
     SyncStatus,
 )
 from user_service.contrib.calendars.sandbox import files
-from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth, oauth_busy_times
+from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
     SIZE_REMEDY,
     CalendarParseError,
@@ -143,7 +143,7 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     etag, last_modified = calendar.validators if previous_digest.startswith(parameters) else ("", "")
     url = decrypt_credentials(calendar, user)["url"]
     (etag, last_modified, content_hash), contents = run_in_sandbox(
-        http.FEED_TIMEOUT_SECONDS, RetryableSyncError, http.fetch_feed, get_network_policy(), url, etag, last_modified
+        feed.FEED_TIMEOUT_SECONDS, RetryableSyncError, feed.fetch_feed, get_network_policy(), url, etag, last_modified
     )
     if not contents:  # 304 Not Modified
         return calendar

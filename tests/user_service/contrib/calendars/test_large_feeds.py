@@ -22,7 +22,7 @@ from tests.support.stub_server import StubServer, respond_with
 from tests.support.work_calendar import build_work_calendar
 from user_service.contrib.calendars import settings as defaults
 from user_service.contrib.calendars.sandbox import files, runner
-from user_service.contrib.calendars.sandbox.clients import caldav, http
+from user_service.contrib.calendars.sandbox.clients import caldav, feed
 
 pytestmark = pytest.mark.usefixtures("calendar_keys", "ann")
 
@@ -42,7 +42,7 @@ def test_work_calendar_of_eight_years_is_synced(client: APIClient, size: int) ->
 
 def test_lease_outlasts_the_longest_sync() -> None:
     longest = (
-        max(http.FEED_TIMEOUT_SECONDS, caldav.CALDAV_TIMEOUT_SECONDS)
+        max(feed.FEED_TIMEOUT_SECONDS, caldav.CALDAV_TIMEOUT_SECONDS)
         + files.PARSE_TIMEOUT_SECONDS
         + 2 * runner.GRACE_SECONDS
     )

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 import common.management.cli  # noqa: F401  imported by manage.py, which multiprocessing runs again in each process
 import user_service.contrib.calendars.sandbox.runner  # noqa: F401
-from user_service.contrib.calendars.sandbox.clients import caldav, oauth_busy_times  # noqa: F401
+from user_service.contrib.calendars.sandbox.clients import caldav, feed, oauth_busy_times  # noqa: F401
 from user_service.contrib.calendars.sandbox.files import ParseOptions, parse_calendars
 from user_service.contrib.lib.http import get_ssl_context
 

@@ -19,6 +19,7 @@ from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.connect import services as connections
 from user_service.contrib.calendars.connect.providers import get_authorization_origins
+from user_service.contrib.calendars.connect.selection import has_list_permission, list_choices, select_calendars
 from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RESERVATIONS_CALENDAR
 from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN
 from user_service.contrib.pages.context.calendars import build_calendar_row
@@ -44,9 +45,9 @@ class CalendarsPageView(PageView):
             return self._render(email)
         _require_owner(request, email, connections.ONLY_OWNER_CHOOSES)
         user, calendar = calendar_store.get_calendar(email, name, ACCOUNT_KINDS)
-        if calendar.kind in OAUTH_KINDS and not connections.has_list_permission(calendar, user):
+        if calendar.kind in OAUTH_KINDS and not has_list_permission(calendar, user):
             return HttpResponseRedirect(f"{connections.build_connect_path(email, calendar)}&lists")
-        return self._render(email, expanded_name=name, choices=connections.list_choices(email, name))
+        return self._render(email, expanded_name=name, choices=list_choices(email, name))
 
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
         """Run the action of the button that was pressed.
@@ -60,7 +61,7 @@ class CalendarsPageView(PageView):
         email = require_user_access(request, email)
         if name := request.POST.get("choose"):
             _require_owner(request, email, connections.ONLY_OWNER_CHOOSES)
-            connections.select_calendars(email, name, request.POST.getlist("counts"))
+            select_calendars(email, name, request.POST.getlist("counts"))
         elif "feed" in request.POST:
             renew_feed_secret(email, request.POST["feed"])
             return HttpResponseRedirect(f"{calendars_path(email)}#bookings")

@@ -34,7 +34,7 @@ from tests.support.stub_server import close_connection, respond_with
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
-from user_service.contrib.calendars.connect.services import list_choices
+from user_service.contrib.calendars.connect.selection import list_choices
 
 
 @pytest.fixture(autouse=True)

@@ -30,7 +30,7 @@ from tests.support.stub_server import (
     send_raw,
 )
 from user_service.contrib.calendars.sandbox import runner
-from user_service.contrib.calendars.sandbox.clients import http
+from user_service.contrib.calendars.sandbox.clients import feed
 from user_service.contrib.calendars.sandbox.clients.http import NOT_PUBLIC, NetworkPolicy
 from user_service.contrib.calendars.sandbox.exceptions import (
     MAX_RETRY_AFTER,
@@ -75,11 +75,11 @@ def _private_networks(settings: Any) -> None:
 @pytest.fixture
 def short_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """Limit each fetch to half a second."""
-    monkeypatch.setattr(http, "FEED_TIMEOUT_SECONDS", 0.5)
+    monkeypatch.setattr(feed, "FEED_TIMEOUT_SECONDS", 0.5)
 
 
 def fetch_in_process(policy: NetworkPolicy, url: str) -> bytes:
-    _, [compressed] = http.fetch_feed(policy, url, "", "")
+    _, [compressed] = feed.fetch_feed(policy, url, "", "")
     return zlib.decompress(compressed)
 
 
@@ -266,7 +266,7 @@ def test_address_is_checked_again_after_a_redirect(stub_server: StubServer, reso
     stub_server.behave = redirect("/again")
 
     with StubServer("127.0.0.2", port(stub_server)) as private, pytest.raises(UserActionRequired, match=NOT_PUBLIC):
-        http.fetch_feed(OPEN, f"http://{resolver.name}:{port(stub_server)}/", "", "")
+        feed.fetch_feed(OPEN, f"http://{resolver.name}:{port(stub_server)}/", "", "")
     assert not private.received
     assert len(stub_server.received) == 1
 
@@ -283,7 +283,7 @@ def test_unknown_host_is_named_unless_it_may_be_private(
     resolver: Resolver, host: str, kind: type[SyncError], reason: str
 ) -> None:
     with pytest.raises(kind) as raised:
-        http.fetch_feed(OPEN, f"https://{host}/", "", "")
+        feed.fetch_feed(OPEN, f"https://{host}/", "", "")
     assert str(raised.value) == reason
 
 
@@ -452,7 +452,7 @@ def measure_growth(rules: NetworkPolicy, url: str) -> tuple[int, list[bytes]]:
     """Return how many KiB this process grows while it fails to fetch a feed."""
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with contextlib.suppress(RetryableSyncError):
-        http.fetch_feed(rules, url, "", "")
+        feed.fetch_feed(rules, url, "", "")
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before, []
 
 
@@ -549,7 +549,7 @@ def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, r
 
     assert fetch_in_process(rules, f"https://{resolver.name}:{port(secure)}/") == CALENDAR
     with pytest.raises(RetryableSyncError, match="has no valid certificate"):
-        http.fetch_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
+        feed.fetch_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
 
 
 def test_certificate_must_be_trusted(secure: StubServer) -> None:
