@@ -11,7 +11,14 @@ def user_etag(user: User) -> str:
     """Return the ETag of a user. Syncing their calendars and logging in do not change it."""
     return _hash(
         replace(
-            user, busy="", calendars={}, accounts=(), feed_secret="", new_email="", old_email="", unknown_fields={}
+            user,
+            packed_busy="",
+            sync_status={},
+            accounts=(),
+            feed_secret="",
+            new_email="",
+            old_email="",
+            unknown_fields={},
         ).encode()
     )
 

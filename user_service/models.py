@@ -72,8 +72,8 @@ class User:
         id: Never reused, unlike the email. Empty in records of early releases.
         sharing: None if the default applies, which is the setting SHARING.
         overrides: The dates on which the weekly availability does not apply.
-        busy: The busy times of all calendars, encoded by `intervals.pack`.
-        calendars: The combined sync status of these calendars, not the calendars themselves. Empty without any.
+        packed_busy: The busy times of all calendars, encoded by `intervals.pack`.
+        sync_status: The combined sync status of these calendars. Empty if the user has no calendars.
         accounts: The accounts at OpenID providers that can log in as this user.
         feed_secret: The secret in the URL of the user's bookings feed.
         new_email: The email to which `change_email` is moving the user.
@@ -91,8 +91,8 @@ class User:
     id: str = ""
     sharing: Sharing | None = None
     overrides: Overrides = field(default_factory=dict)
-    busy: str = ""
-    calendars: Mapping[str, Any] = field(default_factory=dict)
+    packed_busy: str = ""
+    sync_status: Mapping[str, Any] = field(default_factory=dict)
     accounts: tuple[str, ...] = ()
     feed_secret: str = ""
     new_email: str = ""
@@ -127,9 +127,9 @@ class User:
         data["has_week"] = self.has_week
         if self.sharing and self.sharing.user_ids:
             data["sharing"]["ids"] = dict(self.sharing.user_ids)
-        if self.calendars:
-            data["busy"] = self.busy
-            data["calendars"] = self.calendars
+        if self.sync_status:
+            data["busy"] = self.packed_busy
+            data["calendars"] = self.sync_status
         if self.accounts:
             data["accounts"] = self.accounts
         if self.feed_secret:
@@ -175,8 +175,8 @@ def decode_user(email: str, record: bytes) -> User:
         id=data.pop("id", ""),
         sharing=data.pop("sharing"),
         overrides=overrides,
-        busy=data.pop("busy", ""),
-        calendars=data.pop("calendars", {}),
+        packed_busy=data.pop("busy", ""),
+        sync_status=data.pop("calendars", {}),
         accounts=tuple(data.pop("accounts", ())),
         feed_secret=data.pop("feed", ""),
         new_email=data.pop("new_email", ""),
@@ -238,7 +238,7 @@ class Availability(NamedTuple):
         week: The weekly availability in `timezone`, in hexadecimal.
         overrides: Those within the window of the query, in hexadecimal, by ISO date.
         busy: The busy times within the window, in minutes since the Unix epoch.
-        calendars: The combined sync status of the user's calendars, or None if there are none.
+        sync_status: The combined sync status of the user's calendars, or None if there are none.
     """
 
     email: str
@@ -249,7 +249,7 @@ class Availability(NamedTuple):
     name: str
     overrides: Mapping[str, str]
     busy: CompactIntervals | Intervals
-    calendars: CalendarSyncStatus | None
+    sync_status: CalendarSyncStatus | None
     id: str
 
 

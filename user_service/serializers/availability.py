@@ -248,8 +248,8 @@ class AvailabilityBatchSerializer(ServiceSerializer):
             data["unset"] = unset
         if has_window and len(users) <= MAX_NAMED_BY_DEFAULT:
             data["names"] = {user.email: user.name for user in users if user.name}
-        sync_statuses = {user.email: user.calendars for user in users if user.calendars}
+        sync_statuses = {user.email: user.sync_status for user in users if user.sync_status}
         if has_window and sync_statuses:
-            data["busy"] = {user.email: user.busy for user in users if user.calendars}
+            data["busy"] = {user.email: user.busy for user in users if user.sync_status}
             data.update(encode_sync_statuses(sync_statuses))
         return data

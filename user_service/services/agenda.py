@@ -33,7 +33,7 @@ def build_agenda(user: User, first: date, count: int) -> list[AgendaDay]:
     """Return `count` consecutive days, starting at `first`."""
     tz = timezones.get_timezone(user.timezone)
     weekdays = week.to_days(user.week)
-    all_busy = unpack(user.busy)
+    all_busy = unpack(user.packed_busy)
     # Add a day on either side: a DST change at midnight can return to the previous date.
     start = from_local(datetime.combine(first - DAY, time()), tz)
     end = from_local(datetime.combine(first + (count + 1) * DAY, time()), tz)

@@ -80,7 +80,7 @@ def _get_disabled_apps_with_data(user: User) -> list[str]:
     """Return the optional apps that may have data of this user, but would not receive the signals."""
     has_data: dict[str, Callable[[], object]] = {
         "openid": lambda: user.accounts,
-        "calendars": lambda: user.calendars,
+        "calendars": lambda: user.sync_status,
         "events": lambda: any(scan(keys.EVENT_PATTERN)),
         "notifications": lambda: any(scan(keys.DELIVERY_LOG_PATTERN)),
     }
@@ -97,7 +97,7 @@ def _copy(old_user: User, new_email: str) -> User:
         if earlier_copy.id != old_user.id:
             raise EmailTaken(new_email)
         # These fields summarize the calendars of the copy, and must change together with them.
-        return replace(new_user, busy=earlier_copy.busy, calendars=earlier_copy.calendars)
+        return replace(new_user, packed_busy=earlier_copy.packed_busy, sync_status=earlier_copy.sync_status)
 
     users.upsert_many({new_email: upsert})
     signals.email_changing.send(User, old_user=old_user, new_user=new_user)

@@ -143,7 +143,7 @@ def save_booking(
 
     try:
         saved = update_if_free(
-            unsaved.event.id, edit, select_participants, booking.buffer, default=unsaved, moved=ignored
+            unsaved.event.id, edit, select_participants, booking.buffer, default=unsaved, ignored_booking=ignored
         )
     except NotFree as exc:
         if created:

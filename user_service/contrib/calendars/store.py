@@ -205,8 +205,10 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
     busy = merge(interval for calendar in new_calendars.values() for interval in calendar.busy)
     sync_status = summarize_sync_status(new_calendars.values())
     # The counter makes the record differ after every change, which compare-and-set and migrations rely on.
-    sync_status["change"] = (user.calendars.get("change") or 0) + 1
-    save_user = command("SET", keys.user(user.email), replace(user, busy=pack(busy), calendars=sync_status).encode())
+    sync_status["change"] = (user.sync_status.get("change") or 0) + 1
+    save_user = command(
+        "SET", keys.user(user.email), replace(user, packed_busy=pack(busy), sync_status=sync_status).encode()
+    )
 
     calendars_key, cache_key = keys.calendars(user.email), keys.sync_cache(user.email)
     if new is None:

@@ -58,7 +58,7 @@ def sync_calendar(claim: store.Claim) -> None:
 
 def resume_abandoned_calendars(page: Iterable[User]) -> None:
     """Reschedule calendars that releases up to 1.2 stopped syncing after a single bad response."""
-    for email in [user.email for user in page if user.calendars.get("is_stale")]:
+    for email in [user.email for user in page if user.sync_status.get("is_stale")]:
         with suppress(exceptions.UnknownUser, UnknownCalendar):  # deleted in the meantime
             _, calendars = store.get_user_calendars(email)
             for name, calendar in calendars.items():
@@ -76,7 +76,7 @@ def repair_sync_statuses(page: Iterable[User]) -> None:
     emails = [
         user.email
         for user in page
-        if user.calendars.get("as_of") and not user.calendars.get("until") and NEXT_SYNC_KEY not in user.calendars
+        if user.sync_status.get("as_of") and not user.sync_status.get("until") and NEXT_SYNC_KEY not in user.sync_status
     ]
     if emails:
         # Saving any calendar, even unchanged, computes the status again.

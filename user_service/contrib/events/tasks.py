@@ -31,7 +31,7 @@ def release_orphaned_reservations(page: Sequence[User], **kwargs: Any) -> None:
     """Release reservations that no event accounts for. Releases up to 1.2 leave later meetings of a series behind."""
     now = int(time.time()) // 60
     get_aggregate = cache(store.get_or_none)
-    users_by_email = {user.email: user for user in page if user.calendars}
+    users_by_email = {user.email: user for user in page if user.sync_status}
     emails_by_event: dict[str, set[str]] = defaultdict(set)
     for email, calendar in calendar_store.get_reservations_calendars(list(users_by_email)).items():
         user = users_by_email[email]

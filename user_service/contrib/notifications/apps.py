@@ -22,7 +22,7 @@ class NotificationsConfig(AppConfig):
         # the worker.
         event_users_changing.connect(receivers.build_log_transaction)
         signals.deletion_scan_requested.connect(receivers.remove_from_all_logs)
-        signals.email_change_scan_requested.connect(receivers.move_in_all_logs)
+        signals.email_change_scan_requested.connect(receivers.change_email_in_all_logs)
         if not settings.MAIL_URL:
             return
 

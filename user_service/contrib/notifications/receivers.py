@@ -18,5 +18,5 @@ def remove_from_all_logs(*, users: DeletedUsers, track: ProgressTracker, **kwarg
     services.change_all_logs({email: None for email, user in users.items() if user}, track)
 
 
-def move_in_all_logs(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
+def change_email_in_all_logs(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
     services.change_all_logs({old_user.email: new_user.email}, track)

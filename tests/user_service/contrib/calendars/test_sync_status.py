@@ -34,8 +34,8 @@ def feed(client: APIClient, ann: dict[str, Any], calendar_keys: None) -> Iterato
 
 def get_status() -> CalendarSyncStatus:
     [availability], _ = get_availabilities([ANN])
-    assert availability.calendars
-    return availability.calendars
+    assert availability.sync_status
+    return availability.sync_status
 
 
 def store_as_release_1_6(**status: Any) -> None:

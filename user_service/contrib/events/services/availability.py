@@ -41,11 +41,11 @@ def get_conflicts(
     participants: Mapping[str, Participant | None],
     meetings: Sequence[Slot],
     buffer: int = 0,
-    moved: EventAggregate | None = None,
+    ignored_booking: EventAggregate | None = None,
 ) -> dict[str, list[Slot]]:
     """Return the meetings that each participant cannot attend, ignoring the reservations of this event.
 
-    `moved` is another booking whose reservations are ignored too, such as a series from which one date is moved.
+    The reservations of `ignored_booking` are ignored too. An example is a series from which one date is moved.
     `participants` maps names to participants, or to None for someone who has not responded and so cannot attend.
     Users also need `buffer` minutes between these meetings and others. In a poll, only busy time within a user's seen
     hours counts, because the organizer must not learn about the rest. In a booking all busy time counts, but only from
@@ -67,7 +67,7 @@ def get_conflicts(
             return buffered
         return get_seen_intervals(event, by_email[user.email], *_get_span(buffered), now)
 
-    ignored_events = [aggregate, moved] if moved else [aggregate]
+    ignored_events = [aggregate, ignored_booking] if ignored_booking else [aggregate]
     availabilities = get_user_availability(event, list(by_email), *_get_span(meetings))
     users = {
         user.email: user

@@ -53,12 +53,13 @@ def update_if_free(
     select_participants: Callable[[EventAggregate, EventAggregate], ParticipantsByName] = participants_to_check,
     buffer: int = 0,
     default: EventAggregate | None = None,
-    moved: EventAggregate | None = None,
+    ignored_booking: EventAggregate | None = None,
 ) -> EventAggregate:
     """Like `store.update`, but only if the selected participants are free at all meetings of the edited event.
 
     `select_participants` receives the aggregate before and after `edit`. Participants also need `buffer` minutes before
-    and after each meeting. Reservations of `moved`, a booking that is being moved here, are not conflicts.
+    and after each meeting. Reservations of `ignored_booking`, such as one that is being moved here, are not
+    conflicts.
 
     Raises:
         NotFree: A selected participant is not free.
@@ -77,7 +78,7 @@ def update_if_free(
         new = edit(old)
         meetings = new.event.meetings
         selected = select_participants(old, new)
-        find_conflicts = partial(_get_blocking_conflicts, old, new.event, selected, buffer, moved)
+        find_conflicts = partial(_get_blocking_conflicts, old, new.event, selected, buffer, ignored_booking)
         if conflicts := find_conflicts():
             raise _not_free_error(new.event, conflicts)
         emails = [participant.email for participant in selected.values() if participant and participant.is_user]
@@ -104,9 +105,15 @@ def has_new_meetings(old: Event, new: Event) -> bool:
 
 
 def _get_blocking_conflicts(
-    old: EventAggregate, new_event: Event, participants: ParticipantsByName, buffer: int, moved: EventAggregate | None
+    old: EventAggregate,
+    new_event: Event,
+    participants: ParticipantsByName,
+    buffer: int,
+    ignored_booking: EventAggregate | None,
 ) -> dict[str, list[Slot]]:
-    return filter_blocking_conflicts(new_event, get_conflicts(old, participants, new_event.meetings, buffer, moved))
+    return filter_blocking_conflicts(
+        new_event, get_conflicts(old, participants, new_event.meetings, buffer, ignored_booking)
+    )
 
 
 def filter_blocking_conflicts(event: Event, conflicts: dict[str, list[Slot]]) -> dict[str, list[Slot]]:

@@ -130,7 +130,9 @@ def query_availability(query: EventAvailabilityQuery) -> EventAvailability:
         hours=hours,
         busy=busy,
         not_preferred=not_preferred,
-        has_incomplete_calendars=any(user.calendars and user.calendars.is_incomplete(end) for user in users.values()),
+        has_incomplete_calendars=any(
+            user.sync_status and user.sync_status.is_incomplete(end) for user in users.values()
+        ),
     )
 
 

@@ -43,20 +43,22 @@ def preview_schedule(
 ) -> SchedulePreview:
     """Return what `schedule_event` would do to a booking, without saving. Raise the errors that it would raise."""
     credentials.check_organizer(aggregate.event)
-    moved = build_rescheduled_booking(aggregate, slot, series, credentials.caller)
-    event = moved.event
+    rescheduled = build_rescheduled_booking(aggregate, slot, series, credentials.caller)
+    event = rescheduled.event
     new_meetings = set(event.meetings) - set(aggregate.event.meetings)
     conflicts = {}
     # The caller's permission to see the participants' availability is only checked if there are new meetings.
     if new_meetings:
-        for name, slots in check_conflicts(aggregate, event, _participants_by_name(moved), event.buffer or 0).items():
+        for name, slots in check_conflicts(
+            aggregate, event, _participants_by_name(rescheduled), event.buffer or 0
+        ).items():
             if new_conflicts := [meeting for meeting in slots if meeting in new_meetings]:
                 conflicts[name] = new_conflicts
     return SchedulePreview(
         event=event,
         conflicts=conflicts,
         dropped=compute_dropped_meetings(aggregate.event, event),
-        invited_again=sorted(_participants_by_name(moved).keys() - _participants_by_name(aggregate).keys()),
+        invited_again=sorted(_participants_by_name(rescheduled).keys() - _participants_by_name(aggregate).keys()),
     )
 
 

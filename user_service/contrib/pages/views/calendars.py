@@ -128,7 +128,7 @@ class ConnectView(PageView):
         email = require_user_access(request, request.GET.get("email", ""))
         _require_owner(request, email, ONLY_OWNER_CONNECTS)
         return connections.start_consent(
-            request, email, request.GET.get("calendar", ""), kind, lists="lists" in request.GET
+            request, email, request.GET.get("calendar", ""), kind, with_list_scope="lists" in request.GET
         )
 
 
@@ -145,7 +145,7 @@ class ConnectCallbackView(PageView):
         email = require_user_access(request, consent.email)
         _require_owner(request, email, ONLY_OWNER_CONNECTS)
         if connections.complete_consent(consent):
-            return HttpResponseRedirect(f"{calendars_path(email)}?{urlencode({'choose': consent.calendar})}")
+            return HttpResponseRedirect(f"{calendars_path(email)}?{urlencode({'choose': consent.calendar_name})}")
         return HttpResponseRedirect(f"{calendars_path(email)}#saved")
 
 
