@@ -73,9 +73,9 @@ class FreeTimeSerializer(StrictSerializer):
         submitted = [name for name in self.alternatives if name in attrs or name in errors]
         choices = " or ".join(self.alternatives)
         if not submitted:
-            new_errors["non_field_errors"] = [ErrorDetail(f"Give either {choices}.", code="one_of")]
+            new_errors["non_field_errors"] = [ErrorDetail(f"Provide {choices}.", code="one_of")]
         elif len(submitted) > 1 and not self._hours_match_intervals(attrs):
-            message = f"Give either {choices}: they differ. Keep the one that you changed, and leave out the other."
+            message = f"The values differ. Provide only the field that you changed: {choices}."
             new_errors["non_field_errors"] = [ErrorDetail(message, code="one_of")]
         return new_errors
 

@@ -245,7 +245,7 @@ def test_edited_response_is_stored(resources: Resources, read: Any, write: Any, 
         ("event", {"people": [{"name": "Dee", "required": True}]}, "people", "unknown", "/people/{name}"),
         ("event", {"people": [{"name": "Cyd", "required": False}]}, "people", "unknown", "required_people"),
         ("event", {"people": [[]]}, "people", "unknown", "required_people"),
-        ("user_participant", {"timezone": "Asia/Tokyo"}, "timezone", "unknown", "Leave this out"),
+        ("user_participant", {"timezone": "Asia/Tokyo"}, "timezone", "unknown", "cannot be combined with `email`"),
         ("listed_booking", {"id": "other"}, "id", "unknown", "path selects the booking"),
     ],
 )

@@ -323,7 +323,7 @@ def test_joining_a_scheduled_event_can_check_for_conflicts(
     weekly = create_event(**MONDAY | {"dates": None, "weekdays": ["monday"]})
     api_request("PUT", f"{weekly.path}/slot", hour(10) | {"repeat": "weekly", "until": "2030-02-01"}, weekly.key)
     event = weekly
-    assert_problem(join("Ann", email=ANN), 400, "if_free: Leave this out: participants may miss dates of a series.")
+    assert_problem(join("Ann", email=ANN), 400, "if_free: This field cannot be used with a series")
 
 
 def test_slot_held_by_a_dead_process_is_released(book: Any, busy_hours: Any) -> None:
@@ -518,7 +518,7 @@ def test_past_booking_can_be_corrected_for_thirty_days(api_request: Any, book: A
 @pytest.mark.parametrize(
     ("fields", "message"),
     [
-        ({"until": "2030-04-15"}, "until: Only a series has this"),
+        ({"until": "2030-04-15"}, "until: This field requires `repeat`."),
         ({"repeat": "weekly"}, "until: A series needs its last date."),
         (SEMINAR | {"until": "2031-04-15"}, "until: The last date must be after the start, by at most 366 days."),
         (SEMINAR | {"skipped": ["2030-03-04"]}, "skipped: The first meeting is on this date. Choose a later start."),

@@ -60,7 +60,7 @@ def get_date_or_day_errors(attrs: Mapping[str, Any], errors: Mapping[str, Any]) 
     """Return an error unless exactly one of `date` and `day` was sent."""
     if len({"date", "day"} & {*attrs, *errors}) == 1:
         return {}
-    return {"date": [ErrorDetail("Give either a date or a day.", code="one_of")]}
+    return {"date": [ErrorDetail("Provide exactly one of `date` and `day`.", code="one_of")]}
 
 
 def _get_start_and_end_errors(attrs: Mapping[str, Any]) -> Errors:
@@ -155,7 +155,7 @@ class EventFieldsSerializer(StrictSerializer, BaseEventSerializer):
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
         new_errors: Errors = {}
         if "dates" in attrs and "weekdays" in attrs:
-            new_errors["weekdays"] = [ErrorDetail("Give either dates or weekdays, not both.", code="one_of")]
+            new_errors["weekdays"] = [ErrorDetail("This field cannot be combined with `dates`.", code="one_of")]
         dates = attrs.get("dates")
         if dates and (max(dates) - min(dates)).days >= MAX_EVENT_DAYS:
             message = gettext("The dates must lie within %(count)s days.") % {"count": MAX_EVENT_DAYS}

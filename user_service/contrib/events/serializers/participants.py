@@ -71,11 +71,11 @@ class ResponseInputSerializer(StrictSerializer):
             return {}
         has_intervals, has_email = "intervals" in sent_fields, "email" in sent_fields
         if has_intervals and has_email:
-            return {"non_field_errors": [ErrorDetail("Give either intervals or email, not both.", code="one_of")]}
+            return {"non_field_errors": [ErrorDetail("Provide `intervals` or `email`, not both.", code="one_of")]}
         if not has_intervals and not has_email:
-            return {"non_field_errors": [ErrorDetail("Give either intervals or email.", code="one_of")]}
+            return {"non_field_errors": [ErrorDetail("Provide `intervals` or `email`.", code="one_of")]}
         if has_email and "timezone" in attrs and not self._is_current_timezone(attrs["timezone"]):
-            message = "Leave this out: a user's availability has its own time zone."
+            message = "This field cannot be combined with `email`, because a user has their own time zone."
             return {"timezone": [ErrorDetail(message, code="unknown")]}
         return {}
 

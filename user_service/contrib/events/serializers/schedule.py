@@ -100,7 +100,7 @@ def validate_series_fields(attrs: Mapping[str, Any]) -> None:
     """Raise ValidationError unless the values of a SeriesFieldsSerializer fit together, and fit `start`."""
     if "repeat" not in attrs:
         if stray_fields := [name for name in ("until", "skipped") if name in attrs]:
-            message = "Only a series has this: send repeat as well."
+            message = "This field requires `repeat`."
             raise ValidationError(dict.fromkeys(stray_fields, message), code="one_of")
     elif "until" not in attrs:
         raise ValidationError({"until": gettext("A series needs its last date.")}, code="required")

@@ -28,7 +28,7 @@ from user_service.contrib.events.services.validation import build_field_error
 
 MAX_ATTEMPTS = 20
 MAX_BACKOFF_SECONDS = 0.2
-SERIES_NOT_CHECKED_MESSAGE = "Leave this out: participants may miss dates of a series."
+SERIES_NOT_CHECKED_MESSAGE = "This field cannot be used with a series, because participants may miss some of its dates."
 # Participants by name. The value is None for someone who has not responded.
 ParticipantsByName = Mapping[str, Participant | None]
 
