@@ -24,6 +24,8 @@ _PROJECT_ROOT = Path(__file__).parents[2]
 _README = "README.md"
 _NON_ANCHOR_CHARACTERS = re.compile(r"[^\w\- ]")  # as on GitHub
 _TITLE_TOKEN_COUNT = 3  # heading_open, inline, heading_close
+# Released URLs of the manual keep working. This maps the folder in such a URL to the one that has the README now.
+_MOVED_FOLDERS = {"common/contrib/people": "common/contrib/pages"}
 
 
 class ManualView(PageView):
@@ -35,7 +37,8 @@ class ManualView(PageView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         titles = get_readme_titles()
-        current_folder = kwargs.get("folder") or next(iter(titles))
+        requested_folder = kwargs.get("folder") or next(iter(titles))
+        current_folder = _MOVED_FOLDERS.get(requested_folder, requested_folder)
         if current_folder not in titles:
             raise NotFound("The manual has no such page.")
         other_manuals = {
