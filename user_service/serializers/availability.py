@@ -75,7 +75,9 @@ class FreeTimeSerializer(StrictSerializer):
         if not submitted:
             new_errors["non_field_errors"] = [ErrorDetail(f"Provide {choices}.", code="one_of")]
         elif len(submitted) > 1 and not self._hours_match_intervals(attrs):
-            message = f"The values differ. Provide only the field that you changed: {choices}."
+            message = (
+                f"Provide {choices}. The values differ, so keep the one that you changed, and leave out the other."
+            )
             new_errors["non_field_errors"] = [ErrorDetail(message, code="one_of")]
         return new_errors
 
