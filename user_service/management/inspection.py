@@ -13,7 +13,9 @@ from rest_framework.exceptions import ValidationError
 
 from common.domain.intervals import Interval
 from common.domain.timezones import format_rfc3339, to_local
+from common.management.options import add_serializer_arguments
 from user_service.fields import DateField
+from user_service.pagination import PageQuerySerializer
 
 EMPTY_CELL = "-"
 
@@ -27,6 +29,12 @@ class Section(NamedTuple):
     records: list[dict[str, Any]]
     columns: Sequence[str]
     rows: list[list[str]]
+
+
+def add_list_arguments(parser: ArgumentParser, *, search_help: str) -> None:
+    """Add the options --limit and --cursor of `PageQuerySerializer`, and --search."""
+    add_serializer_arguments(parser, PageQuerySerializer)
+    parser.add_argument("--search", default="", metavar="TEXT", help=search_help)
 
 
 def add_from_argument(parser: ArgumentParser) -> None:

@@ -9,13 +9,14 @@ from django.utils import timezone
 
 from common.domain.timezones import get_timezone
 from common.management.base import ServiceCommand
-from common.management.options import add_serializer_arguments, validate_options
+from common.management.options import validate_options
 from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.management.inspection import summarize_event
 from user_service.contrib.events.models import Event
 from user_service.management.inspection import (
     EMPTY_CELL,
+    add_list_arguments,
     contains_text,
     format_interval,
     format_next_page,
@@ -45,12 +46,8 @@ class Command(ServiceCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         super().add_arguments(parser)
-        add_serializer_arguments(parser, PageQuerySerializer)
-        parser.add_argument(
-            "--search",
-            default="",
-            metavar="TEXT",
-            help="Only events whose title contains this, or that have this name in the audit log.",
+        add_list_arguments(
+            parser, search_help="Only events whose title contains this, or that have this name in the audit log."
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
