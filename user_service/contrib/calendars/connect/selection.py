@@ -12,16 +12,9 @@ from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.services import save_connection
 from user_service.contrib.calendars.crypto import decrypt, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.exceptions import CalendarListUnavailable
-from user_service.contrib.calendars.models import (
-    ACCOUNT_KINDS,
-    MAX_SELECTED_CALENDARS,
-    Calendar,
-    CalendarKind,
-)
+from user_service.contrib.calendars.models import ACCOUNT_KINDS, MAX_SELECTED_CALENDARS, Calendar, CalendarKind
 from user_service.contrib.calendars.sandbox.clients import oauth
-from user_service.contrib.calendars.sandbox.exceptions import (
-    SyncError,
-)
+from user_service.contrib.calendars.sandbox.exceptions import SyncError
 from user_service.models import User
 
 LIST_TIMEOUT_SECONDS = 10.0

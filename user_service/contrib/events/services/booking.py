@@ -10,17 +10,8 @@ from common.domain import timezones, week
 from common.domain.timezones import to_local
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import require_any_scope
-from user_service.contrib.events.exceptions import (
-    KeyRequired,
-)
-from user_service.contrib.events.models import (
-    MAX_PARTICIPANTS,
-    Event,
-    EventAggregate,
-    Participant,
-    Series,
-    Slot,
-)
+from user_service.contrib.events.exceptions import KeyRequired
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Participant, Series, Slot
 from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.services.conflicts import filter_blocking_conflicts, has_new_meetings
 from user_service.contrib.events.services.validation import validate_series

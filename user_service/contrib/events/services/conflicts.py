@@ -9,19 +9,8 @@ from django.utils import timezone
 
 from common.api.exceptions import format_names
 from user_service.contrib.events import store
-from user_service.contrib.events.exceptions import (
-    LeaseLost,
-    NotFree,
-    ReservationConflict,
-    TooManyEventChanges,
-)
-from user_service.contrib.events.models import (
-    Event,
-    EventAggregate,
-    EventKind,
-    Participant,
-    Slot,
-)
+from user_service.contrib.events.exceptions import LeaseLost, NotFree, ReservationConflict, TooManyEventChanges
+from user_service.contrib.events.models import Event, EventAggregate, EventKind, Participant, Slot
 from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.services.reservations import hold_reservations
 from user_service.contrib.events.services.validation import build_field_error

@@ -5,11 +5,7 @@ from dataclasses import replace
 from typing import Literal
 
 from user_service.contrib.events import store
-from user_service.contrib.events.models import (
-    EventAggregate,
-    Series,
-    Slot,
-)
+from user_service.contrib.events.models import EventAggregate, Series, Slot
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.booking import build_rescheduled_booking
 from user_service.contrib.events.services.conflicts import ParticipantsByName, update_if_free

@@ -6,13 +6,8 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from common.domain import timezones
 from common.domain.recurrence import MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
 from common.domain.timezones import to_local
-from user_service.contrib.events.exceptions import (
-    OutsideHours,
-)
-from user_service.contrib.events.models import (
-    Event,
-    hours_to_intervals,
-)
+from user_service.contrib.events.exceptions import OutsideHours
+from user_service.contrib.events.models import Event, hours_to_intervals
 
 
 def check_within_hours(event: Event) -> None:

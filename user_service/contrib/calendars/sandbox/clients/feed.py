@@ -14,10 +14,7 @@ from user_service.contrib.calendars.sandbox.clients.http import (
     NetworkPolicy,
     normalize_url,
 )
-from user_service.contrib.calendars.sandbox.exceptions import (
-    SIZE_REMEDY,
-    SyncError,
-)
+from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY, SyncError
 from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES
 
 MAX_VALIDATOR_LENGTH = 1024
@@ -30,7 +27,6 @@ _FEED_HEADERS = {
 }
 # Google and Outlook write the time of the request into every event. Busy times depend on none of these properties.
 _TIMESTAMP_LINE = re.compile(rb"\n(?:CREATED|DTSTAMP|LAST-MODIFIED):\d{8}T\d{6}Z")
-
 
 FEED_LIMITS = FetchLimits(
     MAX_FILE_BYTES, f"It is larger than {MAX_FILE_BYTES >> 20} MiB. {SIZE_REMEDY}", FEED_TIMEOUT_SECONDS
