@@ -29,7 +29,7 @@ class JSONParser(parsers.JSONParser):
             raise ParseError(f"Invalid JSON: {exc}.") from None
         _validate_depth(data)
         # orjson keeps the last of two values with the same key. Only the standard parser exposes both.
-        json.loads(body, object_pairs_hook=_reject_duplicate_keys, parse_int=str)
+        _DUPLICATE_KEY_CHECKER.decode(body.decode())
         return data
 
 
@@ -63,6 +63,9 @@ def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> None:
         if key in seen:
             raise ParseError(f"The name {json.dumps(key[:MAX_NAME_LENGTH])} occurs twice in one object.")
         seen.add(key)
+
+
+_DUPLICATE_KEY_CHECKER = json.JSONDecoder(object_pairs_hook=_reject_duplicate_keys, parse_int=str)
 
 
 class FormParser(parsers.MultiPartParser):

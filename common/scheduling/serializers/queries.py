@@ -108,27 +108,24 @@ class AvailabilityQuerySerializer(StrictSerializer):
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
         new_errors = get_local_time_errors(attrs, errors)
-        if "event" in attrs:
-            return new_errors | _get_event_errors(attrs, errors)
         can_build_window = not new_errors and {"start", "end", "timezone", "repeat"}.isdisjoint(errors)
-        if not any(name in attrs or name in errors for name in self.alternatives):
-            new_errors["attendees"] = [ErrorDetail("This field is required.", code="required")]
-        new_errors |= self._get_timezone_errors(attrs)
-        new_errors |= self._get_attendee_errors(attrs)
+        if "event" in attrs:
+            new_errors |= _get_event_errors(attrs, errors)
+        else:
+            if not any(name in attrs or name in errors for name in self.alternatives):
+                new_errors["attendees"] = [ErrorDetail("This field is required.", code="required")]
+            new_errors |= self._get_timezone_errors(attrs)
+            new_errors |= self._get_attendee_errors(attrs)
         if can_build_window:
             try:
-                _build_window(attrs)
+                self._window = _build_window(attrs)
             except WindowError as exc:
                 new_errors |= get_window_errors(exc)
         return new_errors
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         """Add `window`, and drop optional attendees who are also required."""
-        try:
-            window = _build_window(attrs)
-        except WindowError as exc:  # the default start is the current time, which has advanced since `validate_partial`
-            raise ValidationError(get_window_errors(exc)) from None
-        return {**attrs, "window": window, "optional_attendees": _get_optional_attendees(attrs)}
+        return {**attrs, "window": self._window, "optional_attendees": _get_optional_attendees(attrs)}
 
     def create(self, validated_data: dict[str, Any]) -> AvailabilityQuery:
         optional_attendees = validated_data["optional_attendees"]
