@@ -45,7 +45,7 @@ API_PAGES = [
 OWN_MARKUP = {"exclude": [["#swagger-ui"]]}
 SERIOUS = {"serious", "critical"}
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 @pytest.mark.parametrize(("service", "path"), [*PAGES, *STATES])

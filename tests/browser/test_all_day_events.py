@@ -21,7 +21,7 @@ def tap(page: Page, name: str, day: str) -> None:
     expect(page.locator("[data-state]")).to_have_text("Saved")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_participants_in_different_time_zones_schedule_a_date(open_page: OpenPage, system: System) -> None:
     event = Event(system, **HIKE)
     tz_names = (

@@ -23,7 +23,7 @@ def fetch_busy_times(system: System, email: str) -> list[list[int]]:
 
 
 @pytest.mark.parametrize(
-    "language", ["en", *(pytest.param(other, marks=pytest.mark.long) for other in ("de", "fr", "es"))]
+    "language", ["en", *(pytest.param(other, marks=pytest.mark.extended) for other in ("de", "fr", "es"))]
 )
 def test_two_users_book_a_meeting_in_three_taps(
     open_page: OpenPage, system: System, ann: str, bob: str, language: str

@@ -12,7 +12,7 @@ from tests.support.servers import System
 
 NEW = "eve@example.org"
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from tests.support.chromium import ErrorCollector
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google
 from tests.support.servers import System
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 def test_google_calendar_is_connected_with_two_clicks(browser: Browser, tmp_path: Path) -> None:

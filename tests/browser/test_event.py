@@ -28,7 +28,7 @@ def test_two_guests_schedule_a_meeting(open_page: OpenPage, system: System) -> N
     expect(ben.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, 11:00 to 12:00")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_times_are_shown_in_each_participants_time_zone(open_page: OpenPage, system: System) -> None:
     link = Event(system, timezone="UTC", start="12:00", end="16:00", duration=15).link
     hours = {"Asia/Kathmandu": "18:45", "America/Bogota": "08:00"}  # both can come at 13:00 in UTC
@@ -49,7 +49,7 @@ def test_times_are_shown_in_each_participants_time_zone(open_page: OpenPage, sys
     expect(hour_cell(bogota, "13:00")).to_have_attribute("aria-selected", "true")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_page_shows_the_response_deadline(open_page: OpenPage, system: System) -> None:
     event = Event(system, closes_at=f"{DAY - timedelta(days=1)}T12:00:00Z")
     page = open_page(event.link, timezone_id="Asia/Kolkata")
@@ -69,7 +69,7 @@ def test_personal_link_opens_the_response_in_another_browser(open_page: OpenPage
     expect(hour_cell(other, "10:00")).to_have_attribute("aria-selected", "true")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_scrolling_by_touch_marks_no_hours(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system, start="00:00", end="24:00").link, timezone_id=TIMEZONE, **PHONE)
     page.clock.install()
@@ -87,7 +87,7 @@ def test_scrolling_by_touch_marks_no_hours(open_page: OpenPage, system: System) 
     expect(page.locator("[data-painter] [aria-selected=true]")).to_have_count(0)
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_times_marked_if_needed_rank_last(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system).link, timezone_id=TIMEZONE)
     hour_cell(page, "11:00").click()
@@ -98,7 +98,7 @@ def test_times_marked_if_needed_rank_last(open_page: OpenPage, system: System) -
     expect(page.locator("#best li").nth(1)).to_contain_text("10:00 to 11:00")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 @pytest.mark.parametrize("is_large", [pytest.param(False, id="text"), pytest.param(True, id="text at 200 %")])
 def test_every_state_of_an_event_is_accessible(open_page: OpenPage, system: System, is_large: bool) -> None:
     event = Event(system, dates=[str(DAY + timedelta(days=number)) for number in range(10)])
@@ -120,7 +120,7 @@ def test_every_state_of_an_event_is_accessible(open_page: OpenPage, system: Syst
     assert_accessible(page)
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_save_button_stays_visible_on_a_phone_with_large_text(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system).link, timezone_id=TIMEZONE, **PHONE)
     double_text_size(page)

@@ -11,7 +11,7 @@ from tests.support.browser import SWITCH_TAB, TIMEZONE, OpenPage, get_center
 from tests.support.event_page import DAY, Event, hour_cell, paint
 from tests.support.servers import System, eventually
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from tests.support.event_page import Event
 from tests.support.mail_server import MailServer
 from tests.support.servers import System, eventually
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 def test_participants_subscribe_to_emails_and_unsubscribe(browser: Browser, tmp_path: Path) -> None:

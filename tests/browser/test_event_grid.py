@@ -15,7 +15,7 @@ from tests.support.servers import System
 
 MAX_TAB_PRESSES = 15  # from the top of a new event to its hours
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 def marked(page: Page) -> Any:

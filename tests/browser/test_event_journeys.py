@@ -18,10 +18,7 @@ from tests.support.servers import System
 DESKTOP: dict[str, Any] = {"viewport": {"width": 1280, "height": 900}}
 MAX_TAPS = 26  # for a dinner of six, until it is in their calendars
 
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.parametrize("device", [pytest.param(PHONE, id="phone"), pytest.param(DESKTOP, id="desktop")]),
-]
+pytestmark = pytest.mark.parametrize("device", [pytest.param(PHONE, id="phone"), pytest.param(DESKTOP, id="desktop")])
 
 
 class Person:

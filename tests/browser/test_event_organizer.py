@@ -14,7 +14,7 @@ from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage, get_cen
 from tests.support.event_page import DAY, Event, choose_start, install_fake_clock, now, respond, stop_updates
 from tests.support.servers import System, eventually
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 @pytest.fixture

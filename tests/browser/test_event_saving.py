@@ -11,7 +11,7 @@ from tests.support.browser import TIMEZONE, OpenPage
 from tests.support.event_page import DAY, Event, hour_cell, respond, save, stop_updates
 from tests.support.servers import System
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, OpenPage
 from tests.support.servers import System
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 ANN, BOB = "ann@example.org", "bob@example.org"
 WEEK = "start=2030-01-07&end=2030-01-14&timezone=Europe/Berlin"

@@ -11,7 +11,7 @@ ATTENDEES = f"attendees={ANN}&attendees={BOB}&timezone=Europe/Berlin"
 QUERY = f"{ATTENDEES}&start=2026-11-23&end=2026-11-30"
 DARKEST, LIGHTEST = "rgb(3, 60, 54)", "rgb(179, 250, 222)"
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from tests.support.servers import System
 DESKTOP = {"viewport": {"width": 1280, "height": 900}}
 CYD, DAN = "cyd@example.org", "dan@example.org"
 
-pytestmark = pytest.mark.parametrize("device", [PHONE, pytest.param(DESKTOP, marks=pytest.mark.long)])
+pytestmark = pytest.mark.parametrize("device", [PHONE, DESKTOP])
 
 
 @pytest.fixture(autouse=True)
@@ -38,7 +38,6 @@ def team(system: System) -> Iterator[list[str]]:
         requests.delete(f"{system.users}/users/{factories.email(name)}", timeout=30)
 
 
-@pytest.mark.long
 def test_invited_user_gets_back_to_the_suggestions(system: System, open_page: OpenPage, device: dict[str, Any]) -> None:
     own_page = open_page(f"{system.users}/start", **device, timezone_id="Europe/Berlin")
     own_page.get_by_role("link", name="My week").last.click()
@@ -91,7 +90,6 @@ def test_shared_link_shows_the_local_time_of_each_visitor(
     expect(dan.locator(".meetings .help").first).to_have_text("Mon 7 Jan, 07:15 to 09:00 your time")
 
 
-@pytest.mark.long
 def test_team_of_six_finds_a_time_without_two_of_them(
     system: System, open_page: OpenPage, device: dict[str, Any], team: list[str]
 ) -> None:

@@ -13,7 +13,7 @@ GROUP = "attendees=ann@example.org&attendees=bob@example.org"
 WEEK = "start=2030-01-07&end=2030-01-14&timezone=Europe/Berlin"
 
 
-@pytest.mark.long
+@pytest.mark.extended
 @pytest.mark.parametrize("language", ["de", "fr", "es"])
 def test_user_pages_are_fully_translated(
     open_page: OpenPage, system: System, ann: str, bob: str, language: str
@@ -42,7 +42,7 @@ def test_user_pages_are_fully_translated(
         assert (url, find_untranslated_messages(page, catalog)) == (url, [])
 
 
-@pytest.mark.long
+@pytest.mark.extended
 @pytest.mark.parametrize("language", ["de", "fr", "es"])
 def test_guest_pages_are_fully_translated(open_page: OpenPage, system: System, language: str) -> None:
     catalog = texts.load_catalog(language)

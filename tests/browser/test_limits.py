@@ -17,7 +17,7 @@ from tests.support.servers import System
 PAPER: Any = {"width": 718, "height": 1047}  # A4 without its margins, in CSS pixels
 DATES = [DAY + timedelta(days=number) for number in range(60)]
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 def test_guest_can_mark_every_hour_of_sixty_days(open_page: OpenPage, system: System) -> None:

@@ -19,7 +19,7 @@ from tests.support.factories import email
 from tests.support.real_provider import MISSING, RealProvider, needs_node
 from tests.support.servers import Service, System, free_port
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 ANN, BOB, CYD, NEW, EVE = (email(name) for name in ("ann", "bob", "cyd", "new", "eve"))
 # A cookie belongs to one host name, whatever the port.

@@ -18,8 +18,6 @@ from tests.support.factories import email
 from tests.support.mail_server import MailServer
 from tests.support.servers import System, eventually
 
-pytestmark = pytest.mark.long
-
 ANN, BOB, CYD = (email(name) for name in ("ann", "bob", "cyd"))
 EVERYONE = (ANN, BOB, CYD)
 SINGLE, SERIES = "Budget review", "Team sync"

@@ -15,7 +15,7 @@ from tests.support.servers import System, eventually
 
 OpenBrowser = Callable[[str], Visitor]
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 def open_by_selenium(open_browser: Callable[[str], AbstractContextManager[Remote]]) -> Iterator[OpenBrowser]:

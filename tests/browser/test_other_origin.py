@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, expect
 from tests.support import factories
 from tests.support.servers import HOST, ROOT, System
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 
 def test_page_of_another_origin_finds_a_time(browser: Browser, tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, TIMEZONE, OpenPage
 from tests.support.servers import System, eventually
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 
 TOO_LARGE = 10 * 1024 * 1024 + 1
 SUMMER = date.today() + timedelta(days=200)  # noqa: DTZ011  any future date will do

@@ -11,7 +11,7 @@ from tests.support.browser import PHONE, TIMEZONE, OpenPage
 from tests.support.servers import System
 
 
-@pytest.mark.long
+@pytest.mark.extended
 @pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-01-28"}], ids=["single", "series"])
 def test_meeting_moves_to_a_free_time_in_three_taps(
     open_page: OpenPage, system: System, ann: str, bob: str, series: dict[str, str]

@@ -9,7 +9,7 @@ from tests.support.event_page import Event
 from tests.support.servers import System
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_only_the_root_of_user_service_redirects_to_the_start_page(system: System, open_page: OpenPage) -> None:
     for url in (system.availability, system.suggestions, f"{system.users}/?format=api"):
         expect(open_page(url).get_by_text("This is the API.")).to_be_visible()
@@ -22,7 +22,7 @@ def test_only_the_root_of_user_service_redirects_to_the_start_page(system: Syste
     expect(page.get_by_text("This is the API.")).to_be_visible()
 
 
-@pytest.mark.long
+@pytest.mark.extended
 @pytest.mark.parametrize(("locale", "link_text"), [("de-DE", "Zur Startseite"), ("es-MX", "Ir a la página de inicio")])
 def test_api_error_page_links_to_the_start_page_in_the_visitors_language(
     system: System, open_page: OpenPage, locale: str, link_text: str
@@ -48,7 +48,7 @@ def test_start_page_is_small_and_has_the_calendar(system: System, open_page: Ope
     expect(page.locator(".calendar tr").nth(5)).to_be_in_viewport()
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_legacy_event_list_is_migrated(system: System, open_page: OpenPage) -> None:
     old = [Event(system, title=title).link.removeprefix(system.users) for title in ("Lunch", "Dinner")]
     page = open_page(f"{system.users}/start")
@@ -63,7 +63,7 @@ def test_legacy_event_list_is_migrated(system: System, open_page: OpenPage) -> N
     expect(page.locator("#events a")).to_have_count(3)
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_menu_stays_in_place_and_visible(system: System, open_page: OpenPage) -> None:
     wide, phone = open_page("about:blank", viewport={"width": 1280, "height": 900}), open_page("about:blank", **PHONE)
     double_text_size(phone)
@@ -79,7 +79,7 @@ def test_menu_stays_in_place_and_visible(system: System, open_page: OpenPage) ->
     assert len(edges) == 1
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_time_zone_of_a_new_event_is_shown_below_its_hours(system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/start", timezone_id="Asia/Tokyo")
     expect(page.locator(".zone")).to_have_text("Asia/Tokyo time", use_inner_text=True)
@@ -94,7 +94,7 @@ def test_time_zone_of_a_new_event_is_shown_below_its_hours(system: System, open_
     expect(page.get_by_label("How long?")).to_have_value("60")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_end_of_a_new_event_moves_along_with_its_start(system: System, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/start", timezone_id="UTC")
     start, end = page.get_by_label("From", exact=True), page.get_by_label("To", exact=True)

@@ -13,7 +13,7 @@ from tests.support.browser import OpenPage
 from tests.support.event_page import DAY, Event, at, choose_start
 from tests.support.servers import System
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.extended
 # The date there differs from the date in UTC, and does not change for an hour.
 ELSEWHERE = "Pacific/Pago_Pago" if datetime.now(UTC).hour < 10 else "Pacific/Kiritimati"
 

@@ -11,7 +11,6 @@ from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, SWITCH_TAB, OpenPage, Touchscreen, get_center, weekly_interval
 from tests.support.servers import Service, System, eventually
 
-long = pytest.mark.long
 NINE_TO_TWELVE = {"day": "monday", "start": "09:00", "end": "12:00"}
 SUNDAY_AT_TEN = {"day": "sunday", "start": "10:00", "end": "11:00"}
 NOT_SAVED = "Not saved yet"
@@ -55,7 +54,7 @@ def save(page: Page) -> None:
     expect(page.locator("[data-state]")).to_have_text("")
 
 
-@pytest.mark.long
+@pytest.mark.extended
 def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
 
@@ -73,7 +72,7 @@ def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: OpenPage, 
     assert_accessible(page)
 
 
-@long
+@pytest.mark.extended
 def test_half_hours_and_quarters_can_be_painted(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
 
@@ -93,7 +92,7 @@ def test_half_hours_and_quarters_can_be_painted(week: str, open_page: OpenPage, 
     expect(hour(page, "Monday 11:00, in part")).to_be_visible()
 
 
-@long
+@pytest.mark.extended
 def test_headings_select_whole_days_and_hours(week: str, open_page: OpenPage) -> None:
     page = open_page(week)
 
@@ -107,7 +106,7 @@ def test_headings_select_whole_days_and_hours(week: str, open_page: OpenPage) ->
     expect(selected(page)).to_have_count(40)
 
 
-@long
+@pytest.mark.extended
 def test_early_and_late_hours_are_collapsed_until_used(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     expect(hour(page, "Monday 06:00")).to_have_count(0)
@@ -127,7 +126,7 @@ def test_early_and_late_hours_are_collapsed_until_used(week: str, open_page: Ope
     ]
 
 
-@long
+@pytest.mark.extended
 def test_strokes_are_undone_one_by_one(week: str, open_page: OpenPage) -> None:
     page = open_page(week)
     undo = page.get_by_role("button", name="Undo")
@@ -146,7 +145,7 @@ def test_strokes_are_undone_one_by_one(week: str, open_page: OpenPage) -> None:
     expect(undo).to_be_disabled()
 
 
-@long
+@pytest.mark.extended
 def test_hours_can_be_painted_with_the_keyboard(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     page.get_by_role("button", name="Earlier hours").focus()
@@ -167,7 +166,7 @@ def test_hours_can_be_painted_with_the_keyboard(week: str, open_page: OpenPage, 
     ]
 
 
-@long
+@pytest.mark.extended
 def test_saving_offline_keeps_the_hours(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     hour(page, "Tuesday 13:00").click()
@@ -182,7 +181,7 @@ def test_saving_offline_keeps_the_hours(week: str, open_page: OpenPage, fetch_in
     assert weekly_interval("tuesday", "13:00", "14:00") in fetch_intervals()
 
 
-@long
+@pytest.mark.extended
 def test_swipe_scrolls_and_explains_how_to_paint(week: str, open_page: OpenPage) -> None:
     page = open_page(week, **PHONE)
     page.clock.install()
@@ -198,7 +197,7 @@ def test_swipe_scrolls_and_explains_how_to_paint(week: str, open_page: OpenPage)
     expect(selected(page)).to_have_count(3)
 
 
-@long
+@pytest.mark.extended
 @pytest.mark.parametrize("gesture", ["tap", "sideways", "press and hold", "Paint"])
 def test_hours_can_be_painted_by_touch(week: str, open_page: OpenPage, gesture: str) -> None:
     page = open_page(week, **PHONE | {"viewport": {"width": 390, "height": 560}})  # too short for the whole table
@@ -222,7 +221,7 @@ def test_hours_can_be_painted_by_touch(week: str, open_page: OpenPage, gesture: 
     expect(selected(page)).to_have_count(3 + (1 if gesture == "tap" else 9))
 
 
-@long
+@pytest.mark.extended
 @pytest.mark.parametrize("is_touch", [True, False])
 def test_dragging_to_the_edge_scrolls_the_table(week: str, open_page: OpenPage, is_touch: bool) -> None:
     size = {"viewport": {"width": 390 if is_touch else 1280, "height": 500}}
@@ -253,7 +252,7 @@ def test_dragging_to_the_edge_scrolls_the_table(week: str, open_page: OpenPage, 
     expect(start).to_have_attribute("aria-selected", "true")
 
 
-@long
+@pytest.mark.extended
 def test_leaving_warns_only_about_an_unsaved_name(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
     prompts: list[str] = []
@@ -278,7 +277,7 @@ def test_leaving_warns_only_about_an_unsaved_name(week: str, open_page: OpenPage
     assert prompts == ["beforeunload"]
 
 
-@long
+@pytest.mark.extended
 def test_hiding_the_page_saves_painted_hours(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     """Phones do not warn before leaving a page."""
     page = open_page(week, **PHONE)
@@ -296,7 +295,7 @@ def test_hiding_the_page_saves_painted_hours(week: str, open_page: OpenPage, fet
     assert fetch_intervals() == [NINE_TO_TWELVE]
 
 
-@long
+@pytest.mark.extended
 def test_hours_painted_offline_are_restored_on_the_next_visit(
     system: System, ann: str, bob: str, browser: Browser, fetch_intervals: Any
 ) -> None:
@@ -333,7 +332,7 @@ def hide(page: Page, is_hidden: str = "true") -> None:
     page.evaluate(SWITCH_TAB)
 
 
-@long
+@pytest.mark.extended
 @pytest.mark.parametrize("is_reloaded", [False, True])
 def test_autosave_can_be_undone(week: str, open_page: OpenPage, fetch_intervals: Any, is_reloaded: bool) -> None:
     """On a shared tablet, Carl marks his hours in Ann's week, and opens another app."""
@@ -361,7 +360,7 @@ def test_autosave_can_be_undone(week: str, open_page: OpenPage, fetch_intervals:
     expect(selected(page)).to_have_count(3)
 
 
-@long
+@pytest.mark.extended
 def test_renaming_needs_confirmation(
     system: System, ann: str, week: str, open_page: OpenPage, fetch_intervals: Any
 ) -> None:
@@ -384,7 +383,7 @@ def test_renaming_needs_confirmation(
     assert requests.get(system.users + ann, timeout=30).json()["name"] == "Ann"
 
 
-@long
+@pytest.mark.extended
 def test_switching_users_discards_marked_hours_only_after_confirmation(
     week: str, open_page: OpenPage, fetch_intervals: Any
 ) -> None:
@@ -407,7 +406,7 @@ def test_switching_users_discards_marked_hours_only_after_confirmation(
     expect(page.get_by_role("heading", name="New here?")).to_be_visible()
 
 
-@long
+@pytest.mark.extended
 def test_concurrent_change_shows_both_weeks(
     system: System, ann: str, week: str, open_page: OpenPage, fetch_intervals: Any
 ) -> None:
@@ -427,7 +426,7 @@ def test_concurrent_change_shows_both_weeks(
     assert fetch_intervals() == [NINE_TO_TWELVE, weekly_interval("sunday", "09:00", "10:00")]
 
 
-@long
+@pytest.mark.extended
 def test_without_javascript_the_hours_are_checkboxes(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week, java_script_enabled=False)
     expect(page.get_by_role("button", name="Undo")).to_be_hidden()
@@ -443,7 +442,7 @@ def test_without_javascript_the_hours_are_checkboxes(week: str, open_page: OpenP
     ]
 
 
-@long
+@pytest.mark.extended
 def test_name_and_time_zone_are_saved_with_the_week(system: System, ann: str, week: str, open_page: OpenPage) -> None:
     page = open_page(week)
     page.get_by_text("Edit").first.click()

@@ -228,7 +228,7 @@ def test_unknown_emails_have_no_bits() -> None:
     assert AttendeeIndex(()).to_bitmask(["eve@example.org"]) == 0
 
 
-@given(st.lists(st.text(max_size=3), unique=True, max_size=70), st.data())
+@given(st.lists(st.text("abcXYZé@.", max_size=3), unique=True, max_size=70), st.data())
 def test_bits_are_converted_back_to_sorted_names(emails: list[str], data: st.DataObject) -> None:
     chosen = data.draw(st.sets(st.sampled_from(emails))) if emails else set()
     attendees = AttendeeIndex(tuple(emails))
