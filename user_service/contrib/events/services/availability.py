@@ -75,12 +75,12 @@ def get_conflicts(
         if user.id == by_email[user.email].user_id
     }
 
-    hours = tuple(meetings)
+    meeting_intervals = tuple(meetings)
     conflicts = {}
     for name, participant in yield_often(participants.items()):
-        busy = hours
+        busy = meeting_intervals
         if participant:
-            busy = get_unavailable_intervals(event, participant, users.get(participant.email), hours, now)
+            busy = get_unavailable_intervals(event, participant, users.get(participant.email), meeting_intervals, now)
         if event.is_booking:
             busy = tuple(clip(busy, to_epoch_minutes(now), FOREVER))
         if missed := [slot for slot in meetings if clip(busy, *slot)]:

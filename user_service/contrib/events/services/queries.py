@@ -174,14 +174,14 @@ def _resolve_window(event: Event, query: EventAvailabilityQuery, now: datetime) 
         start = start or from_epoch_minutes(event_start if is_over else max(event_start, earliest))
         end = end or from_epoch_minutes(event_end)
     else:
-        start = start or _compute_week_start(event, now)
+        start = start or _compute_default_start(event, now)
     try:
         return resolve(start, end, tz, now, is_series=query.repeat is not None)
     except WindowError as exc:
         raise _window_error(exc.field, str(exc)) from None
 
 
-def _compute_week_start(event: Event, now: datetime) -> datetime:
+def _compute_default_start(event: Event, now: datetime) -> datetime:
     """Return the default start for an event on weekdays: today, or tomorrow if today's hours have already begun."""
     local_now = now.astimezone(timezones.get_timezone(event.timezone))
     midnight = local_now.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)

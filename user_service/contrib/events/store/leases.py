@@ -62,9 +62,9 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
         previous_token = pending.pop(_LEASE_FIELD, b"")
         emails = sorted({*extra_emails, *pending})
         if emails:
-            commands = [*enqueue_sync(event_id, emails), command("HSET", sync_key, _LEASE_FIELD, token)]
+            commands = [*build_enqueue_sync_commands(event_id, emails), command("HSET", sync_key, _LEASE_FIELD, token)]
         else:
-            commands = _dequeue_sync(event_id)
+            commands = _build_dequeue_sync_commands(event_id)
         conditions = if_revision_is(event_id, revision) | if_lease_is(event_id, previous_token)
         if write(compare_and_set(conditions, commands)):
             return Lease(event_id, token, revision, aggregate, emails)
@@ -73,7 +73,8 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
 
 def extend_lease(lease: Lease) -> None:
     """Keep the worker from taking over while this process makes progress. Raise LeaseLost if it is too late."""
-    if not run(compare_and_set(if_lease_is(lease.event_id, lease.token), [_schedule_takeover(lease.event_id)])):
+    conditions = if_lease_is(lease.event_id, lease.token)
+    if not run(compare_and_set(conditions, [_build_takeover_command(lease.event_id)])):
         raise LeaseLost
 
 
@@ -84,7 +85,7 @@ def release_lease(lease: Lease) -> bool:
         LeaseLost: Another process has taken over.
     """
     conditions = if_revision_is(lease.event_id, lease.revision) | if_lease_is(lease.event_id, lease.token)
-    if write(compare_and_set(conditions, _dequeue_sync(lease.event_id))):
+    if write(compare_and_set(conditions, _build_dequeue_sync_commands(lease.event_id))):
         return True
     extend_lease(lease)
     return False
@@ -100,7 +101,7 @@ def get_stalled_event_ids() -> list[str]:
     return [entry.member for entry in get_due_entries(keys.reservation_queue, int(time.time()))]
 
 
-def enqueue_sync(event_id: str, emails: Collection[str]) -> list[Command]:
+def build_enqueue_sync_commands(event_id: str, emails: Collection[str]) -> list[Command]:
     """Return the commands that queue a reservation sync for these users."""
     if not emails:
         return []
@@ -109,7 +110,7 @@ def enqueue_sync(event_id: str, emails: Collection[str]) -> list[Command]:
     return [
         command("HSET", sync_key, *fields_and_values),
         command("EXPIRE", sync_key, int(RETENTION.total_seconds())),
-        _schedule_takeover(event_id),
+        _build_takeover_command(event_id),
     ]
 
 
@@ -117,14 +118,14 @@ def if_lease_is(event_id: str, token: str | bytes) -> Conditions:
     return {command("HGET", keys.pending_reservations(event_id), _LEASE_FIELD): token}
 
 
-def _dequeue_sync(event_id: str) -> list[Command]:
+def _build_dequeue_sync_commands(event_id: str) -> list[Command]:
     return [
         command("DEL", keys.pending_reservations(event_id)),
         command("ZREM", keys.reservation_queue(keys.bucket_tag(event_id)), event_id),
     ]
 
 
-def _schedule_takeover(event_id: str) -> Command:
+def _build_takeover_command(event_id: str) -> Command:
     """Return the command that makes the sync due for the worker in LEASE_SECONDS."""
     return command(
         "ZADD", keys.reservation_queue(keys.bucket_tag(event_id)), int(time.time()) + LEASE_SECONDS, event_id

@@ -21,7 +21,7 @@ from user_service.contrib.events.store.hashes import (
     fetch_hashes,
     if_revision_is,
 )
-from user_service.contrib.events.store.leases import enqueue_sync, if_lease_is, is_lease_held
+from user_service.contrib.events.store.leases import build_enqueue_sync_commands, if_lease_is, is_lease_held
 from user_service.contrib.events.store.reads import get, to_visible, without_deleted_users
 from user_service.store import keys
 from user_service.store.connection import Command, Transaction, command, compare_and_set, write
@@ -89,10 +89,10 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
         aggregate = get(event_id)
         precondition(aggregate)
         emails = {attendance.email for attendance in _get_attendances(aggregate)}
-        commands = [command("DEL", keys.event(event_id)), *enqueue_sync(event_id, emails)]
+        commands = [command("DEL", keys.event(event_id)), *build_enqueue_sync_commands(event_id, emails)]
         commands += build_canceled_commands(aggregate)
         if aggregate.recipients:
-            commands.append(_enqueue_notifications(event_id, due_at=0))  # due immediately
+            commands.append(_build_outbox_command(event_id, due_at=0))  # due immediately
         if write(compare_and_set(if_revision_is(event_id, aggregate.revision), commands)):
             return
     raise TooManyEventChanges
@@ -123,9 +123,10 @@ def update_for_user_change(
         elif new != old:
             new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
             added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
-            commands = build_save_commands(old, new, diff_fields(old, new)) + enqueue_sync(event_id, added_emails)
+            commands = build_save_commands(old, new, diff_fields(old, new))
+            commands += build_enqueue_sync_commands(event_id, added_emails)
         if commands and old.recipients:
-            commands.append(_enqueue_notifications(event_id, due_at=int(time.time())))
+            commands.append(_build_outbox_command(event_id, due_at=int(time.time())))
 
         conditions = if_revision_is(event_id, old.revision)
         for transaction in transactions:
@@ -188,9 +189,9 @@ def _build_update_commands(
     if replaces_canceled_meeting:
         commands.append(command("DEL", keys.canceled_meeting(event_id)))
     if old.recipients or new.recipients or new.event.response_thresholds:
-        commands.append(_enqueue_notifications(event_id, due_at=new.changed_at))
+        commands.append(_build_outbox_command(event_id, due_at=new.changed_at))
     changed_attendances = _get_attendances(old) ^ _get_attendances(new)
-    return commands + enqueue_sync(event_id, {attendance.email for attendance in changed_attendances})
+    return commands + build_enqueue_sync_commands(event_id, {attendance.email for attendance in changed_attendances})
 
 
 def _remove_unsubscribed_from_log(old: EventAggregate, new: EventAggregate) -> None:
@@ -228,5 +229,6 @@ def _get_attendances(aggregate: EventAggregate) -> set[_Attendance]:
     }
 
 
-def _enqueue_notifications(event_id: str, due_at: int) -> Command:
+def _build_outbox_command(event_id: str, due_at: int) -> Command:
+    """Return the command that queues the event's notifications. `due_at` is in seconds since the epoch."""
     return command("ZADD", keys.outbox(keys.bucket_tag(event_id)), due_at, event_id)

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from user_service.contrib.events.fields import MAX_POLLED_EVENTS
+from user_service.contrib.events.fields import MAX_REVISIONS_PER_REQUEST
 
 
 def test_only_events_that_have_changed_are_returned(api_request: Any, create_event: Any, respond: Any) -> None:
@@ -24,7 +24,7 @@ def test_only_events_that_have_changed_are_returned(api_request: Any, create_eve
 
 
 @pytest.mark.parametrize(
-    "events", [[], {"a": 1}, {"a" * 16: "1"}, {f"{n:016}": 0 for n in range(MAX_POLLED_EVENTS + 1)}]
+    "events", [[], {"a": 1}, {"a" * 16: "1"}, {f"{n:016}": 0 for n in range(MAX_REVISIONS_PER_REQUEST + 1)}]
 )
 def test_invalid_revisions_are_rejected(api_request: Any, events: Any) -> None:
     assert api_request("POST", "/events/changes", {"events": events}).status_code == 400
