@@ -1,7 +1,7 @@
 """Serializers for the scheduled time of an event."""
 
 from collections.abc import Mapping
-from datetime import date, timedelta
+from datetime import timedelta
 from typing import Any
 
 from django.utils import timezone
@@ -72,7 +72,8 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         attrs = super().validate(attrs)
         validate_series_fields(attrs)
         now = timezone.now()
-        if attrs["end"] <= now and attrs.get("until", date.min) < now.date():
+        is_ongoing_series = "until" in attrs and attrs["until"] >= now.date()
+        if attrs["end"] <= now and not is_ongoing_series:
             raise ValidationError({"end": gettext("This time has passed.")}, code="past")
 
         conflict_check_fields = ["if_free"] if "if_free" in attrs else []

@@ -238,7 +238,8 @@ def _get_free_days(
             continue
         local_start, local_end = local_days[day]
         overlap_start, overlap_end = max(local_start, start), min(local_end, end)
-        if needs_whole_day or overlap_start >= overlap_end:
+        has_overlap = overlap_start < overlap_end  # false if the UTC offsets differ by a day or more
+        if needs_whole_day or not has_overlap:
             needed = (local_start, local_end)
         else:
             needed = (overlap_start, overlap_end)

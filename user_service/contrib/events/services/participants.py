@@ -135,14 +135,14 @@ def remove_participant(event_id: str, name: str, credentials: Credentials) -> No
         aggregate = _without_participant(aggregate, aggregate.resolve_name(name))
         event = aggregate.event
         withdrawn_names = tuple(other for other in event.withdrawn_names if other != participant.name)
-        if event.slot and not credentials.is_organizer(event):
+        is_declining = event.slot is not None and not credentials.is_organizer(event)
+        if is_declining:
             withdrawn_names += (participant.name,)
             declined = (*declined, participant)[-MAX_PARTICIPANTS:]
         aggregate = aggregate.with_event(
             replace(event, withdrawn_names=withdrawn_names, declined_participants=declined)
         )
-        has_declined = participant in declined
-        if has_declined:
+        if is_declining:
             return record_vacated_slots(aggregate, participant, event.without_dates(participant.absences).meetings)
         return aggregate
 
@@ -229,11 +229,11 @@ def _save(
                 raise TooManyParticipants
             credentials.check_rate_limit(RateLimit.CREATE)
 
+        # Empty for a new participant.
         stored_name = next((stored for stored, other in aggregate.participants.items() if other is existing), "")
-        is_renamed = stored_name != aggregate.resolve_name(name)
-        participant = replace(
-            participant, name=name, former_name=stored_name if is_renamed else participant.former_name
-        )
+        is_renamed = existing is not None and stored_name != aggregate.resolve_name(name)
+        former_name = stored_name if is_renamed else participant.former_name
+        participant = replace(participant, name=name, former_name=former_name)
         if participant != existing:  # repeating a response keeps its timestamp
             participant = replace(participant, responded_at=now.replace(microsecond=0))
         new_key = None if existing or credentials.key else key

@@ -49,9 +49,8 @@ def preview_schedule(
     conflicts = {}
     # The caller's permission to see the participants' availability is only checked if there are new meetings.
     if new_meetings:
-        for name, slots in check_conflicts(
-            aggregate, event, _participants_by_name(rescheduled), event.buffer or 0
-        ).items():
+        tolerated_conflicts = check_conflicts(aggregate, event, _participants_by_name(rescheduled), event.buffer or 0)
+        for name, slots in tolerated_conflicts.items():
             if new_conflicts := [meeting for meeting in slots if meeting in new_meetings]:
                 conflicts[name] = new_conflicts
     return SchedulePreview(

@@ -31,7 +31,8 @@ def validate_series(event: Event) -> None:
     if event.series.repeat == MONTHLY and weekday_ordinal(first_date) > MAX_WEEKDAY_ORDINAL:
         message = gettext("Not every month has a fifth one. Choose a start in the first four weeks of a month.")
         raise build_field_error("start", message, "fifth_week")
-    if event.meetings[:1] != [event.slot]:
+    starts_with_slot = event.meetings[:1] == [event.slot]  # false if the date of the slot is skipped
+    if not starts_with_slot:
         raise build_field_error("skipped", "The first meeting is on this date. Choose a later start.", "first_meeting")
 
 
