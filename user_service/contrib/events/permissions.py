@@ -53,8 +53,8 @@ class Credentials:
         creator_id: The caller's user id, if the caller may manage the events that they created without a key. It is
             None on pages, where the personal link decides who the visitor is.
         precondition: Checks the conditional headers of the request.
-        visitor_email: The email that the browser remembers if there are no logins. It only identifies participants
-            who were booked by someone else.
+        visitor_email: The email that the browser remembers with ACCESS=open, where nobody logs in. It only identifies
+            participants who were booked by someone else.
         notification_email: The recipient of a notification whose link the visitor has opened.
     """
 

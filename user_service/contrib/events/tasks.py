@@ -28,10 +28,13 @@ def move_all_day_reservations(user: User, **kwargs: Any) -> None:
 
 
 def release_orphaned_reservations(page: Sequence[User], **kwargs: Any) -> None:
-    """Release reservations that no event accounts for. Releases up to 1.2 leave later meetings of a series behind."""
+    """Release the reservations that no event accounts for, for one page of users.
+
+    For example, W2Meet 1.2 and earlier leave the later meetings of a series behind.
+    """
     now = int(time.time()) // 60
     get_aggregate = cache(store.get_or_none)
-    users_by_email = {user.email: user for user in page if user.sync_status}
+    users_by_email = {user.email: user for user in page if user.sync_status}  # the others have no calendars
     emails_by_event: dict[str, set[str]] = defaultdict(set)
     for email, calendar in calendar_store.get_reservations_calendars(list(users_by_email)).items():
         user = users_by_email[email]

@@ -17,7 +17,7 @@ class EventAggregate:
     """An event with its participants, which the store loads and saves as a unit.
 
     Attributes:
-        participants: By normalized name, in alphabetical order.
+        participants: By normalized name, in alphabetical order. An API booking uses the attendees' emails as keys.
         revision: Counts the changes of the event and its participants. 0 until it is saved.
         changed_at: The time of the last change, in seconds since the epoch.
         hidden_count: The number of stored participants who are omitted, because their user was deleted.
@@ -57,7 +57,7 @@ class EventAggregate:
 
     @property
     def recipients(self) -> dict[str, str]:
-        """The language of each email that gets notifications: those of participants, then the event's subscribers."""
+        """The email addresses that get notifications, each with its language: participants, then subscribers."""
         languages = {
             participant.notification_email: participant.language
             for participant in self.participants.values()
@@ -147,7 +147,7 @@ class EventAggregate:
 class CanceledMeeting(NamedTuple):
     """What remains of a scheduled event that was deleted, until the event would have expired.
 
-    `creator_id` is the user who booked it. It is empty for a poll, and without a login.
+    `creator_id` is the user who booked it. It is empty for a poll, and if the organizer was not logged in.
     """
 
     revision: int

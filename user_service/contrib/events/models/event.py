@@ -144,8 +144,9 @@ class Event(EventFields):
         uid: The iCalendar UID of an API booking.
         booking_id: The id that the client chose for an API booking. Earlier releases stored neither this nor `uid`.
             `==` ignores both, so that adding them to such a booking does not create a new revision.
-        subscribers: The language of each email that gets notifications: organizers, or the invitees of a booking.
-        response_thresholds: For each email, the number of responses at which it is notified.
+        subscribers: Maps the email addresses of organizers, or of the invitees of a booking, to the language in which
+            they get notifications.
+        response_thresholds: Maps email addresses to the number of responses at which they are notified.
         creator_id: The user whose token created the event.
         withdrawn_names: Participants who removed their response after the event was scheduled.
         declined_participants: The records of those participants, so that they can return. Earlier releases stored
@@ -252,14 +253,17 @@ class Event(EventFields):
 
     @property
     def occurrences(self) -> Mapping[date, Slot]:
-        """The scheduled slot and its repetitions, including skipped ones, by date in the event's time zone."""
+        """The scheduled slot and its later repetitions, even skipped ones, by date in the event's time zone."""
         if not self.slot:
             return {}
         return _expand_series(self.slot, self.series, self.timezone, self.all_day_date(self.slot))
 
     @property
     def all_occurrences(self) -> Mapping[date, Slot]:
-        """Like `occurrences`, but including skipped dates before the first meeting. The event must be scheduled."""
+        """Like `occurrences`, but also with the skipped dates before `slot`. The event must be scheduled.
+
+        Such dates exist because skipping the first date of a series moves `slot` to the next meeting.
+        """
         occurrences = self.occurrences
         tz = timezones.get_timezone(self.timezone)
         first_date = min(occurrences)

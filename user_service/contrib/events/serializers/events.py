@@ -168,7 +168,7 @@ class EventFieldsSerializer(StrictSerializer, BaseEventSerializer):
         return new_errors
 
     def to_model_values(self, attrs: Mapping[str, Any]) -> dict[str, Any]:
-        """Convert validated values to the form that `Event` has."""
+        """Convert validated values to the form that `Event` has. An end at 00:00 becomes 24:00."""
         values = dict(attrs)
         if "dates" in attrs:
             values["dates"] = tuple(sorted(set(attrs["dates"])))

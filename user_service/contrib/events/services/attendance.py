@@ -98,6 +98,7 @@ def _update_attendance(event_id: str, name: str, edit: _Edit) -> None:
     """Save an edit, unless it adds the participant to a meeting at which they are not free."""
 
     def edit_as_checked(checked_meetings: list[Slot], old: EventAggregate) -> EventAggregate:
+        """Repeat the edit on the latest revision, and make sure that it adds no meeting that was not checked."""
         new = edit(old)
         if not set(_get_added_meetings(old, new, name)) <= set(checked_meetings):
             raise ReservationConflict

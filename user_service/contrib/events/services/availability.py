@@ -45,11 +45,13 @@ def get_conflicts(
 ) -> dict[str, list[Slot]]:
     """Return the meetings that each participant cannot attend, ignoring the reservations of this event.
 
-    The reservations of `ignored_booking` are ignored too. An example is a series from which one date is moved.
-    `participants` maps names to participants, or to None for someone who has not responded and so cannot attend.
-    Users also need `buffer` minutes between these meetings and others. In a poll, only busy time within a user's seen
-    hours counts, because the organizer must not learn about the rest. In a booking all busy time counts, but only from
-    now on, because calendars do not cover the past.
+    In a poll, only busy time within a user's seen hours counts, because the organizer must not learn about the rest.
+    In a booking all busy time counts, but only from now on, because calendars do not cover the past.
+
+    Args:
+        participants: By name. The value is None for someone who has not responded, and so cannot attend.
+        buffer: The minutes that users need between these meetings and others.
+        ignored_booking: A booking whose reservations are ignored too, such as a series from which one date is moved.
     """
     if not meetings:
         return {}

@@ -40,6 +40,7 @@ def create_event(event_input: EventInput, creator_id: str | None = None) -> Even
     event = event_input.to_event(
         event_id=generate_key(ID_LENGTH), created_at=timezone.now(), key_digest=hash_key(key), creator_id=creator_id
     )
+    # The event does not exist yet, so this saves `default` unchanged.
     aggregate = store.update(event.id, lambda aggregate: aggregate, default=EventAggregate(event))
     return EventWithKey(aggregate, key)
 

@@ -73,11 +73,13 @@ def save_response(event_id: str, name: str, response: ResponseInput, credentials
 def save_own_response(
     event_id: str, name: str, response: ResponseInput | None, credentials: Credentials, previous_name: str = ""
 ) -> SavedResponse:
-    """Save a response that the visitor has been editing, possibly under a new name. Without `response`, only rename.
+    """Save an edited response, possibly under a new name. Without `response`, only rename the participant.
 
-    `previous_name` is the name that the form showed, if any. The same form can be submitted again, also from another
-    tab, and never replaces the response of someone else. Raises the same errors as `save_response`, and
-    UnknownParticipant if there is nobody to rename.
+    `previous_name` identifies the participant: it is the name that the form showed, if any. Visitors edit their own
+    response, and the organizer can edit anyone's. The same form can be submitted again, also from another tab, and
+    never overwrites a different participant who has `name`.
+
+    Raises the same errors as `save_response`, and UnknownParticipant if there is nobody to rename.
     """
 
     def get_existing(aggregate: EventAggregate) -> Participant | None:
@@ -151,7 +153,10 @@ def remove_participant(event_id: str, name: str, credentials: Credentials) -> No
 
 
 def get_organizer(aggregate: EventAggregate) -> Participant | None:
-    """Return the participant who created the event while logged in. Without logins, anyone could claim to be a user."""
+    """Return the participant who created the event while logged in.
+
+    With ACCESS=open there is none, because anyone can claim to be any user.
+    """
     if settings.IS_OPEN:
         return None
     creator_id = aggregate.event.creator_id

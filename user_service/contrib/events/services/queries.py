@@ -152,6 +152,7 @@ def _resolve_quorum(aggregate: EventAggregate, query: EventAvailabilityQuery) ->
         participant.name for name, participant in aggregate.participants.items() if name in event.required_names
     ]
     if required and min_attendees is None:
+        # The required participants become the attendees. All of those have to attend, so `required` adds nothing.
         optional = [name for name in names if name not in required]
         return Quorum(attendees=required, optional_attendees=optional, min_attendees=len(required), required=[])
     # If there are fewer participants than the quorum, all of them have to attend.

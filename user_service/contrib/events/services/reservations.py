@@ -81,6 +81,7 @@ def hold_reservations(
         if emails:
             _write_reservations(lease, emails, held_slots=slots)
             _wait_for_competitors(lease, emails, has_conflicts)
+        # If there is nothing to sync, `acquire_lease` stores no token that `commit` could check.
         aggregate = commit(lease.token if emails else "")
     except LeaseLost:  # the new owner of the lease releases the slots
         raise

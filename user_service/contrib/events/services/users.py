@@ -166,7 +166,10 @@ def _is_organizer(user: User, aggregate: EventAggregate) -> bool:
 
 
 def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAggregate:
-    """Revoke the key, also for the responses that were saved with it. `creator_id` lets a later scan find the event."""
+    """Revoke the organizer's key, also for the responses that were saved with it.
+
+    The organizer's id is stored as `creator_id`, so that `remove_from_all_events` can still find and report the event.
+    """
     event = aggregate.event
 
     def revoke(participant: Participant) -> Participant:
@@ -198,8 +201,10 @@ def _apply_change(
         if updated := update(participant):
             if updated.name == participant.name:
                 new_name = old_name
+            elif event.kind is EventKind.API_BOOKING:  # its participants are stored under their exact email
+                new_name = updated.name
             else:
-                new_name = updated.name if event.kind is EventKind.API_BOOKING else normalize_name(updated.name)
+                new_name = normalize_name(updated.name)
             participants[new_name] = updated
             new_names[old_name] = new_name
 

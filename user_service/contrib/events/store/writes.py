@@ -152,7 +152,7 @@ def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAgg
     """Return `new` with the history of its schedule brought up to date.
 
     Removed meetings are added to `past_schedules`. If the slot or the attendees of a booking have changed,
-    `scheduled_user_ids` becomes the current users.
+    `scheduled_user_ids` becomes the current users. Reopening an event clears those, and resets `deleted_attendees`.
     """
     new = new.with_past_schedule(old, int(time.time()) // 60)
     attendees_changed = new.event.is_booking and new.participants.keys() != old.participants.keys()

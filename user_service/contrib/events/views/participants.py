@@ -60,6 +60,7 @@ class ParticipantView(EventBaseView):
         credentials = get_credentials(request)
 
         def get_current() -> dict[str, Any]:
+            """Return the `timezone` that GET shows for a user. The serializer accepts only that one with `email`."""
             try:
                 _, participant = get_participant(event_id, validate_path_param("name", NameField(), name), credentials)
             except UnknownParticipant:
