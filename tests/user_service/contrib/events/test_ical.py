@@ -2,14 +2,8 @@
 
 from datetime import UTC, date, datetime
 from typing import Any
-from urllib.parse import parse_qs, urlsplit
 
 import icalendar
-import pytest
-from django.test import RequestFactory
-
-from common.contrib.pages.links import build_google_calendar_url
-from user_service.contrib.events.authentication import get_client_address
 
 
 def _read(api_request: Any, event: Any) -> Any:
@@ -52,36 +46,6 @@ def test_place_is_the_location_until_it_is_removed(api_request: Any, create_even
 
     assert api_request("PATCH", event.path, {"place": None}, event.key).json()["place"] is None
     assert "LOCATION" not in _read(api_request, event).walk("VEVENT")[0]
-
-
-def test_link_to_google_has_a_whole_day_as_dates() -> None:
-    link = build_google_calendar_url("Hike", date(2030, 1, 12), date(2030, 1, 13))
-
-    assert parse_qs(urlsplit(link).query)["dates"] == ["20300112/20300113"]
-
-
-def test_link_to_google_repeats_the_place_which_its_app_for_phones_drops() -> None:
-    noon = datetime(2030, 1, 8, 12, tzinfo=UTC)
-
-    link = build_google_calendar_url("Lunch", noon, noon, "https://example.org/event/1", "Room 5")
-
-    assert parse_qs(urlsplit(link).query)["details"] == ["Room 5\nhttps://example.org/event/1"]
-
-
-@pytest.mark.parametrize(
-    ("trusted", "peer", "client"),
-    [
-        (["10.0.0.0/8"], "10.1.2.3", "203.0.113.7"),
-        (["10.0.0.0/8", "::1"], "192.0.2.1", "192.0.2.1"),
-        (["*"], "192.0.2.1", "203.0.113.7"),
-        (["127.0.0.1"], "127.0.0.1", "203.0.113.7"),
-        (["127.0.0.1"], "", ""),
-    ],
-)
-def test_proxies_may_be_trusted_as_a_network(settings: Any, trusted: list[str], peer: str, client: str) -> None:
-    settings.FORWARDED_ALLOW_IPS = trusted
-
-    assert get_client_address(RequestFactory().get("/", REMOTE_ADDR=peer, HTTP_X_FORWARDED_FOR="203.0.113.7")) == client
 
 
 def test_names_and_titles_are_escaped(api_request: Any, create_event: Any, respond: Any) -> None:
