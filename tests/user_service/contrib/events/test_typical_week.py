@@ -27,35 +27,35 @@ GAPS = [
 ]
 
 
-def differ(one: ZoneInfo, other: ZoneInfo, monday: date) -> timedelta:
+def offset_difference(first: ZoneInfo, second: ZoneInfo, monday: date) -> timedelta:
     """Return the difference between the UTC offsets of two time zones at noon on a Monday."""
     noon = datetime.combine(monday, time(12))
-    return noon.replace(tzinfo=one).utcoffset() - noon.replace(tzinfo=other).utcoffset()
+    return noon.replace(tzinfo=first).utcoffset() - noon.replace(tzinfo=second).utcoffset()
 
 
 @pytest.mark.parametrize(
     "other", ["America/New_York", "Asia/Kolkata", "Australia/Sydney", "America/Santiago", "Africa/Cairo"]
 )
 def test_each_day_of_a_year_leads_to_a_typical_week(other: str) -> None:
-    one, two = ZoneInfo("Europe/Berlin"), ZoneInfo(other)
+    berlin, other_tz = ZoneInfo("Europe/Berlin"), ZoneInfo(other)
     for number in range(366):
         today = date(2027, 1, 1) + timedelta(days=number)
 
-        monday = find_typical_week({one, two}, today)
+        monday = find_typical_week({berlin, other_tz}, today)
 
         assert (monday.weekday(), monday > today) == (0, True)
-        assert len({differ(one, two, monday + weeks * WEEK) for weeks in (0, 1, 4)}) == 1
+        assert len({offset_difference(berlin, other_tz, monday + weeks * WEEK) for weeks in (0, 1, 4)}) == 1
         assert monday - today < timedelta(weeks=10)
 
 
 @pytest.mark.parametrize("gap", GAPS)
 def test_participants_are_shown_a_typical_week(api_request, create_event, settings, gap) -> None:
-    home, tz, today, hour = gap
+    event_zone, visitor_zone, today, hour = gap
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"availability-service": "https://free.example"}
     with time_machine.travel(f"{today}T12:00:00Z", tick=False):
-        event = create_event(timezone=home, dates=None, weekdays=["tuesday"], start="15:00", end="16:00")
+        event = create_event(timezone=event_zone, dates=None, weekdays=["tuesday"], start="15:00", end="16:00")
         page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
-        browser.cookies[TIMEZONE_COOKIE] = tz
+        browser.cookies[TIMEZONE_COOKIE] = visitor_zone
 
         form = read_form(browser.get(page))
         shown = re.findall(r'name="free" value="tuesday.(\d\d)', browser.get(page).content.decode())
@@ -64,9 +64,9 @@ def test_participants_are_shown_a_typical_week(api_request, create_event, settin
 
         assert shown[0] == hour
         source = parse_qs(urlsplit(unescape(re.search(r'id="heatmap" data-source="([^"]+)"', after)[1])).query)
-        assert find_typical_week({ZoneInfo(home), ZoneInfo(tz)}, date.fromisoformat(today)) == date.fromisoformat(
-            source["start"][0][:10]
-        )
+        assert find_typical_week(
+            {ZoneInfo(event_zone), ZoneInfo(visitor_zone)}, date.fromisoformat(today)
+        ) == date.fromisoformat(source["start"][0][:10])
 
 
 def test_organizer_sees_what_a_guest_abroad_has_marked(api_request, create_event, respond) -> None:

@@ -178,7 +178,7 @@ def test_responses_of_earlier_releases_keep_the_hours_that_the_event_had(api_req
 
 
 def forget_hours(event: CreatedEvent) -> None:
-    """Store the response as release 0019db7 did."""
+    """Store the response as release 1.2 did."""
     connection = django_redis.get_redis_connection()
     (key,) = connection.keys(f"event:*{event.path.rpartition('/')[2]}")
     response = json.loads(connection.hget(key, "person:nick"))

@@ -105,7 +105,7 @@ def test_worker_releases_reservations_that_an_earlier_release_left_behind(choir,
     api_request("PUT", f"{choir.path}/slot", SERIES, choir.key)
     assert busy_starts(api_request) == sorted([*other_starts, *MEETINGS])
 
-    # 0019db7 deletes an event without its later meetings.
+    # Release 1.2 deletes an event without its later meetings.
     redis = django_redis.get_redis_connection()
     [event] = redis.scan_iter(f"event:*{choir.path.rpartition('/')[2]}")
     redis.delete(event)
