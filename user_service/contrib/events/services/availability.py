@@ -49,7 +49,9 @@ def get_conflicts(
     In a booking all busy time counts, but only from now on, because calendars do not cover the past.
 
     Args:
+        aggregate: The event as it is stored.
         participants: By name. The value is None for someone who has not responded, and so cannot attend.
+        meetings: The slots to check, in order. They need not be scheduled yet.
         buffer: The minutes that users need between these meetings and others.
         ignored_booking: A booking whose reservations are ignored too, such as a series from which one date is moved.
     """
@@ -241,10 +243,8 @@ def _get_free_days(
         local_start, local_end = local_days[day]
         overlap_start, overlap_end = max(local_start, start), min(local_end, end)
         has_overlap = overlap_start < overlap_end  # false if the UTC offsets differ by a day or more
-        if needs_whole_day or not has_overlap:
-            needed = (local_start, local_end)
-        else:
-            needed = (overlap_start, overlap_end)
+        is_overlap_enough = has_overlap and not needs_whole_day
+        needed = (overlap_start, overlap_end) if is_overlap_enough else (local_start, local_end)
         if not subtract([needed], free):
             free_days.append((start, end))
     return merge(free_days)

@@ -119,7 +119,8 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
             aggregate = _revoke_organizer_key(aggregate, user)
     if event.upcoming_meetings(timezone.now()):
         count = sum(participant.email in users for participant in aggregate.user_participants)
-        aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendees=event.deleted_attendees + count))
+        total = event.deleted_attendees + count
+        aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendees=total))
     return _apply_change(aggregate, change, lambda participant: None if participant.email in users else participant)
 
 
