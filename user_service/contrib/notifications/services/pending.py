@@ -27,7 +27,7 @@ from user_service.contrib.notifications.models import (
     NotificationKind,
     Notifications,
 )
-from user_service.contrib.notifications.services.updates import UpdateBuilder
+from user_service.contrib.notifications.services.activity import ActivityBuilder
 from user_service.models import decode_user
 from user_service.store import users
 
@@ -47,7 +47,7 @@ def get_pending_notifications(
     # What the log should contain. Opt-in emails do not depend on the state of the event.
     expected = {key: notification for key, notification in log.items() if key.is_opt_in}
     if aggregate:
-        expected.update(UpdateBuilder(log, aggregate).build_all())
+        expected.update(ActivityBuilder(log, aggregate).build_all())
         if aggregate.event.slot:
             expected.update(_InvitationBuilder(log, aggregate).build_all())
 

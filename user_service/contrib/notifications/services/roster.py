@@ -10,7 +10,7 @@ from user_service.contrib.events.models import EventAggregate, EventKind, Partic
 from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.services.participants import get_organizer
 from user_service.contrib.notifications.models import Roster
-from user_service.contrib.notifications.services.updates import get_organizer_languages
+from user_service.contrib.notifications.services.activity import get_organizer_languages
 from user_service.models import decode_user
 from user_service.store import users
 

@@ -36,7 +36,7 @@ def get_organizer_languages(aggregate: EventAggregate) -> dict[str, str]:
     return languages
 
 
-class UpdateBuilder:
+class ActivityBuilder:
     """Builds the updates that belong in the delivery log of an event.
 
     For each key there are three outcomes. A new notification is sent. A notification that is returned from the log is
