@@ -96,11 +96,9 @@ def test_debounce_ends_after_a_minute_of_continuous_changes(
         api_request("PATCH", lunch.path, {"place": f"Room {waited}"}, lunch.key)
 
     assert 50 <= waited <= 60
-    assert len(messages) == 1
-    assert (
-        summarize(receive_emails()) == [("ben@example.org", "Changed: Team lunch", f"New place: Room {waited}")]
-        or waited
-    )
+    [(_, text)] = messages
+    assert f"Room {waited}" in text.splitlines()
+    assert receive_emails() == [], "the email already had the latest change"
 
 
 def test_reverted_change_sends_nothing(
