@@ -85,7 +85,8 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
             aggregate = event_store.get(booking_id.lower())
             if aggregate.event.is_booking:
                 return aggregate
-        if event_store.get_canceled_meeting(booking_id.lower()):  # no secret: the event's page shows the cancellation
+        # Reporting a cancellation needs no scope either, because the event's page shows it to anyone with the id.
+        if event_store.get_canceled_meeting(booking_id.lower()):
             raise UnknownBooking
     require_any_scope(caller, (Scope.WRITE_USERS,))
     raise UnknownBooking
@@ -127,7 +128,7 @@ def save_booking(
             buffer=booking.buffer,
             uid=build_booking_uid(booking_id, aggregate.event),
             booking_id=booking_id,
-            subscribers=dict.fromkeys(booking.invitees, BRITISH),
+            subscribers=dict.fromkeys(booking.invitees, BRITISH),  # the language of each invitee's emails
         )
         validate_series(event)
         # A new booking must end in the future. An existing one can be changed until Redis deletes it.
@@ -138,12 +139,12 @@ def save_booking(
         participants = _build_participants(attendees, dates, aggregate.participants, now)
         return replace(aggregate, event=event, participants=participants)
 
-    def select_participants(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
+    def select_for_conflict_check(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
         return new.participants if booking.if_free else {}
 
     try:
         saved = update_if_free(
-            unsaved.event.id, edit, select_participants, booking.buffer, default=unsaved, ignored_booking=ignored
+            unsaved.event.id, edit, select_for_conflict_check, booking.buffer, default=unsaved, ignored_booking=ignored
         )
     except NotFree as exc:
         if created:
@@ -214,7 +215,7 @@ def exclude_booking(
 
 
 def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
-    """Return a user's bookings, from the API and from the pages, without the dates that the user declined.
+    """Return a user's API bookings and page bookings, without the dates that the user declined.
 
     Raises:
         NotFound: There is no such user, or `secret` is not that of their feed.
@@ -277,7 +278,7 @@ def _get_utc_dates(slot: Slot) -> tuple[date, ...]:
 
 
 def _build_unsaved_booking(event_id: str, now: datetime) -> EventAggregate:
-    """Return the state from which a new booking is edited."""
+    """Return the blank event that `save_booking` fills in for a new booking. Its daily hours span the whole day."""
     event = Event(
         id=event_id,
         created_at=now,

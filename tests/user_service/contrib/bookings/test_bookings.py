@@ -99,17 +99,18 @@ def test_no_op_update_keeps_the_version(
     monkeypatch.setattr("user_service.contrib.events.store.writes.settings", SimpleNamespace(REDIS_REPLICAS=replicas))
     now = datetime.now(UTC)
     for method, path, body in changes:
-        versions = []
+        etags, calendars = [], []
         for seconds in (0, 5):
             with time_machine.travel(now + timedelta(seconds=seconds)):
                 assert api_request(method, path, body, **key).status_code in (200, 201), path
-                read = path.partition("/people")[0].removesuffix("/slot")
-                versions.append((api_request("GET", read)["ETag"], api_request("GET", f"{read}?format=ics").content))
-        assert versions[0][0] == versions[1][0], (method, path)
+                resource = path.partition("/people")[0].removesuffix("/slot")
+                etags.append(api_request("GET", resource)["ETag"])
+                calendars.append(api_request("GET", f"{resource}?format=ics").content)
+        assert etags[0] == etags[1], (method, path)
         if "events" in path or "bookings" in path:
-            assert versions[0] == versions[1]
-    versions = [api_request("PUT", f"{weekly.path}/slot", series, weekly.key)["ETag"] for _ in range(2)]
-    assert versions[0] == versions[1]
+            assert calendars[0] == calendars[1]
+    etags = [api_request("PUT", f"{weekly.path}/slot", series, weekly.key)["ETag"] for _ in range(2)]
+    assert etags[0] == etags[1]
 
 
 def test_day_on_which_dst_ends_can_be_booked(book: Any) -> None:
@@ -272,7 +273,7 @@ def test_previous_slot_is_not_a_conflict_until_calendars_are_synced_again(
 
         accept(client, "one", BEN)
         assert book("one", hour(16), BEN, "cleo@example.org").status_code == 200
-        assert book("two", hour(10), ANN).json()["people"] == [ANN], "for others, the hour is free once it is read"
+        assert book("two", hour(10), ANN).json()["people"] == [ANN], "for others, the hour is busy until the next sync"
 
         clock.shift(120)
         book("three", hour(10), BEN)
@@ -470,7 +471,7 @@ def test_one_date_of_a_series_moves_in_two_steps(api_request: Any, book: Any) ->
     book("seminar", FIRST, **SEMINAR)
     later = {"start": "2030-03-11T10:30", "end": "2030-03-11T11:30", "timezone": "Europe/Berlin"}
 
-    assert book("moved", later).json()["people"] == [ANN, BEN], "the series itself is in the way"
+    assert book("moved", later).json()["people"] == [ANN, BEN], "the series itself is a conflict"
     for _ in range(2):
         assert book("moved", later, booking="seminar").status_code in (200, 201)
     assert book("seminar", FIRST, **SEMINAR, skipped=["2030-03-11"]).status_code == 200
@@ -536,16 +537,21 @@ def test_user_subscribes_to_their_bookings_at_a_secret_url(api_request: Any, cli
     book("one", hour(10), ANN, BEN, title="Night shift", place="Ward 3")
     book("two", FIRST, ANN, BEN, **SEMINAR)
     book("three", hour(12), BEN)
-    tag, addresses = api_request("GET", f"/users/{ANN}")["ETag"], [""]
-    for before in (0, 1, 0):  # the third request comes from an outdated page
-        key = addresses[before].partition("?")[0].rpartition("/")[2]
-        assert client.post(f"/week/{ANN}/calendars", {"feed": key}).status_code == 302
-        page = client.get(f"/week/{ANN}/calendars").content.decode()
-        addresses += re.findall(r"http://testserver(/users/ann@example.org/bookings/[^&?\"]+[?]format=ics)", page)
+    tag = api_request("GET", f"/users/{ANN}")["ETag"]
 
-    assert addresses[2] == addresses.pop()
-    assert api_request("GET", addresses[1]).status_code == 404
-    content = api_request("GET", addresses[2]).content.decode()
+    def renew_feed_url(current_url: str) -> str:
+        secret = current_url.partition("?")[0].rpartition("/")[2]
+        assert client.post(f"/week/{ANN}/calendars", {"feed": secret}).status_code == 302
+        page = client.get(f"/week/{ANN}/calendars").content.decode()
+        [url] = re.findall(r"http://testserver(/users/ann@example.org/bookings/[^&?\"]+[?]format=ics)", page)
+        return str(url)
+
+    old_url = renew_feed_url("")
+    new_url = renew_feed_url(old_url)
+
+    assert renew_feed_url("") == new_url, "a request from an outdated page changes nothing"
+    assert api_request("GET", old_url).status_code == 404
+    content = api_request("GET", new_url).content.decode()
     calendar = Calendar.from_ical(content)
     assert [(vevent["SUMMARY"], vevent.get("LOCATION")) for vevent in calendar.events] == [
         ("Night shift", "Ward 3"),
@@ -554,6 +560,6 @@ def test_user_subscribes_to_their_bookings_at_a_secret_url(api_request: Any, cli
     assert (calendar.walk("VTIMEZONE")[0]["TZID"], "example.org" in content) == ("Europe/Berlin", False)
     assert api_request("GET", f"/users/{ANN}")["ETag"] == tag
     book("two", FIRST, BEN, **SEMINAR)
-    assert len(Calendar.from_ical(api_request("GET", addresses[2]).content).events) == 1
+    assert len(Calendar.from_ical(api_request("GET", new_url).content).events) == 1
     api_request("DELETE", f"/users/{ANN}")
-    assert api_request("GET", addresses[2]).status_code == 404
+    assert api_request("GET", new_url).status_code == 404
