@@ -13,7 +13,8 @@ import orjson
 
 from user_service.contrib.events.models import Meeting, Recurrence
 
-# The dates of a series that participants miss. Each is an ISO date, and a digest of the name and the meeting's start.
+# The dates of a series that participants miss, as pairs of (ISO date, digest). The digest is computed from the
+# participant's name and the start of the meeting on that date.
 Absences = frozenset[tuple[str, str]]
 
 
@@ -135,7 +136,8 @@ class Notification:
     An invitation describes a `Meeting`. Any other notification has no `start`, and expires at `end`.
 
     Attributes:
-        is_canceled: The meeting is canceled, or the notification is not needed after delivery. See `is_finished`.
+        is_canceled: For an invitation, the meeting is canceled. For every kind, the notification is deleted from the
+            delivery log once it `is_sent`. Opt-in emails set it for that purpose.
         changed_at: When the meeting changed, in seconds since the epoch.
         text: The body of the email. For an invitation, the formatted time.
         link: The URL of the event's page, if it has one.

@@ -14,7 +14,7 @@ def build_log_transaction(*, event_id: str, change: UserChange, **kwargs: Any) -
 
 
 def remove_from_all_logs(*, users: DeletedUsers, track: ProgressTracker, **kwargs: Any) -> None:
-    # Keep the emails that belong to no user, because a guest may have subscribed with them.
+    # `user` is None if the address no longer has an account. Keep its entries: a guest may have subscribed with it.
     services.change_all_logs({email: None for email, user in users.items() if user}, track)
 
 

@@ -26,7 +26,7 @@ MAX_OPT_INS_PER_DAY = 5  # to one address, across all events
 _RETENTION_SECONDS = int(RETENTION.total_seconds())
 # Fields of the delivery log that are not notifications.
 _LEASE_FIELDS = ("lease", "until")
-_DEBOUNCE_FIELD = "@"
+_DEBOUNCE_FIELD = "@"  # neither an address nor a token, so it cannot be the key of a notification
 _SAVED = 1  # the reply of _SAVE; see _REQUIRE_LEASE for the others
 
 # In all scripts but _COUNT_OPT_IN, KEYS are the delivery log and the queue, and ARGV[1] is the event id.
@@ -46,8 +46,9 @@ if redis.call('HGET', KEYS[1], 'lease') ~= ARGV[2] then return -1 end
 local lease_end = tonumber(redis.call('HGET', KEYS[1], 'until'))
 local is_changed = tonumber(redis.call('ZSCORE', KEYS[2], ARGV[1]) or 0) ~= lease_end
 """
-# ARGV: event id, token, end of the lease, field, value ('' deletes it), TTL, '1' for a new entry.
-# A new entry is only written if the event is unchanged. Any other write only updates a field that still exists.
+# ARGV: event id, token, end of the lease, field, value ('' deletes it), TTL, '1' to upsert.
+# An upsert creates or replaces the field, but only if the event is unchanged. Any other write only updates or deletes
+# a field that still exists.
 _SAVE = f"""
 {_REQUIRE_LEASE}
 if is_changed and ARGV[7] == '1' then return 0 end
@@ -124,7 +125,7 @@ def save_attempt(lease: Lease, key: NotificationKey, notification: Notification)
     Raises:
         LeaseLost: Another process holds the lease, or the event has changed so that the notification may be outdated.
     """
-    _save(lease, key.encode(), notification, is_new=True)
+    _save(lease, key.encode(), notification, upsert=True)
 
 
 def save_delivery_state(lease: Lease, key: NotificationKey, notification: Notification) -> None:
@@ -138,7 +139,7 @@ def save_delivery_state(lease: Lease, key: NotificationKey, notification: Notifi
 
 def start_debounce(lease: Lease, since: int) -> None:
     """Set `DeliveryLog.debounce_since`. Raises LeaseLost like `save_attempt`."""
-    _save(lease, _DEBOUNCE_FIELD, _debounce_marker(since), is_new=True)
+    _save(lease, _DEBOUNCE_FIELD, _debounce_marker(since), upsert=True)
 
 
 def end_debounce(lease: Lease) -> None:
@@ -163,11 +164,11 @@ def _debounce_marker(since: int) -> Notification:
     return Notification(uid="", end=0, title="", changed_at=since)
 
 
-def _save(lease: Lease, field: str, notification: Notification, *, is_new: bool = False, delete: bool = False) -> None:
+def _save(lease: Lease, field: str, notification: Notification, *, upsert: bool = False, delete: bool = False) -> None:
     now = time.time()
     value = b"" if delete else notification.encode()
     ttl = notification.expires_at - int(now) + _RETENTION_SECONDS
-    reply = _run_script(_SAVE, lease.event_id, lease.token, now + LEASE_SECONDS, field, value, ttl, int(is_new))
+    reply = _run_script(_SAVE, lease.event_id, lease.token, now + LEASE_SECONDS, field, value, ttl, int(upsert))
     if reply != _SAVED:
         raise LeaseLost
 

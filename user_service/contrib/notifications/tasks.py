@@ -26,7 +26,7 @@ from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import EventAggregate, EventKind
 from user_service.contrib.notifications import clients, emails, store
 from user_service.contrib.notifications.models import DeliveryLog, Lease, Notification, NotificationKey, Roster
-from user_service.contrib.notifications.services.pending import MAX_ATTEMPTS, get_pending_notifications
+from user_service.contrib.notifications.services.pending import MAX_DELIVERY_ATTEMPTS, get_pending_notifications
 from user_service.contrib.notifications.services.roster import get_roster
 
 POLL_SECONDS = 1.0
@@ -101,9 +101,9 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
     debounce_until = _debounce(lease, log, aggregate, now)
     if debounce_until is None:
         pending = get_pending_notifications(log.notifications, aggregate)
-    else:  # only opt-in emails are sent without delay
+    else:  # only opt-in emails are sent without delay, and they do not depend on the event
         opt_ins = {key: notification for key, notification in log.notifications.items() if key.is_opt_in}
-        pending = get_pending_notifications(opt_ins, None)
+        pending = get_pending_notifications(opt_ins, aggregate=None)
 
     due = {key: notification for key, notification in pending.items() if notification.retry_at <= now}
     if not due:
@@ -160,7 +160,7 @@ def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: 
         message_id = emails.compute_message_id(lease.event_id, key, notification)
         logger.warning("The mail server rejected message %s: %s", message_id, clients.format_error(exc))
         if clients.is_unknown_mailbox(exc):
-            retry = replace(retry, failed_attempts=MAX_ATTEMPTS)  # give up
+            retry = replace(retry, failed_attempts=MAX_DELIVERY_ATTEMPTS)  # give up
         store.save_delivery_state(lease, key, retry)
         smtp.rset()  # smtplib omits this after a rejected DATA, so the next message would be a "nested MAIL command"
     except smtplib.SMTPSenderRefused:

@@ -1,4 +1,7 @@
-"""Build the notifications other than invitations: response counts, declines and new dates. Each is sent once."""
+"""Build the notifications about activity in an event: response counts, declines and new dates.
+
+Unlike invitations, they have no calendar entry, and each is sent once.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -37,7 +40,7 @@ def get_organizer_languages(aggregate: EventAggregate) -> dict[str, str]:
 
 
 class ActivityBuilder:
-    """Builds the updates that belong in the delivery log of an event.
+    """Builds the activity notifications that belong in the delivery log of an event.
 
     For each key there are three outcomes. A new notification is sent. A notification that is returned from the log is
     not sent again, but is still retried if it is unsent. A key that is not returned is removed from the log.
@@ -52,16 +55,16 @@ class ActivityBuilder:
         self.event_url = build_event_url(self.event)
 
     def build_all(self) -> dict[NotificationKey, Notification]:
-        updates = dict(self._build_response_counts())
+        notifications = dict(self._build_response_counts())
         if self.event.slot:
             for email, language in get_organizer_languages(self.aggregate).items():
                 with override(language):
-                    updates.update(self._build_withdrawals(email, language))
-                    updates.update(self._build_absences(email, language))
-                    updates.update(self._build_deletions(email, language))
+                    notifications.update(self._build_withdrawals(email, language))
+                    notifications.update(self._build_absences(email, language))
+                    notifications.update(self._build_deletions(email, language))
         if self.event.state(self.now) is EventState.OPEN:
-            updates.update(self._build_new_dates())
-        return updates
+            notifications.update(self._build_new_dates())
+        return notifications
 
     def _build_response_counts(self) -> Iterator[_Entry]:
         """Notify organizers when the event has the number of responses that they are waiting for."""
@@ -77,13 +80,14 @@ class ActivityBuilder:
 
     def _build_withdrawals(self, email: str, language: str) -> Iterator[_Entry]:
         """Notify an organizer of each participant who has declined the meeting, or has undone that."""
-        # Undoing a decline removes the participant from `declined_participants`.
-        not_undone_names = {participant.name for participant in self.event.declined_participants}
+        declined_names = {participant.name for participant in self.event.declined_participants}
         for name in self.event.withdrawn_names:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, name)
             logged = self.log.get(key)
             is_attending = self.aggregate.get_participant(name) is not None
-            if is_attending and name in not_undone_names:  # the organizer has added them again, which is not an undo
+            # Undoing a decline removes the participant from `declined_participants`. Being added again does not.
+            is_readded_by_organizer = is_attending and name in declined_names
+            if is_readded_by_organizer:
                 continue
             if logged and logged.is_attending == is_attending:
                 yield key, logged
@@ -124,7 +128,8 @@ class ActivityBuilder:
 
         tz = timezones.get_timezone(self.event.timezone)
         lines = [*undo_lines, *format_absences(replace(self.aggregate, participants=others), tz, self.now, language)]
-        # Earlier releases logged only the text. It is a poor substitute, because it also varies with the language.
+        # An entry from an earlier release has no `absences`, so compare its text. That is only a fallback, because the
+        # text also changes with the language.
         if logged and logged.absences is None and _contains_lines(logged, lines):
             yield key, logged
         else:
@@ -135,20 +140,21 @@ class ActivityBuilder:
     ) -> tuple[Absences, list[str]]:
         """Return the upcoming absences of these participants, and a line for each reported one that was undone."""
         tz = timezones.get_timezone(self.event.timezone)
-        dates = [day for day in get_upcoming_dates(self.event, tz, self.now, language) if day.has_meeting]
-        starts = {day.isoformat(): start for day, (start, _) in self.event.all_occurrences.items()}
+        upcoming_dates = get_upcoming_dates(self.event, tz, self.now, language)
+        labels_by_date = {upcoming.value: upcoming.label for upcoming in upcoming_dates if upcoming.has_meeting}
+        starts_by_date = {day.isoformat(): start for day, (start, _) in self.event.all_occurrences.items()}
 
         absences = set()
         undo_lines = []
         for name, participant in participants.items():
             declined_dates = {day.isoformat() for day in participant.absences}
-            for day in dates:
+            for iso_date, label in labels_by_date.items():
                 # The digest includes the start, so an absence that ends because the date has moved is not an undo.
-                absence = (day.value, hash_key(f"{name} {starts[day.value]}"))
-                if day.value in declined_dates:
+                absence = (iso_date, hash_key(f"{name} {starts_by_date[iso_date]}"))
+                if iso_date in declined_dates:
                     absences.add(absence)
                 elif absence in reported:
-                    name_and_date = f"{participant.name}, {day.label}"
+                    name_and_date = f"{participant.name}, {label}"
                     undo_lines.append(gettext("Can come after all: %(name)s") % {"name": name_and_date})
         return frozenset(absences), undo_lines
 

@@ -31,7 +31,7 @@ from user_service.contrib.notifications.services.activity import ActivityBuilder
 from user_service.models import decode_user
 from user_service.store import users
 
-MAX_ATTEMPTS = 55  # the last one is after four days (RFC 5321, section 4.5.4.1)
+MAX_DELIVERY_ATTEMPTS = 55  # the last one is after four days (RFC 5321, section 4.5.4.1)
 MAX_OPT_IN_ATTEMPTS = 5  # the address may be mistyped
 
 
@@ -64,14 +64,16 @@ def get_pending_notifications(
 
         if notification.is_finished or not _is_expired(key, notification, previous, now):
             pending[key] = notification
-        elif key.is_opt_in:  # delete it. Other expired notifications stay in the log, so that they are not built again
+        elif key.is_opt_in:
+            # Marking an expired opt-in as sent makes it `is_finished`, so that it is deleted. Other expired
+            # notifications stay in the log, so that they are not built again.
             pending[key] = replace(notification, is_sent=True)
     return pending
 
 
 def _is_expired(key: NotificationKey, notification: Notification, previous: Notification | None, now: int) -> bool:
     """Return whether delivery has failed too often, or both the new and the previous time have passed."""
-    max_attempts = MAX_OPT_IN_ATTEMPTS if key.is_opt_in else MAX_ATTEMPTS
+    max_attempts = MAX_OPT_IN_ATTEMPTS if key.is_opt_in else MAX_DELIVERY_ATTEMPTS
     if notification.failed_attempts >= max_attempts:
         return True
     return notification.expires_at <= now and (previous is None or previous.expires_at <= now)
@@ -177,7 +179,7 @@ class _InvitationBuilder:
         if email in self.user_timezones:
             return self.user_timezones[email]
         candidates = [self.event.timezone]
-        # An API booking may have no time zone: then use that of the first user who has one.
+        # An API booking is stored in UTC unless it is a series. Prefer the first of its users who is not in UTC.
         if self.event.kind is EventKind.API_BOOKING:
             candidates += self.user_timezones.values()
         return next((name for name in candidates if name != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)

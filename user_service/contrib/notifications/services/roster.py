@@ -39,6 +39,7 @@ def get_roster(event_id: str, aggregate: EventAggregate | None, recipients: Sequ
 def _get_roster_of_canceled_meeting(event_id: str, recipients: Sequence[str]) -> Roster:
     """Find the organizer among the recipients of the cancellation. Only their user id outlives the event."""
     canceled = event_store.get_canceled_meeting(event_id)
+    # With ACCESS=open there are no logins, so anyone could have claimed to be the organizer.
     if settings.IS_OPEN or canceled is None or not canceled.creator_id:
         return Roster()
     for email, record in zip(recipients, users.get_records(recipients), strict=True):

@@ -44,7 +44,7 @@ def _apply(change: UserChange, key: NotificationKey, notification: Notification)
         lines = notification.text.splitlines()
         for name, replacement in change.names.items():
             whole_name = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")  # "Ann" must not match "Anna"
-            if replacement:
+            if replacement:  # not `sub`, which would interpret backslashes in the replacement
                 lines = [replacement.join(whole_name.split(line)) for line in lines]
             elif key.kind is NotificationKind.ABSENCES:
                 lines = [line for line in lines if not whole_name.search(line)]
