@@ -6,7 +6,11 @@ class FileFormatError(ValueError):
 
 
 class MissingColumnError(FileFormatError):
-    """A line that was tried as the CSV header lacks the email column or, if `has_email`, only the name column."""
+    """A line that was tried as the CSV header lacks a required column.
+
+    Attributes:
+        has_email: The email column was found, and only the name column is missing.
+    """
 
     def __init__(self, message: str, *, has_email: bool = False) -> None:
         super().__init__(message)

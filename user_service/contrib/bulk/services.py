@@ -100,6 +100,7 @@ class _UserUpsert:
 
     def __call__(self, old_user: User | None) -> User:
         if old_user is None:
+            # After a concurrent change, this is called again. Discard what an earlier call has recorded.
             self.changed_fields, self.removed_overrides = [], 0
             return self._build_new_user()
         new_user = apply_changes(old_user, self.now, **self.fields)
@@ -117,8 +118,8 @@ class _UserUpsert:
 
 def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> dict[str, CalendarsByName]:
     """Return the current calendars of those users who exist, by email."""
-    without_sync_cache = calendar_store.iter_user_calendars(emails, "")
-    calendars = {user.email: _get_contents(stored) for _, user, stored in without_sync_cache}
+    user_calendars = calendar_store.iter_user_calendars(emails, "")  # "" loads no calendar's sync cache
+    calendars = {user.email: _get_contents(stored) for _, user, stored in user_calendars}
     if dry_run_state:
         calendars.update(
             {email: dry_run_state.calendars[email] for email in emails if email in dry_run_state.calendars}

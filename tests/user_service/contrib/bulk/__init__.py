@@ -1,1 +1,1 @@
-"""Tests of import and export, and of demo users."""
+"""Tests of import and export."""

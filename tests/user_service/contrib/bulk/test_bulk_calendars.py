@@ -29,19 +29,19 @@ def upload(client: APIClient, name: str) -> None:
     assert response.status_code == 202
 
 
-def load(folder: Path, *lines: Any, options: tuple[str, ...] = ()) -> Result:
+def run_import(folder: Path, *lines: Any, options: tuple[str, ...] = ()) -> Result:
     file = folder / "users"
     file.write_text("".join(f"{json.dumps(line, separators=(',', ':'))}\n" for line in lines))
     return call("import_users", str(file), *options)
 
 
-def calendars_of(client: APIClient) -> list[tuple[Any, ...]]:
+def summarize_calendars(client: APIClient) -> list[tuple[Any, ...]]:
     """Name, kind, tentative and number of intervals of Ann's calendars."""
     stored = client.get(f"/users/{ANN}/calendars").json()["calendars"]
     return [tuple(item[name] for name in ("name", "kind", "tentative", "busy_count")) for item in stored]
 
 
-def busy(client: APIClient) -> Any:
+def get_busy_times(client: APIClient) -> Any:
     return client.get(f"/users/{ANN}/busy", {"start": "2030-01-01T00:00:00Z", "end": "2030-02-01T00:00:00Z"}).json()[
         "busy"
     ]
@@ -64,15 +64,15 @@ def test_export_and_import_keep_busy_time(client: APIClient, tmp_path: Path) -> 
     push(client, "work", MEETING)
     push(client, "maybe", {"start": "2030-01-08T09:00:00Z", "end": "2030-01-08T09:20:00Z"}, tentative="free")
     client.put(f"/users/{ANN}/overrides/2030-01-09", {"intervals": []}, format="json")
-    before, free = calendars_of(client), busy(client)
+    before, free = summarize_calendars(client), get_busy_times(client)
     exported = call("export_users").out
     django_redis.get_redis_connection().flushdb()
 
-    assert load(tmp_path, json.loads(exported)).out == "created 1, updated 0, unchanged 0, bad 0\n"
+    assert run_import(tmp_path, json.loads(exported)).out == "created 1, updated 0, unchanged 0, bad 0\n"
 
-    assert (calendars_of(client), busy(client)) == (before, free)
+    assert (summarize_calendars(client), get_busy_times(client)) == (before, free)
     assert call("export_users").out == exported
-    assert load(tmp_path, json.loads(exported)).out == "created 0, updated 0, unchanged 1, bad 0\n"
+    assert run_import(tmp_path, json.loads(exported)).out == "created 0, updated 0, unchanged 1, bad 0\n"
 
 
 @pytest.mark.usefixtures("ann")
@@ -81,13 +81,13 @@ def test_a_line_replaces_only_the_calendars_it_names(client: APIClient, tmp_path
     push(client, "other", MEETING)
     upload(client, "file")
 
-    result = load(tmp_path, LINE | {"calendars": {"work": {"intervals": [[TEN, TEN + 5], [NINE, TEN]]}}})
+    result = run_import(tmp_path, LINE | {"calendars": {"work": {"intervals": [[TEN, TEN + 5], [NINE, TEN]]}}})
 
     assert result == (0, "created 0, updated 1, unchanged 0, bad 0\n", "Changes to known users: calendars (1).\n")
-    assert calendars_of(client) == [
+    assert summarize_calendars(client) == [
         ("file", "upload", "busy", 0), ("other", "busy", "busy", 1), ("work", "busy", "busy", 1),
     ]  # fmt: skip
-    assert busy(client) == [MEETING | {"end": "2030-01-07T10:05:00Z"}]
+    assert get_busy_times(client) == [MEETING | {"end": "2030-01-07T10:05:00Z"}]
 
 
 @pytest.mark.usefixtures("ann")
@@ -96,12 +96,14 @@ def test_unchanged_calendars_are_not_written(client: APIClient, tmp_path: Path) 
     redis = django_redis.get_redis_connection()
     before = {key: redis.dump(key) for key in redis.scan_iter()}
 
-    assert load(tmp_path, LINE | {"calendars": {"work": WORK}}).out == "created 0, updated 0, unchanged 1, bad 0\n"
+    assert (
+        run_import(tmp_path, LINE | {"calendars": {"work": WORK}}).out == "created 0, updated 0, unchanged 1, bad 0\n"
+    )
     assert {key: redis.dump(key) for key in redis.scan_iter()} == before
 
     tentative = LINE | {"calendars": {"work": WORK | {"tentative": "free"}}}
-    assert load(tmp_path, tentative).out == "created 0, updated 1, unchanged 0, bad 0\n"
-    assert calendars_of(client) == [("work", "busy", "free", 1)]
+    assert run_import(tmp_path, tentative).out == "created 0, updated 1, unchanged 0, bad 0\n"
+    assert summarize_calendars(client) == [("work", "busy", "free", 1)]
 
 
 def test_dry_run_prints_the_same_numbers_and_changes_nothing(client: APIClient, tmp_path: Path) -> None:
@@ -109,11 +111,11 @@ def test_dry_run_prints_the_same_numbers_and_changes_nothing(client: APIClient, 
         ("work", WORK), ("work", WORK), ("home", WORK), ("work", {"intervals": []}), ("home", WORK),
     ]]  # fmt: skip
 
-    dry = load(tmp_path, *lines, options=("--dry-run",))
+    dry = run_import(tmp_path, *lines, options=("--dry-run",))
 
     assert dry.out == "Would be created 1, updated 2, unchanged 2, bad 0\n"
     assert client.get(f"/users/{ANN}").status_code == 404
-    assert f"Would be {load(tmp_path, *lines).out}" == dry.out
+    assert f"Would be {run_import(tmp_path, *lines).out}" == dry.out
 
 
 @pytest.mark.usefixtures("ann")
@@ -122,9 +124,9 @@ def test_a_line_with_too_many_calendars_stores_nothing(
     client: APIClient, tmp_path: Path, options: tuple[str, ...]
 ) -> None:
     full = {f"c{number}": WORK for number in range(20)}
-    load(tmp_path, LINE | {"calendars": full})
+    run_import(tmp_path, LINE | {"calendars": full})
 
-    result = load(
+    result = run_import(
         tmp_path,
         {"email": "bob@example.org", "name": "Bob"},
         {"email": ANN, "name": "Anna", "calendars": {"one more": WORK}},
@@ -134,8 +136,8 @@ def test_a_line_with_too_many_calendars_stores_nothing(
     assert result.out.endswith("created 1, updated 0, unchanged 0, bad 1\n")
     assert result.err == "line 2: calendars: A user has at most 20 calendars.\nCommandError: Bad lines: 1.\n"
     assert client.get(f"/users/{ANN}").json()["name"] == "Ann"
-    assert len(calendars_of(client)) == 20
-    assert load(tmp_path, LINE | {"calendars": full | {"c7": {"intervals": []}}}).code == 0
+    assert len(summarize_calendars(client)) == 20
+    assert run_import(tmp_path, LINE | {"calendars": full | {"c7": {"intervals": []}}}).code == 0
 
 
 @pytest.mark.parametrize(
@@ -159,7 +161,7 @@ def test_a_line_with_too_many_calendars_stores_nothing(
     ],
 )
 def test_invalid_calendars_are_reported_with_their_line(calendars: Any, message: str, tmp_path: Path) -> None:
-    result = load(tmp_path, LINE | {"calendars": calendars})
+    result = run_import(tmp_path, LINE | {"calendars": calendars})
 
     assert (result.code, result.out) == (1, "created 0, updated 0, unchanged 0, bad 1\n")
     assert result.err.startswith("line 1: ")
@@ -173,10 +175,10 @@ def test_the_largest_possible_user_is_exported_and_imported(client: APIClient, t
     days = {f"{year}-{month:02}-{day:02}": "5" * 24 for year in (2030, 2031, 2032) for month in range(1, 13)
             for day in range(1, 28)}  # fmt: skip
     everything = {"calendars": {f"calendar {number}": {"intervals": meetings} for number in range(20)}}
-    assert load(tmp_path, LINE | everything | {"overrides": days, "week": "01" * 336}).code == 0
+    assert run_import(tmp_path, LINE | everything | {"overrides": days, "week": "01" * 336}).code == 0
 
     exported = call("export_users").out
 
     assert len(exported) < 2**21
     assert json.loads(exported)["calendars"] == everything["calendars"]
-    assert load(tmp_path, json.loads(exported)).out == "created 0, updated 0, unchanged 1, bad 0\n"
+    assert run_import(tmp_path, json.loads(exported)).out == "created 0, updated 0, unchanged 1, bad 0\n"

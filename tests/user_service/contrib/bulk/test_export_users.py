@@ -23,7 +23,7 @@ def many_users(tmp_path: Path) -> None:
     call("import_users", str(file))
 
 
-def stored() -> dict[str, Any]:
+def get_stored_users() -> dict[str, Any]:
     """Return all records and the index, without the ids, which differ for each new record."""
     redis = django_redis.get_redis_connection()
     records = {key: json.loads(redis.get(key)) for key in redis.scan_iter("user:*")}
@@ -46,19 +46,19 @@ def test_export_and_import_keep_everything(client: APIClient) -> None:
     strange = {"email": "o'neil+a/b%25@bücher.example", "name": '"Öz, 🗓"\u2028', "timezone": "Asia/Kathmandu"}
     client.post("/users", strange, format="json")
     client.patch("/users/ann@example.org", {"name": "Anna"}, format="json")
-    before = stored()
+    before = get_stored_users()
     exported = call("export_users").out
     django_redis.get_redis_connection().flushdb()
 
     imported = call("import_users", "-", stdin=exported)
 
     assert imported == (0, "created 2, updated 0, unchanged 0, bad 0\n", "")
-    assert stored() == before
+    assert get_stored_users() == before
 
 
 def test_users_without_a_week_have_zeros_and_stay_without_one(client: APIClient, tmp_path: Path) -> None:
     client.post("/users", {"email": "bob@example.org", "name": "Bob"}, format="json")
-    before, file = stored(), tmp_path / "users"
+    before, file = get_stored_users(), tmp_path / "users"
     file.write_text(call("export_users").out)
     assert json.loads(file.read_text())["week"] == "0" * 42
 
@@ -66,7 +66,7 @@ def test_users_without_a_week_have_zeros_and_stay_without_one(client: APIClient,
     django_redis.get_redis_connection().flushdb()
     assert call("import_users", str(file)).out == "created 1, updated 0, unchanged 0, bad 0\n"
 
-    assert stored() == before
+    assert get_stored_users() == before
 
 
 @pytest.mark.long

@@ -25,7 +25,7 @@ HEX = f"{int(DIGITS, 2):042x}"
 Import = Callable[..., Result]
 
 
-def text(*lines: object) -> str:
+def join_lines(*lines: object) -> str:
     return "".join(f"{line if isinstance(line, str) else json.dumps(line)}\n" for line in lines)
 
 
@@ -35,13 +35,13 @@ def import_lines(tmp_path: Path) -> Import:
 
     def import_lines(*lines: object, options: tuple[str, ...] = ()) -> Result:
         file = tmp_path / "users"
-        file.write_text(text(*lines), encoding="utf-8")
+        file.write_text(join_lines(*lines), encoding="utf-8")
         return call("import_users", str(file), *options)
 
     return import_lines
 
 
-def intervals(client: APIClient, email: str) -> Any:
+def get_intervals(client: APIClient, email: str) -> Any:
     return client.get(f"/users/{email}/availability").json()["intervals"]
 
 
@@ -55,11 +55,11 @@ def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
     ann = BOB | {"email": " Bob@Example.org ", "timezone": "Asia/Tokyo", "availability": MORNING}
     cyd = {"email": "cyd@example.org", "name": "Cyd", "week": HEX, "created_at": "2026-01-02T03:04:05.000006Z"}
 
-    result = call("import_users", "-", stdin=text(ann, "", cyd))
+    result = call("import_users", "-", stdin=join_lines(ann, "", cyd))
 
     assert result == (0, "created 2, updated 0, unchanged 0, bad 0\n", "")
     assert client.get("/users/bob@example.org").json()["timezone"] == "Asia/Tokyo"
-    assert intervals(client, "bob@example.org") == intervals(client, "cyd@example.org") == MORNING["intervals"]
+    assert get_intervals(client, "bob@example.org") == get_intervals(client, "cyd@example.org") == MORNING["intervals"]
     cyd = client.get("/users/cyd@example.org").json()
     assert cyd["created_at"] == cyd["updated_at"] == "2026-01-02T03:04:05.000006Z"
 
@@ -78,8 +78,8 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
     bob = client.get("/users/bob@example.org").json()
     assert (bob["name"], bob["timezone"]) == ('Baker, "Bob"', "Asia/Tokyo")
     for name in ("bob", "cyd", "dee"):
-        assert intervals(client, f"{name}@example.org") == MORNING["intervals"]
-    assert intervals(client, "eva@example.org") == []
+        assert get_intervals(client, f"{name}@example.org") == MORNING["intervals"]
+    assert get_intervals(client, "eva@example.org") == []
 
 
 def test_bad_json_lines_are_reported_and_the_others_are_imported(import_lines: Import, client: APIClient) -> None:
@@ -227,7 +227,7 @@ def test_a_second_run_changes_only_values_in_the_file(
     changed = client.get("/users/ann@example.org").json()
     assert changed["updated_at"] > ann["updated_at"]
     assert changed == ann | {"name": "Anna", "updated_at": changed["updated_at"]}
-    assert intervals(client, "ann@example.org") == MORNING["intervals"]
+    assert get_intervals(client, "ann@example.org") == MORNING["intervals"]
 
 
 def test_siblings_with_the_email_of_their_parents_are_an_error(import_lines: Import, client: APIClient) -> None:
@@ -299,14 +299,14 @@ def test_dry_run_prints_the_same_counts_and_changes_nothing(
 def test_unreachable_redis_is_an_error() -> None:
     url = f"redis://{HOST}:{free_port()}/0"
 
-    result = run("user_service", "import_users", "-", stdin=text(BOB), REDIS_URL=url)
+    result = run("user_service", "import_users", "-", stdin=join_lines(BOB), REDIS_URL=url)
 
     assert (result.code, result.out) == (1, "created 0, updated 0, unchanged 0, bad 0\n")
     assert result.err.startswith("CommandError: Redis cannot be reached.\n")
 
 
 @contextmanager
-def importing(users: int) -> Iterator["subprocess.Popen[str]"]:
+def running_import(users: int) -> Iterator["subprocess.Popen[str]"]:
     """Run the command while it waits for more input after these users."""
     with subprocess.Popen(
         command("user_service", "import_users", "-"),
@@ -318,7 +318,7 @@ def importing(users: int) -> Iterator["subprocess.Popen[str]"]:
         text=True,
     ) as process:
         assert process.stdin
-        process.stdin.write(text(*({"email": f"user{n}@example.org", "name": "User"} for n in range(users))))
+        process.stdin.write(join_lines(*({"email": f"user{n}@example.org", "name": "User"} for n in range(users))))
         process.stdin.flush()
         yield process
 
@@ -327,7 +327,7 @@ def importing(users: int) -> Iterator["subprocess.Popen[str]"]:
 def test_interrupt_waits_for_the_current_batch_and_prints_the_summary() -> None:
     redis = django_redis.get_redis_connection()
     redis.client_pause(TIMEOUT_SECONDS * 1000, all=False)
-    with importing(1001) as process:
+    with running_import(1001) as process:
         eventually(lambda: redis.info("clients")["blocked_clients"] == 1, "a batch that is being stored")
         process.send_signal(signal.SIGINT)
         redis.client_unpause()
@@ -342,7 +342,7 @@ def test_interrupt_waits_for_the_current_batch_and_prints_the_summary() -> None:
 @pytest.mark.long
 def test_a_terminal_gets_a_progress_bar(tmp_path: Path) -> None:
     file = tmp_path / "users.jsonl"
-    file.write_text(text(BOB))
+    file.write_text(join_lines(BOB))
 
     shown = run_on_terminal("user_service", "import_users", str(file))
 

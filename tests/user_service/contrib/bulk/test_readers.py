@@ -190,7 +190,7 @@ def test_columns_that_are_not_used_are_named() -> None:
 
 
 def test_a_wrong_value_below_good_ones_is_an_error() -> None:
-    """Otherwise a typing mistake in an export of ours would lose a week."""
+    """Otherwise a typo in a W2Meet export would silently drop a user's weekly availability."""
     file = f"email,name,week\nann@example.org,Ann Albers,{'0' * 42}\nbob@example.org,Bob Baker,0\n"
 
     ann, bob = read_rows(file)
@@ -198,7 +198,7 @@ def test_a_wrong_value_below_good_ones_is_an_error() -> None:
     assert (ann.values["week"], [error["field"] for error in bob.errors]) == (0, ["week"])
 
 
-def test_a_column_added_to_the_list_reaches_the_field_of_its_name(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_new_kind_of_column_is_imported_into_the_field_of_the_same_name(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(COLUMN_HEADERS, "phone", ["phone", "telefon"])
 
     [row] = read_rows("E-Mail;Name;Telefon\nann@example.org;Ann Albers;0123\n")

@@ -1,4 +1,4 @@
-"""An export can be imported again: what was stored comes back."""
+"""Importing an export restores the stored data."""
 
 import json
 from pathlib import Path
@@ -23,7 +23,7 @@ from tests.support.user_requests import EST_ERROR
 from user_service.store import keys, users
 
 
-def test_an_export_brings_an_abbreviated_time_zone_back_but_a_table_does_not(
+def test_abbreviated_time_zone_is_accepted_in_an_export_but_not_in_csv(
     client: APIClient, ann: dict[str, Any], tmp_path: Path
 ) -> None:
     users.update(ANN, lambda user: {"timezone": "EST"})

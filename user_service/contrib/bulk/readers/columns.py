@@ -100,18 +100,18 @@ def select_columns(headers: Sequence[str], sample: Sequence[Sequence[str]], choi
         Column(index, parse_header(header), [row[index] for row in sample if index < len(row) and row[index]])
         for index, header in enumerate(headers)
     ]
-    emails = [_get_column(columns, choices.email)] if choices.email else _select_emails(columns)
+    email_columns = [_get_column(columns, choices.email)] if choices.email else _select_email_columns(columns)
     if choices.name:
-        names = {"name": [_get_column(columns, choices.name)]}
+        name_columns = {"name": [_get_column(columns, choices.name)]}
     else:
-        names = _select_names(columns, emails[0], is_email_chosen=bool(choices.email))
+        name_columns = _select_name_columns(columns, email_columns[0], is_email_chosen=bool(choices.email))
     if not choices.email:
-        _validate_no_duplicates(emails, "--email-column")
-        _validate_not_host_email(columns, emails[0], names)
-        _validate_not_private_email(columns, emails)
-        _validate_not_third_party_email(columns, emails[0], names)
-    selected = {"email": emails, **names, **_select_other_fields(columns, emails[0].header)}
-    return Layout(columns, selected, _find_email_labels(columns, emails))
+        _validate_no_duplicates(email_columns, "--email-column")
+        _validate_not_host_email(columns, email_columns[0], name_columns)
+        _validate_not_private_email(columns, email_columns)
+        _validate_not_third_party_email(columns, email_columns[0], name_columns)
+    selected = {"email": email_columns, **name_columns, **_select_other_fields(columns, email_columns[0].header)}
+    return Layout(columns, selected, _find_email_labels(columns, email_columns))
 
 
 def _get_column(columns: list[Column], header_or_number: str) -> Column:
@@ -130,10 +130,11 @@ def _get_column(columns: list[Column], header_or_number: str) -> Column:
     raise MissingColumnError(f"There is no column {header_or_number!r}. The columns are: {_format_columns(columns)}.")
 
 
-def _select_emails(columns: list[Column]) -> list[Column]:
+def _select_email_columns(columns: list[Column]) -> list[Column]:
     """Return the email columns of the party to import, best first."""
     candidates = [column for column in columns if _has_email_header(column) and not _is_placeholder(column, columns)]
-    if all(column.header.party in _NEVER_IMPORTED for column in candidates):
+    has_importable_candidate = any(column.header.party not in _NEVER_IMPORTED for column in candidates)
+    if not has_importable_candidate:
         return [_find_email_column_by_values(columns)]
 
     subjects = _filter_by_party(candidates, Party.SUBJECT)
@@ -143,18 +144,18 @@ def _select_emails(columns: list[Column]) -> list[Column]:
         # unambiguous if the guests' columns are empty.
         if any(column.values and _identifies_person(column) for column in _filter_by_party(columns, Party.GUEST)):
             raise _build_ambiguous_emails_error(candidates)
-        emails = subjects
+        email_columns = subjects
     elif guests:
-        emails = guests
-        if len(_get_roles(emails)) > 1:
+        email_columns = guests
+        if len(_get_roles(email_columns)) > 1:
             # In "Invitee name, Invitee email, Guest emails", import the role that also has a name.
             named_roles = _get_roles([column for column in columns if _has_name_header(column)])
-            emails = [column for column in guests if column.header.role in named_roles]
-        if len(_get_roles(emails)) != 1:
+            email_columns = [column for column in guests if column.header.role in named_roles]
+        if len(_get_roles(email_columns)) != 1:
             raise _build_ambiguous_emails_error(candidates)
     else:
-        emails = subjects or _filter_by_party(candidates, Party.STAFF)
-    return sorted(emails, key=lambda column: (column.header.is_private, _rank(column, "email")))
+        email_columns = subjects or _filter_by_party(candidates, Party.STAFF)
+    return sorted(email_columns, key=lambda column: (column.header.is_private, _rank(column, "email")))
 
 
 def _has_email_header(column: Column) -> bool:
@@ -174,17 +175,17 @@ def _is_placeholder(column: Column, columns: list[Column]) -> bool:
 def _may_hold_main_email(column: Column) -> bool:
     """Return whether a column may have a person's main address, even if its header is unknown."""
     header = column.header
-    return header.mentions_email and column.holds_emails and not header.is_private and not header.is_fallback
+    return header.mentions_email and column.holds_emails and not header.is_private and not header.is_backup
 
 
-def _find_email_labels(columns: list[Column], emails: list[Column]) -> dict[int, int]:
+def _find_email_labels(columns: list[Column], email_columns: list[Column]) -> dict[int, int]:
     """Pair "E-mail 1 - Value" with "E-mail 1 - Label" or "E-mail 1 - Type"."""
     labels = {}
     for column in columns:
         value_header = re.sub("(?:label|type)$", "value", column.header.key)
-        for email in emails:
-            if email is not column and normalize_header(email.header.text) == value_header:
-                labels[email.index] = column.index
+        for email_column in email_columns:
+            if email_column is not column and normalize_header(email_column.header.text) == value_header:
+                labels[email_column.index] = column.index
     return labels
 
 
@@ -204,15 +205,19 @@ def _find_email_column_by_values(columns: list[Column]) -> Column:
     )
 
 
-def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool) -> dict[str, list[Column]]:
+def _select_name_columns(
+    columns: list[Column], email_column: Column, *, is_email_chosen: bool
+) -> dict[str, list[Column]]:
     """Return the name columns that describe the owner of the email, by kind."""
-    names = [column for column in columns if _has_name_header(column)]
-    own_names = [column for column in names if _is_same_party(column.header, email.header)]
-    if not own_names and (role_column := _find_role_column(columns, email.header, has_other_names=bool(names))):
-        return {"name": [role_column]}
-    if not own_names:
-        own_names = _find_fallback_name_columns(columns, names, email, is_email_chosen=is_email_chosen)
-    if not own_names:
+    name_columns = [column for column in columns if _has_name_header(column)]
+    own_name_columns = [column for column in name_columns if _is_same_party(column.header, email_column.header)]
+    if not own_name_columns:
+        if role_column := _find_role_column(columns, email_column.header, has_other_names=bool(name_columns)):
+            return {"name": [role_column]}
+        own_name_columns = _find_fallback_name_columns(
+            columns, name_columns, email_column, is_email_chosen=is_email_chosen
+        )
+    if not own_name_columns:
         raise MissingColumnError(
             f"No column for the name was found. The columns are: {_format_columns(columns)}. "
             "Choose one with --name-column.",
@@ -221,22 +226,22 @@ def _select_names(columns: list[Column], email: Column, *, is_email_chosen: bool
 
     selected = {}
     for kind in NAME_KINDS:
-        if matches := _filter_by_kind(own_names, kind):
+        if matches := _filter_by_kind(own_name_columns, kind):
             _validate_no_duplicates(matches, "--name-column")
             # A row without a full name falls back to the next such column. The other kinds use one column each.
             selected[kind] = matches if kind == "name" else [_get_first_non_empty(matches)]
     return selected
 
 
-def _find_role_column(columns: list[Column], email: Header, *, has_other_names: bool) -> Column | None:
+def _find_role_column(columns: list[Column], email_header: Header, *, has_other_names: bool) -> Column | None:
     """Return a column whose header is only the role, such as "Guest" beside "Guest email".
 
     Values without spaces may be ids or logins, so such a column is only used if the file has no name column.
     """
-    if not email.role:
+    if not email_header.role:
         return None
     for column in columns:
-        is_only_role = column.header.role == email.role and not column.header.key
+        is_only_role = column.header.role == email_header.role and not column.header.key
         if is_only_role and not column.holds_emails:
             has_full_names = any(" " in value for value in column.values)
             if has_full_names or not has_other_names:
@@ -245,29 +250,29 @@ def _find_role_column(columns: list[Column], email: Header, *, has_other_names: 
 
 
 def _find_fallback_name_columns(
-    columns: list[Column], names: list[Column], email: Column, *, is_email_chosen: bool
+    columns: list[Column], name_columns: list[Column], email_column: Column, *, is_email_chosen: bool
 ) -> list[Column]:
     """Return the name columns for an email whose own party has none.
 
     Often only one of the two headers has a role: "Name" beside "User email", or "Participant name" beside "Email".
     Such columns are paired unless they could describe two people. With --email-column, they are always paired.
     """
-    if email.header.party == Party.STAFF:
-        has_second_person = any(column.header.party == Party.GUEST for column in names)
+    if email_column.header.party == Party.STAFF:
+        has_second_person = any(column.header.party == Party.GUEST for column in name_columns)
     else:
         has_second_person = any(
             column.header.party in (Party.HOST, Party.STAFF) and _identifies_person(column) for column in columns
         )
     if has_second_person and not is_email_chosen:
         return []
-    if email.header.party == Party.SUBJECT:
-        return _filter_by_party(names, Party.GUEST) or _filter_by_party(names, Party.STAFF)
-    return _filter_by_party(names, Party.SUBJECT)
+    if email_column.header.party == Party.SUBJECT:
+        return _filter_by_party(name_columns, Party.GUEST) or _filter_by_party(name_columns, Party.STAFF)
+    return _filter_by_party(name_columns, Party.SUBJECT)
 
 
-def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list[Column]]:
+def _select_other_fields(columns: list[Column], email_header: Header) -> dict[str, list[Column]]:
     """Return the columns other than email and name, such as the time zone, by kind."""
-    own_columns = _filter_by_owner(columns, email)
+    own_columns = _filter_by_owner(columns, email_header)
     selected = {}
     for kind in COLUMN_HEADERS:
         if kind not in ("email", "availability", *NAME_KINDS) and (matches := _filter_by_kind(own_columns, kind)):
@@ -287,19 +292,19 @@ def _select_other_fields(columns: list[Column], email: Header) -> dict[str, list
     return selected
 
 
-def _filter_by_owner(columns: list[Column], email: Header) -> list[Column]:
+def _filter_by_owner(columns: list[Column], email_header: Header) -> list[Column]:
     """Return the columns that describe the owner of the email."""
     identified_roles = _get_roles([column for column in columns if _identifies_person(column)])
 
     def describes_owner(header: Header) -> bool:
-        if _is_same_party(header, email):
+        if _is_same_party(header, email_header):
             return True
         if header.party in _NEVER_IMPORTED:
             return False
         if not header.role:
             return True
         # "Participant time zone" belongs to "Email", unless the participant has a name or an email of their own.
-        return email.party == Party.SUBJECT and header.role not in identified_roles
+        return email_header.party == Party.SUBJECT and header.role not in identified_roles
 
     return [column for column in columns if describes_owner(column.header)]
 
@@ -314,17 +319,19 @@ def _validate_no_duplicates(columns: list[Column], option: str = "") -> None:
             )
 
 
-def _validate_not_host_email(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
+def _validate_not_host_email(
+    columns: list[Column], email_column: Column, name_columns: dict[str, list[Column]]
+) -> None:
     """Reject a meeting report whose email column repeats the host's address in every row.
 
     A repeated address alone proves nothing, because a file may list one user twice. It is taken for the host's if
     another column has varying emails, or if the imported names vary while another name, the host's, is repeated too.
     """
-    is_email_repeated = len(email.values) > 1 and email.distinct_count == 1
+    is_email_repeated = len(email_column.values) > 1 and email_column.distinct_count == 1
     if not is_email_repeated:
         return
     has_varying_emails = any(column.holds_emails and column.distinct_count > 1 for column in columns)
-    has_varying_names = any(column.distinct_count > 1 for column in chain.from_iterable(names.values()))
+    has_varying_names = any(column.distinct_count > 1 for column in chain.from_iterable(name_columns.values()))
     has_repeated_name = any(
         column.header.key in ("name", *USERNAME_HEADERS) and column.distinct_count == 1
         for column in columns
@@ -332,38 +339,41 @@ def _validate_not_host_email(columns: list[Column], email: Column, names: dict[s
     )
     if has_varying_emails or (has_varying_names and has_repeated_name):
         raise AmbiguousColumnsError(
-            f"All rows have the same email in the column {_format_columns([email])}, which is probably the host's. "
-            f"The columns are: {_format_columns(columns)}. Choose with --email-column and --name-column."
+            f"All rows have the same email in the column {_format_columns([email_column])}, "
+            f"which is probably the host's. The columns are: {_format_columns(columns)}. "
+            "Choose with --email-column and --name-column."
         )
 
 
-def _validate_not_private_email(columns: list[Column], emails: list[Column]) -> None:
+def _validate_not_private_email(columns: list[Column], email_columns: list[Column]) -> None:
     """Reject a file whose only recognized email is private, while another column may have the work address."""
-    if not emails[0].header.is_private:
+    if not email_columns[0].header.is_private:
         return
     others = [
         column for column in columns if _may_hold_main_email(column) and column.header.party not in _NEVER_IMPORTED
     ]
     if others:
         raise AmbiguousColumnsError(
-            f"The column {_format_columns(emails[:1])} has private emails, and {_format_columns(others)} may have "
-            "work emails. Choose with --email-column."
+            f"The column {_format_columns(email_columns[:1])} has private emails, "
+            f"and {_format_columns(others)} may have work emails. Choose with --email-column."
         )
 
 
-def _validate_not_third_party_email(columns: list[Column], email: Column, names: dict[str, list[Column]]) -> None:
+def _validate_not_third_party_email(
+    columns: list[Column], email_column: Column, name_columns: dict[str, list[Column]]
+) -> None:
     """Reject "Student name, Parent name, Email", where the email may belong to the student or to the parent."""
-    if email.header.role or email.index == 0:
+    if email_column.header.role or email_column.index == 0:
         return
-    previous = columns[email.index - 1]
+    previous = columns[email_column.index - 1]
     follows_third_party = previous.header.party == Party.THIRD_PARTY and _has_name_header(previous)
     third_party_has_email = any(
         _has_email_header(column) and column.header.role == previous.header.role for column in columns
     )
-    names_have_role = all(column.header.role for column in chain.from_iterable(names.values()))
+    names_have_role = all(column.header.role for column in chain.from_iterable(name_columns.values()))
     if follows_third_party and names_have_role and not third_party_has_email:
         raise AmbiguousColumnsError(
-            f"The column {_format_columns([email])} may belong to {_format_columns([previous])}. "
+            f"The column {_format_columns([email_column])} may belong to {_format_columns([previous])}. "
             "Choose with --email-column and --name-column."
         )
 

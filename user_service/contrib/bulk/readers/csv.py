@@ -87,14 +87,19 @@ def _is_labeled_private(layout: Layout, cells: Sequence[str], email_index: int) 
 def _build_name(values: dict[str, str], kinds: Collection[str]) -> str:
     """Combine the name columns of a row into a full name. `kinds` are the kinds of columns that the file has."""
     name, inverted_name, first_name, last_name, display_name = (values.get(kind, "") for kind in NAME_KINDS)
-    if not name:  # "Albers, Ann"
+    if not name:  # turn "Albers, Ann" into "Ann Albers"
         name = " ".join(part.strip() for part in reversed(inverted_name.split(",", 1)))
-    if name and "first_name" in kinds and "last_name" in kinds:  # beside both parts, "Name" is the full name
+    # If the file also has columns for both the first and the last name, "Name" can only be the full name.
+    if name and "first_name" in kinds and "last_name" in kinds:
         return name
     if name:
         # In "Vorname, Name", the second column may be the last name or the full name. Add the part that it lacks.
-        first_name, last_name = ("" if part.casefold() in name.casefold() else part for part in (first_name, last_name))
-        return " ".join(filter(None, (first_name, name, last_name)))
+        full_name = name
+        if first_name.casefold() not in name.casefold():
+            full_name = f"{first_name} {full_name}"
+        if last_name.casefold() not in name.casefold():
+            full_name = f"{full_name} {last_name}"
+        return full_name
     if first_name and last_name:
         return f"{first_name} {last_name}"
     if display_name and "@" not in display_name:

@@ -81,7 +81,7 @@ _OTHER_EMAIL_WORDS = (
     "corporativo|laboral|trabajo|del?"
 )
 _PRIVATE = re.compile(_PRIVATE_WORDS)
-_FALLBACK = re.compile("recovery|alternat|second|backup|other|additional")
+_BACKUP = re.compile("recovery|alternat|second|backup|other|additional")
 _EMAIL_QUALIFIERS = re.compile(
     f"^(?:{_PRIVATE_WORDS}|{_OTHER_EMAIL_WORDS})+|(?:{_PRIVATE_WORDS}|{_OTHER_EMAIL_WORDS})+$"
 )
@@ -113,9 +113,9 @@ class Header:
         return is_private_label(self.text)
 
     @property
-    def is_fallback(self) -> bool:
-        """Whether the header names a spare address, such as "Recovery email"."""
-        return bool(_FALLBACK.search(self.key))
+    def is_backup(self) -> bool:
+        """Whether the header names a backup address, such as "Recovery email"."""
+        return bool(_BACKUP.search(self.key))
 
     @property
     def mentions_email(self) -> bool:

@@ -76,7 +76,8 @@ def _find_table(head: list[str], delimiters: str, choices: ColumnChoices) -> _Ta
             continue
         if table is None:
             continue
-        # Rows above this header would be lost. That is only acceptable if they belong to an earlier table.
+        # Rows above this header would be lost. That is only acceptable if they belong to an earlier table, whose
+        # header was rejected because it has an email column but no name column.
         has_earlier_table = any(error.has_email for error in errors)
         if not has_earlier_table and _has_data_row(head[:index], table):
             raise FileFormatError(_NO_HEADER_MESSAGE)
@@ -114,14 +115,14 @@ def _parse_table(head: list[str], index: int, delimiters: str, choices: ColumnCh
             errors.append(exc)
     if errors and not tables:
         raise next((error for error in errors if isinstance(error, AmbiguousColumnsError)), errors[0])
-    return max(tables, key=_count_columns, default=None)
+    return max(tables, key=_count_selected_columns, default=None)
 
 
 def _is_empty(line: str) -> bool:
     return not line.strip(f'{_DELIMITERS}" \r\n')
 
 
-def _count_columns(table: _Table) -> int:
+def _count_selected_columns(table: _Table) -> int:
     return sum(map(len, table.layout.selected.values()))
 
 
@@ -129,7 +130,8 @@ def _detect_dialect(lines: Sequence[str], delimiter: str) -> _Dialect:
     """Accept a space between the delimiter and a quoted cell, unless that would break a cell like ` "Bud" Smith`."""
     lenient, strict = _Dialect(delimiter, skip_initial_space=True), _Dialect(delimiter, skip_initial_space=False)
     for dialect in (lenient, strict):
-        if all(row.cells for row in _iter_rows(lines, dialect, 0)):
+        has_quoting_error = any(row.cells is None for row in _iter_rows(lines, dialect, 0))
+        if not has_quoting_error:
             return dialect
     return lenient
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from common.api.emails import INVISIBLE_CHARACTERS
 
-_EMAIL_SEPARATOR = re.compile("[;,]|:::")
+_EMAIL_SEPARATOR = re.compile("[;,]|:::")  # Google Contacts joins the values of a cell with ":::"
 _MAILBOX = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # Ann Albers <ann@example.org>
 _ENTRA_GUEST = re.compile(r"(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
 _ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
