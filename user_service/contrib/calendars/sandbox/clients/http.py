@@ -18,7 +18,8 @@ from requests_hardened.ip_filter import InvalidIPAddress, get_ip_address
 from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, parse_url
 
-from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, UserActionRequired, error_for_status
+from user_service.contrib.calendars.sandbox.clients.error_mapping import error_for_status
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, UserActionRequired
 from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5

@@ -13,16 +13,14 @@ from authlib.integrations.base_client import OAuthError
 from authlib.integrations.requests_client import OAuth2Session
 
 from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
-from user_service.contrib.calendars.sandbox.clients.http import get_origin
-from user_service.contrib.calendars.sandbox.exceptions import (
+from user_service.contrib.calendars.sandbox.clients.error_mapping import (
     TOKEN_ERRORS,
-    RetryableSyncError,
-    SyncError,
-    TransientSyncError,
     error_for_api_response,
     error_for_code,
     parse_retry_after,
 )
+from user_service.contrib.calendars.sandbox.clients.http import get_origin
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, SyncError, TransientSyncError
 from user_service.contrib.lib.http import limit_session
 
 PROVIDER_NAMES: dict[str, str] = {CalendarKind.GOOGLE: "Google Calendar", CalendarKind.MICROSOFT: "Microsoft 365"}

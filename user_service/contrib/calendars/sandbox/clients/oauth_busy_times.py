@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, from_local
 from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
+from user_service.contrib.calendars.sandbox.clients.error_mapping import API_ERROR_CODES, DEFAULT_CODE, error_for_code
 from user_service.contrib.calendars.sandbox.clients.oauth import (
     PRIMARY_CALENDAR,
     PROVIDER_NAMES,
@@ -21,13 +22,10 @@ from user_service.contrib.calendars.sandbox.clients.oauth import (
     iter_items,
 )
 from user_service.contrib.calendars.sandbox.exceptions import (
-    API_ERROR_CODES,
-    DEFAULT_CODE,
     RetryableSyncError,
     SerializedError,
     SyncError,
     TransientSyncError,
-    error_for_code,
 )
 from user_service.ical.tzid import resolve_timezone
 

@@ -31,14 +31,13 @@ from tests.support.stub_server import (
 )
 from user_service.contrib.calendars.sandbox import runner
 from user_service.contrib.calendars.sandbox.clients import feed
+from user_service.contrib.calendars.sandbox.clients.error_mapping import MAX_RETRY_AFTER, parse_retry_after
 from user_service.contrib.calendars.sandbox.clients.http import NOT_PUBLIC, NetworkPolicy
 from user_service.contrib.calendars.sandbox.exceptions import (
-    MAX_RETRY_AFTER,
     RetryableSyncError,
     SyncError,
     TransientSyncError,
     UserActionRequired,
-    parse_retry_after,
 )
 from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES
 
