@@ -98,8 +98,8 @@ def iter_user_calendars(emails: Sequence[str], with_cache_of: str) -> Iterator[U
 
 def _decode_calendars(records: Mapping[bytes, bytes], with_cache_of: str, sync_cache: bytes | None) -> CalendarsByName:
     calendars = {}
-    for field, record in sorted(records.items()):
-        name = field.decode()
+    for encoded_name, record in sorted(records.items()):
+        name = encoded_name.decode()
         calendars[name] = Calendar.decode(record, sync_cache if name == with_cache_of else None)
     return calendars
 
@@ -113,7 +113,7 @@ def get_calendar(
         UnknownUser: There is no such user.
         UnknownCalendar: There is no such calendar, or it is not of one of the `kinds`.
     """
-    user, calendars = get_user_calendars(email, name if with_cache else "")
+    user, calendars = get_user_calendars(email, with_cache_of=name if with_cache else "")
     calendar = calendars.get(name)
     if calendar is None or (kinds and calendar.kind not in kinds):
         raise UnknownCalendar(name)
@@ -178,7 +178,7 @@ def change_calendars(
     claim_condition = _build_claim_condition(claim) if claim else {}
     for _ in range(MAX_ATTEMPTS):
         writes = {}
-        for record, user, calendars in yield_often(iter_user_calendars(emails, name)):
+        for record, user, calendars in yield_often(iter_user_calendars(emails, with_cache_of=name)):
             commands = _build_change_commands(user, calendars, name, edit(user, calendars))
             writes[user.email] = compare_and_set(
                 {command("GET", keys.user(user.email)): record, **claim_condition}, commands

@@ -159,17 +159,17 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
 def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     """Fetch and parse those calendars of a CalDAV account that have changed."""
     previous_state = calendar.sync_state
-    account, vevents = _fetch_caldav_account(calendar, previous_state, user, start, end)
+    account, event_files = _fetch_caldav_account(calendar, previous_state, user, start, end)
     names = {url: name for url, (name, is_selected) in account["names"].items() if is_selected}
     errors = _deserialize_errors(account["errors"])
     caldav_state = caldav.AccountState.from_json(account["state"])
     busy_times = _get_stored_busy_times(calendar, previous_state, names)
 
     if event_counts := account["event_counts"]:
-        remaining_vevents = iter(vevents)
-        vevents_by_calendar = [list(islice(remaining_vevents, count)) for count in event_counts.values()]
+        remaining_files = iter(event_files)
+        files_by_calendar = [list(islice(remaining_files, count)) for count in event_counts.values()]
         options = _build_parse_options(calendar, user, start, end, caldav_state.location.emails)
-        results, _ = _parse_in_sandbox(files.parse_calendars, vevents_by_calendar, options)
+        results, _ = _parse_in_sandbox(files.parse_calendars, files_by_calendar, options)
         for url, result in zip(event_counts, results, strict=True):
             if result["error"]:
                 errors[url] = CalendarParseError(result["error"])
@@ -242,7 +242,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         and now < (sync_state.full_sync_due or 0)
     )
     fetch_until = start + oauth_busy_times.GOOGLE_QUERY_MINUTES if is_partial_sync else end
-    window = oauth_busy_times.SyncWindow(
+    options = oauth_busy_times.FetchOptions(
         start, fetch_until, user.timezone, calendar.tentative_is_busy, calendar.transparent_is_busy
     )
     previous_busy = {calendar_id: stored.busy for calendar_id, stored in busy_times.items()}
@@ -255,7 +255,7 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         credentials,
         now,
         previous_busy,
-        window,
+        options,
     )
 
     calendar = replace(calendar, secret=encrypt_credentials(account["credentials"], calendar, user))

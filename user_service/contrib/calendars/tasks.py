@@ -38,7 +38,7 @@ def claim_sync_job() -> Job | None:
 def sync_calendar(claim: store.Claim) -> None:
     """Sync a claimed calendar and store the result. A failed sync stores its error and keeps the last busy times."""
     try:
-        user, calendars = store.get_user_calendars(claim.email, claim.name)
+        user, calendars = store.get_user_calendars(claim.email, with_cache_of=claim.name)
         calendar = calendars.get(claim.name)
     except exceptions.UnknownUser:
         calendar = None
@@ -56,9 +56,9 @@ def sync_calendar(claim: store.Claim) -> None:
         store.change_calendar_if_current(claim.email, claim.name, synced.generation, lambda _: synced, claim)
 
 
-def resume_abandoned_calendars(page: Iterable[User]) -> None:
+def resume_abandoned_calendars(users: Iterable[User]) -> None:
     """Reschedule calendars that releases up to 1.2 stopped syncing after a single bad response."""
-    for email in [user.email for user in page if user.sync_status.get("is_stale")]:
+    for email in [user.email for user in users if user.sync_status.get("is_stale")]:
         with suppress(exceptions.UnknownUser, UnknownCalendar):  # deleted in the meantime
             _, calendars = store.get_user_calendars(email)
             for name, calendar in calendars.items():
@@ -67,7 +67,7 @@ def resume_abandoned_calendars(page: Iterable[User]) -> None:
                     refresh_calendar(email, name)
 
 
-def repair_sync_statuses(page: Iterable[User]) -> None:
+def repair_sync_statuses(users: Iterable[User]) -> None:
     """Recompute the sync statuses that releases up to 1.6 may have stored with a wrong `as_of`.
 
     For a user who has only reservations, those releases stored the time of the last booking as `as_of`.
@@ -75,7 +75,7 @@ def repair_sync_statuses(page: Iterable[User]) -> None:
     # A status without `until` has no synced calendar, and one without NEXT_SYNC_KEY comes from those releases.
     emails = [
         user.email
-        for user in page
+        for user in users
         if user.sync_status.get("as_of") and not user.sync_status.get("until") and NEXT_SYNC_KEY not in user.sync_status
     ]
     if emails:

@@ -53,7 +53,7 @@ def start_oauth_flow(
         authorize_url, code_verifier=verifier, redirect_uri=redirect_uri, **params
     )
     payload = orjson.dumps((context, verifier)).decode()
-    save_oauth_state(f"{state}:{browser_id}:{callback_path}", payload, FLOW_TTL_SECONDS)
+    save_oauth_state(_build_flow_id(state, browser_id, callback_path), payload, FLOW_TTL_SECONDS)
 
     response = HttpResponseRedirect(url)
     cookie_path = callback_path.rpartition("/")[0]
@@ -68,7 +68,7 @@ def consume_oauth_callback(request: HttpRequest) -> OAuthCallback | None:
     """
     state = request.GET.get("state", "")
     browser_id = request.COOKIES.get(BROWSER_COOKIE, "")
-    payload = pop_oauth_state(f"{state}:{browser_id}:{request.path}")
+    payload = pop_oauth_state(_build_flow_id(state, browser_id, request.path))
     if payload is None:
         return None
     context, verifier = orjson.loads(payload)
@@ -80,14 +80,19 @@ def consume_oauth_callback(request: HttpRequest) -> OAuthCallback | None:
     return OAuthCallback(context, token_params)
 
 
-def save_oauth_state(state: str, payload: str, ttl_seconds: int) -> None:
-    """Store the context of an OAuth flow under its `state`, with a TTL."""
-    write(command("SET", keys.oauth_state(state), payload, "EX", ttl_seconds))
+def _build_flow_id(state: str, browser_id: str, callback_path: str) -> str:
+    """Return the id under which a flow is stored. Its `state` is useless in another browser or at another path."""
+    return f"{state}:{browser_id}:{callback_path}"
 
 
-def pop_oauth_state(state: str) -> str | None:
-    """Return and delete the payload stored under `state`, or None if there is none."""
-    payload: bytes | None = write(command("GETDEL", keys.oauth_state(state)))
+def save_oauth_state(flow_id: str, payload: str, ttl_seconds: int) -> None:
+    """Store the context of an OAuth flow, with a TTL."""
+    write(command("SET", keys.oauth_state(flow_id), payload, "EX", ttl_seconds))
+
+
+def pop_oauth_state(flow_id: str) -> str | None:
+    """Return and delete the stored payload of an OAuth flow, or None if there is none."""
+    payload: bytes | None = write(command("GETDEL", keys.oauth_state(flow_id)))
     return None if payload is None else payload.decode()
 
 

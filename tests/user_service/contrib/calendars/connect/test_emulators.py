@@ -17,7 +17,7 @@ from tests.support.calendar_api import WORK, sync_due
 from tests.support.emulators import Emulate, MyWorld, Relay, install, pip_install
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
 from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp
-from user_service.contrib.calendars.sandbox.clients.oauth_busy_times import SyncWindow, fetch_account
+from user_service.contrib.calendars.sandbox.clients.oauth_busy_times import FetchOptions, fetch_account
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
 
@@ -112,5 +112,5 @@ def test_busy_times_and_errors_of_myworld() -> None:
 def read(app: OAuthApp, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the busy times of the selected calendars, and the error messages of those that failed."""
     known = dict.fromkeys(secret["calendars"], ())
-    result, _ = fetch_account(app, dict(secret), 0, known, SyncWindow(START, END))
+    result, _ = fetch_account(app, dict(secret), 0, known, FetchOptions(START, END))
     return result["busy_times"], {name: reason for name, (_, reason, _) in result["errors"].items()}

@@ -41,8 +41,11 @@ EVENTS_PER_PAGE = 1000
 _MALFORMED_JSON_ERRORS = (AttributeError, LookupError, TypeError, ValueError)
 
 
-class SyncWindow(NamedTuple):
-    """The interval to fetch, in minutes since the epoch. Microsoft's all-day events are placed in `timezone`."""
+class FetchOptions(NamedTuple):
+    """The window to fetch, in minutes since the epoch, and which events count as busy.
+
+    Microsoft's all-day events are placed in `timezone`.
+    """
 
     start: int
     end: int
@@ -74,7 +77,7 @@ def fetch_account(
     credentials: CalendarCredentials,
     now: int,
     previous_busy: Mapping[str, Intervals],
-    window: SyncWindow,
+    options: FetchOptions,
 ) -> tuple[AccountResult, list[bytes]]:
     """Sandbox task: fetch the busy times of an account's selected calendars.
 
@@ -84,14 +87,14 @@ def fetch_account(
     client = AccountClient(app, credentials, now, DEADLINE_SECONDS)
     fetch_busy_times = _fetch_google if app.kind == CalendarKind.GOOGLE else _fetch_microsoft
     try:
-        fetched = fetch_busy_times(client, previous_busy, window)
+        fetched = fetch_busy_times(client, previous_busy, options)
     except AccountAccessError as exc:
-        fetched = _FetchProgress(window.start, errors=dict.fromkeys(previous_busy, exc.error))
+        fetched = _FetchProgress(options.start, errors=dict.fromkeys(previous_busy, exc.error))
     except SyncError as exc:
-        fetched = _FetchProgress(window.start, errors=dict.fromkeys(previous_busy, exc))
+        fetched = _FetchProgress(options.start, errors=dict.fromkeys(previous_busy, exc))
     except _MALFORMED_JSON_ERRORS:
         invalid_response = RetryableSyncError(f"{client.provider} sent an invalid answer.")
-        fetched = _FetchProgress(window.start, errors=dict.fromkeys(previous_busy, invalid_response))
+        fetched = _FetchProgress(options.start, errors=dict.fromkeys(previous_busy, invalid_response))
     result = AccountResult(
         credentials=client.credentials,
         busy_times=fetched.busy_times,
@@ -101,21 +104,23 @@ def fetch_account(
     return result, []
 
 
-def _fetch_google(client: AccountClient, previous_busy: Mapping[str, Intervals], window: SyncWindow) -> _FetchProgress:
+def _fetch_google(
+    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions
+) -> _FetchProgress:
     """Query all calendars together, GOOGLE_QUERY_MINUTES at a time.
 
     An error in the first query is raised. After an error in a later one, the result covers only the time before it.
     """
-    fetched = _FetchProgress(covers_until=window.start)
+    fetched = _FetchProgress(covers_until=options.start)
     busy_by_id = dict(previous_busy)
     items = [{"id": calendar_id} for calendar_id in previous_busy]
-    for start in range(window.start, window.end, GOOGLE_QUERY_MINUTES):
-        end = min(start + GOOGLE_QUERY_MINUTES, window.end)
+    for start in range(options.start, options.end, GOOGLE_QUERY_MINUTES):
+        end = min(start + GOOGLE_QUERY_MINUTES, options.end)
         query = {"timeMin": _format_minute(start), "timeMax": _format_minute(end), "items": items}
         try:
             response = client.fetch_json("POST", client.app.api_url, json=query)
         except SyncError:
-            if start == window.start:
+            if start == options.start:
                 raise
             break
         for calendar_id, old_busy in busy_by_id.items():
@@ -157,14 +162,14 @@ def _parse_google_busy_times(
 
 
 def _fetch_microsoft(
-    client: AccountClient, previous_busy: Mapping[str, Intervals], window: SyncWindow
+    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions
 ) -> _FetchProgress:
     """Fetch the events of one calendar at a time. After an error with Retry-After, the rest get the same error."""
-    fetched = _FetchProgress(covers_until=window.end)
+    fetched = _FetchProgress(covers_until=options.end)
     throttled: SyncError | None = None
     params = {
-        "startDateTime": _format_minute(window.start),
-        "endDateTime": _format_minute(window.end),
+        "startDateTime": _format_minute(options.start),
+        "endDateTime": _format_minute(options.end),
         "$select": "start,end,showAs,isAllDay,isCancelled",
         "$top": EVENTS_PER_PAGE,
     }
@@ -184,28 +189,28 @@ def _fetch_microsoft(
         unread_events = 0
         for event in events:
             try:
-                if _is_microsoft_event_busy(event, window):
-                    busy.append(_parse_microsoft_interval(event, window))
+                if _is_microsoft_event_busy(event, options):
+                    busy.append(_parse_microsoft_interval(event, options))
             except _MALFORMED_JSON_ERRORS:
                 unread_events += 1
         fetched.busy_times[calendar_id] = merge(busy), unread_events
     return fetched
 
 
-def _is_microsoft_event_busy(event: dict[str, Any], window: SyncWindow) -> bool:
+def _is_microsoft_event_busy(event: dict[str, Any], options: FetchOptions) -> bool:
     status = event.get("showAs")
     if status == "workingElsewhere" or event.get("isCancelled"):
         return False
     if status == "free":
-        return window.transparent_is_busy
-    return status != "tentative" or window.tentative_is_busy
+        return options.transparent_is_busy
+    return status != "tentative" or options.tentative_is_busy
 
 
-def _parse_microsoft_interval(event: dict[str, Any], window: SyncWindow) -> Interval:
+def _parse_microsoft_interval(event: dict[str, Any], options: FetchOptions) -> Interval:
     start = datetime.fromisoformat(event["start"]["dateTime"])
     end = datetime.fromisoformat(event["end"]["dateTime"])
     if event.get("isAllDay"):
-        user_tz = ZoneInfo(window.timezone)
+        user_tz = ZoneInfo(options.timezone)
         return from_local(start, user_tz), from_local(end, user_tz)
     # Microsoft may ignore the requested time zone.
     start_tz = ZoneInfo(resolve_timezone(event["start"].get("timeZone") or "UTC"))
