@@ -86,7 +86,7 @@ def iter_user_calendars(emails: Sequence[str], with_cache_of: str) -> Iterator[U
             command("HGETALL", keys.calendars(email)),
             command("HGET", keys.sync_cache(email), with_cache_of),
         ]
-    replies = iter(run_all(commands))
+    replies = iter(run_all(commands))  # `zip` takes three consecutive replies for each user
     return (
         UserCalendars(
             record, decode_user(email, record), _decode_calendars(calendar_records, with_cache_of, sync_cache)
@@ -128,7 +128,7 @@ def get_reservations_calendars(emails: Sequence[str]) -> dict[str, Calendar]:
             command("HGET", keys.calendars(email), RESERVATIONS_CALENDAR),
             command("HGET", keys.sync_cache(email), RESERVATIONS_CALENDAR),
         ]
-    replies = iter(run_all(commands))
+    replies = iter(run_all(commands))  # `zip` takes two consecutive replies for each user
     return {
         email: Calendar.decode(record, sync_cache)
         for email, record, sync_cache in zip(emails, replies, replies, strict=True)

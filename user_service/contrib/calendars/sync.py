@@ -193,8 +193,9 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         error.calendar = calendar.with_sync_state(sync_state)
         raise error
 
-    is_incomplete = bool(caldav_state.resume_url and event_counts)
-    failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
+    # An added failure makes `sync` continue early. That helps only if this sync has made progress.
+    ran_out_of_time, made_progress = bool(caldav_state.resume_url), bool(event_counts)
+    failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if ran_out_of_time and made_progress else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures)
     return _merge_account(calendar, busy_times, errors, names, sync_state)
 
@@ -278,6 +279,9 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
 
 
 # The sync function of each kind. It receives the window in minutes since the epoch, and may raise SyncError.
+# Two fields of the returned calendar influence when `sync` schedules the next sync:
+# - `failures` is higher than before if the sync is incomplete. It is then continued before the regular interval ends.
+# - `next_sync` is the earliest allowed time.
 SYNC_FUNCTIONS: dict[str, Callable[[Calendar, User, int, int], Calendar]] = {
     CalendarKind.UPLOAD: sync_upload,
     CalendarKind.FEED: sync_feed,

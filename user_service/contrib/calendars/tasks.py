@@ -72,11 +72,12 @@ def repair_sync_statuses(users: Iterable[User]) -> None:
 
     For a user who has only reservations, those releases stored the time of the last booking as `as_of`.
     """
-    # A status without `until` has no synced calendar, and one without NEXT_SYNC_KEY comes from those releases.
     emails = [
         user.email
         for user in users
-        if user.sync_status.get("as_of") and not user.sync_status.get("until") and NEXT_SYNC_KEY not in user.sync_status
+        if user.sync_status.get("as_of")
+        and not user.sync_status.get("until")  # no calendar has been synced, so `as_of` may come from a booking
+        and NEXT_SYNC_KEY not in user.sync_status  # later releases always store this key
     ]
     if emails:
         # Saving any calendar, even unchanged, computes the status again.

@@ -22,6 +22,7 @@ BROWSER_COOKIE = "w2meet_login"
 # How long the user has to complete a flow at the provider.
 FLOW_TTL_SECONDS = 600
 
+# The hosts under which a reverse proxy reaches this service.
 _INTERNAL_HOSTS = ("localhost", "127.0.0.1", "::1", "user-service")
 
 
@@ -101,6 +102,7 @@ def _build_redirect_uri(request: HttpRequest, path: str) -> str:
     public_url = settings.PUBLIC_URLS["user-service"]
     public_host = urlsplit(public_url).hostname
     request_host = urlsplit(request.build_absolute_uri()).hostname
-    if public_host and request_host in _INTERNAL_HOSTS and public_host not in _INTERNAL_HOSTS:
+    has_external_url = bool(public_host) and public_host not in _INTERNAL_HOSTS
+    if has_external_url and request_host in _INTERNAL_HOSTS:
         return f"{public_url}{path}"
     return request.build_absolute_uri(path)

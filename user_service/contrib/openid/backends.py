@@ -33,7 +33,9 @@ def authenticate_claims(claims: Claims) -> Caller:
     try:
         user = store.get_user_for_account(claims.account, claims.email) if claims.email else None
     except AccountMismatch:
-        logger.warning("The rejected account %s is %r at the OpenID provider.", claims.account, claims.subject)
+        logger.warning(
+            "Rejected the account %s. Its subject at the OpenID provider is %r.", claims.account, claims.subject
+        )
         raise
     email = user.email if user else claims.email
     enforce_rate_limit(tokens.count_request(email or f"program:{claims.subject}", settings.RATE_PER_MINUTE))

@@ -45,7 +45,7 @@ class ProviderClient:
         self._metadata: dict[str, Any] = {}
         self._keys: PyJWKSet | None = None
         self._last_success = self._last_attempt = float("-inf")
-        self._is_outage = True
+        self._is_outage = True  # false if the last failed fetch points to wrong settings instead
         self._lock = threading.Lock()
 
     def get_metadata(self) -> dict[str, Any]:
@@ -103,7 +103,7 @@ def validate_metadata(metadata: Mapping[str, Any], issuer: str) -> None:
             continue
         url = metadata.get(name)
         if not isinstance(url, str) or urlsplit(url).scheme not in allowed_schemes:
-            raise ValueError(f"its {name} must be a URL as secure as the issuer.")
+            raise ValueError(f"its {name} must be an https URL. http is allowed only if the issuer uses it.")
 
 
 def _is_recent(timestamp: float, max_age_seconds: float) -> bool:

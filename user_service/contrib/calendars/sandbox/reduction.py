@@ -102,9 +102,9 @@ def extract_calendars(
 ) -> list[Component]:
     """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
 
-    `emails` are the owner's. In the result, TRANSP marks the events during which the owner is free, and STATUS the
-    tentative ones. Time zones have IANA names, and UIDs are numbers. Past events are dropped, and so are free ones that
-    override nothing. Serializing the result and parsing it again yields the same busy times.
+    `emails` are the owner's. In the result, a free event has TRANSP and STATUS, a tentative one has only STATUS, and a
+    busy one has neither. Time zones have IANA names, and UIDs are numbers. Past events are dropped, and so are free
+    ones that override nothing. Serializing the result and parsing it again yields the same busy times.
 
     Raises:
         CalendarError: The file is not a calendar, or has too many events.

@@ -74,7 +74,9 @@ class RecurrenceRule:
             if name in self.filters:
                 per_day *= len(self.filters[name])
         occurrences = days * per_day
-        return min(self.count or occurrences, occurrences) > MAX_OCCURRENCES
+        if self.count:
+            occurrences = min(occurrences, self.count)
+        return occurrences > MAX_OCCURRENCES
 
     def expand(self, start: datetime, until: datetime, earliest: datetime) -> Iterator[datetime]:
         """Yield the occurrences from `earliest` through `until` of a series that begins at `start`. All are naive."""

@@ -189,6 +189,7 @@ class _AccountDownloader:
                         self.resume_url = url
                     continue
             self.versions[url] = version
+        # Even a server that expands RRULEs may miss RDATEs. This query is best effort, so it gets the remaining time.
         for url, events in self.events.items():
             events.update(fetch_missed_series(self._fetcher, url, events, "RDATE"))
 

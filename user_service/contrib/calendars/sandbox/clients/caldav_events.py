@@ -116,8 +116,9 @@ def is_matched_by_recurrence(event: bytes, days: range) -> bool:
     text = _VTIMEZONE.sub(b"", event)
     # The query starts one day before `days`. The second day allows for the event's time zone.
     cutoff = f"{EPOCH + (days.start - 2) * DAY:%Y%m%d}".encode()
-    is_series = b"\nRRULE" in text and b"\nDTEND" in text and b"\nRECURRENCE-ID" not in text
-    return is_series and all(day < cutoff for day in _START_OR_END_DATE.findall(text))
+    # Without DTEND, the end of the first occurrence is not known here. An override may have matched by itself.
+    is_simple_series = b"\nRRULE" in text and b"\nDTEND" in text and b"\nRECURRENCE-ID" not in text
+    return is_simple_series and all(day < cutoff for day in _START_OR_END_DATE.findall(text))
 
 
 def _format_time_range(start_day: int, end_day: int) -> str:
