@@ -96,7 +96,7 @@ def test_the_next_owner_of_an_email_is_rejected(create_user: Callable[..., None]
         log_in(OTHER_A, ANN)
 
 
-def test_each_kind_of_token_sets_its_own_account(create_user: Callable[..., None]) -> None:
+def test_one_account_is_linked_per_issuer_and_audience(create_user: Callable[..., None]) -> None:
     """The subject differs between issuers and, at some providers, between audiences."""
     create_user(ANN)
 
@@ -113,7 +113,7 @@ def test_the_user_who_signs_up_keeps_the_account(api_request: APIRequest) -> Non
         log_in(OTHER_A, ANN)
 
 
-def test_a_session_of_no_account_ends_with_the_next_login(create_user: Callable[..., None]) -> None:
+def test_a_session_without_an_account_ends_with_the_next_login(create_user: Callable[..., None]) -> None:
     """Releases up to 1.4 let every account with the email log in, and did not store which one it was."""
     create_user(ANN)
     earlier = start_session(replace(log_in(A, BOB), email=ANN, account="")).secret
@@ -138,26 +138,26 @@ def test_a_deleted_user_leaves_no_account(create_user: Callable[..., None]) -> N
     assert log_in(OTHER_A, ANN).user_id == ""
 
 
-def test_a_login_changes_nothing_for_programs(
+def test_linking_an_account_changes_no_api_response_or_export(
     root: str, api_request: APIRequest, create_user: Callable[..., None]
 ) -> None:
     create_user(ANN)
 
-    def look() -> list[Any]:
+    def snapshot() -> list[Any]:
         responses = [api_request("GET", f"/users/{ANN}{part}", root) for part in ("", "/availability", "/sharing")]
         return [(response.content, response["ETag"]) for response in responses] + [commands.call("export_users")]
 
-    before = look()
+    before = snapshot()
     log_in(A, ANN)
 
     assert users.get(ANN).accounts == (A,)
-    assert look() == before
+    assert snapshot() == before
     # A change of the user keeps the account.
     assert api_request("PATCH", f"/users/{ANN}", root, {"name": "Anna"}).status_code == 200
     assert users.get(ANN).accounts == (A,)
 
 
-def test_the_next_login_sets_what_an_earlier_release_has_dropped(create_user: Callable[..., None]) -> None:
+def test_the_next_login_restores_a_link_that_an_earlier_release_dropped(create_user: Callable[..., None]) -> None:
     create_user(ANN)
     log_in(A, ANN)
     redis = django_redis.get_redis_connection()
@@ -170,7 +170,7 @@ def test_the_next_login_sets_what_an_earlier_release_has_dropped(create_user: Ca
     assert users.get(ANN).accounts == (A,)
 
 
-def test_a_login_does_not_write_what_is_stored(create_user: Callable[..., None]) -> None:
+def test_a_linked_account_logs_in_without_a_write(create_user: Callable[..., None]) -> None:
     create_user(ANN)
     log_in(A, ANN)
     redis = django_redis.get_redis_connection()

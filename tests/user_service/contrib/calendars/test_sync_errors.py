@@ -411,7 +411,7 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
     assert busy(client) == [interval(2, 3), interval(4, 5)]
 
 
-def test_event_that_a_caldav_server_cannot_send_hides_no_other(client: APIClient, dav: DAV) -> None:
+def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):
         during = sync_again(client)
@@ -421,7 +421,7 @@ def test_event_that_a_caldav_server_cannot_send_hides_no_other(client: APIClient
     assert get_warnings(client) == {"partial"}
 
 
-def test_broken_calendar_of_an_account_hides_no_other(client: APIClient, dav: DAV) -> None:
+def test_broken_calendar_of_an_account_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", events(["BEGIN:VEVENT"])):
         assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
@@ -430,7 +430,7 @@ def test_broken_calendar_of_an_account_hides_no_other(client: APIClient, dav: DA
 
 
 @pytest.mark.long
-def test_calendar_that_times_out_hides_no_other(client: APIClient, dav: DAV) -> None:
+def test_calendar_that_times_out_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", dav.hang):
         during = sync_again(client)

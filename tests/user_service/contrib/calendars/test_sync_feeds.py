@@ -69,13 +69,13 @@ def versioned(request: pytest.FixtureRequest, feed: Feed) -> Feed:
 def parsed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Return a list that collects the name of each calendar that is parsed."""
     names: list[str] = []
-    read_file = sync.sync_file
+    sync_file = sync.sync_file
 
-    def read(calendar: Any, *arguments: Any) -> Any:
+    def spy(calendar: Any, *arguments: Any) -> Any:
         names.append(calendar.name)
-        return read_file(calendar, *arguments)
+        return sync_file(calendar, *arguments)
 
-    monkeypatch.setattr(sync, "sync_file", read)
+    monkeypatch.setattr(sync, "sync_file", spy)
     return names
 
 
@@ -94,7 +94,7 @@ def test_unchanged_feed_is_not_parsed_again(versioned: Feed, parsed: list[str]) 
     assert parsed == ["work"]
 
 
-def test_time_of_the_request_is_no_change(feed: Feed, parsed: list[str]) -> None:
+def test_changed_timestamps_do_not_count_as_a_change(feed: Feed, parsed: list[str]) -> None:
     for minute in (10, 11, 12):
         stamps = [f"{name}:20261223T10{minute}00Z" for name in ("DTSTAMP", "CREATED", "LAST-MODIFIED")]
         feed.events, feed.etag = [event(0, 1, *stamps)], f'"{minute}"'

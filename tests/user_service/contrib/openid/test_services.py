@@ -194,7 +194,7 @@ def test_failed_callback_cannot_be_repeated(provider: Provider, browser: Client)
     assert get_error_type(browser, grant(provider, auth_params)) is LoginFailed
 
 
-def test_callback_needs_the_browser_that_began(provider: Provider, browser: Client) -> None:
+def test_callback_needs_the_browser_that_started_the_login(provider: Provider, browser: Client) -> None:
     auth_params = begin_login(browser)
     other = Client()
     begin_login(other)

@@ -192,7 +192,7 @@ def test_revoked_access_is_rejected_and_keeps_the_busy_time(client: APIClient, p
     assert busy(client) == [interval(0, 1)]
 
 
-def test_connection_that_an_earlier_release_has_given_up_is_synced_again(
+def test_connection_abandoned_by_an_earlier_release_is_synced_again(
     client: APIClient, provider: OAuthCalendars
 ) -> None:
     connect(client, provider)

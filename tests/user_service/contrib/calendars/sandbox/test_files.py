@@ -85,7 +85,7 @@ def test_invalid_zip_file_reports_the_reason(content, reason):
         sync_file(content)
 
 
-def test_broken_file_of_a_zip_file_hides_no_other():
+def test_broken_file_in_a_zip_file_does_not_affect_the_others():
     synced = sync_file(archive("work.ics"))
     file = BytesIO(archive("work.ics"))
     with zipfile.ZipFile(file, "a") as opened:

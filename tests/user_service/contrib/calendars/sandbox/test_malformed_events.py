@@ -535,7 +535,7 @@ def test_owner_who_accepted_with_another_address_is_busy():
     assert read_busy(calendar(event(NINE, *attendees)), ANN, "ann@work.example") == ([NINE_IS_BUSY], 0)
 
 
-def test_an_end_before_the_start_is_the_start():
+def test_start_and_end_are_swapped_if_the_end_is_shortly_before_the_start():
     times = "DTSTART:20270105T224500Z", "DTEND:20270105T223000Z"
     odd = event(*times, "RRULE:FREQ=DAILY;COUNT=3", "EXDATE:20270106T224500Z")
 

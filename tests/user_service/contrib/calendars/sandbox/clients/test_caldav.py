@@ -345,7 +345,7 @@ def test_events_are_listed_if_queries_find_nothing(hostile: Hostile) -> None:
     assert texts(fetch(hostile.url)) == [SERIES.encode()]
 
 
-def test_events_are_fetched_if_queries_find_addresses(hostile: Hostile) -> None:
+def test_events_are_fetched_if_queries_return_only_their_urls(hostile: Hostile) -> None:
     multiget = multistatus(response("/dav/team/0.ics", f"<C:calendar-data>{SERIES}</C:calendar-data>"))
     hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile, calendar_multiget=multiget, calendar_query=multistatus(ETAG)
