@@ -1,7 +1,8 @@
 "use strict";
 
 // Submits each form with [data-send] in the background. If the server is unreachable or overloaded, the page stays open
-// with the visitor's input, so that it can be submitted again.
+// with the visitor's input, so that it can be submitted again. [data-again] marks a form whose page is itself the
+// response to a POST.
 
 const RETRYABLE_STATUSES = [429, 502, 503, 504];
 const TIMEOUT_MILLISECONDS = 30_000;

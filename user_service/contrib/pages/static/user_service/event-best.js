@@ -66,14 +66,14 @@ function thinOutChoices(choices, firstQuarterOfDay) {
   }
 }
 
-/** Describes who can attend. It only says "everyone" if all required participants have responded. */
-function formatAttendance({ available, missing }, allResponded) {
+/** Describes who can attend. It only says "everyone" if the event has a quorum, and that many have responded. */
+function formatAttendance({ available, missing }, hasQuorum) {
   const values = { count: available.length, name: available[0], names: formatShortList(sortNames(missing), MAX_MISSING_NAMES) };
   const areSeveral = available.length > 1;
   if (missing.length) {
     return interpolate(areSeveral ? gettext("%(count)s can come, but not %(names)s") : gettext("Only %(name)s can come"), values);
   }
-  if (allResponded) return gettext("Everyone can come");
+  if (hasQuorum) return gettext("Everyone can come");
   if (available.length === 2) return gettext("Both people who answered can come");
   if (areSeveral) return interpolate(gettext("All %(count)s people who answered can come"), values);
   return interpolate(gettext("%(name)s can come. No one else has answered yet"), values);
@@ -87,7 +87,7 @@ function formatShortList(items, maxItems = MAX_LIST_ITEMS) {
 }
 
 /** Returns lines about a series: who can attend, who is absent on which dates, and which dates are skipped. */
-function formatSeriesDetails(series, participants, allResponded, formatEventDay) {
+function formatSeriesDetails(series, participants, hasQuorum, formatEventDay) {
   const { start, skipped, meetings_count: meetingCount } = series;
   const absences = new Map(Object.entries(series.absences));
   const formatDates = (dates) => formatShortList(dates.map((date) => formatEventDay(date + start.slice(10, 16))));
@@ -96,16 +96,16 @@ function formatSeriesDetails(series, participants, allResponded, formatEventDay)
   const sometimesAbsent = sortNames(available)
     .filter((name) => absences.has(name))
     .map((name) => `${name} (${formatDates(absences.get(name))})`);
-  const lines = [formatAttendance({ available, missing }, allResponded)];
+  const lines = [formatAttendance({ available, missing }, hasQuorum)];
   if (sometimesAbsent.length) lines.push(interpolate(gettext("Not each time: %(names)s"), { names: formatShortList(sometimesAbsent) }));
   if (skipped.length) lines.push(interpolate(gettext("No meeting on %(days)s"), { days: formatDates(skipped) }));
   return lines;
 }
 
 /** Returns lines about a single meeting: who can attend, and who only if needed. */
-function formatMeetingDetails(suggestion, allResponded) {
+function formatMeetingDetails(suggestion, hasQuorum) {
   const ifNeeded = sortNames(suggestion.ifNeeded ?? []).map((name) => interpolate(gettext("%(name)s (if needed)"), { name }));
-  return [formatAttendance(suggestion, allResponded), formatShortList(ifNeeded)];
+  return [formatAttendance(suggestion, hasQuorum), formatShortList(ifNeeded)];
 }
 
 /** Preselects a start, and keeps the submit button next to the selected one. */
@@ -115,7 +115,7 @@ function addScheduleButton(list, isOnlyParticipant) {
     const { top } = target.getBoundingClientRect();
     target.closest("fieldset").append(button);
     scrollBy(0, target.getBoundingClientRect().top - top); // keep the selection under the pointer
-    selectedStart = target.value.slice(0, 24);
+    selectedStart = target.value.slice(0, 24); // the ISO timestamp with which the value begins
   });
   const radio = list.querySelector(`[value^="${selectedStart}"]`) ?? list.querySelector("input");
   radio.defaultChecked = true;
@@ -125,7 +125,7 @@ function addScheduleButton(list, isOnlyParticipant) {
 
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
 export async function renderSuggestions(result, groupData, formatters) {
-  const { areComplete: allResponded, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
+  const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
   const { getTimeFormatter, formatEventDay, formatSlot, formatWeeklySlot } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;
   const participants = [...attendees, ...optionalAttendees];
@@ -138,8 +138,8 @@ export async function renderSuggestions(result, groupData, formatters) {
   const items = suggestions.map((suggestion) => {
     const title = repeat === "weekly" ? formatWeeklySlot(suggestion) : formatSlot(suggestion);
     const lines = repeat
-      ? formatSeriesDetails(suggestion, participants, allResponded, formatEventDay)
-      : formatMeetingDetails(suggestion, allResponded);
+      ? formatSeriesDetails(suggestion, participants, hasQuorum, formatEventDay)
+      : formatMeetingDetails(suggestion, hasQuorum);
     if (repeat === "weekly") lines.unshift(interpolate(gettext("From %(time)s"), { time: formatEventDay(suggestion.start.slice(0, 16)) }));
     const description = createElement("span", {}, createElement("b", { textContent: title }));
     for (const line of lines.filter(Boolean)) {

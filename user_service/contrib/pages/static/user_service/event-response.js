@@ -17,8 +17,8 @@ const indexByCell = (values) => new Map(values.map((value) => [getCellName(value
 
 /** Returns a value that differs from `value` in every quarter, so that the server treats the whole cell as changed. */
 function invertCell(cell, value = `${cell}/0`) {
-  const [, free = ALL_QUARTERS, maybe = 0] = value.split("/");
-  return `${cell}/${ALL_QUARTERS ^ free ^ maybe}`;
+  const [, free = ALL_QUARTERS, ifNeeded = 0] = value.split("/");
+  return `${cell}/${ALL_QUARTERS ^ free ^ ifNeeded}`;
 }
 
 // The field `shown` is the baseline: the cells as last saved. The server only applies the differences to it.
@@ -202,7 +202,7 @@ export function enableAutosave(form, afterSave) {
     formData.set("shown", formatBaseline([...baseline], cells));
   });
   form.addEventListener("input", ({ target }) => { if (target === nameField || target.matches("[data-painter]")) handleChange(); });
-  // On a phone, "Go" should only close the keyboard: submitting a name alone would decline every time.
+  // On a phone, "Go" should only close the keyboard: submitting a name alone would mean that no time suits.
   nameField.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" || hasMarkedHours()) return;
     event.preventDefault();
@@ -212,10 +212,10 @@ export function enableAutosave(form, afterSave) {
   nameField.addEventListener("blur", () => { if (form.hasAttribute("data-unsaved")) handleChange(); });
   document.addEventListener("visibilitychange", () => {
     if (!document.hidden) return sessionStorage.removeItem(getDraftKey());
-    const wasBlocked = form.dataset.unsaved === "";
+    const hadUnsavableChanges = form.dataset.unsaved === ""; // it is "soon" if an autosave is about to save them
     const canSave = form.hasAttribute("data-unsaved") && scheduleSave();
     if (canSave) save();
-    if (wasBlocked) saveDraft(savedNameField.value);
+    if (hadUnsavableChanges) saveDraft(savedNameField.value);
     else if (canSave) saveDraft(savedNameField.value, Date.now());
   });
   // A manual submit waits for a pending autosave, which could otherwise arrive later and overwrite it.

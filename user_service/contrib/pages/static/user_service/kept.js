@@ -14,7 +14,8 @@ const hasChangedHours = () => Boolean(form.querySelector("[data-changed]"));
 
 /** Returns the editable fields as a query string. */
 const serializeForm = () => String(new URLSearchParams([...new FormData(form)].filter(([name]) => !/^(csrf|version$)/.test(name))));
-let savedByHand = serializeForm(); // "Undo" restores this: on a shared device, someone else may have painted the rest
+// The form as of the last manual save. "Undo" restores it: on a shared device, the autosaved hours may be someone else's.
+let savedByHand = serializeForm();
 
 /** Calls `updateFields`, and then makes the grid treat its checkboxes as the saved state. */
 function resetGrid(updateFields = () => {}) {
