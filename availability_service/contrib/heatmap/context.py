@@ -47,9 +47,9 @@ def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
         "blockers": formatting.format_blockers(common_time, common_time.names),
         "calendar_notes": formatting.format_calendar_notes(common_time, language),
         "tables": [_build_table(week, visible_hours) for week in yield_often(grid.split_into_weeks(days))],
-        # Each is 0 if the map reaches midnight on that side, so that no hours are hidden there.
-        "free_from": visible_hours.start,
-        "free_until": visible_hours.stop % HOURS_PER_DAY,
+        # The map hides the early and late hours in which nobody is free. 0 means that it hides none on that side.
+        "hidden_before": visible_hours.start,
+        "hidden_after": visible_hours.stop % HOURS_PER_DAY,
         "levels": grid.build_legend_levels(len(common_time.attendee_index.emails)),
         "details": grid.build_details(heatmap, cells),
         "include_names": query.include_names,
