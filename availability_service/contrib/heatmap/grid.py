@@ -118,6 +118,7 @@ def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
 
 
 def _format_time(time: datetime, language: str, *, show_offset: bool) -> str:
+    """`time` comes from `to_datetime`, so `%Z` formats its UTC offset, such as `UTC+01:00`."""
     text = format_time_of_day(time, language)
     return f"{text} ({time:%Z})" if show_offset else text
 

@@ -81,7 +81,7 @@ class FindForm(AvailabilityQueryForm):
 
     @property
     def current_slot(self) -> tuple[int, int] | None:
-        """The time that this booking has now."""
+        """The next meeting of the booking that is being rescheduled, in minutes since the epoch."""
         start, end = self._reschedule_params.get("current_start"), self._reschedule_params.get("current_end")
         return (start, end) if self.rescheduled_event_id and start and end else None
 

@@ -60,10 +60,13 @@ def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: s
     key = get_other_identities(request, aggregate, credentials.caller).get(name)
     if key is not None:
         return replace(credentials, key=key)
-    if name and active and active.former_name != aggregate.resolve_name(name):
-        # The tab's participant was removed, not renamed. Without a key, its next response creates a new one.
-        return Credentials(address=credentials.address)
-    return credentials
+    if name == ORGANIZER_NAME or not active:
+        return credentials
+    was_renamed = active.former_name == aggregate.resolve_name(name)
+    if was_renamed:
+        return credentials
+    # The tab's participant was removed. Without a key, the tab's next response creates a new participant.
+    return Credentials(address=credentials.address)
 
 
 def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller: Caller | None) -> dict[str, str]:

@@ -17,7 +17,7 @@ _RECENT_EVENTS_COOKIE = "w2meet_events"
 
 MAX_OTHER_KEYS = 20
 MAX_RECENT_EVENTS = 20
-# The limit of browsers. The event's expiry is no use here, because an update can extend it.
+# The longest lifetime that browsers allow. Cookies do not expire with their event, because an update can extend it.
 _MAX_AGE_SECONDS = 400 * 24 * 3600
 _FLASH_SECONDS = 60
 _SEPARATOR = "."

@@ -63,8 +63,9 @@ class Row(NamedTuple):
 class Column(NamedTuple):
     """One day.
 
-    `shown_hours` are the encoded hours of the event that begin in this column. The form submits them for each column
-    that the visitor has scrolled into view.
+    `shown_hours` are the hours of the event that begin in this column, each as `DAY.HEX`: a day in the event's time
+    zone, and the bitmask of its quarters. The form submits them as `asked` for each column that the visitor has
+    scrolled into view, so that days which they never saw do not count as responded to.
     """
 
     day: str
@@ -176,7 +177,7 @@ def get_stored_selection(aggregate: EventAggregate, participant: Participant, tz
     free_hours = _to_local_hours(event, free, tz)
 
     if event.is_all_day:
-        # A guest keeps the days that the event no longer has.
+        # Include a guest's days that were removed from the event, so that saving again does not drop them.
         stored_days = {} if participant.is_user else participant.hours
         days = {day: quarters for day, quarters in stored_days.items() if quarters == week.ALL_DAY}
         days.update(free_hours)
@@ -227,7 +228,7 @@ def _to_local_hours(event: Event, intervals: Intervals, tz: ZoneInfo) -> dict[st
         (first_start, _), (_, last_end) = intervals[0], intervals[-1]
         for day, day_span in iter_whole_days(tz, first_start, last_end):
             if not subtract([day_span], intervals):
-                hours[_format_day(event, day)] = week.ALL_DAY
+                hours[_to_day_key(event, day)] = week.ALL_DAY
         return hours
     for interval in intervals:
         for start, end, offset_seconds in get_utc_offsets(tz, *interval):
@@ -239,7 +240,7 @@ def _to_local_hours(event: Event, intervals: Intervals, tz: ZoneInfo) -> dict[st
                 quarters = week.day_from_range(
                     max(first_quarter - midnight, 0), min(last_quarter + 1 - midnight, week.QUARTERS_PER_DAY)
                 )
-                key = _format_day(event, (EPOCH + day_number * DAY).date())
+                key = _to_day_key(event, (EPOCH + day_number * DAY).date())
                 hours[key] = hours.get(key, 0) | quarters
     return hours
 
@@ -303,7 +304,7 @@ def _format_start(hour: int, quarters: int, language: str) -> str:
     return format_hour(hour, language, skipped_quarters * week.QUARTER_MINUTES)
 
 
-def _format_day(event: Event, day: date) -> str:
+def _to_day_key(event: Event, day: date) -> str:
     return day.isoformat() if event.dates else week.DAYS[day.weekday()]
 
 

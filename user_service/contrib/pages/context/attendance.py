@@ -31,9 +31,12 @@ class AttendeeRow(NamedTuple):
 
 
 def build_attendance_context(
-    aggregate: EventAggregate, email: str, language: str, changed_date: str = ""
+    aggregate: EventAggregate, email: str, language: str, accepted_date: str = ""
 ) -> dict[str, Any]:
-    """Return the meeting as the recipient `email` sees it. Organizers cannot decline: they cancel or reschedule."""
+    """Return the meeting as the recipient `email` sees it. Organizers cannot decline: they cancel or reschedule.
+
+    `accepted_date` is the ISO date of a series that the recipient has just accepted again. Its row stays visible.
+    """
     event = aggregate.event
     declined = list(aggregate.declined_participants.values())
     credentials = Credentials(notification_email=email)
@@ -57,7 +60,7 @@ def build_attendance_context(
         "meeting_time": format_meeting_time(event, timezone_name, language) if event.slot else "",
         "attendees": attendees,
         "has_declined": bool(attendees) and all(attendee.has_declined for attendee in attendees),
-        "show_later_dates": any(row.is_declined or row.value == changed_date for row in later_dates),
+        "show_later_dates": any(row.is_declined or row.value == accepted_date for row in later_dates),
         "is_subscribed": email in aggregate.recipients or any(other.notification_email == email for other in declined),
     }
 

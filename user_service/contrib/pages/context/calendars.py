@@ -60,7 +60,7 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     is_oauth = calendar.kind in OAUTH_KINDS
     was_never_connected = calendar.state == SyncStatus.WAITING and calendar.next_sync is None
     needs_consent = is_oauth and (calendar.state == SyncStatus.REFUSED or was_never_connected)
-    # Uploads are parsed again every day too, but that is not shown, because their content does not change.
+    # An upload never changes, so the page shows neither "Read now" nor its next sync, although it is parsed daily.
     can_sync = (is_oauth or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)) and not needs_consent
     # The calendars of a CalDAV account can be chosen once it has been synced.
     has_choices = is_oauth or (calendar.kind == CalendarKind.CALDAV and calendar.as_of is not None)

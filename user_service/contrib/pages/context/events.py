@@ -191,15 +191,20 @@ class EventPageContext:
         }
 
     def _build_links_context(self) -> dict[str, Any]:
-        """The personal link and the subscriptions. A logged-in user only gets what the login does not provide."""
+        """The personal link, the email subscription and the calendar feed.
+
+        A logged-in user gets no personal link if the login identifies them, and is not offered emails that they
+        already receive.
+        """
         aggregate, caller, key = self.aggregate, self.credentials.caller, self.credentials.key
         is_logged_in = bool(caller and caller.email)
-        user_participant = Credentials(caller=caller).get_own_participant(aggregate)
+        logged_in_participant = Credentials(caller=caller).get_own_participant(aggregate)
         if self.event.is_booking:
             needs_personal_link = not is_logged_in
         else:  # on pages, only the key identifies the organizer of a poll
-            needs_personal_link = self.is_organizer or user_participant is None or user_participant != self.participant
-        gets_email = bool(user_participant and user_participant.notification_email)
+            is_identified_by_login = logged_in_participant is not None and logged_in_participant == self.participant
+            needs_personal_link = self.is_organizer or not is_identified_by_login
+        gets_email = bool(logged_in_participant and logged_in_participant.notification_email)
         # Without a login, any visitor of a booking may be one of its attendees.
         takes_part = bool(self.participant) or self.is_organizer or (self.event.is_booking and not is_logged_in)
         can_email = subscriptions.is_available()

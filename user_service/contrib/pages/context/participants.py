@@ -30,7 +30,10 @@ class ParticipantRow:
 def build_participant_rows(
     aggregate: EventAggregate, credentials: Credentials, tz: ZoneInfo, now: datetime, language: str
 ) -> list[ParticipantRow]:
-    """Return a row for each participant. Only they and the organizer see which dates of a series they declined."""
+    """Return a row for each participant.
+
+    The dates of a series that a participant has declined are only shown to that participant and to the organizer.
+    """
     event = aggregate.event
     outdated_names = get_unconfirmed_names(aggregate, now)
     visitor = credentials.get_own_participant(aggregate)

@@ -27,7 +27,10 @@ class LoginForm(SerializerForm):
     caller: Caller
 
     def clean_token(self) -> str:
-        """Check that the token belongs to a user. Throttled and ServiceUnavailable propagate, as it may be valid."""
+        """Check that the token belongs to a user.
+
+        Throttled and ServiceUnavailable do not become field errors, because the token may be valid.
+        """
         token: str = self.cleaned_data["token"]
         try:
             self.caller = authenticate_token(token)

@@ -58,7 +58,7 @@ class EventForm(SerializerForm):
     """The fields of an event.
 
     If the data has `month`, the visitor is only paging through the date picker: the form then shows the input so far,
-    without validating it.
+    without validating it. `month` is the ISO date on which the page of the picker starts, or empty for today.
     """
 
     title = forms.CharField(
@@ -183,7 +183,7 @@ class EventForm(SerializerForm):
         }
 
     def _build_other_hours(self, days_field: str, days: Iterable[str]) -> list[dict[str, str]]:
-        """Return the weekend hours, and any other hours that were set through the API."""
+        """Return the API's `other_hours`: the weekend hours, and the stored entries that the form does not show."""
         weekend_hours = {"start": self.cleaned_data["weekend_start"], "end": self.cleaned_data["weekend_end"]}
         stored_hours = self.initial.get("other_hours", {})
         day_key = "date" if days_field == "dates" else "day"
@@ -207,7 +207,8 @@ class EventForm(SerializerForm):
     def resolve_deadline(self, event: Event, changed_fields: Collection[str]) -> int | None:
         """Return the deadline in minutes since the epoch, or None if it is empty, unchanged or out of range.
 
-        A new time zone changes the deadline too, because it is a local time. One that is out of range adds an error.
+        The form shows the deadline as a local time, so a new time zone also changes it. A deadline that is out of range
+        adds an error to the form.
         """
         deadline = self.cleaned_data["closes_at"]
         if not deadline or {"closes_at", "timezone"}.isdisjoint(changed_fields):

@@ -30,7 +30,10 @@ class OverridesForm(SerializerForm):
     edit: Callable[[Overrides], Overrides]
 
     def check_version(self, stored: User) -> None:
-        """Raise PreconditionFailed if the overrides have changed since then, unless this change is already applied."""
+        """Raise PreconditionFailed if the overrides have changed since the page was rendered.
+
+        An outdated form is accepted if it changes nothing, as when it is submitted twice.
+        """
         is_current = self.cleaned_data["version"] == overrides_etag(stored)
         if not is_current and self.edit(stored.overrides) != stored.overrides:
             message = gettext(

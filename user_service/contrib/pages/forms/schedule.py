@@ -47,7 +47,7 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
         return ScheduleRequest(replace(event, slot=None, series=None), if_free=None)
 
     start, _, rest = data.get("slot", "").partition("/")
-    end, *names_or_dates = rest.split("/")
+    end, *names_or_dates = rest.split("/")  # participant names for a single meeting, skipped dates for a series
     if_free: ParticipantSelection
     if start:
         if_free = [*names_or_dates, *_get_unseen_names(data, aggregate)]

@@ -107,7 +107,7 @@ class CalendarsPageView(PageView):
                 ],
                 feed_url=build_feed_url(self.request, user),
             )
-        # Render before the policy is built, because it lists the inline styles that have been rendered so far.
+        # Render first: the Content-Security-Policy below only allows inline styles that have already been rendered.
         response = render(self.request, self.template_name, context, status=status)
         response.headers["Cache-Control"] = "no-store"  # the form may contain the secret URL of a feed
         # Adding an account redirects to its provider, and CSP `form-action` applies to redirects too.
@@ -144,7 +144,8 @@ class ConnectCallbackView(PageView):
         consent = connections.consume_consent(request, _validate_provider(kwargs["kind"]))
         email = require_user_access(request, consent.email)
         _require_owner(request, email, ONLY_OWNER_CONNECTS)
-        if connections.complete_consent(consent):
+        wants_to_choose_calendars = connections.complete_consent(consent)
+        if wants_to_choose_calendars:
             return HttpResponseRedirect(f"{calendars_path(email)}?{urlencode({'choose': consent.calendar_name})}")
         return HttpResponseRedirect(f"{calendars_path(email)}#saved")
 

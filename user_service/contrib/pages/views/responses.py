@@ -52,7 +52,8 @@ class EventDetailView(EventPageView):
         form = ResponseForm(
             initial={
                 "name": name,
-                "before": name or request.GET.get("as", ""),  # a tab whose participant was removed stays blank
+                # A tab keeps sending the name of a removed participant, so that it does not switch to another one.
+                "before": name or request.GET.get("as", ""),
                 "timezone": tz.key,
                 "asked_in": aggregate.event.timezone,
                 "shown": " ".join(encode_selection(aggregate.event, selection)),
@@ -111,7 +112,8 @@ class EventDetailView(EventPageView):
 
         event = aggregate.event
         response_input = self._build_response_input(aggregate, form_state)
-        if self.request.GET.get("person") == "" and credentials.is_organizer(event):
+        is_adding_participant = self.request.GET.get("person") == ""
+        if is_adding_participant and credentials.is_organizer(event):
             return add_participant(event.id, name, response_input, credentials)
         return save_own_response(event.id, name, response_input, credentials, previous_name=data["before"])
 

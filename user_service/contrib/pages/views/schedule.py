@@ -39,7 +39,8 @@ class ScheduleView(ConfirmView):
         require_organizer(request, event)
         if event.series and ("skip" in request.POST or "hold" in request.POST):
             return self._toggle_date(aggregate, event.series)
-        if event.is_booking and not ("drop" in request.POST or request.POST.get("slot")):
+        is_typed_time = "drop" not in request.POST and not request.POST.get("slot")
+        if event.is_booking and is_typed_time:
             return submit_reschedule_form(request, aggregate)
 
         try:
@@ -114,7 +115,7 @@ class ScheduleView(ConfirmView):
     def _get_series_confirmation(
         self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection
     ) -> Confirmation | None:
-        """Return a confirmation if the series has a date on which it lacks a needed participant, or everyone.
+        """Return a confirmation if, on some date of the series, a needed participant is not free or nobody is.
 
         A participant is needed if they are required or in `if_free`. The suggestion has already shown which other
         participants are missing.

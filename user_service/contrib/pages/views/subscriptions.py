@@ -29,7 +29,8 @@ from user_service.contrib.pages.views.attendance import (
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
 
 
-# Email clients post the one-click unsubscribe without a CSRF token, and browsers send no event key across sites.
+# Email clients post the one-click unsubscribe without a CSRF token. A forged request cannot use the visitor's key,
+# because browsers do not send its SameSite cookie with a cross-site POST.
 @method_decorator(csrf_exempt, name="dispatch")
 class SubscriptionView(ConfirmView):
     """Request a subscription, confirm it (`?token=`), or decline the meeting or unsubscribe (`?stop=`)."""
@@ -100,7 +101,7 @@ class SubscriptionView(ConfirmView):
                 participant_key=_get_participant_key(aggregate, credentials.key),
             )
             subscriptions.request_subscription(event, subscription)
-        else:
+        else:  # an unidentified visitor of a booking, who may be an attendee without the link to decline
             subscriptions.resend_unsubscribe_link(aggregate, email)
 
         text = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
@@ -112,7 +113,10 @@ class SubscriptionView(ConfirmView):
 
 
 def _get_participant_key(aggregate: EventAggregate, key: str | None) -> str:
-    """Return the key if it belongs to a participant, or else "". That of a logged-in user may belong to nobody."""
+    """Return the key if it belongs to a participant, or else "".
+
+    A participant who is identified by their login may have a key cookie that matches no participant.
+    """
     return key if key and Credentials(key=key).get_own_participant(aggregate) else ""
 
 
