@@ -31,7 +31,7 @@ EVERYONE, WITH_LINK, ORGANIZER, PERSON, TOKEN = (
 SCOPES = (Scope.SELF, Scope.FREEBUSY, Scope.READ_USERS, Scope.WRITE_USERS)
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}
 # These redirect to a login or calendar provider, and show nothing.
-ELSEWHERE = ("/login/", "/connect/", "/nothing")
+PROVIDER_REDIRECTS = ("/login/", "/connect/", "/nothing")
 
 
 class Row(NamedTuple):
@@ -136,7 +136,7 @@ def is_permitted(
 def test_access_matches_the_documented_table(
     callers: list[Caller], others: dict[str, str], system: dict[str, Service]
 ) -> None:
-    redis, wrong = django_redis.get_redis_connection(), []
+    redis, mismatches = django_redis.get_redis_connection(), []
     with requests.Session() as session:
         for caller, row in product(callers, TABLE):
             redis.delete(keys.rate_limit(ANN))  # this many requests would exceed the rate limit
@@ -148,9 +148,9 @@ def test_access_matches_the_documented_table(
                 is_own = values is not others
                 is_seen = is_permitted(session, system[service].url, row.endpoint, values, caller.request_kwargs)
                 if is_seen != may_see(caller, row, is_own=is_own):
-                    wrong.append(f"{caller.name}, {row.endpoint}, {service}, own: {is_own}, seen: {is_seen}")
+                    mismatches.append(f"{caller.name}, {row.endpoint}, {service}, own: {is_own}, seen: {is_seen}")
 
-    assert wrong == []
+    assert mismatches == []
 
 
 def get_services(endpoint: str) -> list[str]:
@@ -173,13 +173,13 @@ PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["
 def test_table_lists_every_readable_endpoint(service: str, root: str, system: dict[str, Service]) -> None:
     missing = []
     for path in sorted({route.path for route in get_routes(service)}):
-        if path.startswith(ELSEWHERE) or any(build_pattern(row.endpoint).fullmatch(path) for row in TABLE):
+        if path.startswith(PROVIDER_REDIRECTS) or any(build_pattern(row.endpoint).fullmatch(path) for row in TABLE):
             continue
         response = requests.get(
             system[service].url + path, headers=auth_headers(root), timeout=30, allow_redirects=False
         )
-        is_form_alone = response.status_code == 405 or response.headers.get("Location") == path.rpartition("/")[0]
-        if not is_form_alone:
+        is_form_target = response.status_code == 405 or response.headers.get("Location") == path.rpartition("/")[0]
+        if not is_form_target:
             missing.append(path)
 
     assert missing == []

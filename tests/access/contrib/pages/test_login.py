@@ -148,9 +148,9 @@ def test_other_services_redirect_to_the_login_of_user_service(system: dict[str, 
 
     redirect = requests.get(service + next_url, timeout=30, allow_redirects=False)
     assert (redirect.status_code, redirect.headers["Location"]) == (302, f"/login?next={quote(next_url, safe='')}")
-    further = requests.get(service + redirect.headers["Location"], timeout=30, allow_redirects=False)
+    second_redirect = requests.get(service + redirect.headers["Location"], timeout=30, allow_redirects=False)
 
-    assert (further.status_code, further.headers["Location"]) == (
+    assert (second_redirect.status_code, second_redirect.headers["Location"]) == (
         302,
         f"{login}?next={quote(service + next_url, safe='')}",
     )
@@ -216,9 +216,9 @@ def test_logout_ends_the_session_and_keeps_the_token(ann: str, browser: Browser)
     session = browser(ann)
     cookie_value = session.cookies[authentication.SESSION_COOKIE].value
 
-    out = submit_form(session, "/logout", "/login")
+    response = submit_form(session, "/logout", "/login")
 
-    assert (out.status_code, out["Location"]) == (302, "/login")
+    assert (response.status_code, response["Location"]) == (302, "/login")
     assert session.cookies[authentication.SESSION_COOKIE].value == ""
     assert Client().get("/me", headers={"Cookie": f"{authentication.SESSION_COOKIE}={cookie_value}"}).status_code == 401
     assert Client().get("/me", headers={"Authorization": f"Bearer {ann}"}).status_code == 200
@@ -380,9 +380,9 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(
         ann_browser.get(page)
     assert ann_browser.get("/start").text.count(">Lunch") == 2
 
-    left = submit_form(ann_browser, "/logout", "/login", **({"forget": "on"} if forget else {}))
+    response = submit_form(ann_browser, "/logout", "/login", **({"forget": "on"} if forget else {}))
 
-    deleted = {(cookie.key, cookie["path"]) for cookie in left.cookies.values() if cookie["max-age"] == "0"}
+    deleted = {(cookie.key, cookie["path"]) for cookie in response.cookies.values() if cookie["max-age"] == "0"}
     assert deleted == (
         {(f"w2meet_event{part}", page) for part in ("", "_clock", "_others") for page in pages} if forget else set()
     )

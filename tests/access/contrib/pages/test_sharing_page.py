@@ -9,7 +9,7 @@ from django.test import Client
 
 from tests.support.access import ANN, BOB, APIRequest
 
-OWN = "http://testserver"
+OWN_ORIGIN = "http://testserver"
 WEEK = f"/week/{ANN}"
 
 
@@ -32,7 +32,7 @@ def get_form_data(page: Any) -> dict[str, Any]:
 
 def submit(visitor: Client, path: str, **changes: Any) -> Any:
     """Submit the form of a page as a browser does."""
-    return visitor.post(path, get_form_data(visitor.get(path)) | changes, headers={"Origin": OWN})
+    return visitor.post(path, get_form_data(visitor.get(path)) | changes, headers={"Origin": OWN_ORIGIN})
 
 
 def fetch_sharing(visitor: Client) -> Any:
@@ -100,12 +100,12 @@ def test_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRe
     form = get_form_data(visitor.get(WEEK))
     api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB]})
 
-    stale = visitor.post(WEEK, form | {"rule": "nobody"}, headers={"Origin": OWN})
+    stale = visitor.post(WEEK, form | {"rule": "nobody"}, headers={"Origin": OWN_ORIGIN})
 
     assert stale.status_code == 412
     rows = re.findall(r"<th scope=\"row\">(.*?)</th><td>(.*?)</td><td>(.*?)</td>", stale.content.decode())
     assert rows[-1] == ("Who can see it ≠", f"Only these people: {BOB}", "Nobody")
-    assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN}).status_code == 302
+    assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN}).status_code == 302
     assert fetch_sharing(visitor)["rule"] == "nobody"
 
 
@@ -115,7 +115,7 @@ def test_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:
     for name in ("rule", "people", "is_default"):
         del form[name]
 
-    assert visitor.post(WEEK, form, headers={"Origin": OWN}).status_code == 302
+    assert visitor.post(WEEK, form, headers={"Origin": OWN_ORIGIN}).status_code == 302
     assert fetch_sharing(visitor) == {"rule": "list", "people": [BOB]}
 
 

@@ -12,12 +12,12 @@ from tests.support.factories import ALWAYS, StoreUser
 from tests.support.queries import WEEK
 from tests.support.servers import Service
 
-Heat = Callable[..., Any]
+GetHeatmap = Callable[..., Any]
 MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}
 
 
 @pytest.fixture
-def get_heatmap(client: APIClient, users: Service) -> Heat:
+def get_heatmap(client: APIClient, users: Service) -> GetHeatmap:
     """Return a function that sends GET /availability/heatmap and checks the status: 200 by default."""
 
     def send_query(*attendees: str, status: int = 200, **params: Any) -> Any:
@@ -33,7 +33,7 @@ def hours(result: Any) -> dict[str, Any]:
     return {hour["start"]: hour for day in result["days"] for hour in day["hours"]}
 
 
-def test_each_hour_has_counts_and_names_of_free_attendees(store_user: StoreUser, get_heatmap: Heat) -> None:
+def test_each_hour_has_counts_and_names_of_free_attendees(store_user: StoreUser, get_heatmap: GetHeatmap) -> None:
     ann, raj = store_user("ann", "monday 09-12"), store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 
     result = get_heatmap(ann, raj, **MONDAY)
@@ -56,7 +56,7 @@ def test_each_hour_has_counts_and_names_of_free_attendees(store_user: StoreUser,
     assert day["hours"][13]["missing"] == [ann, raj]
 
 
-def test_get_and_post_return_the_same(store_user: StoreUser, get_heatmap: Heat, client: APIClient) -> None:
+def test_get_and_post_return_the_same(store_user: StoreUser, get_heatmap: GetHeatmap, client: APIClient) -> None:
     ann = store_user("ann", "monday 09-12")
 
     posted = client.post("/availability/heatmap", {"attendees": [ann], **MONDAY}, format="json")
@@ -69,13 +69,15 @@ def test_names_are_compressed_for_clients_that_want_it(store_user: StoreUser, us
     query = {"attendees": store_user("ann", "monday 09-12"), **MONDAY}
 
     plain = Client().get("/availability/heatmap", query)
-    packed = Client().get("/availability/heatmap", query, headers={"Accept-Encoding": "gzip"})
+    compressed = Client().get("/availability/heatmap", query, headers={"Accept-Encoding": "gzip"})
 
     assert "Content-Encoding" not in plain
-    assert gzip.decompress(packed.content) == plain.content
+    assert gzip.decompress(compressed.content) == plain.content
 
 
-def test_days_follow_the_time_zone_and_hours_are_cut_by_the_window(store_user: StoreUser, get_heatmap: Heat) -> None:
+def test_days_follow_the_time_zone_and_hours_are_cut_by_the_window(
+    store_user: StoreUser, get_heatmap: GetHeatmap
+) -> None:
     ann = store_user("ann", *ALWAYS)
 
     result = get_heatmap(ann, start="2026-11-23T17:00:00Z", end="2026-11-23T19:00:00Z", timezone="Asia/Kathmandu")
@@ -86,7 +88,7 @@ def test_days_follow_the_time_zone_and_hours_are_cut_by_the_window(store_user: S
     ]
 
 
-def test_quorum_minutes_count_only_required_attendees(store_user: StoreUser, get_heatmap: Heat) -> None:
+def test_quorum_minutes_count_only_required_attendees(store_user: StoreUser, get_heatmap: GetHeatmap) -> None:
     ann, bob, cyd = (
         store_user("ann", "monday 09-10"),
         store_user("bob", "monday 09-11"),
@@ -114,7 +116,7 @@ def test_quorum_minutes_need_someone_of_each_pool(store_user: StoreUser, client:
     assert [hour["quorum_minutes"] for hour in response.json()["days"][0]["hours"][9:13]] == [0, 60, 60, 0]
 
 
-def test_names_false_returns_only_counts(store_user: StoreUser, get_heatmap: Heat) -> None:
+def test_names_false_returns_only_counts(store_user: StoreUser, get_heatmap: GetHeatmap) -> None:
     ann, bob = store_user("ann", "monday 09-10"), store_user("bob", "tuesday 09-10")
 
     result = get_heatmap(ann, bob, names="false", **MONDAY)
@@ -131,7 +133,7 @@ def test_names_false_returns_only_counts(store_user: StoreUser, get_heatmap: Hea
     assert "blockers" not in result
 
 
-def test_reason_for_no_common_time_is_returned(store_user: StoreUser, get_heatmap: Heat) -> None:
+def test_reason_for_no_common_time_is_returned(store_user: StoreUser, get_heatmap: GetHeatmap) -> None:
     ann, bob = store_user("ann", "monday 09-10"), store_user("bob", "tuesday 09-10")
 
     result = get_heatmap(ann, bob, **WEEK)

@@ -32,7 +32,7 @@ def send_query(stub_server: StubServer, client: APIClient, monkeypatch: pytest.M
     """
     monkeypatch.setattr(clients.user_client, "base_url", stub_server.url)
 
-    def read(statuses: SyncStatuses, kind: str = "html", partial: Sequence[str] = (), **params: Any) -> str:
+    def get_text(statuses: SyncStatuses, kind: str = "html", partial: Sequence[str] = (), **params: Any) -> str:
         timezones = {"UTC": dict.fromkeys(statuses, FREE)}
         body = {"timezones": timezones, "unknown": [], "calendars": statuses, "partial": partial}
         stub_server.behave = respond_with(body)
@@ -40,7 +40,7 @@ def send_query(stub_server: StubServer, client: APIClient, monkeypatch: pytest.M
         assert response.status_code == 200, response.content
         return " ".join(unescape(re.sub(r"<style>.*?</style>|<[^>]+>", " ", response.text, flags=re.DOTALL)).split())
 
-    return read
+    return get_text
 
 
 def test_up_to_date_calendars_have_no_note(send_query: GetText) -> None:
@@ -120,7 +120,7 @@ def test_real_calendar_that_has_not_been_synced_is_mentioned(
 
 
 @pytest.mark.parametrize(
-    ("body", "words"),
+    ("body", "reason"),
     [
         (None, "usually not free then"),
         ({"overrides/2026-11-23": {"intervals": []}}, "not free on these dates"),
@@ -136,7 +136,7 @@ def test_real_calendar_that_has_not_been_synced_is_mentioned(
     ],
 )
 def test_page_shows_why_a_blocker_is_unavailable(
-    body: Any, words: str, users: Service, store_user: StoreUser, client: APIClient
+    body: Any, reason: str, users: Service, store_user: StoreUser, client: APIClient
 ) -> None:
     ann = store_user("ann", *(["monday 09-12"] if body else []))
     for path, content in (body or {}).items():
@@ -145,4 +145,4 @@ def test_page_shows_why_a_blocker_is_unavailable(
 
     page = client.get("/heatmap", {"attendees": group, **WEEK})
 
-    assert f"<li><b>Ann</b>: {words}</li>" in page.text
+    assert f"<li><b>Ann</b>: {reason}</li>" in page.text

@@ -30,14 +30,14 @@ from tests.support.queries import WEEK
 from tests.support.servers import HOST, Service, free_port
 
 PATH, API = "/heatmap", "/availability/heatmap"
-OTHERS = {"user-service": "https://week.example.org", "suggestion-service": "https://find.example.org"}
+PUBLIC_URLS = {"user-service": "https://week.example.org", "suggestion-service": "https://find.example.org"}
 MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}
 CELL = re.compile(r'<a class="h\d[^"]*" href="#([^"]+)"')
 DETAILS = re.compile(r'<a id="(who-\d+)" hidden></a>\s*<section>(.*?)</section>')
 
 
-def get_labels(page: str) -> list[str]:
-    """Return the label of each hour."""
+def get_attendee_lists(page: str) -> list[str]:
+    """Return the text of each distinct list of attendees that the hours link to."""
     return [
         " ".join(unescape(re.sub("</?(b|p)>", " ", text)).replace(" :", ":").split())
         for _, text in DETAILS.findall(page)
@@ -81,7 +81,7 @@ def test_a_query_that_the_form_cannot_express_leaves_it_empty(
     assert "errorlist" not in read_markup(page)
 
 
-def test_buffer_of_a_link_counts(store_user: StoreUser, client: APIClient, users: Service) -> None:
+def test_buffer_in_the_url_is_applied(store_user: StoreUser, client: APIClient, users: Service) -> None:
     ann = store_user("ann", "monday 09-12")
     call = {"kind": "busy", "intervals": [{"start": "2026-11-23T09:00:00Z", "end": "2026-11-23T10:00:00Z"}]}
     assert requests.put(f"{users.url}/users/{ann}/calendars/calls", json=call, timeout=30).status_code == 201
@@ -117,7 +117,7 @@ def test_the_form_redirects_to_a_url_that_can_be_shared(store_user: StoreUser, c
     assert len(CELL.findall(client.get(response["Location"]).text)) == 4
 
 
-@override_settings(PUBLIC_URLS=OTHERS)
+@override_settings(PUBLIC_URLS=PUBLIC_URLS)
 def test_links_to_other_pages_carry_the_query(store_user: StoreUser, client: APIClient) -> None:
     query = f"attendees={store_user('ann')}&start=2026-11-23&end=2026-11-24"
 
@@ -138,7 +138,7 @@ def test_hours_with_the_same_attendees_share_their_text(store_user: StoreUser, c
 
     cells = CELL.findall(page)
     assert {name for name, _ in DETAILS.findall(page)} == set(cells)
-    assert get_labels(page) == [
+    assert get_attendee_lists(page) == [
         "0 of 2 free Not free: Ann, Bob",
         "1 of 2 free: Ann Not free: Bob",
         "2 of 2 free: Ann, Bob",
@@ -154,7 +154,7 @@ def test_attendees_who_are_free_for_part_of_an_hour_are_listed_with_minutes(
     page = client.get(PATH, {"attendees": raj, **MONDAY}).text
 
     expected = "0 of 1 free 1 for a part of the hour: Raj (45 minutes)"
-    assert expected in get_labels(page)
+    assert expected in get_attendee_lists(page)
 
 
 def test_the_legend_shows_the_attendee_counts_of_each_color(store_user: StoreUser, client: APIClient) -> None:
@@ -214,7 +214,7 @@ def test_errors_are_shown_in_the_form(client: APIClient, query: str) -> None:
     assert "<script>alert" not in page.text
 
 
-@override_settings(PUBLIC_URLS=OTHERS)
+@override_settings(PUBLIC_URLS=PUBLIC_URLS)
 def test_unknown_attendees_are_listed_above_the_form(store_user: StoreUser, client: APIClient) -> None:
     page = client.get(PATH, {"attendees": [store_user("ann"), "a+b@x.org"], "optional_attendees": "nor@example.org"})
 
@@ -227,8 +227,8 @@ def test_unknown_attendees_are_listed_above_the_form(store_user: StoreUser, clie
 
 @pytest.mark.long
 def test_the_query_is_kept_while_user_service_is_down() -> None:
-    with Service("availability-service", USER_SERVICE_URL=f"http://{HOST}:{free_port()}") as lonely:
-        page = requests.get(f"{lonely.url}{PATH}", {"attendees": "ann@example.org"}, timeout=30)
+    with Service("availability-service", USER_SERVICE_URL=f"http://{HOST}:{free_port()}") as service:
+        page = requests.get(f"{service.url}{PATH}", {"attendees": "ann@example.org"}, timeout=30)
 
     assert page.status_code == 503
     assert "We can’t look up who’s free at the moment." in page.text
@@ -288,8 +288,8 @@ def test_names_false_hides_names_on_the_page(store_user: StoreUser, client: APIC
 
     page = client.get(API, {**query, "format": "html"}).text
 
-    assert ("1 of 1 free: Ann" in get_labels(page)) == (names == "true")
-    assert ("1 of 1 free" in get_labels(page)) == (names == "false")
+    assert ("1 of 1 free: Ann" in get_attendee_lists(page)) == (names == "true")
+    assert ("1 of 1 free" in get_attendee_lists(page)) == (names == "false")
 
 
 def test_errors_of_the_api_are_shown_on_the_page(store_user: StoreUser, client: APIClient) -> None:
@@ -322,4 +322,4 @@ def test_names_are_in_alphabetical_order(store_user: StoreUser, client: APIClien
     page = client.get(PATH, {"attendees": group, **MONDAY}).text
 
     assert "anna, Ben, Élodie and Zoe" in page
-    assert "4 of 4 free: anna, Ben, Élodie, Zoe" in get_labels(page)
+    assert "4 of 4 free: anna, Ben, Élodie, Zoe" in get_attendee_lists(page)

@@ -95,14 +95,16 @@ def test_hours_match_a_count_of_every_minute(
 
 @given(dst_transitions(), st.integers(1, 3 * DAY), st.integers(0, 3 * DAY))
 def test_hours_end_when_the_local_hour_changes(change: tuple[ZoneInfo, int], before: int, after: int) -> None:
-    tz, at = change
-    start, end = at - before, at + after + 1
+    tz, transition = change
+    start, end = transition - before, transition + after + 1
 
     actual = hours_of(Window(start, end, tz))
 
-    walk = [local_time(item, tz).replace(minute=0) for item in range(start, end)]
-    jumps = {start + i for i, (first, two) in enumerate(pairwise(walk), 1) if first != two}
-    borders = {cell.start for cell in actual} - {start}
-    assert jumps <= borders
-    assert all(border in jumps or local_time(border, tz) < local_time(border - 1, tz) for border in borders)
+    local_hours = [local_time(moment, tz).replace(minute=0) for moment in range(start, end)]
+    hour_changes = {start + i for i, (previous, current) in enumerate(pairwise(local_hours), 1) if previous != current}
+    boundaries = {cell.start for cell in actual} - {start}
+    assert hour_changes <= boundaries
+    assert all(
+        boundary in hour_changes or local_time(boundary, tz) < local_time(boundary - 1, tz) for boundary in boundaries
+    )
     assert len(list(groupby(actual, key=lambda cell: cell.start))) == len(actual)

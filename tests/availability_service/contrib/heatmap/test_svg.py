@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from itertools import pairwise
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -23,6 +23,15 @@ MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}
 PATH = "/availability/heatmap"
 STYLE = Path(common.contrib.pages.__file__).parent / "static/common/heat.css"
 COLORS = re.compile(r"\.heat \.h(\d) { fill: (#\w{6}); background-color: \2; color: (#\w{6}); }")
+
+
+class Area(NamedTuple):
+    """The rectangle of an hour, relative to the first day and including the line after it."""
+
+    left: float
+    top: float
+    width: float
+    height: float
 
 
 @pytest.fixture
@@ -43,13 +52,14 @@ def get_hours(image: ET.Element) -> list[ET.Element]:
     return [group for group in image.iter("g") if group.find("title") is not None]
 
 
-def get_areas(image: ET.Element) -> list[tuple[float, float, float, float]]:
-    """Return left, top, width and height of each hour, relative to the first day and including the line after it."""
-    actual = []
+def get_areas(image: ET.Element) -> list[Area]:
+    areas = []
     for group in get_hours(image):
         sides = {name: float(value) for name, value in group.find("rect").attrib.items()}  # type: ignore[union-attr]
-        actual.append((sides["x"] - LEFT_MARGIN, sides["y"] - HEADER_HEIGHT, sides["width"] + 1, sides["height"] + 1))
-    return actual
+        areas.append(
+            Area(sides["x"] - LEFT_MARGIN, sides["y"] - HEADER_HEIGHT, sides["width"] + 1, sides["height"] + 1)
+        )
+    return areas
 
 
 def test_cells_match_the_json(store_user: StoreUser, draw: Draw, client: APIClient) -> None:
@@ -114,7 +124,7 @@ def test_a_skipped_hour_is_a_gap_and_a_repeated_one_shares_its_row(
     assert rows.total() == cells
     assert rows[row] == cells - 23
     assert all(count == 1 for hour, count in rows.items() if hour != row)
-    assert not overlapping(get_areas(image))
+    assert not find_overlaps(get_areas(image))
 
 
 @pytest.mark.parametrize(
@@ -152,19 +162,22 @@ def test_partial_hour_fills_a_part_of_its_row(store_user: StoreUser, draw: Draw)
 def test_cells_do_not_overlap_at_a_dst_change_of_30_minutes(store_user: StoreUser, draw: Draw, start: str) -> None:
     end = start.replace("04-04", "04-06").replace("10-03", "10-05")
 
-    assert not overlapping(
+    assert not find_overlaps(
         get_areas(draw(store_user("ann", *ALWAYS), start=start, end=end, timezone="Australia/Lord_Howe"))
     )
 
 
-def overlapping(actual: list[tuple[float, float, float, float]]) -> list[Any]:
-    """Return the pairs of successive hours that overlap in the image."""
+def find_overlaps(areas: list[Area]) -> list[tuple[Area, Area]]:
+    """Return the pairs of successive hours that overlap in the image by more than a rounding error."""
+    tolerance = 0.02
     return [
-        (item, two)
-        for item, two in pairwise(actual)
-        if item[0] + item[2] > two[0] + 0.02 and two[0] + two[2] > item[0] + 0.02
-        and item[1] + item[3] > two[1] + 0.02 and two[1] + two[3] > item[1] + 0.02
-    ]  # fmt: skip
+        (first, second)
+        for first, second in pairwise(areas)
+        if first.left + first.width > second.left + tolerance
+        and second.left + second.width > first.left + tolerance
+        and first.top + first.height > second.top + tolerance
+        and second.top + second.height > first.top + tolerance
+    ]
 
 
 @pytest.mark.parametrize("days", [1, 7, 8, 9, 92])
@@ -176,8 +189,8 @@ def test_image_fits_a_phone_and_shows_all_days(store_user: StoreUser, draw: Draw
     assert width <= 400
     assert len(get_hours(image)) == days * 24
     assert all(
-        x + LEFT_MARGIN + across <= width + 1 and y + HEADER_HEIGHT + down <= height
-        for x, y, across, down in get_areas(image)
+        area.left + LEFT_MARGIN + area.width <= width + 1 and area.top + HEADER_HEIGHT + area.height <= height
+        for area in get_areas(image)
     )
     assert len(ET.tostring(image)) < 1_000_000
 

@@ -36,11 +36,11 @@ def test_the_page_lists_calendars_that_may_be_out_of_date(
     result: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     readings = {ANN: [MONDAY, TUESDAY], BOB: [None, None]}
-    with StubServer() as neighbour:
-        monkeypatch.setattr(clients.availability_client, "base_url", neighbour.url)
-        neighbour.behave = respond_with(result | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
+    with StubServer() as stub_server:
+        monkeypatch.setattr(clients.availability_client, "base_url", stub_server.url)
+        stub_server.behave = respond_with(result | {"calendars": [MONDAY, [ANN], [BOB], [ANN], readings]})
         outdated = page_text(find(attendees=[ANN, BOB]))
-        neighbour.behave = respond_with(result | {"calendars": [MONDAY, [], [], [], {}]})
+        stub_server.behave = respond_with(result | {"calendars": [MONDAY, [], [], [], {}]})
         up_to_date = page_text(find(attendees=[ANN, BOB]))
 
     assert (

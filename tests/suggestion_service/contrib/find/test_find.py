@@ -115,13 +115,13 @@ def test_the_form_redirects_to_a_url_with_the_parameters_of_the_api(two_attendee
         "&duration=30&prefer=best&align=15&limit=5"
     )
     page = Client().get(response["Location"])
-    programs = Client().get(response["Location"].replace("/find", "/suggestions") + "&stretches=true").json()
-    assert len(rows(page)) == len(programs["suggestions"]) == 1
+    api_result = Client().get(response["Location"].replace("/find", "/suggestions") + "&stretches=true").json()
+    assert len(rows(page)) == len(api_result["suggestions"]) == 1
     assert f">\n{ANN}\n{BOB}</textarea>" in page.text
     assert 'value="2030-01-13"' in page.text
 
 
-def test_buffer_of_a_link_counts(two_attendees: list[str], users: Service, find: Find) -> None:
+def test_buffer_in_the_url_is_applied(two_attendees: list[str], users: Service, find: Find) -> None:
     call = {"kind": "busy", "intervals": [{"start": "2030-01-07T08:00:00Z", "end": "2030-01-07T09:00:00Z"}]}
     assert requests.put(f"{users.url}/users/{ANN}/calendars/calls", json=call, timeout=30).status_code == 201
 

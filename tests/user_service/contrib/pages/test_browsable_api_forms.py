@@ -9,7 +9,7 @@ from common.api.emails import MAX_EMAILS
 from tests.support.pages import BROWSER
 
 ANN = "/users/ann@example.org"
-OWN, FOREIGN = "http://testserver", "http://evil.example"
+OWN_ORIGIN, FOREIGN_ORIGIN = "http://testserver", "http://evil.example"
 
 
 def submit(client: APIClient, path: str, headers: dict[str, str], **fields: str) -> Any:
@@ -20,7 +20,7 @@ def submit(client: APIClient, path: str, headers: dict[str, str], **fields: str)
 def test_form_of_the_browsable_api_creates_a_user(client: APIClient) -> None:
     fields = {"email": "eve@example.org", "name": "Eve", "timezone": "", "csrfmiddlewaretoken": "x"}
 
-    response = submit(client, "/users?limit=5", {"Origin": OWN}, **fields)
+    response = submit(client, "/users?limit=5", {"Origin": OWN_ORIGIN}, **fields)
 
     assert (response.status_code, response["Location"]) == (201, "/users/eve@example.org")
     assert client.get("/users/eve@example.org").json()["timezone"] == "UTC"
@@ -35,8 +35,8 @@ def test_sec_fetch_site_replaces_a_missing_origin(client: APIClient, site: str) 
     "headers",
     [
         {},
-        {"Origin": FOREIGN},
-        {"Origin": FOREIGN, "Sec-Fetch-Site": "same-origin"},
+        {"Origin": FOREIGN_ORIGIN},
+        {"Origin": FOREIGN_ORIGIN, "Sec-Fetch-Site": "same-origin"},
         {"Origin": "null"},
         {"Origin": "http://testserver:81"},
         {"Origin": "http://testserver.evil.example"},
@@ -66,7 +66,7 @@ FORGED = {"email": "eve@example.org", "name": "Eve", "_method": "DELETE"}
 
 
 def test_errors_are_shown_at_their_fields_and_input_is_kept(client: APIClient) -> None:
-    response = submit(client, "/users", {"Origin": OWN}, email="eve", name="Eve <b>", nmae="typo")
+    response = submit(client, "/users", {"Origin": OWN_ORIGIN}, email="eve", name="Eve <b>", nmae="typo")
 
     assert response.status_code == 400
     for text in ("Enter a valid email address.", "Unknown field.", 'value="eve"', 'value="Eve &lt;b&gt;"'):
@@ -75,7 +75,7 @@ def test_errors_are_shown_at_their_fields_and_input_is_kept(client: APIClient) -
 
 
 def test_form_for_an_existing_user_stays_filled_in(client: APIClient, ann: dict[str, Any]) -> None:
-    response = submit(client, "/users", {"Origin": OWN}, email="ann@example.org", name="Another")
+    response = submit(client, "/users", {"Origin": OWN_ORIGIN}, email="ann@example.org", name="Another")
 
     assert response.status_code == 409
     assert 'value="Another"' in response.text
@@ -101,7 +101,7 @@ def test_invalid_raw_data_is_not_shown_larger_than_sent(client: APIClient) -> No
 
 @pytest.mark.long
 def test_list_that_is_too_long_keeps_all_items(client: APIClient) -> None:
-    response = submit(client, "/users/availability/query", {"Origin": OWN}, emails="a\n" * 100_000)
+    response = submit(client, "/users/availability/query", {"Origin": OWN_ORIGIN}, emails="a\n" * 100_000)
 
     assert response.status_code == 400
     area = response.text.partition('name="emails"')[2].partition("</textarea>")[0]
@@ -117,7 +117,7 @@ def test_raw_data_form_contains_the_current_values(client: APIClient, ann: dict[
 
 @pytest.mark.parametrize("content_type", ["application/json", "multipart/form-data", "image/png"])
 def test_unreadable_form_returns_a_page(client: APIClient, content_type: str) -> None:
-    response = client.generic("POST", "/users", "{", content_type, headers={"Accept": BROWSER, "Origin": OWN})
+    response = client.generic("POST", "/users", "{", content_type, headers={"Accept": BROWSER, "Origin": OWN_ORIGIN})
 
     assert response.status_code == (415 if content_type == "image/png" else 400)
     assert response["Content-Type"] == "text/html; charset=utf-8"

@@ -60,7 +60,7 @@ def test_button_leads_to_the_provider_and_back(google: Google) -> None:
     assert not google.grants
 
 
-def follow(browser: Client, response: Any) -> str:
+def give_consent(browser: Client, response: Any) -> str:
     """Give consent at the provider, and return the final redirect."""
     consent = browser.get(response["Location"])["Location"]
     back = requests.get(consent, allow_redirects=False, timeout=30).headers["Location"]
@@ -70,13 +70,13 @@ def follow(browser: Client, response: Any) -> str:
 def test_user_selects_which_google_calendars_to_sync(google: Google, client: APIClient) -> None:
     google.busy = {"primary": [(NINE, NINE + HOUR)], "choir@group.example": [(NINE + 2 * HOUR, NINE + 3 * HOUR)]}
     browser = Client()
-    follow(browser, browser.post(PAGE, {"add": "google", "name": "Mine"}))
+    give_consent(browser, browser.post(PAGE, {"add": "google", "name": "Mine"}))
     sync_due()
     assert 'href="?choose=Mine"' in browser.get(PAGE).content.decode()
 
     # Only now is access to the calendar list requested.
     prompt = browser.get(f"{PAGE}?choose=Mine")
-    assert follow(browser, prompt) == f"{PAGE}?choose=Mine"
+    assert give_consent(browser, prompt) == f"{PAGE}?choose=Mine"
     form = browser.get(f"{PAGE}?choose=Mine").content.decode()
     assert f'value="primary" checked> {ACCOUNT}' in form
     assert 'value="choir@group.example"> Choir' in form
@@ -101,7 +101,7 @@ def test_user_selects_which_microsoft_calendars_to_sync(ann: dict[str, Any], cli
         settings.MICROSOFT_URL = microsoft.url
         microsoft.add(NINE, NINE + HOUR)
         microsoft.add(NINE + 2 * HOUR, NINE + 3 * HOUR, calendar="choir")
-        follow(browser, browser.post(PAGE, {"add": "microsoft", "name": "Mine"}))
+        give_consent(browser, browser.post(PAGE, {"add": "microsoft", "name": "Mine"}))
         sync_due()
         form = browser.get(f"{PAGE}?choose=Mine").content.decode()
         assert 'value="primary" checked> Calendar' in form

@@ -410,7 +410,7 @@ def test_form_keeps_other_hours_that_it_does_not_show(organizer: Client, api_req
     days = [str(monday + timedelta(days=number)) for number in (1, 5, 6)]
     path = create(organizer, dates=days)
     event, key = path.replace("event", "events"), organizer.cookies["w2meet_event"].value
-    hours = [{"date": day, "start": f"1{place}:00", "end": "20:00"} for place, day in enumerate(days)]
+    hours = [{"date": day, "start": f"1{index}:00", "end": "20:00"} for index, day in enumerate(days)]
     assert api_request("PATCH", event, {"other_hours": hours}, key).status_code == 200
 
     form = read_form(organizer.get(f"{path}/change"))

@@ -109,13 +109,13 @@ def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, cli
 
 def test_past_overrides_are_collapsed_and_can_be_removed_together(visitor: Client, client: APIClient) -> None:
     old = [(TODAY - timedelta(days=days)).isoformat() for days in (30, 20)]
-    for date_over in old:
-        client.put(f"{OVERRIDES}/{date_over}", {"intervals": []}, format="json")
+    for past_date in old:
+        client.put(f"{OVERRIDES}/{past_date}", {"intervals": []}, format="json")
     save(visitor, first=day(0))
 
     page = visitor.get(PAGE).content.decode()
-    folded = page.partition("<summary>Past exceptions</summary>")[2]
-    assert [page.count(f'"{day}/{day}"') for day in old] == [folded.count(f'"{day}/{day}"') for day in old]
+    collapsed = page.partition("<summary>Past exceptions</summary>")[2]
+    assert [page.count(f'"{day}/{day}"') for day in old] == [collapsed.count(f'"{day}/{day}"') for day in old]
     assert remove(visitor, f"{old[0]}/{old[1]}").status_code == HTTPStatus.FOUND
 
     assert list(fetch_overrides(client)) == [day(0)]
@@ -127,10 +127,10 @@ def test_today_depends_on_the_time_zone_of_the_user(visitor: Client, client: API
     client.put(f"{OVERRIDES}/2030-07-01", {"intervals": [{"start": "09:00", "end": "10:00"}]}, format="json")
     client.put(f"{OVERRIDES}/2030-07-02", {"intervals": []}, format="json")
 
-    shown, _, folded = visitor.get(PAGE).content.decode().partition("Past exceptions")
+    shown, _, collapsed = visitor.get(PAGE).content.decode().partition("Past exceptions")
 
     assert "2030-07-02/2030-07-02" in shown
-    assert "2030-07-01/2030-07-01" in folded
+    assert "2030-07-01/2030-07-01" in collapsed
     assert "2030-07-01/2030-07-01" not in shown
     assert shown.count('min="2030-07-02"') == 2
 

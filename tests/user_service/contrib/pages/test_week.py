@@ -65,19 +65,19 @@ def test_partly_free_hour_is_kept_until_its_checkbox_is_cleared(
 
     assert save(visitor, name="Anna", sure="renamed").status_code == HTTPStatus.FOUND
     assert fetch_intervals(client) == [half_past]
-    ticked = [place for place in read_form(visitor.get(ANN))["hours"] if place != "0.8/3"]
+    ticked = [cell for cell in read_form(visitor.get(ANN))["hours"] if cell != "0.8/3"]
     save(visitor, hours=ticked)
 
     assert fetch_intervals(client) == [half_past | {"start": "09:00"}]
 
 
 @pytest.mark.parametrize(
-    "place", ["0.8/16", "0.8/", "0.8/3/1/1", "0.24", "7.0", "0.8.3", "-1.2", "0.\N{ARABIC-INDIC DIGIT ONE}"]
+    "cell", ["0.8/16", "0.8/", "0.8/3/1/1", "0.24", "7.0", "0.8.3", "-1.2", "0.\N{ARABIC-INDIC DIGIT ONE}"]
 )
-def test_invalid_hour_is_rejected(visitor: Client, client: APIClient, ann: dict[str, Any], place: str) -> None:
+def test_invalid_hour_is_rejected(visitor: Client, client: APIClient, ann: dict[str, Any], cell: str) -> None:
     before = fetch_intervals(client)
 
-    assert save(visitor, hours=[place]).status_code == HTTPStatus.BAD_REQUEST
+    assert save(visitor, hours=[cell]).status_code == HTTPStatus.BAD_REQUEST
     assert fetch_intervals(client) == before
 
 
