@@ -74,8 +74,8 @@ def _memory_utilization(info: dict[str, Any]) -> float:
 def _probe_writes() -> None:
     """Check that each node accepts writes, without changing data. Raise RedisRejected if one does not.
 
-    The probe is `SET XX`, which only updates an existing key. Its key exists only in a read-only bucket, and there
-    `compare_and_set` fails before it runs the command.
+    The probe is `SET XX`, which only updates an existing key, on the key that marks a bucket as read-only. In a
+    writable bucket that key does not exist, so nothing is set. In a read-only one, `compare_and_set` rejects the write.
     """
     tags = keys.TAGS if settings.REDIS.kind == CLUSTER else keys.TAGS[:1]
     write_all([compare_and_set({}, [command("SET", keys.closed(tag), 1, "XX")]) for tag in tags], HEALTH_ALIAS)

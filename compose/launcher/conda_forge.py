@@ -16,7 +16,8 @@ INSTALLER_LOCK = Path(__file__).parents[1] / "installer.lock"
 
 
 def get_or_install_valkey() -> str:
-    """Return the path of Valkey. Raise the minimum version with each release, so that upgrades download a new one."""
+    """Return the path of Valkey."""
+    # Increase the minimum version with each release of W2Meet, so that an upgrade downloads a new Valkey.
     return get_or_install("valkey-server", "valkey-server>=9.0.3,<10")
 
 

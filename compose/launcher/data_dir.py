@@ -62,6 +62,6 @@ def get_or_create_calendar_key(directory: Path) -> str:
     path.touch(mode=0o600)
     key = path.read_text().strip()
     if not key:
-        key = f"{secrets.token_urlsafe(32)}="
+        key = f"{secrets.token_urlsafe(32)}="  # a Fernet key: 32 bytes in URL-safe base64, with padding
         path.write_text(key)
     return key

@@ -15,6 +15,9 @@ Version = tuple[int, int]
 
 # The first Valkey with the option `--rdb-version-check relaxed`.
 RELAXED_VALKEY = (8, 1)
+# An RDB file starts with the version of its format. Each name has the first Redis that writes that format.
+REDIS_7_2_HEADER = b"REDIS0011"
+REDIS_7_4_HEADER = b"REDIS0012"
 
 
 class ServerInfo(NamedTuple):
@@ -66,9 +69,9 @@ def _get_min_versions(data_dir: Path) -> dict[str, Version]:
     header = _read_snapshot_header(data_dir)
     if header.startswith(b"VALKEY"):
         return {"Valkey": (9, 0)}
-    if header >= b"REDIS0012" and (writer := re.search(rb"redis-ver\D(\d+)\.(\d+)", header)):
+    if header >= REDIS_7_4_HEADER and (writer := re.search(rb"redis-ver\D(\d+)\.(\d+)", header)):
         return {"Redis": (int(writer[1]), int(writer[2])), "Valkey": RELAXED_VALKEY}
-    if header >= b"REDIS0011":
+    if header >= REDIS_7_2_HEADER:
         min_redis = (7, 2)
     elif (data_dir / "appendonlydir").exists():
         # Redis 6.2 ignores this directory. Until the first rewrite, it may hold a file of 6.2 that Redis 7 moved there.

@@ -181,7 +181,7 @@ class Supervisor:
     def _watch_stdout(self) -> None:
         """Shut down when the terminal or pipe that receives the output is closed."""
         poller = select.poll()
-        poller.register(sys.stdout, 0)
+        poller.register(sys.stdout, 0)  # with an empty event mask, poll() reports only errors and hang-ups
         poller.poll()
         self._shut_down_silently()
 

@@ -218,7 +218,9 @@ class _AvailabilityParser:
             self.used_timezones.add(period.timezone)
             self.used_timezones.update(free_time.timezone for free_time in free_times)
             for day, free in expand_free_times(period, free_times).items():
-                if priority_by_date.setdefault(day, priority) == priority:
+                # `dated` is sorted, so the first component that covers a date has its highest priority.
+                highest_priority = priority_by_date.setdefault(day, priority)
+                if priority == highest_priority:
                     overrides[day] = overrides.get(day, 0) | free
         return overrides
 

@@ -88,7 +88,7 @@ class FreeTimeSerializer(StrictSerializer):
     def _hours_match_intervals(self, attrs: Mapping[str, Any]) -> bool:
         if "intervals" not in attrs or self.hours_field not in attrs:
             return False
-        # The bitmask of a day is also that of a week with only a Sunday.
+        # This also works for a single day: `to_grid` reads its bitmask as the Sunday of an otherwise empty week.
         return week.to_grid(attrs["intervals"]) == week.to_grid(attrs[self.hours_field])
 
 
@@ -214,7 +214,8 @@ class AvailabilityBatchSerializer(ServiceSerializer):
         help_text="The sync status of calendars by email: the minute of the oldest sync, whether a sync has failed "
         "recently, whether a calendar was never synced, and the minute at which the coverage of the first one ends.",
     )
-    partial = serializers.ListField(  # type: ignore[assignment]  # the metaclass keeps it apart from the attribute
+    # This does not shadow `Serializer.partial`, because the metaclass removes declared fields from the class.
+    partial = serializers.ListField(  # type: ignore[assignment]
         child=serializers.CharField(),
         required=False,
         help_text="Users with an account or calendar that was only partly synced. Omitted if there are none.",
