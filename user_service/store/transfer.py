@@ -152,7 +152,10 @@ def _replace_users(migration_id: str, commands_by_email: Mapping[str, Sequence[C
                 command("DEL", keys.user(email)),
                 command("DEL", keys.calendars(email)),
                 command("DEL", keys.sync_cache(email)),
-                *(command("ZREM", keys.sync_queue(tag), _sync_queue_member(email, name)) for name in names),
+                *(
+                    command("ZREM", keys.sync_queue(tag), keys.sync_queue_member(email, name.decode()))
+                    for name in names
+                ),
                 command("ZREM", keys.user_index(tag), email),
                 *commands,
             ]
@@ -170,15 +173,11 @@ def _calendar_commands(email: str) -> Iterator[Command]:
     queue = keys.sync_queue(keys.bucket_tag(email))
     for name, record in run(command("HGETALL", keys.calendars(email))).items():
         yield command("HSET", keys.calendars(email), name, record)
-        due_minute = orjson.loads(record).get("next_read")
+        due_minute = orjson.loads(record).get("next_read")  # the stored name of `Calendar.next_sync`
         if due_minute is not None:
-            yield command("ZADD", queue, due_minute * 60, _sync_queue_member(email, name))
+            yield command("ZADD", queue, due_minute * 60, keys.sync_queue_member(email, name.decode()))
     for name, content in run(command("HGETALL", keys.sync_cache(email))).items():
         yield command("HSET", keys.sync_cache(email), name, content)
-
-
-def _sync_queue_member(email: str, calendar_name: bytes) -> str:
-    return f"{email}\n{calendar_name.decode()}"
 
 
 def _copy_other_keys(migration_id: str) -> None:
