@@ -159,7 +159,7 @@ class AvailabilityBatchView(ServiceView):
     def post(self, request: Request) -> Response:
         """Return the availability of up to 10,000 users in a compact form.
 
-        This takes one round trip to Redis. Emails that belong to no user are not an error: `unknown` lists them.
+        The users are read from Redis in bulk. Emails that belong to no user are not an error: `unknown` lists them.
         """
         serializer = self.serializer_class(data=request.data)
         serializer.is_valid(raise_exception=True)
