@@ -13,8 +13,8 @@ from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access import crypto
 
-INVALID = crypto.generate_secret()
-WRONG: dict[str, tuple[str, str, Any]] = {
+INVALID_TOKEN = crypto.generate_secret()
+REQUESTS: dict[str, tuple[str, str, Any]] = {
     "an invalid value": ("GET", "/users?limit=none", None),
     "an unknown parameter": ("GET", f"/users/{ANN}?verbose=1", None),
     "invalid JSON": ("POST", "/users", "{"),
@@ -29,10 +29,10 @@ WRONG: dict[str, tuple[str, str, Any]] = {
 
 
 @pytest.mark.usefixtures("ann")
-@pytest.mark.parametrize("token", [None, INVALID], ids=["no token", "invalid token"])
-@pytest.mark.parametrize("what", WRONG)
-def test_401_wins_in_user_service(what: str, token: str | None, users: Service) -> None:
-    method, path, body = WRONG[what]
+@pytest.mark.parametrize("token", [None, INVALID_TOKEN], ids=["no token", "invalid token"])
+@pytest.mark.parametrize("case", REQUESTS)
+def test_401_wins_in_user_service(case: str, token: str | None, users: Service) -> None:
+    method, path, body = REQUESTS[case]
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     data = body if isinstance(body, str) or body is None else "{}"
 
@@ -56,10 +56,10 @@ INVALID_QUERIES = {
 
 
 @pytest.mark.usefixtures("ann")
-@pytest.mark.parametrize("token", [None, INVALID], ids=["no token", "invalid token"])
-@pytest.mark.parametrize("what", INVALID_QUERIES)
-def test_401_wins_in_the_other_services(what: str, token: str | None, system: dict[str, Service]) -> None:
-    method, query, body = INVALID_QUERIES[what]
+@pytest.mark.parametrize("token", [None, INVALID_TOKEN], ids=["no token", "invalid token"])
+@pytest.mark.parametrize("case", INVALID_QUERIES)
+def test_401_wins_in_the_other_services(case: str, token: str | None, system: dict[str, Service]) -> None:
+    method, query, body = INVALID_QUERIES[case]
     headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"} if token else {}
     for service, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
         url = f"{system[service].url}{path}?{query}".rstrip("?")
@@ -76,7 +76,7 @@ def test_401_wins_in_a_browser(service: str, system: dict[str, Service]) -> None
     path = {"user-service": "/users", "availability-service": "/availability/common"}[service]
 
     response = requests.post(
-        f"{system[service].url}{path}", WRONG["a body that is too large"][2], headers=headers, timeout=30
+        f"{system[service].url}{path}", REQUESTS["a body that is too large"][2], headers=headers, timeout=30
     )
 
     assert (response.status_code, response.headers["Content-Type"]) == (401, "text/html; charset=utf-8")
@@ -96,21 +96,21 @@ def test_valid_tokens_see_the_other_errors(ann: str, system: dict[str, Service])
         assert statuses == [400, 404, 404, 405, 200]
 
 
-UNREADABLE = {
+MALFORMED_HEADERS = {
     "another scheme": "Basic YW5uOmFubg==",
     "no token": "Bearer",
     "an empty token": "Bearer ",
     "two tokens": "Bearer {token} {token}",
     "two headers in one": "Bearer {token}, Bearer {token}",
-    "letters that no token has": "Bearer {token}%00",
-    "letters that are not ASCII": "Bearer {token}é",
-    "one letter too many": f"Bearer {'x' * (MAX_TOKEN_LENGTH + 1)}",
+    "characters that no token has": "Bearer {token}%00",
+    "characters that are not ASCII": "Bearer {token}é",
+    "one character too many": f"Bearer {'x' * (MAX_TOKEN_LENGTH + 1)}",
     "the token alone": "{token}",
     "nothing": "",
 }
 
 
-@pytest.mark.parametrize("header", UNREADABLE.values(), ids=UNREADABLE)
+@pytest.mark.parametrize("header", MALFORMED_HEADERS.values(), ids=MALFORMED_HEADERS)
 def test_malformed_authorization_headers_return_401(header: str, ann: str, api_request: APIRequest) -> None:
     assert_problem(api_request("GET", "/me", Authorization=header.format(token=ann)), 401)
 
@@ -118,10 +118,10 @@ def test_malformed_authorization_headers_return_401(header: str, ann: str, api_r
 @pytest.mark.parametrize("service", ["user-service", "availability-service", "suggestion-service"])
 def test_two_authorization_headers_return_401(service: str, ann: str, system: dict[str, Service]) -> None:
 
-    for others in (ann, INVALID):
+    for second_token in (ann, INVALID_TOKEN):
         connection = http.client.HTTPConnection(system[service].url.removeprefix("http://"), timeout=30)
         connection.putrequest("GET", "/me")
-        for token in (ann, others):
+        for token in (ann, second_token):
             connection.putheader("Authorization", f"Bearer {token}")
         connection.endheaders()
 

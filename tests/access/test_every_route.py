@@ -1,5 +1,7 @@
 """Which routes need credentials: all, except for the few that are listed here."""
 
+from typing import Any
+
 import pytest
 import requests
 
@@ -10,21 +12,23 @@ from tests.support.problems import CONTENT_TYPE
 from tests.support.routes import Route, get_routes
 from tests.support.servers import Service
 
-SECRET = "/users/ann@example.org/bookings/secret"  # a secret URL
-OPEN = {
+SECRET_PATH = "/users/ann@example.org/bookings/secret"  # a secret URL
+PUBLIC_PATHS = {
     *("/", "/health", "/health/live", "/metrics", "/docs", "/schema", "/start"),
     *("/manual", "/manual/common"),
     *("/login", "/login/callback", "/login/provider"),
-    SECRET,
+    SECRET_PATH,
 }
 PAGES = ("/login/tokens", "/logout", "/week", "/find", "/heatmap", "/connect/", "/contacts")
-INVALID = f"w2m_{'0' * 36}"
-BODIES = ("POST", "PUT", "PATCH")
+INVALID_TOKEN = f"w2m_{'0' * 36}"
+METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 
 
-def closed_routes(service: str) -> list[Route]:
+def get_protected_routes(service: str) -> list[Route]:
     """Return the routes that need credentials. Events have their own keys, and separate tests."""
-    return [route for route in get_routes(service) if route.path not in OPEN and not route.path.startswith("/event")]
+    return [
+        route for route in get_routes(service) if route.path not in PUBLIC_PATHS and not route.path.startswith("/event")
+    ]
 
 
 def is_page(route: Route) -> bool:
@@ -32,11 +36,11 @@ def is_page(route: Route) -> bool:
 
 
 @pytest.mark.parametrize("service", SERVICES)
-@pytest.mark.parametrize("token", [None, INVALID])
+@pytest.mark.parametrize("token", [None, INVALID_TOKEN])
 def test_requests_without_a_valid_token_return_401(service: str, token: str | None, system: dict[str, Service]) -> None:
     challenge = 'Bearer realm="w2meet"' + (', error="invalid_token"' if token else "")
     with requests.Session() as session:
-        for route in closed_routes(service):
+        for route in get_protected_routes(service):
             if is_page(route):
                 continue
             url = system[service].url + route.path
@@ -49,16 +53,17 @@ def test_requests_without_a_valid_token_return_401(service: str, token: str | No
 
 @pytest.mark.parametrize("service", SERVICES)
 def test_pages_without_a_session_redirect_to_the_login(service: str, system: dict[str, Service]) -> None:
-    for route in filter(is_page, closed_routes(service)):
+    for route in filter(is_page, get_protected_routes(service)):
         response = requests.request(route.method, system[service].url + route.path, timeout=30, allow_redirects=False)
         location = response.headers.get("Location", "").partition("?")[0]
         assert (response.status_code, location) in {(302, "/login"), (403, ""), (405, "")}, (route, response.text)
 
 
 @pytest.mark.parametrize("service", SERVICES)
-def test_open_routes_ignore_credentials(service: str, system: dict[str, Service]) -> None:
+def test_public_routes_ignore_credentials(service: str, system: dict[str, Service]) -> None:
     for path in sorted(
-        (OPEN & {route.path for route in get_routes(service)}) - {"/login/callback", "/login/provider", SECRET}
+        (PUBLIC_PATHS & {route.path for route in get_routes(service)})
+        - {"/login/callback", "/login/provider", SECRET_PATH}
     ):
         for headers in ({}, {"Authorization": "Bearer nonsense"}):
             response = requests.get(system[service].url + path, headers=headers, timeout=30, allow_redirects=False)
@@ -72,9 +77,13 @@ def test_no_route_returns_a_server_error_to_a_browser(service: str, system: dict
     headers = auth_headers(root) | {"Accept": BROWSER, "Sec-Fetch-Site": "same-origin"}
     with requests.Session() as session:
         for method, path in get_routes(service):
-            if method not in ("GET", "DELETE", *BODIES) or path.startswith(("/login/provider", "/connect/")):
+            if method not in ("GET", "DELETE", *METHODS_WITH_BODY) or path.startswith(("/login/provider", "/connect/")):
                 continue  # there is no provider
-            body = {"json": {}} if method == "PUT" else {"files": {"name": (None, "Ann")}} if method in BODIES else {}
+            body: dict[str, Any] = {}
+            if method == "PUT":
+                body = {"json": {}}
+            elif method in METHODS_WITH_BODY:
+                body = {"files": {"name": (None, "Ann")}}
             url = system[service].url + path
             response = session.request(method, url, headers=headers, timeout=30, allow_redirects=False, **body)
             assert response.status_code < 500, (method, path, response.text)

@@ -10,7 +10,7 @@ from tests.support.problems import assert_problem
 from user_service.access.services.scopes import SCOPE_DESCRIPTIONS
 
 WEEK = {"intervals": [{"day": "tuesday", "start": "09:00", "end": "12:00"}]}
-CALLS: dict[str, tuple[str, str, Any]] = {
+REQUESTS: dict[str, tuple[str, str, Any]] = {
     "read": ("GET", "/users/{email}", None),
     "change": ("PATCH", "/users/{email}", {"name": "Changed"}),
     "read the week": ("GET", "/users/{email}/availability", None),
@@ -20,7 +20,7 @@ CALLS: dict[str, tuple[str, str, Any]] = {
     "delete": ("DELETE", "/users/{email}", None),
 }
 # The scopes that allow each request about another user.
-ON_OTHERS = {
+SCOPES_FOR_OTHERS = {
     "read": {"users:read", "users:write"},
     "change": {"users:write"},
     "read the week": {"freebusy:read", "freebusy:read:all", "users:write"},
@@ -41,27 +41,29 @@ SPELLINGS = [
 
 @pytest.mark.usefixtures("ann", "bob")
 @pytest.mark.parametrize("scope", SCOPE_DESCRIPTIONS)
-@pytest.mark.parametrize("what", CALLS)
+@pytest.mark.parametrize("action", REQUESTS)
 def test_each_scope_allows_only_its_endpoints(
-    what: str, scope: str, create_token: CreateToken, api_request: APIRequest
+    action: str, scope: str, create_token: CreateToken, api_request: APIRequest
 ) -> None:
-    method, path, body = CALLS[what]
+    method, path, body = REQUESTS[action]
     token = create_token(ANN, scope)
-    opens_own = {"self"} | ON_OTHERS[what]
+    scopes_for_own_record = {"self"} | SCOPES_FOR_OTHERS[action]
 
-    others = api_request(method, path.format(email=BOB), token, body)
+    other_response = api_request(method, path.format(email=BOB), token, body)
     own_response = api_request(method, path.format(email=ANN), token, body)
 
-    assert (others.status_code < 300) == (scope in ON_OTHERS[what]), others.content
-    assert others.status_code < 300 or assert_problem(others, 403)
-    assert (own_response.status_code < 300) == (scope in opens_own), own_response.content
+    assert (other_response.status_code < 300) == (scope in SCOPES_FOR_OTHERS[action]), other_response.content
+    assert other_response.status_code < 300 or assert_problem(other_response, 403)
+    assert (own_response.status_code < 300) == (scope in scopes_for_own_record), own_response.content
 
 
 @pytest.mark.usefixtures("bob")
 @pytest.mark.parametrize("email", SPELLINGS)
-@pytest.mark.parametrize("what", ["read", "change", "change the week", "read the sharing", "delete"])
-def test_other_spellings_of_an_email_grant_no_access(what: str, email: str, ann: str, api_request: APIRequest) -> None:
-    method, path, body = CALLS[what]
+@pytest.mark.parametrize("action", ["read", "change", "change the week", "read the sharing", "delete"])
+def test_other_spellings_of_an_email_grant_no_access(
+    action: str, email: str, ann: str, api_request: APIRequest
+) -> None:
+    method, path, body = REQUESTS[action]
 
     assert_problem(api_request(method, path.format(email=email), ann, body), 403)
 

@@ -20,7 +20,7 @@ def share(api_request: APIRequest, token: str, email: str, rule: str, *people: s
     return response
 
 
-def seen(api_request: APIRequest, token: str) -> bool:
+def can_see_bob(api_request: APIRequest, token: str) -> bool:
     """Return whether Bob is visible with this token, and check that all endpoints are consistent."""
     week = api_request("GET", f"/users/{BOB}/availability", token).status_code
     unknown: list[str] = api_request("GET", LOOK_UP, token).json()["unknown"]
@@ -34,26 +34,26 @@ def test_next_owner_of_an_email_inherits_no_sharing(
 ) -> None:
     later = "later@example.org"
     share(api_request, bob, BOB, "list", ANN, later)
-    assert seen(api_request, ann)
+    assert can_see_bob(api_request, ann)
 
     assert api_request("DELETE", f"/users/{ANN}", ann).status_code == 204
     for email in (ANN, later):
         assert api_request("POST", "/users", root, {"email": email, "name": "New"}).status_code == 201
 
-    assert not seen(api_request, create_token(ANN))
-    assert seen(api_request, create_token(later)), "nobody had this email when Bob shared with it"
+    assert not can_see_bob(api_request, create_token(ANN))
+    assert can_see_bob(api_request, create_token(later)), "nobody had this email when Bob shared with it"
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["people"] == [later]
     share(api_request, bob, BOB, "list", ANN, later)
-    assert seen(api_request, create_token(ANN))
+    assert can_see_bob(api_request, create_token(ANN))
 
 
 def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, api_request: APIRequest) -> None:
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == {"rule": "everyone", "people": []}
-    assert seen(api_request, ann)
+    assert can_see_bob(api_request, ann)
 
 
 @pytest.mark.parametrize(
-    ("rule", "people", "is_seen"),
+    ("rule", "people", "is_visible"),
     [
         ("everyone", [], True),
         ("nobody", [], False),
@@ -64,24 +64,28 @@ def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, api_re
     ],
 )
 def test_only_callers_admitted_by_the_rule_see_a_user(
-    rule: str, people: list[str], is_seen: bool, ann: str, bob: str, api_request: APIRequest
+    rule: str, people: list[str], is_visible: bool, ann: str, bob: str, api_request: APIRequest
 ) -> None:
     response = share(api_request, bob, BOB, rule, *people)
 
     assert response.json() == {"rule": rule, "people": sorted(email.strip().lower() for email in people)}
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json() == response.json()
-    assert seen(api_request, ann) == is_seen
-    assert seen(api_request, bob)
+    assert can_see_bob(api_request, ann) == is_visible
+    assert can_see_bob(api_request, bob)
 
 
 def test_program_sees_everyone_except_those_who_share_with_nobody(
     bob: str, create_token: CreateToken, ann: str, api_request: APIRequest
 ) -> None:
     program = create_token(ANN, Scope.FREEBUSY_ALL)
-    for rule, people, is_seen in (("list", ["cyd@example.org"], True), ("nobody", [], False), ("everyone", [], True)):
+    for rule, people, is_visible in (
+        ("list", ["cyd@example.org"], True),
+        ("nobody", [], False),
+        ("everyone", [], True),
+    ):
         share(api_request, bob, BOB, rule, *people)
 
-        assert seen(api_request, program) == is_seen
+        assert can_see_bob(api_request, program) == is_visible
 
 
 def test_callers_who_may_list_users_get_a_403_with_the_hidden_ones(
@@ -155,16 +159,16 @@ def test_invalid_input_changes_nothing(
 
 
 def test_stale_etag_does_not_replace_the_rule(bob: str, api_request: APIRequest) -> None:
-    tag = api_request("GET", f"/users/{BOB}/sharing", bob)["ETag"]
+    etag = api_request("GET", f"/users/{BOB}/sharing", bob)["ETag"]
     share(api_request, bob, BOB, "nobody")
 
-    stale = api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "everyone"}, **{"If-Match": tag})
+    stale = api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "everyone"}, **{"If-Match": etag})
 
     assert_problem(stale, 412)
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["rule"] == "nobody"
     assert (
         api_request(
-            "GET", f"/users/{BOB}/sharing", bob, **{"If-None-Match": stale.headers.get("ETag", tag)}
+            "GET", f"/users/{BOB}/sharing", bob, **{"If-None-Match": stale.headers.get("ETag", etag)}
         ).status_code
         == 200
     )

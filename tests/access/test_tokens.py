@@ -94,11 +94,11 @@ def test_tokens_need_the_scope_self(bob: str, create_token: CreateToken, api_req
 
     assert_problem(api_request("GET", "/tokens", reader), 403)
     assert_problem(api_request("POST", "/tokens", reader, {}), 403)
-    assert_problem(api_request("DELETE", f"/tokens/{id_of(bob, api_request)}", reader), 403)
+    assert_problem(api_request("DELETE", f"/tokens/{get_token_id(bob, api_request)}", reader), 403)
     assert api_request("GET", "/me", bob).status_code == 200
 
 
-def id_of(token: str, api_request: APIRequest) -> str:
+def get_token_id(token: str, api_request: APIRequest) -> str:
     """Return the id of a token."""
     token_id: str = next(
         item["id"] for item in api_request("GET", "/tokens", token).json()["results"] if token.endswith(item["hint"])
@@ -109,13 +109,13 @@ def id_of(token: str, api_request: APIRequest) -> str:
 def test_revoked_token_returns_401(ann: str, create_token: CreateToken, api_request: APIRequest) -> None:
     other = create_token(ANN)
 
-    assert api_request("DELETE", f"/tokens/{id_of(other, api_request)}", ann).status_code == 204
+    assert api_request("DELETE", f"/tokens/{get_token_id(other, api_request)}", ann).status_code == 204
     assert_problem(api_request("GET", "/me", other), 401, "This token is not valid")
     assert api_request("GET", "/me", ann).status_code == 200
 
 
 def test_tokens_of_other_users_return_404(ann: str, bob: str, api_request: APIRequest) -> None:
-    bobs = id_of(bob, api_request)
+    bobs = get_token_id(bob, api_request)
 
     rejected, unknown = api_request("DELETE", f"/tokens/{bobs}", ann), api_request("DELETE", "/tokens/nothing", ann)
     assert_problem(api_request("GET", f"/tokens/{bobs}", ann), 404, code="unknown-token")
@@ -181,7 +181,7 @@ def test_last_use_is_stored_to_the_minute(ann: str, api_request: APIRequest) -> 
 
 
 def test_using_a_revoked_token_stores_nothing(ann: str, api_request: APIRequest) -> None:
-    assert api_request("DELETE", f"/tokens/{id_of(ann, api_request)}", ann).status_code == 204
+    assert api_request("DELETE", f"/tokens/{get_token_id(ann, api_request)}", ann).status_code == 204
 
     assert_problem(api_request("GET", "/me", ann), 401)
     redis = django_redis.get_redis_connection()
@@ -192,10 +192,10 @@ def test_user_has_at_most_100_tokens(ann: str, create_token: CreateToken, api_re
     others = [create_token(ANN) for _ in range(99)]
 
     assert_problem(api_request("POST", "/tokens", ann, {}), 409, code="too-many-tokens")
-    assert api_request("DELETE", f"/tokens/{id_of(others[0], api_request)}", ann).status_code == 204
+    assert api_request("DELETE", f"/tokens/{get_token_id(others[0], api_request)}", ann).status_code == 204
     assert api_request("POST", "/tokens", ann, {}).status_code == 201
     expired = f"{crypto.hash_secret(others[1])} 1"
-    django_redis.get_redis_connection().hset(keys.token_index(ANN), id_of(others[1], api_request), expired)
+    django_redis.get_redis_connection().hset(keys.token_index(ANN), get_token_id(others[1], api_request), expired)
     assert api_request("POST", "/tokens", ann, {}).status_code == 201
 
 
@@ -203,16 +203,19 @@ def test_tokens_are_not_stored_in_plain_text(ann: str) -> None:
     redis = django_redis.get_redis_connection()
     stored = list(redis.scan_iter())
     for key in list(stored):
-        kind = redis.type(key)
-        stored += {b"hash": redis.hvals, b"string": lambda key: [redis.get(key)]}.get(kind, lambda _: [])(key)
+        key_type = redis.type(key)
+        if key_type == b"hash":
+            stored += redis.hvals(key)
+        elif key_type == b"string":
+            stored.append(redis.get(key))
 
     assert not any(ann.encode() in value or ann[4:].encode() in value for value in stored)
 
 
 @given(st.integers(4, 39), st.characters(exclude_categories=["Cs"]))
-def test_checksum_detects_typos(place: int, letter: str) -> None:
+def test_checksum_detects_typos(position: int, character: str) -> None:
     token = crypto.generate_secret()
-    typo = token[:place] + letter + token[place + 1 :]
+    typo = token[:position] + character + token[position + 1 :]
 
     assert crypto.is_well_formed(token)
     assert crypto.is_well_formed(typo) == (typo == token)
@@ -222,11 +225,11 @@ def test_checksum_detects_typos(place: int, letter: str) -> None:
 
 def test_checksum_is_crc_32_in_base_62() -> None:
     token = crypto.generate_secret()
-    letters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+    alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
     number = 0
-    for letter in token[34:]:
-        number = number * 62 + letters.index(letter)
+    for character in token[34:]:
+        number = number * 62 + alphabet.index(character)
 
     assert number == zlib.crc32(token[4:34].encode())
 

@@ -26,11 +26,11 @@ def fresh_service() -> Iterator[Service]:
         yield service
 
 
-def folder(service: Service) -> Path:
+def get_metrics_folder(service: Service) -> Path:
     """Return the folder in which the workers of a service share their metrics."""
     files = {file.resolve() for worker in service.workers for file in Path(f"/proc/{worker}/fd").iterdir()}
-    (value,) = {file.parent for file in files if file.parent.name.startswith("w2meet-metrics-")}
-    return value
+    (folder,) = {file.parent for file in files if file.parent.name.startswith("w2meet-metrics-")}
+    return folder
 
 
 def count(service: Service, method: str, route: str, status: int) -> float:
@@ -73,8 +73,8 @@ def test_requests_and_redis_commands_are_timed(fresh_service: Service) -> None:
 
 @pytest.mark.long
 def test_unknown_methods_are_counted_together(fresh_service: Service) -> None:
-    for word in ("PROPFIND", "LINK"):
-        requests.request(word, f"{fresh_service.url}/users", timeout=30)
+    for method in ("PROPFIND", "LINK"):
+        requests.request(method, f"{fresh_service.url}/users", timeout=30)
 
     assert count(fresh_service, "OTHER", "/users", 405) == 2
 
@@ -113,7 +113,7 @@ def test_counts_include_workers_that_have_ended(fresh_service: Service) -> None:
 def test_counts_start_at_zero_and_their_files_are_deleted() -> None:
     with Service("user-service") as service:
         requests.get(f"{service.url}/users/nobody@example.org", timeout=30)
-        metrics_folder = folder(service)
+        metrics_folder = get_metrics_folder(service)
         service.stop(signal.SIGTERM)
         assert not metrics_folder.exists()
 

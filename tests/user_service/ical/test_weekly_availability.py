@@ -29,7 +29,7 @@ from user_service.ical.reader import ParsedAvailability, parse_availability
 from user_service.ical.writer import build_calendar
 from user_service.store import users
 
-NINE = ["DTSTART:20240101T090000", "DURATION:PT1H"]
+FLOATING_NINE_TO_TEN = ["DTSTART:20240101T090000", "DURATION:PT1H"]
 MORNING = [{"day": "monday", "start": "09:00", "end": "12:00"}]
 
 # From RFC 7953, section 3.1. Here the second time starts on a Friday and has a duration.
@@ -252,7 +252,7 @@ def test_unsupported_time_returns_400_with_the_reason(
         (vavailability_calendar() * 2, ["VCALENDAR"]),
         (join_lines("BEGIN:VEVENT", "END:VEVENT"), ["VCALENDAR"]),
         (vavailability_calendar("PRIORITY:first"), ["VAVAILABILITY.PRIORITY"]),
-        (vavailability_calendar("BEGIN:AVAILABLE", *NINE, "END:AVAILABLE"), ["AVAILABLE[0].RRULE"]),
+        (vavailability_calendar("BEGIN:AVAILABLE", *FLOATING_NINE_TO_TEN, "END:AVAILABLE"), ["AVAILABLE[0].RRULE"]),
         (
             vavailability_calendar("END:VAVAILABILITY", "BEGIN:VEVENT", "END:VEVENT", "BEGIN:VAVAILABILITY"),
             ["VCALENDAR"],
@@ -321,11 +321,13 @@ def test_line_may_be_folded_within_a_character(put: Callable[..., Any]) -> None:
     assert put(calendar.replace(b"FREQ=WEEKLY", b"FREQ=WEE\r\n KLY")).json()["intervals"] == MORNING
 
 
-def priority(number: int | None, hour: int) -> str:
+def vavailability_with_priority(number: int | None, hour: int) -> str:
     """Return a VAVAILABILITY of this priority that is available on Mondays at that hour."""
     hours = [f"DTSTART;TZID=Europe/Rome:20240101T{hour:02}0000", "DURATION:PT1H", "RRULE:FREQ=WEEKLY"]
-    ranks = [] if number is None else [f"PRIORITY:{number}"]
-    return join_lines("BEGIN:VAVAILABILITY", *ranks, "BEGIN:AVAILABLE", *hours, "END:AVAILABLE", "END:VAVAILABILITY")
+    priority_lines = [] if number is None else [f"PRIORITY:{number}"]
+    return join_lines(
+        "BEGIN:VAVAILABILITY", *priority_lines, "BEGIN:AVAILABLE", *hours, "END:AVAILABLE", "END:VAVAILABILITY"
+    )
 
 
 @pytest.mark.parametrize(
@@ -337,27 +339,27 @@ def priority(number: int | None, hour: int) -> str:
     ],
 )
 def test_highest_priority_wins(put: Callable[..., Any], parts: list[tuple[int | None, int]], starts: list[str]) -> None:
-    data = put(f"BEGIN:VCALENDAR\n{''.join(priority(*part) for part in parts)}END:VCALENDAR").json()
+    data = put(f"BEGIN:VCALENDAR\n{''.join(vavailability_with_priority(*part) for part in parts)}END:VCALENDAR").json()
 
     assert [interval["start"] for interval in data["intervals"]] == starts
 
 
 @pytest.mark.parametrize(
-    ("display", "lines", "timezone"),
+    ("calendar_timezone", "lines", "timezone"),
     [
-        ("Asia/Tokyo", NINE, "Asia/Tokyo"),
+        ("Asia/Tokyo", FLOATING_NINE_TO_TEN, "Asia/Tokyo"),
         ("Asia/Tokyo", ["DTSTART;TZID=Europe/Rome:20240101T090000", "DURATION:PT1H"], "Europe/Rome"),
         ("Tokyo Standard Time", ["DTSTART;TZID=Europe/Rome:20240101T090000", "DURATION:PT1H"], "Europe/Rome"),
         ("UTC", ["DTSTART:20240101T090000Z", "DURATION:PT1H"], "UTC"),
-        (None, NINE, "Europe/Berlin"),
+        (None, FLOATING_NINE_TO_TEN, "Europe/Berlin"),
     ],
 )
 def test_times_without_a_zone_use_that_of_the_calendar_or_the_user(
-    put: Callable[..., Any], display: str | None, lines: list[str], timezone: str
+    put: Callable[..., Any], calendar_timezone: str | None, lines: list[str], timezone: str
 ) -> None:
     calendar = available_calendar(*lines)
-    if display:
-        calendar = calendar.replace("BEGIN:VAVAIL", f"X-WR-TIMEZONE:{display}\r\nBEGIN:VAVAIL")
+    if calendar_timezone:
+        calendar = calendar.replace("BEGIN:VAVAIL", f"X-WR-TIMEZONE:{calendar_timezone}\r\nBEGIN:VAVAIL")
 
     data = put(calendar).json()
 
@@ -365,13 +367,13 @@ def test_times_without_a_zone_use_that_of_the_calendar_or_the_user(
     assert data["intervals"] == [{"day": "monday", "start": "09:00", "end": "10:00"}]
 
 
-@pytest.mark.parametrize("display", ["", "X-WR-TIMEZONE:Europe/Berlin\r\n"])
+@pytest.mark.parametrize("calendar_timezone", ["", "X-WR-TIMEZONE:Europe/Berlin\r\n"])
 def test_times_in_utc_do_not_change_the_time_zone_of_the_user(
-    client: APIClient, put: Callable[..., Any], display: str
+    client: APIClient, put: Callable[..., Any], calendar_timezone: str
 ) -> None:
     before = client.get(AVAILABILITY_PATH).json()
     calendar = available_calendar("DTSTART:20240101T080000Z", "DURATION:PT3H").replace(
-        "BEGIN:VAVAIL", f"{display}BEGIN:VAVAIL"
+        "BEGIN:VAVAIL", f"{calendar_timezone}BEGIN:VAVAIL"
     )
 
     response = put(calendar)
@@ -387,7 +389,9 @@ def test_start_of_a_vavailability_does_not_set_the_time_zone(put: Callable[..., 
 
 
 def test_unknown_time_zone_of_the_calendar_returns_400(put: Callable[..., Any]) -> None:
-    response = put(available_calendar(*NINE).replace("BEGIN:VAVAIL", "X-WR-TIMEZONE:Nowhere\r\nBEGIN:VAVAIL"))
+    response = put(
+        available_calendar(*FLOATING_NINE_TO_TEN).replace("BEGIN:VAVAIL", "X-WR-TIMEZONE:Nowhere\r\nBEGIN:VAVAIL")
+    )
 
     assert [error["field"] for error in response.json()["errors"]] == ["VCALENDAR.X-WR-TIMEZONE"]
 

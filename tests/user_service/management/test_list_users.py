@@ -50,8 +50,8 @@ def test_json_matches_the_api_response(client: APIClient, ann: dict[str, Any]) -
     page = json.loads(call("list_users", "--json", "--limit", "1").out)
 
     assert page["results"] == [ann]
-    next_url = client.get("/users", {"cursor": page["next"]}).json()
-    assert [user["email"] for user in next_url["results"]] == ["bob@example.org"]
+    next_page = client.get("/users", {"cursor": page["next"]}).json()
+    assert [user["email"] for user in next_page["results"]] == ["bob@example.org"]
 
 
 @pytest.mark.parametrize(

@@ -23,12 +23,12 @@ from tests.support.user_data import user_path
 from user_service.store import keys
 from user_service.store.connection import LegacyUpgrade
 
-ANN, BOB, BOOKS = "ann@example.org", "bob@example.org", "bob@bücher.example"
+ANN, BOB, IDN_EMAIL = "ann@example.org", "bob@example.org", "bob@bücher.example"
 COUNT = 11
 QUERY = "/users/availability/query"
 
 
-def look_again() -> None:
+def make_upgrade_due() -> None:
     LegacyUpgrade.due_at = 0.0
 
 
@@ -37,7 +37,7 @@ def legacy_redis() -> redis.Redis:
     """A Redis with data of the first release."""
     client = django_redis.get_redis_connection()
     stores.load("afa9168", client)
-    look_again()
+    make_upgrade_due()
     return client
 
 
@@ -58,7 +58,7 @@ def test_legacy_and_new_users_are_listed_and_counted_together(legacy_redis: redi
     assert len(client.get("/users").json()["results"]) == COUNT + 1
 
 
-@pytest.mark.parametrize("email", [ANN, BOOKS, "bob@xn--bcher-kva.example"])
+@pytest.mark.parametrize("email", [ANN, IDN_EMAIL, "bob@xn--bcher-kva.example"])
 def test_email_of_a_legacy_user_is_taken(legacy_redis: redis.Redis, client: APIClient, email: str) -> None:
     again = client.post("/users", {"email": email, "name": "Another"}, format="json")
 
@@ -66,7 +66,7 @@ def test_email_of_a_legacy_user_is_taken(legacy_redis: redis.Redis, client: APIC
 
 
 def test_deleted_legacy_user_leaves_nothing_behind(legacy_redis: redis.Redis, client: APIClient) -> None:
-    for email in (ANN, BOOKS, "eva@bücher.example"):
+    for email in (ANN, IDN_EMAIL, "eva@bücher.example"):
         assert client.delete(user_path(email)).status_code == 204
         assert client.get(user_path(email)).status_code == 404
 
@@ -126,12 +126,12 @@ def test_command_moves_all_users(legacy_redis: redis.Redis, client: APIClient) -
     assert (moved.code, moved.out, moved.err) == (0, f"moved {COUNT}\n", "")
     assert legacy_redis.get(keys.user(ANN)) == record
     assert {key for key in legacy_redis.scan_iter() if b"{" not in key} == {keys.EMAILS_NORMALIZED.encode()}
-    look_again()
+    make_upgrade_due()
     assert "\tbuckets\t" in call("check_health").out
     assert call("migrate_store", "--json").out == '{"moved": 0}\n'
 
 
-def fill(store: redis.Redis, record: bytes) -> list[str]:
+def store_many_legacy_users(store: redis.Redis, record: bytes) -> list[str]:
     """Store many users as the first release did, all with the same record. Return their emails."""
     emails = [f"user{number:05}@example.org" for number in range(6000)]
     store.mset({f"user:{email}": record for email in emails})
@@ -143,20 +143,20 @@ def fill(store: redis.Redis, record: bytes) -> list[str]:
 def test_killing_the_command_neither_loses_nor_duplicates_users(legacy_redis: redis.Redis) -> None:
     record = legacy_redis.get(f"user:{BOB}")
     legacy_redis.flushdb()
-    many = fill(legacy_redis, record)
+    emails = store_many_legacy_users(legacy_redis, record)
     rng = random.Random(1)
-    while left := legacy_redis.zcard("users"):
+    while remaining := legacy_redis.zcard("users"):
         with subprocess.Popen(command("user_service", "migrate_store"), cwd=ROOT) as process:
-            eventually(partial(has_moved_or_ended, process, legacy_redis, left), "a moved user")
+            eventually(partial(has_moved_or_ended, process, legacy_redis, remaining), "a moved user")
             process.kill() if rng.random() < 0.8 else process.wait()
 
-    assert stored_emails(legacy_redis) == set(many)
+    assert stored_emails(legacy_redis) == set(emails)
     exported = run("user_service", "export_users").out.splitlines()
-    assert {user["email"]: user["name"] for user in map(json.loads, exported)} == dict.fromkeys(many, "Bob")
+    assert {user["email"]: user["name"] for user in map(json.loads, exported)} == dict.fromkeys(emails, "Bob")
 
 
-def has_moved_or_ended(process: subprocess.Popen[bytes], store: redis.Redis, left: int) -> bool:
-    return process.poll() is not None or bool(store.zcard("users") < left)
+def has_moved_or_ended(process: subprocess.Popen[bytes], store: redis.Redis, remaining: int) -> bool:
+    return process.poll() is not None or bool(store.zcard("users") < remaining)
 
 
 @pytest.mark.long
@@ -164,8 +164,10 @@ def test_requests_wait_until_all_users_are_moved(legacy_redis: redis.Redis) -> N
     record = legacy_redis.get(f"user:{BOB}")
     legacy_redis.flushdb()
     with Service("user-service", WEB_CONCURRENCY="1") as service:
-        paths = [user_path(email) for email in fill(legacy_redis, record)[::-300]]
-        eventually(lambda: b"old" in requests.get(f"{service.url}/health", timeout=30).content, "a look at the layout")
+        paths = [user_path(email) for email in store_many_legacy_users(legacy_redis, record)[::-300]]
+        eventually(
+            lambda: b"old" in requests.get(f"{service.url}/health", timeout=30).content, "the old layout in /health"
+        )
 
         with ThreadPoolExecutor(16) as pool:
             responses = list(pool.map(lambda path: requests.get(service.url + path, timeout=30), paths))

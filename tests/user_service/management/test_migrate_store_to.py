@@ -29,7 +29,7 @@ UNREACHABLE = "Redis cannot be reached.\nThe target Redis is expected"
 
 
 @pytest.fixture(autouse=True)
-def _limit(monkeypatch: pytest.MonkeyPatch) -> None:
+def _short_redis_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the time that the command waits for running requests."""
     monkeypatch.setenv("REDIS_SECONDS", "2")
 
@@ -42,7 +42,7 @@ def store() -> Iterator[redis.Redis]:
 
 
 @pytest.fixture
-def other(tmp_path: Path) -> Iterator[Redis]:
+def target_server(tmp_path: Path) -> Iterator[Redis]:
     with Redis(tmp_path) as server:
         yield server
 
@@ -69,12 +69,12 @@ def token(source_redis: redis.Redis) -> str:
 
 @pytest.mark.long
 def test_everything_is_copied_and_the_source_becomes_read_only(
-    source_redis: redis.Redis, token: str, other: Redis, client: APIClient
+    source_redis: redis.Redis, token: str, target_server: Redis, client: APIClient
 ) -> None:
-    copied = run("user_service", "migrate_store", "--to", other.url, "--json")
+    copied = run("user_service", "migrate_store", "--to", target_server.url, "--json")
 
     assert (copied.code, json.loads(copied.out)) == (0, {"moved": 0, "copied": len(stored_emails(source_redis))})
-    with other.client() as target:
+    with target_server.client() as target:
         assert dump_transferred_data(target) == dump_transferred_data(source_redis)
         assert target.ttl(token) > 3000
         assert target.ttl(keys.token_index(DEE)) > 3000
@@ -84,17 +84,17 @@ def test_everything_is_copied_and_the_source_becomes_read_only(
     assert rejected["Retry-After"]
     assert client.delete(user_path(CYD)).status_code == 503
     assert client.post("/users", {"email": "new@example.org", "name": "New"}, format="json").status_code == 503
-    with Service("user-service", REDIS_URL=other.url) as service:
+    with Service("user-service", REDIS_URL=target_server.url) as service:
         changed = requests.patch(f"{service.url}{user_path(CYD)}", json={"name": "Cyd C."}, timeout=30)
     assert changed.json()["name"] == "Cyd C."
 
 
 @pytest.mark.long
 def test_users_and_tokens_deleted_during_the_copy_are_not_copied(
-    source_redis: redis.Redis, token: str, other: Redis, client: APIClient
+    source_redis: redis.Redis, token: str, target_server: Redis, client: APIClient
 ) -> None:
-    interrupted = subprocess.Popen(command("user_service", "migrate_store", "--to", other.url), cwd=ROOT)
-    with other.client() as target:
+    interrupted = subprocess.Popen(command("user_service", "migrate_store", "--to", target_server.url), cwd=ROOT)
+    with target_server.client() as target:
         eventually(lambda: target.exists(keys.user(CYD)) and target.exists(token), "a first copy")
         interrupted.kill()
         interrupted.wait()
@@ -102,34 +102,36 @@ def test_users_and_tokens_deleted_during_the_copy_are_not_copied(
         client.delete(user_path("bob@example.org"))
         tokens.revoke(DEE, tokens.get_all(DEE)[0].id)
 
-        assert run("user_service", "migrate_store", "--to", other.url).code == 0
+        assert run("user_service", "migrate_store", "--to", target_server.url).code == 0
 
         assert dump_transferred_data(target) == dump_transferred_data(source_redis)
         assert not target.hexists(token, "email")
 
 
 @pytest.mark.long
-def test_no_acknowledged_change_is_lost(store: redis.Redis, server: Service, other: Redis) -> None:
+def test_no_acknowledged_change_is_lost(store: redis.Redis, server: Service, target_server: Redis) -> None:
     with Clients(server.url, post_user).running(4) as clients:
         eventually(lambda: len(clients.acknowledged) > 500, "users to copy")
         for _ in range(3):
-            with subprocess.Popen(command("user_service", "migrate_store", "--to", other.url), cwd=ROOT) as process:
-                with other.client() as target:
-                    eventually(lambda: target.dbsize() > 0 or process.poll() is not None, "the first that is copied")
+            with subprocess.Popen(
+                command("user_service", "migrate_store", "--to", target_server.url), cwd=ROOT
+            ) as process:
+                with target_server.client() as target:
+                    eventually(lambda: target.dbsize() > 0 or process.poll() is not None, "the first copied key")
                 process.kill()
-        assert run("user_service", "migrate_store", "--to", other.url).code == 0
-        eventually(lambda: clients.status_counts[503] > 4, "refusals")
+        assert run("user_service", "migrate_store", "--to", target_server.url).code == 0
+        eventually(lambda: clients.status_counts[503] > 4, "rejected writes")
 
     assert set(clients.status_counts) == {201, 503}
-    with other.client() as target:
+    with target_server.client() as target:
         assert dump_transferred_data(target) == dump_transferred_data(store)
         emails = stored_emails(target)
     assert {email.partition("@")[0] for email in emails} >= set(clients.acknowledged)
 
 
 @pytest.mark.long
-def test_reopen_accepts_changes_again(source_redis: redis.Redis, other: Redis, client: APIClient) -> None:
-    assert run("user_service", "migrate_store", "--to", other.url).code == 0
+def test_reopen_accepts_changes_again(source_redis: redis.Redis, target_server: Redis, client: APIClient) -> None:
+    assert run("user_service", "migrate_store", "--to", target_server.url).code == 0
 
     assert call("migrate_store", "--reopen").out == "This Redis is writable again.\n"
 
@@ -137,23 +139,23 @@ def test_reopen_accepts_changes_again(source_redis: redis.Redis, other: Redis, c
 
 
 @pytest.mark.long
-def test_redis_with_other_users_is_rejected(source_redis: redis.Redis, other: Redis, client: APIClient) -> None:
-    with Service("user-service", REDIS_URL=other.url) as service:
+def test_redis_with_other_users_is_rejected(source_redis: redis.Redis, target_server: Redis, client: APIClient) -> None:
+    with Service("user-service", REDIS_URL=target_server.url) as service:
         requests.post(f"{service.url}/users", json={"email": "eve@example.org", "name": "Eve"}, timeout=30)
 
-    rejected = run("user_service", "migrate_store", "--to", other.url)
+    rejected = run("user_service", "migrate_store", "--to", target_server.url)
 
     assert (rejected.code, rejected.err) == (1, "CommandError: The target Redis already has users.\n")
     assert client.patch(user_path(CYD), {"name": "Cyd C."}, format="json").status_code == 200
-    with other.client() as target:
+    with target_server.client() as target:
         assert target.zcard(keys.user_index(keys.bucket_tag("eve@example.org"))) == 1
 
 
 @pytest.mark.long
-def test_second_copy_is_rejected(source_redis: redis.Redis, other: Redis) -> None:
-    assert run("user_service", "migrate_store", "--to", other.url).code == 0
+def test_second_copy_is_rejected(source_redis: redis.Redis, target_server: Redis) -> None:
+    assert run("user_service", "migrate_store", "--to", target_server.url).code == 0
 
-    again = run("user_service", "migrate_store", "--to", other.url)
+    again = run("user_service", "migrate_store", "--to", target_server.url)
 
     assert (again.code, again.err) == (1, "CommandError: The data has already been transferred to another Redis.\n")
 
@@ -184,10 +186,10 @@ def test_errors_about_the_address_never_show_its_password(
 
 
 @pytest.mark.long
-def test_address_can_come_from_the_environment(source_redis: redis.Redis, other: Redis) -> None:
-    with other.client() as target:
+def test_address_can_come_from_the_environment(source_redis: redis.Redis, target_server: Redis) -> None:
+    with target_server.client() as target:
         target.config_set("requirepass", "correct-horse")
-        url = other.url.replace("redis://", "redis://:correct-horse@")
+        url = target_server.url.replace("redis://", "redis://:correct-horse@")
 
         result = run("user_service", "migrate_store", "--to", OTHER_REDIS_URL=url)
 
@@ -218,25 +220,25 @@ def test_copying_a_redis_to_itself_is_rejected(source_redis: redis.Redis) -> Non
 
 
 @pytest.mark.long
-def test_partly_closed_redis_is_closed_before_the_last_copy(store: redis.Redis, other: Redis) -> None:
+def test_partly_closed_redis_is_closed_before_the_last_copy(store: redis.Redis, target_server: Redis) -> None:
     for tag in keys.TAGS[: keys.BUCKETS // 2]:  # as if a node had failed halfway
         store.set(keys.closed(tag), 1)
 
-    assert run("user_service", "migrate_store", "--to", other.url).code == 0
+    assert run("user_service", "migrate_store", "--to", target_server.url).code == 0
 
     assert store.exists(*map(keys.closed, keys.TAGS)) == keys.BUCKETS
 
 
 @pytest.mark.long
-def test_stalled_copy_does_not_overwrite_newer_data(source_redis: redis.Redis, other: Redis) -> None:
+def test_stalled_copy_does_not_overwrite_newer_data(source_redis: redis.Redis, target_server: Redis) -> None:
     frozen = subprocess.Popen(
-        command("user_service", "migrate_store", "--to", other.url), cwd=ROOT, stderr=subprocess.PIPE, text=True
+        command("user_service", "migrate_store", "--to", target_server.url), cwd=ROOT, stderr=subprocess.PIPE, text=True
     )
-    with other.client() as target, frozen:
+    with target_server.client() as target, frozen:
         eventually(lambda: target.exists(keys.user(CYD)), "a first copy")
         frozen.send_signal(signal.SIGSTOP)
-        assert run("user_service", "migrate_store", "--to", other.url).code == 0
-        with Service("user-service", REDIS_URL=other.url) as service:
+        assert run("user_service", "migrate_store", "--to", target_server.url).code == 0
+        with Service("user-service", REDIS_URL=target_server.url) as service:
             requests.patch(f"{service.url}{user_path(CYD)}", json={"name": "Cyd C."}, timeout=30)
             requests.post(f"{service.url}/users", json={"email": "new@example.org", "name": "New"}, timeout=30)
             in_use = dump_transferred_data(target)

@@ -21,14 +21,14 @@ ids = [method for method, _, _ in CHANGES]
 COMPRESSED = ["W/{}", "{-gzip}", "{-br}", "{-zstd}"]
 
 
-def fill(shape: str, tag: str) -> str:
+def format_header(template: str, etag: str) -> str:
     """Replace `{}` by an ETag. Any text between the braces is appended to it."""
-    return shape.replace("{", tag[:-1]).replace("}", '"')
+    return template.replace("{", etag[:-1]).replace("}", '"')
 
 
-def each_with(shape: str, *others: str) -> list[Any]:
+def build_cases(template: str, *others: str) -> list[Any]:
     """Combine every change with the first header template, and one change with the other templates."""
-    return [*((change, shape) for change in CHANGES), *((CHANGES[0], other) for other in others)]
+    return [*((change, template) for change in CHANGES), *((CHANGES[0], other) for other in others)]
 
 
 def send(client: APIClient, change: tuple[str, str, Any], if_match: str) -> Any:
@@ -42,53 +42,53 @@ def send(client: APIClient, change: tuple[str, str, Any], if_match: str) -> Any:
     )
 
 
-def everything(client: APIClient) -> Any:
+def get_user_and_week(client: APIClient) -> Any:
     return client.get(ANN).json(), client.get(WEEK).json()
 
 
 @pytest.mark.parametrize(
-    ("change", "shape"), each_with("{}", "*", ' "other" ,{}', '{}, W/"other"', "  {}  ", *COMPRESSED)
+    ("change", "template"), build_cases("{}", "*", ' "other" ,{}', '{}, W/"other"', "  {}  ", *COMPRESSED)
 )
 def test_matching_if_match_allows_the_change(
-    client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], shape: str
+    client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], template: str
 ) -> None:
-    tag = client.get(change[1])["ETag"]
+    etag = client.get(change[1])["ETag"]
 
-    response = send(client, change, fill(shape, tag))
+    response = send(client, change, format_header(template, etag))
 
     assert response.status_code in (200, 204)
 
 
 @pytest.mark.parametrize(
-    ("change", "shape"),
-    each_with(
+    ("change", "template"),
+    build_cases(
         '"stale"', 'W/"stale"', '"stale-gzip"', "{-open}", "garbage", "", '"', "{}x", "*,*", '"*"', '"a", "b"', "\xff"
     ),
 )
 def test_stale_or_invalid_if_match_returns_412(
-    client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], shape: str
+    client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], template: str
 ) -> None:
-    before = everything(client)
-    tag = client.get(change[1])["ETag"]
-    bare = tag.strip('"')
+    before = get_user_and_week(client)
+    etag = client.get(change[1])["ETag"]
+    bare = etag.strip('"')
 
-    response = send(client, change, fill(shape.replace("{}x", f"{bare}x"), tag))
+    response = send(client, change, format_header(template.replace("{}x", f"{bare}x"), etag))
 
     assert_problem(response, 412, code="precondition-failed")
-    assert everything(client) == before
+    assert get_user_and_week(client) == before
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=ids)
 def test_another_change_makes_the_etag_stale(
     client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any]
 ) -> None:
-    tag = client.get(change[1])["ETag"]
+    etag = client.get(change[1])["ETag"]
     assert client.patch(ANN, {"timezone": "UTC"}, format="json").status_code == 200
-    before = everything(client)
+    before = get_user_and_week(client)
 
-    assert_problem(send(client, change, tag), 412, code="precondition-failed")
+    assert_problem(send(client, change, etag), 412, code="precondition-failed")
 
-    assert everything(client) == before
+    assert get_user_and_week(client) == before
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=ids)
@@ -99,18 +99,18 @@ def test_unknown_users_return_404_with_any_if_match(
     assert_problem(send(client, change, if_match), 404, code="unknown-user")
 
 
-@pytest.mark.parametrize(("change", "shape"), each_with("{}", "*", '"other", {}', *COMPRESSED))
+@pytest.mark.parametrize(("change", "template"), build_cases("{}", "*", '"other", {}', *COMPRESSED))
 def test_matching_if_none_match_returns_412(
-    client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], shape: str
+    client: APIClient, ann: dict[str, Any], change: tuple[str, str, Any], template: str
 ) -> None:
     method, path, body = change
-    before = everything(client)
-    tag = client.get(path)["ETag"]
-    headers = {"If-None-Match": fill(shape, tag)}
+    before = get_user_and_week(client)
+    etag = client.get(path)["ETag"]
+    headers = {"If-None-Match": format_header(template, etag)}
 
     assert_problem(getattr(client, method)(path, body, format="json", headers=headers), 412, code="precondition-failed")
 
-    assert everything(client) == before
+    assert get_user_and_week(client) == before
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=ids)
@@ -135,32 +135,32 @@ def test_another_if_none_match_allows_the_change(
 def test_no_op_keeps_the_etag_and_updated_at(
     client: APIClient, ann: dict[str, Any], method: str, path: str, body: dict[str, Any]
 ) -> None:
-    tag = client.get(path)["ETag"]
+    etag = client.get(path)["ETag"]
 
     response = getattr(client, method)(path, body, format="json")
 
-    assert (response.status_code, response["ETag"]) == (200, tag)
+    assert (response.status_code, response["ETag"]) == (200, etag)
     assert client.get(ANN).json() == ann
 
 
 def test_new_name_keeps_the_etag_of_the_week(client: APIClient, ann: dict[str, Any]) -> None:
-    tag = client.get(WEEK)["ETag"]
+    etag = client.get(WEEK)["ETag"]
 
     assert client.patch(ANN, {"name": "Ann B."}, format="json").status_code == 200
 
-    assert client.get(WEEK)["ETag"] == tag
-    assert send(client, CHANGES[1], tag).status_code == 200
+    assert client.get(WEEK)["ETag"] == etag
+    assert send(client, CHANGES[1], etag).status_code == 200
 
 
 @pytest.mark.parametrize("change", [{"timezone": "UTC"}, {"timezone": "Europe/Paris"}])
 def test_new_time_zone_changes_the_etag_of_the_week(
     client: APIClient, ann: dict[str, Any], change: dict[str, str]
 ) -> None:
-    tag = client.get(WEEK)["ETag"]
+    etag = client.get(WEEK)["ETag"]
 
     assert client.patch(ANN, change, format="json").status_code == 200
 
-    assert client.get(WEEK)["ETag"] != tag
+    assert client.get(WEEK)["ETag"] != etag
 
 
 def test_same_week_has_the_same_etag(client: APIClient, ann: dict[str, Any]) -> None:
@@ -174,7 +174,7 @@ def test_same_week_has_the_same_etag(client: APIClient, ann: dict[str, Any]) -> 
 
 
 def test_recreated_user_has_another_etag(client: APIClient, ann: dict[str, Any]) -> None:
-    tag = client.get(ANN)["ETag"]
+    etag = client.get(ANN)["ETag"]
     assert client.delete(ANN).status_code == 204
     assert (
         client.post(
@@ -183,19 +183,21 @@ def test_recreated_user_has_another_etag(client: APIClient, ann: dict[str, Any])
         == 201
     )
 
-    assert client.get(ANN)["ETag"] != tag
+    assert client.get(ANN)["ETag"] != etag
 
 
 @pytest.mark.parametrize("path", [ANN, WEEK])
-@pytest.mark.parametrize("shape", ["{}", "*", '"other", {}', *COMPRESSED])
-def test_get_with_the_current_etag_returns_304(client: APIClient, ann: dict[str, Any], path: str, shape: str) -> None:
-    tag = client.get(path)["ETag"]
+@pytest.mark.parametrize("template", ["{}", "*", '"other", {}', *COMPRESSED])
+def test_get_with_the_current_etag_returns_304(
+    client: APIClient, ann: dict[str, Any], path: str, template: str
+) -> None:
+    etag = client.get(path)["ETag"]
 
-    response = client.get(path, HTTP_IF_NONE_MATCH=fill(shape, tag))
+    response = client.get(path, HTTP_IF_NONE_MATCH=format_header(template, etag))
 
     assert response.status_code == 304
     assert response.content == b""
-    assert response["ETag"] == tag
+    assert response["ETag"] == etag
     assert "Content-Length" not in response
 
 
@@ -206,10 +208,10 @@ def test_get_with_another_etag_returns_200(client: APIClient, ann: dict[str, Any
 
 
 def test_concurrent_changes_of_one_version_succeed_once(client: APIClient, ann: dict[str, Any]) -> None:
-    tag = client.get(WEEK)["ETag"]
+    etag = client.get(WEEK)["ETag"]
 
     def put(hour: int) -> tuple[int, int]:
-        response = APIClient().put(WEEK, {"grid": grid((6, hour))}, format="json", HTTP_IF_MATCH=tag)
+        response = APIClient().put(WEEK, {"grid": grid((6, hour))}, format="json", HTTP_IF_MATCH=etag)
         return response.status_code, hour
 
     responses = call_concurrently([partial(put, hour) for hour in range(8)])

@@ -28,8 +28,8 @@ BODY = b'{"name": "Somebody else"}'
 TRACE = b"traceparent: 00-0123456789abcdef0123456789abcdef-0123456789abcdef-01\r\n"
 
 
-def status(server: Service, method: str, path: str, header: bytes) -> int:
-    """Send a request with this header line, and return the response."""
+def fetch_status(server: Service, method: str, path: str, header: bytes) -> int:
+    """Send a request with this header line, and return the status code."""
     head = f"{method} {path} HTTP/1.1\r\n{'' if header.startswith(b'Host:') else f'Host: {HOST}'}".rstrip().encode()
     lines = [head, header, TRACE.strip(), b"Connection: close"]
     if method != "GET":
@@ -51,8 +51,9 @@ def test_unusual_headers_never_cause_a_server_error(server: Service, name: str) 
     first = NAMES.index(name)
     for number, value in enumerate(VALUES):
         header = name.encode() + b": " + value
-        for method, path in (REQUESTS * 2)[(first + number) % len(REQUESTS) :][:2]:
-            assert status(server, method, path, header) < 500, (method, path, header[:60])
+        for offset in range(2):  # two requests for each value, in rotation
+            method, path = REQUESTS[(first + number + offset) % len(REQUESTS)]
+            assert fetch_status(server, method, path, header) < 500, (method, path, header[:60])
 
 
 @pytest.mark.parametrize("encoding", ["gzip", "deflate, gzip", "x", "\xff", "identity, gzip"])

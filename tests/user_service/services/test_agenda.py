@@ -49,7 +49,7 @@ def test_agenda_matches_the_reference_model(transition: tuple[ZoneInfo, int], fr
         "a",
         tz,
         free,
-        672,
+        672,  # slots per week: quarters of an hour
         data.draw(overrides(midnight, (COUNT + 1) * DAY)),
         data.draw(busy(midnight, (COUNT + 1) * DAY)),
     )

@@ -71,19 +71,21 @@ def test_changing_a_legacy_user_writes_a_new_record(client: APIClient, email: st
 @each_user
 def test_week_of_a_legacy_user_can_be_replaced(client: APIClient, email: str) -> None:
     path = f"{user_path(email)}/availability"
-    tag = client.get(path)["ETag"]
+    etag = client.get(path)["ETag"]
 
-    assert client.put(path, {"grid": grid((6, 5))}, format="json", HTTP_IF_MATCH=tag).json()["grid"] == grid((6, 5))
-    assert_problem(client.put(path, {"grid": NEVER}, format="json", HTTP_IF_MATCH=tag), 412, code="precondition-failed")
+    assert client.put(path, {"grid": grid((6, 5))}, format="json", HTTP_IF_MATCH=etag).json()["grid"] == grid((6, 5))
+    assert_problem(
+        client.put(path, {"grid": NEVER}, format="json", HTTP_IF_MATCH=etag), 412, code="precondition-failed"
+    )
 
 
 @each_user
 def test_legacy_user_can_be_deleted(client: APIClient, email: str) -> None:
     path = user_path(email)
-    tag = client.get(path)["ETag"]
+    etag = client.get(path)["ETag"]
 
     assert_problem(client.delete(path, HTTP_IF_MATCH='"stale"'), 412, code="precondition-failed")
-    assert client.delete(path, HTTP_IF_MATCH=tag).status_code == 204
+    assert client.delete(path, HTTP_IF_MATCH=etag).status_code == 204
     assert client.get(path).status_code == 404
 
 

@@ -60,8 +60,8 @@ def put(week: list[list[int]]) -> int:
 
 @pytest.mark.long
 def test_concurrent_changes_of_different_fields_are_all_kept(client: APIClient, ann: dict[str, Any]) -> None:
-    for turn in range(24):
-        name, timezone, week = f"Ann {turn}", ("UTC", "Europe/Berlin")[turn % 2], grid((0, turn))
+    for number in range(24):
+        name, timezone, week = f"Ann {number}", ("UTC", "Europe/Berlin")[number % 2], grid((0, number))
 
         responses = call_concurrently(
             [partial(patch, {"name": name}), partial(patch, {"timezone": timezone}), partial(put, week)]
@@ -92,8 +92,10 @@ def test_retrying_after_a_412_loses_no_change(server: Service, create_user: Crea
                     read = session.get(server.url + WEEK, timeout=30)
                     week = read.json()["grid"]
                     week[day][hour] = 1
-                    tag = {"If-Match": read.headers["ETag"]}
-                    status = session.put(server.url + WEEK, json={"grid": week}, headers=tag, timeout=30).status_code
+                    if_match = {"If-Match": read.headers["ETag"]}
+                    status = session.put(
+                        server.url + WEEK, json={"grid": week}, headers=if_match, timeout=30
+                    ).status_code
                 assert status == 200
 
     call_concurrently([partial(add_hours, day) for day in range(6)])
@@ -141,12 +143,12 @@ def test_reading_takes_one_round_trip_and_changing_two(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("begin", ["redis://", "redis+sentinel://", "redis+cluster://"])
+@pytest.mark.parametrize("scheme", ["redis://", "redis+sentinel://", "redis+cluster://"])
 @pytest.mark.parametrize("query", ["nonsense=s3cret", "ssl=true", "ssl_ca_certs=/s3cret", "db=s3cret"])
-def test_invalid_option_in_the_address_is_reported_in_one_line(begin: str, query: str) -> None:
-    name = "/name" if "sentinel" in begin else ""
+def test_invalid_option_in_the_address_is_reported_in_one_line(scheme: str, query: str) -> None:
+    name = "/name" if "sentinel" in scheme else ""
 
-    listed = run("user_service", "list_users", REDIS_URL=f"{begin}{HOST}:{free_port()}{name}?{query}")
+    listed = run("user_service", "list_users", REDIS_URL=f"{scheme}{HOST}:{free_port()}{name}?{query}")
 
     assert (listed.code, listed.err.count("\n")) == (1, 1)
     assert listed.err.startswith("REDIS_URL ")

@@ -12,7 +12,7 @@ from tests.support.servers import Service
 from tests.support.user_data import NEVER, UNUSUAL_EMAILS, user_path
 
 
-def test_unusual_emails_are_valid_and_one_has_the_maximum_length() -> None:
+def test_one_unusual_email_has_the_maximum_length() -> None:
     assert max(map(len, UNUSUAL_EMAILS)) == 254
 
 

@@ -26,7 +26,7 @@ def pages(client: APIClient, first: str) -> Iterator[list[str]]:
         address = page["next"]
 
 
-def walk(client: APIClient, first: str) -> list[str]:
+def list_all_emails(client: APIClient, first: str) -> list[str]:
     """Return all emails, page by page."""
     return [email for page in pages(client, first) for email in page]
 
@@ -80,7 +80,7 @@ def test_unusual_emails_are_ordered_by_code_point(client: APIClient, create_user
     for email in UNUSUAL_EMAILS:
         create_user(email)
 
-    assert walk(client, "/users?limit=1") == sorted(UNUSUAL_EMAILS)
+    assert list_all_emails(client, "/users?limit=1") == sorted(UNUSUAL_EMAILS)
 
 
 def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, create_user: CreateUser) -> None:
@@ -94,9 +94,11 @@ def test_changes_between_pages_neither_repeat_nor_skip_users(client: APIClient, 
             assert churner.delete(f"/users/{email}").status_code == 204
         return []
 
-    walks = call_concurrently([create_and_delete, *[lambda: walk(APIClient(), "/users?limit=2") for _ in range(3)]])
+    listings = call_concurrently(
+        [create_and_delete, *[lambda: list_all_emails(APIClient(), "/users?limit=2") for _ in range(3)]]
+    )
 
-    for listed in walks[1:]:
+    for listed in listings[1:]:
         assert [email for email in listed if "guest" not in email] == staying
         assert listed == sorted(set(listed))
 
@@ -109,7 +111,7 @@ def test_new_users_before_the_cursor_do_not_shift_the_pages(client: APIClient, c
     create_user("a@example.org")
     assert client.delete("/users/b@example.org").status_code == 204
 
-    assert walk(client, next_url) == ["c@example.org", "d@example.org"]
+    assert list_all_emails(client, next_url) == ["c@example.org", "d@example.org"]
 
 
 def test_page_takes_two_round_trips_to_redis(
@@ -140,13 +142,13 @@ def test_invalid_cursor_returns_400(client: APIClient, cursor: str) -> None:
     assert [field for field, _ in get_field_errors(client.get("/users", {"cursor": cursor}))] == ["cursor"]
 
 
-@pytest.mark.parametrize("beyond", ["\x7f", "[", "(", "+", "-", "~" * 10_000, "\N{SNOWMAN}"])
-def test_any_valid_cursor_starts_a_page(client: APIClient, create_user: CreateUser, beyond: str) -> None:
+@pytest.mark.parametrize("after", ["\x7f", "[", "(", "+", "-", "~" * 10_000, "\N{SNOWMAN}"])
+def test_any_valid_cursor_starts_a_page(client: APIClient, create_user: CreateUser, after: str) -> None:
     create_user("m@example.org")
 
-    response = client.get("/users", {"cursor": base64.urlsafe_b64encode(beyond.encode()).decode()})
+    response = client.get("/users", {"cursor": base64.urlsafe_b64encode(after.encode()).decode()})
 
-    assert [user["email"] for user in response.json()["results"]] == ["m@example.org"] * (beyond < "m")
+    assert [user["email"] for user in response.json()["results"]] == ["m@example.org"] * (after < "m")
 
 
 def test_all_errors_of_a_query_are_reported(client: APIClient) -> None:
@@ -160,12 +162,14 @@ def emails_in_one_bucket(prefix: str, number: int) -> list[str]:
     return list(islice((email for email in candidates if keys.bucket_tag(email) == keys.TAGS[0]), number))
 
 
-@pytest.mark.parametrize("crowd", [7, 8, 9, 16, 17])
+@pytest.mark.parametrize("bucket_size", [7, 8, 9, 16, 17])
 @pytest.mark.parametrize("limit", [7, 8, 9, 20])
 @pytest.mark.parametrize("others", ["", "a", "z"], ids=["alone", "after-others", "before-others"])
-def test_crowded_bucket_is_listed_completely(client: APIClient, crowd: int, limit: int, others: str) -> None:
+def test_bucket_with_many_users_is_listed_completely(
+    client: APIClient, bucket_size: int, limit: int, others: str
+) -> None:
     """For pages of these sizes, the store reads 8 emails from each bucket at a time."""
-    emails = emails_in_one_bucket("m", crowd)
+    emails = emails_in_one_bucket("m", bucket_size)
     if others:
         emails += [f"{others}{number}@example.org" for number in range(15)]
     for email in emails:

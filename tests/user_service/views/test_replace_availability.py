@@ -182,7 +182,7 @@ def test_times_are_quarters_of_an_hour(client: APIClient, ann: dict[str, Any], t
         client, {"intervals": [interval("monday", "00:00", "24:00") | {at: time} for at in ("start", "end")]}
     )
 
-    assert [exported for exported, _ in get_field_errors(response)] == ["intervals[0].start", "intervals[1].end"]
+    assert [field for field, _ in get_field_errors(response)] == ["intervals[0].start", "intervals[1].end"]
 
 
 def test_unknown_users_return_404_and_are_not_created(client: APIClient) -> None:
