@@ -150,7 +150,8 @@ SPECTACULAR_SETTINGS = {
     "SWAGGER_UI_SETTINGS": {"deepLinking": True, "validatorUrl": None},
     "POSTPROCESSING_HOOKS": [
         "drf_spectacular.hooks.postprocess_schema_enums",
-        "common.api.schema.add_problem_responses",
+        "common.api.schema.add_shared_components",
+        "common.api.schema.complete_operations",
         "common.api.schema.describe_tags",
     ],
 }

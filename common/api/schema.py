@@ -241,12 +241,17 @@ def describe_tags(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
     return result
 
 
-def add_problem_responses(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
-    """Postprocessing hook: add the default error response, 304 responses and examples, and require bodies."""
+def add_shared_components(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
+    """Postprocessing hook: define the problem document, the error response and the security scheme."""
     components = result["components"]
     components["schemas"]["Problem"] = _PROBLEM_SCHEMA
     components["responses"] = {"Error": _ERROR_RESPONSE}
     components["securitySchemes"] = {_SECURITY_SCHEME: {"type": "http", "scheme": "bearer"}}
+    return result
+
+
+def complete_operations(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
+    """Postprocessing hook: require bodies, sort parameters, and add examples and the 304 and error responses."""
     for path in result["paths"].values():
         for method, operation in path.items():
             if "requestBody" in operation and method != "patch":  # an empty PATCH changes nothing
