@@ -233,20 +233,20 @@ def explain_blockers(
 ) -> dict[str, str]:
     """Return why each blocker is not available within an interval, by email.
 
-    The cause is CALENDAR if they would be available without their busy time, or else DATE if they would be without
+    The reason is CALENDAR if they would be available without their busy time, or else DATE if they would be without
     their overrides too. Otherwise it is WEEK, or UNSET if they have never stored their weekly availability.
     """
-    causes = {email: UNSET if email in unset else WEEK for email in blockers}
+    blocker_reasons = {email: UNSET if email in unset else WEEK for email in blockers}
     without_busy = [
         attendee._replace(busy=())
         for attendee in attendees
-        if attendee.email in causes and (attendee.overrides or attendee.busy)
+        if attendee.email in blocker_reasons and (attendee.overrides or attendee.busy)
     ]
     if without_busy:
         weekly_only = [attendee._replace(overrides=NO_OVERRIDES) for attendee in without_busy]
-        causes.update(dict.fromkeys(_find_ever_available(weekly_only, within), DATE))
-        causes.update(dict.fromkeys(_find_ever_available(without_busy, within), CALENDAR))
-    return causes
+        blocker_reasons.update(dict.fromkeys(_find_ever_available(weekly_only, within), DATE))
+        blocker_reasons.update(dict.fromkeys(_find_ever_available(without_busy, within), CALENDAR))
+    return blocker_reasons
 
 
 def _find_ever_available(attendees: Sequence[Attendee], within: Interval) -> list[str]:

@@ -66,26 +66,26 @@ class _PoolCachingAdapter(HTTPAdapter):
 
 
 class ServiceClient:
-    """A client for one service. `seconds` is the timeout for a whole response; it must be shorter than our caller's.
+    """A client for one service. `timeout` is in seconds, covers a whole response, and must be below our caller's.
 
     It uses an HTTPAdapter without a Session, so it follows no redirects and ignores cookies and proxies.
     """
 
-    def __init__(self, name: str, base_url: str, seconds: float) -> None:
+    def __init__(self, name: str, base_url: str, timeout: float) -> None:
         self.name = name
         self.base_url = base_url
-        self.seconds = seconds
+        self.timeout = timeout
         downstream.get_outage(name)  # create it before gunicorn forks
         self._request_counter = itertools.count(1)
         self._adapter = _PoolCachingAdapter(pool_maxsize=settings.MAX_IN_FLIGHT)
         self._verify = os.environ.get("REQUESTS_CA_BUNDLE") or True
 
     def request(
-        self, method: str, path: str, body: dict[str, Any] | None = None, seconds: float | None = None
+        self, method: str, path: str, body: dict[str, Any] | None = None, timeout: float | None = None
     ) -> dict[str, Any]:
         """Send a request with our caller's token, and return the JSON object of the response.
 
-        The request may be retried, so it must have no side effects. `seconds` overrides the default timeout.
+        The request may be retried, so it must have no side effects. `timeout` overrides the client's default.
 
         Raises:
             DownstreamClientError: The service found a mistake of our caller.
@@ -96,7 +96,7 @@ class ServiceClient:
         content = None if body is None else orjson.dumps(body)
         token = authentication.current_token.get()
         with downstream.measure_downstream(self.name):
-            response, data = self._send(method, path, seconds or self.seconds, content, token)
+            response, data = self._send(method, path, timeout or self.timeout, content, token)
             if response.status_code != HTTPStatus.OK:
                 raise self._build_status_error(response, data)
             return self._require_object(response, data)
@@ -122,7 +122,7 @@ class ServiceClient:
         return details
 
     def _send(
-        self, method: str, path: str, seconds: float, body: bytes | None = None, token: str | None = None
+        self, method: str, path: str, timeout: float, body: bytes | None = None, token: str | None = None
     ) -> tuple[requests.Response, Any]:
         """Return the response and its JSON, or None. Retry once after a connect timeout or a closed connection."""
         headers = request_context.trace_headers()
@@ -130,21 +130,21 @@ class ServiceClient:
             headers[authentication.AUTH_HEADER] = f"{authentication.AUTH_SCHEME} {token}"
         try:
             # The timeouts of requests apply to each read. In a gevent worker, this one bounds the whole exchange.
-            with gevent.Timeout(seconds):
+            with gevent.Timeout(timeout):
                 try:
-                    return self._send_once(method, path, seconds, body, headers)
+                    return self._send_once(method, path, timeout, body, headers)
                 except requests.ConnectTimeout:
                     pass  # the replica may be gone; the retry can reach another one
                 except requests.RequestException as exc:
                     if not _was_caused_by(exc, *_CONNECTION_CLOSED_ERRORS):
                         raise
                     self._adapter.close()  # the other pooled connections may be just as stale
-                return self._send_once(method, path, seconds, body, headers)
+                return self._send_once(method, path, timeout, body, headers)
         except (gevent.Timeout, requests.RequestException) as exc:
-            raise self._build_transport_error(exc, seconds) from None
+            raise self._build_transport_error(exc, timeout) from None
 
     def _send_once(
-        self, method: str, path: str, seconds: float, body: bytes | None, headers: Mapping[str, str]
+        self, method: str, path: str, timeout: float, body: bytes | None, headers: Mapping[str, str]
     ) -> tuple[requests.Response, Any]:
         request = _prepare_request(method, self.base_url + path).copy()
         request.headers.update(headers)
@@ -153,8 +153,8 @@ class ServiceClient:
             request.prepare_body(body, None)
         if next(self._request_counter) % RECONNECT_EVERY == 0:
             request.headers["Connection"] = "close"
-        timeout = (min(CONNECT_SECONDS, seconds), seconds)
-        with self._adapter.send(request, stream=True, timeout=timeout, verify=self._verify) as response:
+        socket_timeouts = (min(CONNECT_SECONDS, timeout), timeout)
+        with self._adapter.send(request, stream=True, timeout=socket_timeouts, verify=self._verify) as response:
             content = self._read_content(response)
         try:
             return response, orjson.loads(content)
@@ -194,10 +194,10 @@ class ServiceClient:
         headers = {name: response.headers[name] for name in _RELAYED_HEADERS if name in response.headers}
         return DownstreamClientError(status, problem, headers)
 
-    def _build_transport_error(self, exc: BaseException, seconds: float) -> APIProblem:
+    def _build_transport_error(self, exc: BaseException, timeout: float) -> APIProblem:
         timed_out = isinstance(exc, gevent.Timeout) or _was_caused_by(exc, TimeoutError, requests.ReadTimeout)
         if timed_out and not isinstance(exc, requests.ConnectTimeout):
-            return GatewayTimeout(f"{self.name} did not answer within {seconds:g} s.")
+            return GatewayTimeout(f"{self.name} did not answer within {timeout:g} s.")
         is_protocol_error = _was_caused_by(exc, HTTPException) and not _was_caused_by(exc, *_CONNECTION_CLOSED_ERRORS)
         if isinstance(exc, requests.ConnectionError) and not is_protocol_error:
             return ServiceUnavailable(f"{self.name} cannot be reached.")

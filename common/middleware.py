@@ -276,8 +276,8 @@ def set_security_headers(
     for name, value in _SECURITY_HEADERS.items():
         response.headers[name] = value
     response.headers["Content-Security-Policy"] = _CONTENT_SECURITY_POLICY.format(
-        scripts=" ".join([CSP_SELF, *staticfiles.inline_sources["script"]]),
-        styles=" ".join([CSP_SELF, *staticfiles.inline_sources["style"]]),
+        scripts=" ".join([CSP_SELF, *staticfiles.inline_hashes["script"]]),
+        styles=" ".join([CSP_SELF, *staticfiles.inline_hashes["style"]]),
         images=f" {images}" if images else "",
         connections=f" {connections}" if connections else "",
         forms=forms,

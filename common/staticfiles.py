@@ -25,7 +25,7 @@ ROOT = Path(__file__).parents[1]
 
 register = template.Library()
 # The hashes of all inlined content by element name, for the Content-Security-Policy.
-inline_sources: defaultdict[str, list[str]] = defaultdict(list)
+inline_hashes: defaultdict[str, list[str]] = defaultdict(list)
 
 
 def iter_static_files(pattern: str = "*") -> Iterator[Path]:
@@ -65,5 +65,5 @@ def inline_texts(language: str) -> SafeString:
 
 
 def _render_inline(element: str, text: str) -> SafeString:
-    inline_sources[element].append(f"'sha256-{b64encode(sha256(text.encode()).digest()).decode()}'")
+    inline_hashes[element].append(f"'sha256-{b64encode(sha256(text.encode()).digest()).decode()}'")
     return mark_safe(f"<{element}>{text}</{element}>")  # noqa: S308  trusted content

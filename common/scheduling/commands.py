@@ -39,7 +39,10 @@ class QueryCommand(ServiceCommand):
     def write_empty_reason(self, common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> None:
         """Print why nothing was found, and which attendees prevent common time."""
         self.write(format_empty_reason(reason, align))
-        blockers = [f"{email} ({cause})" if cause else email for email, cause in format_blockers(common_time, {})]
+        blockers = [
+            f"{email} ({blocker_reason})" if blocker_reason else email
+            for email, blocker_reason in format_blockers(common_time, {})
+        ]
         if blockers:
             self.write(f"Blocked by: {', '.join(blockers)}")
 

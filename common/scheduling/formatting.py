@@ -99,8 +99,8 @@ def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[t
         return []
     blockers = []
     for email, name in get_display_names(common_time.attendee_index.to_emails(reason.blockers), names).items():
-        cause = reason.blocker_reasons.get(email)
-        blockers.append((name, gettext(_BLOCKER_REASONS[cause]) if cause else ""))
+        blocker_reason = reason.blocker_reasons.get(email)
+        blockers.append((name, gettext(_BLOCKER_REASONS[blocker_reason]) if blocker_reason else ""))
     return blockers
 
 

@@ -174,7 +174,7 @@ def select_ranges(
         if len(selected) >= criteria.limit:
             break
         meetings = candidates[bisect_left(starts, start) : bisect_right(starts, end - criteria.duration)]
-        remaining = [meeting for meeting in meetings if not any(_covers(better, meeting) for better in selected)]
+        remaining = [meeting for meeting in meetings if not any(_is_superseded(meeting, better) for better in selected)]
         selected.extend(merge_meetings(remaining, tz, {}))
     return selected[: criteria.limit]
 
@@ -190,7 +190,8 @@ def _interleave_days(ranges: Iterable[Segment], tz: ZoneInfo) -> list[Segment]:
     return sorted(sort_keys, key=sort_keys.__getitem__)
 
 
-def _covers(better: Segment, meeting: Segment) -> bool:
+def _is_superseded(meeting: Segment, better: Segment) -> bool:
+    """Return whether the better range overlaps the meeting and has all of its attendees."""
     overlaps = better.start < meeting.end and meeting.start < better.end
     return overlaps and better.present & meeting.present == meeting.present
 

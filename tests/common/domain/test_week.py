@@ -13,7 +13,7 @@ from tests.support.reference_model import ALWAYS, weeks
 
 EMPTY_DAY = [0] * 24
 OFFICE_MONDAY = [0] * 9 + [1] * 3 + [0] * 12
-NOT_A_SLOT = [True, False, 1.0, 0.0, "1", "", 2, -1, None, [], {}, Decimal(1), float("nan"), 10**400]
+NOT_A_CELL = [True, False, 1.0, 0.0, "1", "", 2, -1, None, [], {}, Decimal(1), float("nan"), 10**400]
 NOT_A_ROW = [
     None,
     {},
@@ -38,7 +38,7 @@ def is_grid(rows: object) -> bool:
         isinstance(rows, list)
         and len(rows) == 7
         and all(isinstance(row, list) and row.count(0) + row.count(1) == 24 == len(row) for row in rows)
-        and {type(slot) for row in rows for slot in row} == {int}
+        and {type(cell) for row in rows for cell in row} == {int}
     )
 
 
@@ -84,7 +84,7 @@ def test_grid_survives_a_round_trip(grid: week.Grid) -> None:
 
     assert restored == grid
     assert is_grid(restored)
-    assert week.to_binary(week.from_grid(grid)) == "".join(4 * str(slot) for row in grid for slot in row)
+    assert week.to_binary(week.from_grid(grid)) == "".join(4 * str(cell) for row in grid for cell in row)
 
 
 @given(weeks() | grids.map(week.from_grid))
@@ -127,16 +127,16 @@ def test_overlapping_and_touching_intervals_are_merged(spans: list[tuple[int, in
     assert {divmod(position, 96) for position, digit in enumerate(digits) if digit == "1"} == free
 
 
-@pytest.mark.parametrize("slot", NOT_A_SLOT)
-def test_slot_must_be_the_integer_0_or_1(slot: object) -> None:
+@pytest.mark.parametrize("cell", NOT_A_CELL)
+def test_cell_must_be_the_integer_0_or_1(cell: object) -> None:
     grid = [[*EMPTY_DAY] for _ in range(7)]
-    grid[2][5] = slot  # type: ignore[call-overload]
+    grid[2][5] = cell  # type: ignore[call-overload]
 
     assert week.get_grid_errors(grid) == [("[2][5]", "An hour must be 0 or 1.")]
 
 
 @pytest.mark.parametrize("row", NOT_A_ROW)
-def test_row_must_be_a_list_of_24_slots(row: object) -> None:
+def test_row_must_be_a_list_of_24_cells(row: object) -> None:
     grid = [*[EMPTY_DAY] * 6, row]
 
     assert week.get_grid_errors(grid) == [("[6]", "A row has 24 hours, each 0 or 1.")]
@@ -161,12 +161,12 @@ def test_grid_must_be_a_list_of_7_rows(rows: object) -> None:
     assert [position for position, _ in week.get_grid_errors(rows)] == [""]
 
 
-@given(grids, st.dictionaries(positions, st.sampled_from(NOT_A_SLOT), max_size=5))
-def test_every_invalid_slot_is_reported_once_in_order(
+@given(grids, st.dictionaries(positions, st.sampled_from(NOT_A_CELL), max_size=5))
+def test_every_invalid_cell_is_reported_once_in_order(
     grid: list[list[object]], errors: dict[tuple[int, int], object]
 ) -> None:
-    for (day, hour), slot in errors.items():
-        grid[day][hour] = slot
+    for (day, hour), cell in errors.items():
+        grid[day][hour] = cell
 
     assert [position for position, _ in week.get_grid_errors(grid)] == [
         f"[{day}][{hour}]" for day, hour in sorted(errors)
@@ -176,14 +176,14 @@ def test_every_invalid_slot_is_reported_once_in_order(
 @given(
     grids,
     st.dictionaries(st.integers(0, 6), st.sampled_from(NOT_A_ROW), max_size=2),
-    st.dictionaries(positions, st.sampled_from([0, 1, *NOT_A_SLOT]), max_size=3),
+    st.dictionaries(positions, st.sampled_from([0, 1, *NOT_A_CELL]), max_size=3),
     st.sampled_from([0, 0, 0, 1, -1]),
 )
 def test_only_valid_grids_have_no_errors(
-    grid: list[object], rows: dict[int, object], slots: dict[tuple[int, int], object], extra: int
+    grid: list[object], rows: dict[int, object], cells: dict[tuple[int, int], object], extra: int
 ) -> None:
-    for (day, hour), slot in slots.items():
-        grid[day][hour] = slot  # type: ignore[index]
+    for (day, hour), cell in cells.items():
+        grid[day][hour] = cell  # type: ignore[index]
     for day, row in rows.items():
         grid[day] = row
     grid = grid[:extra] if extra < 0 else grid + [EMPTY_DAY] * extra

@@ -63,8 +63,8 @@ class Office:
         assert response.status_code == 200, response.content
         return response.json()["suggestions"]
 
-    def forget(self, name: str) -> None:
-        """Undo a booking. The booking that the query reschedules is restored."""
+    def undo_booking(self, name: str) -> None:
+        """Delete a booking or, if the query reschedules it, restore its original time."""
         if name == "own":
             self.book("own", self.own, [*ATTENDEES, ROOMS[0]], if_free=False)
         else:
@@ -90,7 +90,7 @@ def test_meeting_is_offered_if_it_can_be_booked(users: Any, availability: Any, s
         name = random.choice(["own", "new"]) if "booking" in common else "new"
         booked = office.book(name, time, ATTENDEES, **common)
         assert booked.ok == (time["start"] in offered), (time, booked.text)
-        office.forget(name)
+        office.undo_booking(name)
 
 
 @settings(max_examples=OFFICES)
@@ -117,6 +117,6 @@ def test_series_is_offered_with_the_dates_that_attendees_miss(users: Any, availa
         assert booked.json().get("absences", {}) == absences, (offer, booked.text)
         assert booked.ok == (not absences)
         if free := [item for item in ATTENDEES if item not in absences]:
-            office.forget(name)
+            office.undo_booking(name)
             assert office.book(name, series, [*free, *rooms], **common).ok
-        office.forget(name)
+        office.undo_booking(name)
