@@ -4,7 +4,7 @@
 import sys
 from pathlib import Path
 
-# Python puts the folder of this file first. The packages are in the folder above.
+# Replace this script's directory on the import path with the project root, which contains the packages.
 sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
 from common.management.cli import main  # noqa: E402

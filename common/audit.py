@@ -1,6 +1,6 @@
 """The audit log: who was denied, who acted on another user's data, and which commands changed data.
 
-A line names its objects by ids that are neither credentials nor personal data. It never contains an email.
+An entry identifies objects by ids that are neither credentials nor personal data. It never contains an email.
 """
 
 import logging
@@ -14,7 +14,7 @@ UNKNOWN_ID = "-"
 
 
 class AuditObject(NamedTuple):
-    """An object that a line names, such as `user:Xq3kP0aZ`. An empty `id` means that it is not known."""
+    """An object in an audit entry, such as `user:Xq3kP0aZ`. An empty `id` means that it is not known."""
 
     kind: str
     id: str
@@ -28,7 +28,7 @@ request_objects: ContextVar[tuple[AuditObject, ...]] = ContextVar("request_objec
 
 
 def add_request_object(obj: AuditObject) -> None:
-    """Name an object in the line of the current request, if it gets one. This replaces an object of the same kind."""
+    """Record an object for the current request's audit entry, replacing any earlier object of the same kind."""
     others = (other for other in request_objects.get() if other.kind != obj.kind)
     request_objects.set((*others, obj))
 

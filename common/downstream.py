@@ -32,12 +32,14 @@ class Outage:
         self._failed_at = memoryview(mmap.mmap(-1, 8)).cast("d")  # 0 if there is no outage
 
     def begin(self, reason: str) -> None:
+        """Record a failure. It starts an outage, or extends the current one."""
         is_new = not self._failed_at[0]
         self._failed_at[0] = time.time()
         if is_new:
             outage_logger.warning("%s failed: %s", self._name, reason)
 
     def end(self) -> None:
+        """Record a success. It ends the outage only if nothing has failed for RECOVERY_SECONDS."""
         failed_at = self._failed_at[0]
         if failed_at and time.time() - failed_at >= RECOVERY_SECONDS:
             self._failed_at[0] = 0

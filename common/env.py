@@ -54,7 +54,11 @@ def integer(name: str, default: int, *, min_value: int = 1) -> int:
 
 
 def downstream_url(name: str, default_port: int) -> str:
-    """Return the URL in the variable X_URL. Fall back to localhost at the port in X_PORT, as `make run` uses."""
+    """Return the URL in a variable such as USER_SERVICE_URL.
+
+    If it is unset, return localhost with the port in the matching variable, such as USER_SERVICE_PORT. That is where
+    `make run` starts the service.
+    """
     # Read the port only if it is needed: Kubernetes sets variables of the same name to something else.
     return url(name) or f"http://127.0.0.1:{port(port_variable(name), default_port)}"
 

@@ -114,8 +114,8 @@ _DENIED_STATUSES = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TO
 class AuditMiddleware:
     """Resets the authentication context, marks authenticated responses as private, and writes the audit log.
 
-    The log has a line for each denied request and for each action on another user's data. A line contains the token's
-    id, the route and the objects of the request, never a token or an email.
+    The log has an entry for each denied request and for each action on another user's data. An entry contains the
+    token's id, the route and the objects of the request, never a token or an email.
     """
 
     def __init__(self, get_response: GetResponse) -> None:
@@ -135,7 +135,7 @@ class AuditMiddleware:
 
 
 def _get_audit_objects(request: HttpRequest) -> list[audit.AuditObject]:
-    """Return the objects that the view has named, and those of other kinds that the path names."""
+    """Return the objects that the view has recorded. Path parameters supply the kinds that it has not recorded."""
     objects = {obj.kind: obj for obj in audit.request_objects.get()}
     path_parameters = request.resolver_match.kwargs if request.resolver_match else {}
     for name, (kind, function_path) in settings.AUDIT_PATH_PARAMETERS.items():

@@ -41,13 +41,14 @@ MIDDLEWARE = [
     # Protects the forms of pages. REST framework's views are exempt and check the Origin header themselves.
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
+# Optional middleware goes after the access log, and before anything that can respond.
+_OPTIONAL_MIDDLEWARE_INDEX = MIDDLEWARE.index("common.middleware.ObservabilityMiddleware") + 1
 if not IS_OPEN:
-    # After the access log, before anything that can respond.
-    MIDDLEWARE.insert(3, "common.middleware.AuditMiddleware")
+    MIDDLEWARE.insert(_OPTIONAL_MIDDLEWARE_INDEX, "common.middleware.AuditMiddleware")
 # Web pages of these other origins may call the API with a token, but never with a cookie.
 if CORS_ALLOWED_ORIGINS := env.origins("ALLOWED_ORIGINS"):
     INSTALLED_APPS.append("corsheaders")
-    MIDDLEWARE.insert(3, "corsheaders.middleware.CorsMiddleware")
+    MIDDLEWARE.insert(_OPTIONAL_MIDDLEWARE_INDEX, "corsheaders.middleware.CorsMiddleware")
     CORS_ALLOW_HEADERS = ["authorization", "content-type", "if-match", "if-none-match", "x-request-id"]
     CORS_EXPOSE_HEADERS = ["Content-Disposition", "ETag", "Location", "Retry-After", "X-Request-ID"]
 CSRF_FAILURE_VIEW = "common.web.views.csrf_failure"

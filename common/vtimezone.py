@@ -21,7 +21,8 @@ from common.domain.recurrence import weekday_ordinal
 from common.domain.timezones import DAY, EPOCH, MINUTE, to_local
 from common.ical import WEEKDAYS
 
-# Within this many years, the last Sunday of a month is sometimes its fourth and sometimes its fifth.
+# How many years of transitions after the window are used to infer a yearly rule. This is enough to distinguish the
+# last Sunday of a month from the fourth, because the last one is the fifth in at least one of these years.
 _YEARS_AHEAD = 7
 # The minimum distance between two occurrences of a yearly rule.
 _SHORTEST_YEAR = 52 * 7 * DAY
@@ -56,8 +57,8 @@ def build_vtimezones(tz: ZoneInfo, start: int, end: int) -> tuple[icalendar.Time
     """Return a VTIMEZONE that is correct from `start` to `end`, as a tuple. The tuple is empty for UTC."""
     if tz.key == timezones.DEFAULT_TIMEZONE:
         return ()
-    years = to_local(start, tz).year - 1, to_local(end, tz).year + _YEARS_AHEAD + 1
-    range_start, range_end = ((datetime(year, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE for year in years)
+    range_start = _get_year_start(to_local(start, tz).year - 1)
+    range_end = _get_year_start(to_local(end, tz).year + _YEARS_AHEAD + 1)
     offsets = get_utc_offsets(tz, range_start, range_end)
     dst_offsets = {before.seconds for before, after in pairwise(offsets) if before.seconds > after.seconds}
     vtimezone = _build_vtimezone(tz, offsets, (start, range_end), dst_offsets)
@@ -66,8 +67,14 @@ def build_vtimezones(tz: ZoneInfo, start: int, end: int) -> tuple[icalendar.Time
         # or to the next transition if that is later.
         first_index = max(bisect_right(offsets, start, key=lambda offset: offset.since) - 1, 0)
         end_index = max(bisect_left(offsets, end, key=lambda offset: offset.since), first_index + 2)
-        vtimezone = _build_vtimezone(tz, offsets[max(first_index - 1, 0) : end_index], (start, end), dst_offsets)
+        # A transition is a pair of offsets, so the first one also needs the offset before it.
+        nearby_offsets = offsets[max(first_index - 1, 0) : end_index]
+        vtimezone = _build_vtimezone(tz, nearby_offsets, (start, end), dst_offsets)
     return (vtimezone,)
+
+
+def _get_year_start(year: int) -> int:
+    return (datetime(year, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
 
 
 def _build_vtimezone(
@@ -80,6 +87,7 @@ def _build_vtimezone(
     has_transition_before_start = len(offsets) > 1 and offsets[1].since <= start
     if not has_transition_before_start or all(observance.is_daylight for observance in observances):
         observances.insert(0, _build_initial_observance(tz, offsets[0]))
+    # If the first observance has two onsets that fit no yearly rule, try to move the one before the window to fit.
     onsets = observances[0].onsets
     has_at_most_one_earlier_transition = len(offsets) > 2 and offsets[2].since > start
     if len(onsets) == 2 and has_at_most_one_earlier_transition and not _find_yearly_rule(onsets, naive_end):

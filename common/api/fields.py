@@ -23,7 +23,7 @@ from common.domain.yielding import yield_often
 MAX_EMAILS_WITHOUT_YIELD = 50  # these take a few milliseconds at most
 MAX_DURATION_MINUTES = 1440
 MAX_BUFFER_MINUTES = 1440
-BOOKING_ID_PATTERN = "[!-.0-~]{1,100}"
+BOOKING_ID_PATTERN = "[!-.0-~]{1,100}"  # printable ASCII except the space and the slash
 EVENT_ID_PATTERN = "[0-9A-Za-z]{16}"  # case-insensitive
 
 
@@ -32,6 +32,7 @@ _CONTROL_CHARACTERS = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 # Explicit directional formatting (Unicode, UAX #9). Windows adds it to copied names.
 _BIDI_CONTROLS = re.compile("[\u202a-\u202e\u2066-\u2069]")
 _BLANK_CHARACTERS = re.compile(r"[\u115f\u1160\u2800\u3164\uffa0]")  # letters and symbols by category, but invisible
+_INVISIBLE_CATEGORIES = "CMZ"  # Unicode general categories: control and format characters, marks, separators
 _BOOLEANS = {"true": True, "1": True, "false": False, "0": False}
 
 
@@ -84,7 +85,8 @@ class TextField(serializers.CharField):
         value = super().to_internal_value(_BIDI_CONTROLS.sub("", data))
         if _CONTROL_CHARACTERS.search(value):
             self.fail("unprintable")
-        if all(unicodedata.category(character)[0] in "CMZ" for character in _BLANK_CHARACTERS.sub("", value)):
+        characters = _BLANK_CHARACTERS.sub("", value)
+        if all(unicodedata.category(character)[0] in _INVISIBLE_CATEGORIES for character in characters):
             self.fail("invisible")
         return value
 

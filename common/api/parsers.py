@@ -34,7 +34,7 @@ class JSONParser(parsers.JSONParser):
 
 
 def read_limited(stream: IO[Any], name: str, limit: int) -> bytes:
-    """Read a stream to its end. Raise BodyTooLarge, which calls it `name`, if it exceeds `limit` bytes."""
+    """Read a stream to its end. Raise BodyTooLarge if it exceeds `limit` bytes. `name` is the noun in that error."""
     body: bytes = stream.read(limit + 1)
     if len(body) > limit:
         raise BodyTooLarge(f"A {name} can have at most {limit} bytes.")

@@ -8,8 +8,11 @@ end of the period for which its busy times are known.
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Self
 
-ANONYMOUS_PARTICIPANT = "/someone"  # stands for an event's participant between services; no name has a slash
-# Stored beside a user's CalendarSyncStatus: when the first of their feeds and accounts is due, or None without any.
+# Replaces the name of an event's participant in a sync status, so that the event's link does not reveal whose calendar
+# is incomplete. It cannot collide with a real name, which never contains a slash.
+ANONYMOUS_PARTICIPANT = "/someone"
+# A key that is stored with the fields of a user's CalendarSyncStatus. Its value is the time at which the next sync of
+# one of their feeds or accounts is due, or None if they have neither.
 NEXT_SYNC_KEY = "next_sync"
 
 

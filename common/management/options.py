@@ -34,6 +34,7 @@ def add_serializer_arguments(
         if name == positional:
             parser.add_argument(name, nargs="*", metavar="EMAIL", help=text)
         elif isinstance(field, serializers.ListField) and isinstance(field.child, serializers.Serializer):
+            # The only list of objects is `pools`. Each `--pool` adds one item.
             text += f" N: {format_help_text(field.child.fields['min_attendees'])}"
             metavar = ("[N] EMAIL", "EMAIL")
             parser.add_argument("--pool", dest=name, nargs="+", action="append", metavar=metavar, help=text)
@@ -67,8 +68,9 @@ def validate_options(
 def _collect_attendees(values: Mapping[str, Any], positional: str, *, has_alternative: bool) -> dict[str, list[Any]]:
     """Return the required attendees, the optional attendees and the pools.
 
-    argparse lets `--optional` consume all following emails. In `A --optional B C`, both B and C are optional. But in
-    `--optional B C`, C is taken as the positional argument, unless an event or a pool replaces it (`has_alternative`).
+    argparse assigns all emails after `--optional` to that option, so in `A --optional B C`, both B and C are optional.
+    `--optional B C` alone would leave no required attendee. In that case, only B stays optional and C becomes required.
+    With `has_alternative`, the query has an event or a pool and needs no required attendee, so both stay optional.
     """
     required = values[positional]
     optional_groups = values.get("optional_attendees", [])

@@ -116,7 +116,7 @@ def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> l
         return []
     stale = calendars.stale
     if common_time.query.include_names:
-        # A calendar that has never been synced has no time to show. The note about unread calendars covers it.
+        # Skip attendees whose `as_of` is None: they have no sync time to show, and the unread note covers them.
         stale = [email for email in stale if calendars.coverage[email][0] is not None]
     partial = list_partially_synced(calendars)
     notes = {_STALE_NOTE: stale, _UNREAD_NOTE: calendars.unread, _BEYOND_NOTE: calendars.beyond, _PARTIAL_NOTE: partial}

@@ -21,7 +21,7 @@ class SlidingAttendance:
     def __init__(self, segments: Sequence[Segment]) -> None:
         self._segments = segments
         self._next = 0  # the first segment that has not entered the window yet
-        self._after_last_gap = 0
+        self._after_last_gap = 0  # the latest segment so far that does not touch its predecessor
         self._split = 0
         self._suffixes: list[int] = []  # item n is the intersection of the last n + 1 segments before `_split`
         self._running = _EVERYONE

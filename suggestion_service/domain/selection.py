@@ -38,6 +38,7 @@ def find_candidates(
             return
         end = start + criteria.duration
         present = attendance.get_present(index, end)
+        # The segment is known to meet the quorums, so they only need checking if an attendee leaves early.
         if present == segments[index].present or meets_quorums(present, quorums):
             yield Segment(start, end, present)
 
@@ -215,7 +216,10 @@ def merge_meetings(meetings: Iterable[Segment], tz: ZoneInfo, preferred_counts: 
 
 
 def _split_long_run(run: list[Segment], tz: ZoneInfo) -> list[list[Segment]]:
-    """Split a run of more than 24 hours into days, without the meetings that cross midnight unless all of them do."""
+    """Split a run of more than 24 hours into one run per day.
+
+    Meetings that cross midnight are dropped, unless that would leave no meetings at all.
+    """
     if run[-1].end - run[0].start <= DAY_MINUTES:
         return [run]
     same_day = [

@@ -22,7 +22,8 @@ _DAYS_IN_EVERY_MONTH = 28
 # Minutes of a meeting outside these local times count as inconvenient.
 _WORKDAY_START = 9 * 60
 _WORKDAY_END = 19 * 60
-_ABSENCE_LEVELS = 50  # smaller differences in absences are ignored
+# The share of missed meetings is rounded down to this many levels (steps of 2 %), so that similar series tie.
+_ABSENCE_LEVELS = 50
 
 
 class _Candidate(NamedTuple):
@@ -36,14 +37,24 @@ class _AttendanceRank(NamedTuple):
     """The main criteria for a series, in order of importance. Lower is better.
 
     Absences are squared for each attendee, so that one attendee does not miss most meetings for the sake of the others.
+
+    Attributes:
+        required_absences: The root mean square of the share of occurrences that each required attendee misses, from
+            0 to _ABSENCE_LEVELS.
+        mean_if_needed: The average number of attendees per occurrence for whom the time is only "if needed".
     """
 
     required_absences: int
-    if_needed_share: float
+    mean_if_needed: float
 
 
 class _Rank(NamedTuple):
-    """All criteria for a series, in order of importance. Lower is better."""
+    """All criteria for a series, in order of importance. Lower is better.
+
+    Attributes:
+        inconvenient_minutes: The average minutes per occurrence outside the workday, in the worst affected time zone.
+        all_absences: The sum of each attendee's squared share of missed occurrences, optional attendees included.
+    """
 
     attendance: _AttendanceRank
     inconvenient_minutes: float
@@ -168,7 +179,6 @@ class _SeriesEvaluator:
     def rank_attendance(self, series: SeriesSuggestion) -> _AttendanceRank:
         count = len(series.meetings) + len(series.skipped)
         squares = _sum_squared_absences(absent & self._required for absent in self._list_absent(series))
-        # The root mean square of the share of meetings that each required attendee misses, in levels.
         required_absences = isqrt(_ABSENCE_LEVELS**2 * squares // (self._required.bit_count() * count**2))
         if_needed = sum(
             (meeting.present & ~self._preferred[meeting.start].present).bit_count() for meeting in series.meetings
@@ -177,7 +187,6 @@ class _SeriesEvaluator:
 
     def rank(self, series: SeriesSuggestion, attendance_rank: _AttendanceRank, first_start: int) -> _Rank:
         count = len(series.meetings) + len(series.skipped)
-        # Inconvenience is measured in the time zone that is hit hardest.
         inconvenient_minutes = max(
             self._sum_inconvenience(series.meetings, utc_offsets, members)
             for utc_offsets, members in self._attendees_by_offsets.items()
@@ -186,7 +195,10 @@ class _SeriesEvaluator:
         return _Rank(attendance_rank, inconvenient_minutes / count, all_absences / count**2, first_start)
 
     def _list_absent(self, series: SeriesSuggestion) -> list[int]:
-        """Return who misses each occurrence. A skipped one counts for everyone, the others not for pool members."""
+        """Return the set of absent attendees for each occurrence.
+
+        Everyone is absent from a skipped occurrence. At a meeting that takes place, pool members never count as absent.
+        """
         absent = [self._not_in_pools & ~meeting.present for meeting in series.meetings]
         return absent + [self._everyone] * len(series.skipped)
 
@@ -320,7 +332,7 @@ def get_series_attendees(series: SeriesSuggestion, common_time: CommonTime) -> i
 
 
 def _get_date(meeting: Segment, tz: ZoneInfo) -> date:
-    """Return the date of the meeting's start, as the API shows that start."""
+    """Return the date in the meeting's RFC 3339 `start`. Unlike `to_local`, this uses UTC if an offset has seconds."""
     return datetime.fromisoformat(format_rfc3339(meeting.start, tz)).date()
 
 
