@@ -31,15 +31,15 @@ class Outage:
         self._name = name
         self._failed_at = memoryview(mmap.mmap(-1, 8)).cast("d")  # 0 if there is no outage
 
-    def begin(self, reason: str) -> None:
-        """Record a failure. It starts an outage, or extends the current one."""
+    def record_failure(self, reason: str) -> None:
+        """Start an outage, or extend the current one."""
         is_new = not self._failed_at[0]
         self._failed_at[0] = time.time()
         if is_new:
             outage_logger.warning("%s failed: %s", self._name, reason)
 
-    def end(self) -> None:
-        """Record a success. It ends the outage only if nothing has failed for RECOVERY_SECONDS."""
+    def record_success(self) -> None:
+        """End the outage if nothing has failed for RECOVERY_SECONDS."""
         failed_at = self._failed_at[0]
         if failed_at and time.time() - failed_at >= RECOVERY_SECONDS:
             self._failed_at[0] = 0
@@ -65,10 +65,10 @@ def measure_downstream(name: str) -> Iterator[None]:
             downstream_errors.labels(name, exc.default_code).inc()
             problem_code.set(exc.default_code)
             if getattr(exc, "is_outage", True):
-                outage.begin(str(exc.detail))
+                outage.record_failure(str(exc.detail))
         raise
     else:
-        outage.end()
+        outage.record_success()
     finally:
         seconds = time.perf_counter() - started_at
         downstream_seconds.set(downstream_seconds.get() + seconds)

@@ -84,11 +84,11 @@ def build_calendar(*components: icalendar.Component) -> icalendar.Calendar:
     return calendar
 
 
-def add_start_and_end(event: icalendar.Event, start: int, end: int, tz: ZoneInfo, *, is_day: bool = False) -> None:
-    """Add DTSTART and DTEND in local time. An all-day event (`is_day`) gets dates, which have no time zone."""
+def add_start_and_end(event: icalendar.Event, start: int, end: int, tz: ZoneInfo, *, is_all_day: bool = False) -> None:
+    """Add DTSTART and DTEND in local time. An all-day event (`is_all_day`) gets dates, which have no time zone."""
     for name, minute in (("DTSTART", start), ("DTEND", end)):
         local_time = to_local(minute, tz)
-        event.add(name, local_time.date() if is_day else to_ical_datetime(local_time, tz))
+        event.add(name, local_time.date() if is_all_day else to_ical_datetime(local_time, tz))
 
 
 def add_recurrence(event: icalendar.Event, starts: Sequence[int], frequency: str, tz: ZoneInfo) -> None:

@@ -44,7 +44,7 @@ class RedisURL(NamedTuple):
     query: str
     path: str
 
-    def name(self) -> str:
+    def format_address(self) -> str:
         """Return the hosts or the socket path, without credentials, for use in messages."""
         return ", ".join(f"{host}:{port}" for host, port in self.hosts) or self.path
 

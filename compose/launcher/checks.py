@@ -44,13 +44,13 @@ def check_redis(url: str, password: str) -> None:
         if address.kind == STANDALONE:
             _ping(url, password)
         elif not any(_is_reachable(host) for host in address.hosts):
-            sys.exit(f"REDIS_URL: none of {address.name()} can be reached.")
+            sys.exit(f"REDIS_URL: none of {address.format_address()} can be reached.")
     except InvalidRedisURLError as exc:
         sys.exit(f"REDIS_URL is not the address of a Redis: {exc}.")
     except (ValueError, TypeError):
         sys.exit("REDIS_URL is not the address of a Redis: it has an unknown or malformed option.")
     except redis.RedisError as exc:
-        sys.exit(f"REDIS_URL: the Redis at {address.name()} cannot be used: {exc}")
+        sys.exit(f"REDIS_URL: the Redis at {address.format_address()} cannot be used: {exc}")
 
 
 def _ping(url: str, password: str) -> None:

@@ -30,7 +30,7 @@ def change_email(old_email: str, new_email: str, *, track: signals.ProgressTrack
         CannotChangeEmail: The emails are the same, or some data would be lost.
     """
     _validate(users.get(old_email), new_email)
-    user_id = users.get_with_id(old_email).id
+    user_id = users.get_and_ensure_id(old_email).id
     old_user = users.transform(old_email, lambda user: replace(user, new_email=new_email))
     tokens.revoke_all(old_email)
 

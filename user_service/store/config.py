@@ -51,7 +51,7 @@ def build_cache_config(address: RedisURL, *, password: str, sentinel_password: s
     query = "&".join(filter(None, [address.query, urlencode(timeouts)]))
 
     if address.kind == CLUSTER:
-        location = f"redis://{address.kind}?{query}#{address.name()}"
+        location = f"redis://{address.kind}?{query}#{address.format_address()}"
         options["CONNECTION_FACTORY"] = "user_service.store.cluster.ClusterConnectionFactory"
         options["NODES"] = address.hosts
         options["CONNECTION"] = {
@@ -60,7 +60,7 @@ def build_cache_config(address: RedisURL, *, password: str, sentinel_password: s
             "password": password or None,
         }
     elif address.kind == SENTINEL:
-        location = f"redis://{address.service}/{address.database}?{query}#{address.name()}"
+        location = f"redis://{address.service}/{address.database}?{query}#{address.format_address()}"
         pool_kwargs["client_name"] = CLIENT_NAME
         pool_kwargs["ssl"] = address.is_encrypted
         options["CONNECTION_FACTORY"] = "django_redis.pool.SentinelConnectionFactory"

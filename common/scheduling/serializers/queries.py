@@ -86,7 +86,7 @@ class AvailabilityQuerySerializer(StrictSerializer):
     booking = BookingIdField(
         required=False,
         help_text="The id of a booking to reschedule. Its own time does not count as busy. Requires `users:write`, "
-        "except for the event id of a meeting that was booked on the pages.",
+        "except for the event id of a meeting that was booked in the browser.",
     )
     start = DateOrDateTimeField(
         allow_naive=True,

@@ -107,5 +107,5 @@ def test_error_about_user_service_names_its_expected_address() -> None:
     assert output.err == (
         "CommandError: user-service cannot be reached.\n"
         f"Is W2Meet running? user-service should be at {HOST}:{port}. "
-        "Otherwise set USER_SERVICE_URL, or USER_SERVICE_PORT as for make run.\n"
+        "If it runs elsewhere, set USER_SERVICE_URL or USER_SERVICE_PORT.\n"
     )

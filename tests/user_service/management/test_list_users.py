@@ -80,7 +80,7 @@ def test_unreachable_redis_is_an_error_with_its_address(variable: str) -> None:
     assert listed.err == (
         "CommandError: Redis cannot be reached.\n"
         f"Is W2Meet running? redis should be at {HOST}:{port}. "
-        "Otherwise set REDIS_URL, or REDIS_PORT as for make run.\n"
+        "If it runs elsewhere, set REDIS_URL or REDIS_PORT.\n"
     )
 
 

@@ -39,7 +39,7 @@ def issue_token(email: str, *, name: str, scopes: Collection[str], days: int) ->
         UnknownUser: There is no user with this email.
         TooManyTokens: The user already has the maximum number of tokens and sessions.
     """
-    user = users.get_with_id(email)
+    user = users.get_and_ensure_id(email)
     return _create_token(days=days, email=email, user_id=user.id, name=name, scopes=tuple(scopes))
 
 

@@ -216,7 +216,7 @@ class BookingBatchQuerySerializer(BatchQuerySerializer):
     booking = BookingIdField(
         required=False,
         help_text="The users count as free at the time of this booking. Needs the scope `users:write`, except for the "
-        "event id of a meeting that was booked on the pages.",
+        "event id of a meeting that was booked in the browser.",
     )
 
 

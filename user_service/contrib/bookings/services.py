@@ -247,7 +247,7 @@ def _get_attendees(emails: Sequence[str]) -> _Attendees:
     if unknown_emails:
         raise UnknownAttendees(unknown_emails)
     # Early releases stored users without an id.
-    ids_by_email = {user.email: user.id or users.get_with_id(user.email).id for user in availabilities}
+    ids_by_email = {user.email: user.id or users.get_and_ensure_id(user.email).id for user in availabilities}
     return _Attendees(ids_by_email, {user.timezone for user in availabilities})
 
 

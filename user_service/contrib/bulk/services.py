@@ -118,7 +118,7 @@ class _UserUpsert:
 
 def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> dict[str, CalendarsByName]:
     """Return the current calendars of those users who exist, by email."""
-    user_calendars = calendar_store.iter_user_calendars(emails, "")  # "" loads no calendar's sync cache
+    user_calendars = calendar_store.iter_user_calendars(emails)
     calendars = {user.email: _get_contents(stored) for _, user, stored in user_calendars}
     if dry_run_state:
         calendars.update(

@@ -74,7 +74,7 @@ def get_user_calendars(email: str, with_cache_of: str = "") -> tuple[User, Calen
     raise UnknownUser(email)
 
 
-def iter_user_calendars(emails: Sequence[str], with_cache_of: str) -> Iterator[UserCalendars]:
+def iter_user_calendars(emails: Sequence[str], with_cache_of: str = "") -> Iterator[UserCalendars]:
     """Like `get_user_calendars` for several users, skipping unknown ones.
 
     The call itself reads all users from Redis. Each user is decoded only when the iterator reaches them.
@@ -285,21 +285,17 @@ def _is_claim_held(claim: Claim) -> bool:
 def _build_claim_condition(claim: Claim) -> dict[Command, str]:
     """Return the condition that a claim is still held. A slow worker must not overwrite its successor's result."""
     claims_key = keys.sync_claims(keys.bucket_tag(claim.email))
-    return {command("HGET", claims_key, _build_queue_member(claim.email, claim.name)): claim.token}
+    return {command("HGET", claims_key, keys.sync_queue_member(claim.email, claim.name)): claim.token}
 
 
 def _build_queue_commands(email: str, name: str, next_sync: int | None) -> list[Command]:
     """Return the commands that release a calendar's claim and schedule its next sync for this minute, or never."""
-    tag, member = keys.bucket_tag(email), _build_queue_member(email, name)
+    tag, member = keys.bucket_tag(email), keys.sync_queue_member(email, name)
     if next_sync is None:
         schedule = command("ZREM", keys.sync_queue(tag), member)
     else:
         schedule = command("ZADD", keys.sync_queue(tag), next_sync * 60, member)
     return [schedule, command("HDEL", keys.sync_claims(tag), member)]
-
-
-def _build_queue_member(email: str, name: str) -> str:
-    return f"{email}\n{name}"
 
 
 def get_calendars_with_caches(email: str) -> CalendarsByName:

@@ -58,10 +58,10 @@ def run_sender(stop: threading.Event) -> None:
         try:
             send_due(stop)
         except (OSError, ServiceUnavailable) as exc:  # includes the errors of smtplib
-            outage.begin(clients.format_error(exc))
+            outage.record_failure(clients.format_error(exc))
             delay = min(2 * delay, MAX_BACKOFF_SECONDS)
         else:
-            outage.end()
+            outage.record_success()
             delay = POLL_SECONDS
 
 

@@ -124,7 +124,7 @@ def _build_participants(
         raise exceptions.UnknownUser(", ".join(unknown_emails))
     participants: dict[str, Participant] = {}
     for user in bookable_users:
-        user_id = user.id or users.get_with_id(user.email).id  # early releases stored users without an id
+        user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
         name = choose_unique_name(user.name, [*taken_names, *participants])
         participants[normalize_name(name)] = Participant(
             name=name,

@@ -32,7 +32,7 @@ class EventKind(Enum):
     """How an event was created. This is derived from its fields, and never stored."""
 
     POLL = auto()  # participants respond, then the organizer picks a time
-    PAGE_BOOKING = auto()  # booked on the pages, for a time at which all participants were free
+    PAGE_BOOKING = auto()  # booked in the browser, for a time at which all participants were free
     API_BOOKING = auto()  # booked with PUT /bookings/{id}
 
 
@@ -103,7 +103,7 @@ _EVENT_KEYS = {
     "creator": "creator_id",
     "left": "withdrawn_names",
     "earlier": "past_schedules",
-    "deleted": "deleted_attendees",
+    "deleted": "deleted_attendee_count",
     "declined": "declined_participants",
 }
 
@@ -151,7 +151,7 @@ class Event(EventFields):
         withdrawn_names: Participants who removed their response after the event was scheduled.
         declined_participants: The records of those participants, so that they can return. Earlier releases stored
             only the names.
-        deleted_attendees: How many users were deleted while they had an upcoming meeting of this event.
+        deleted_attendee_count: How many users were deleted while they had an upcoming meeting of this event.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -170,14 +170,14 @@ class Event(EventFields):
     creator_id: str | None = None
     withdrawn_names: tuple[str, ...] = ()
     past_schedules: tuple[PastSchedule, ...] = ()
-    deleted_attendees: int = 0
+    deleted_attendee_count: int = 0
     declined_participants: tuple[Participant, ...] = ()
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
         """Return the stored JSON. It omits empty fields, and the id, which is part of the Redis key."""
         data = {key: getattr(self, attribute) for key, attribute in _EVENT_KEYS.items()}
-        data["deleted"] = self.deleted_attendees or None
+        data["deleted"] = self.deleted_attendee_count or None
         # orjson does not serialize named tuples.
         data["series"] = tuple(self.series) if self.series else None
         data["earlier"] = tuple(tuple(schedule) for schedule in self.past_schedules)

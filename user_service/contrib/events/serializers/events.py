@@ -47,7 +47,7 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.schedule import SeriesSerializer, SlotSerializer
-from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.events.services.availability import get_outdated_names
 from user_service.contrib.events.services.events import EventWithKey, get_hours_errors, validate_event
 from user_service.fields import DateField, EndTimeField
 
@@ -322,7 +322,7 @@ class EventSerializer(BaseEventSerializer):
         data["slot"] = format_next_meeting(event, now)
         if event.series:
             data["series"] = SeriesSerializer().to_representation(event.series)
-        unconfirmed_names = get_unconfirmed_names(instance, now)
+        unconfirmed_names = get_outdated_names(instance, now)
         data["people"] = [
             {
                 "name": participant.name,

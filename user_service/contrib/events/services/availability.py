@@ -175,7 +175,7 @@ def get_seen_intervals(event: Event, participant: Participant, start: int, end: 
     return seen
 
 
-def get_unconfirmed_names(aggregate: EventAggregate, now: datetime) -> set[str]:
+def get_outdated_names(aggregate: EventAggregate, now: datetime) -> set[str]:
     """Return the normalized names of participants who have not seen some hours, because those were added later."""
     event = aggregate.event
     current_hours = (event.hours, event.timezone)

@@ -70,7 +70,7 @@ def save_response(event_id: str, name: str, response: ResponseInput, credentials
     return _save(event_id, name, response, credentials, get_existing, credentials.key)
 
 
-def save_own_response(
+def save_edited_response(
     event_id: str, name: str, response: ResponseInput | None, credentials: Credentials, previous_name: str = ""
 ) -> SavedResponse:
     """Save an edited response, possibly under a new name. Without `response`, only rename the participant.
@@ -99,7 +99,7 @@ def save_own_response(
 def add_participant(
     event_id: str, name: str, response: ResponseInput | None, credentials: Credentials
 ) -> SavedResponse:
-    """Save a response on behalf of someone else. Raises the same errors as `save_own_response`."""
+    """Save a response on behalf of someone else. Raises the same errors as `save_edited_response`."""
     # The participant gets a key of their own. It is derived, so that submitting the form twice gives the same key.
     key = derive_key(credentials.key or generate_key(), name)
     participant_credentials = replace(credentials, key=key)
@@ -188,7 +188,7 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
         raise PermissionDenied(
             gettext("Log in as %(email)s to answer with that week, or send intervals.") % {"email": email}
         )
-    user = users.get_with_id(email)
+    user = users.get_and_ensure_id(email)
     if not (caller.sees_all or caller.is_self(email)):
         # Anyone with the link would see when the user is free.
         if get_sharing_or_default(user).rule == SharingRule.NOBODY:

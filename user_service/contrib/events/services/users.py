@@ -119,8 +119,8 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
             aggregate = _revoke_organizer_key(aggregate, user)
     if event.upcoming_meetings(timezone.now()):
         count = sum(participant.email in users for participant in aggregate.user_participants)
-        total = event.deleted_attendees + count
-        aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendees=total))
+        total = event.deleted_attendee_count + count
+        aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendee_count=total))
     return _apply_change(aggregate, change, lambda participant: None if participant.email in users else participant)
 
 

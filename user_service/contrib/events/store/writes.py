@@ -153,15 +153,15 @@ def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAgg
 
     Removed meetings are added to `past_schedules`. If the slot or the attendees of a booking have changed,
     `scheduled_user_ids` becomes the current users.
-    Reopening an event clears `scheduled_user_ids` and resets `deleted_attendees`.
+    Reopening an event clears `scheduled_user_ids` and resets `deleted_attendee_count`.
     """
     new = new.with_past_schedule(old, int(time.time()) // 60)
     attendees_changed = new.event.is_booking and new.participants.keys() != old.participants.keys()
     if new.event.slot == old.event.slot and not attendees_changed:
         return new
     user_ids = sorted(participant.user_id for participant in new.user_participants) if new.event.slot else []
-    deleted_count = new.event.deleted_attendees if new.event.slot else 0
-    event = replace(new.event, scheduled_user_ids=tuple(user_ids), deleted_attendees=deleted_count)
+    deleted_count = new.event.deleted_attendee_count if new.event.slot else 0
+    event = replace(new.event, scheduled_user_ids=tuple(user_ids), deleted_attendee_count=deleted_count)
     return new.with_event(event)
 
 

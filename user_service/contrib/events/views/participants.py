@@ -22,7 +22,7 @@ from user_service.contrib.events.services.participants import (
     get_participant,
     remove_participant,
     renew_participant_key,
-    save_own_response,
+    save_edited_response,
     save_response,
 )
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
@@ -73,7 +73,7 @@ class ParticipantView(EventBaseView):
         if new_name := serializer.validated_data.get("name"):
             is_rename_only = serializer.validated_data.keys() == {"name"}
             response = None if is_rename_only else serializer.save()
-            saved = save_own_response(event_id, new_name, response, credentials, previous_name=name)
+            saved = save_edited_response(event_id, new_name, response, credentials, previous_name=name)
         else:
             saved = save_response(event_id, name, serializer.save(), credentials)
         data = ParticipantSerializer(saved.participant, context={"event": saved.event, "key": saved.key}).data

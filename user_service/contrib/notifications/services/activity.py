@@ -15,7 +15,7 @@ from user_service.contrib.events.formatting import format_absences, get_upcoming
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, EventKind, EventState, Participant, compute_expiry
-from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.events.services.availability import get_outdated_names
 from user_service.contrib.notifications.models import (
     Absences,
     Notification,
@@ -99,7 +99,7 @@ class ActivityBuilder:
 
     def _build_deletions(self, email: str, language: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
-        if count := self.event.deleted_attendees:
+        if count := self.event.deleted_attendee_count:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
             text = gettext("An attendee or a room was deleted, and is no longer part of this meeting.")
             yield key, self.log.get(key) or self._build_notification(language, [text])
@@ -160,7 +160,7 @@ class ActivityBuilder:
 
     def _build_new_dates(self) -> Iterator[_Entry]:
         """Notify participants of dates and hours that were added after they responded."""
-        for name in get_unconfirmed_names(self.aggregate, self.now):
+        for name in get_outdated_names(self.aggregate, self.now):
             participant = self.aggregate.participants[name]
             if not participant.notification_email:
                 continue

@@ -10,7 +10,7 @@ from django.utils.translation import gettext
 from user_service.contrib.events.formatting import format_truncated_list, get_upcoming_dates
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.availability import get_unconfirmed_names
+from user_service.contrib.events.services.availability import get_outdated_names
 from user_service.contrib.events.services.participants import get_organizer
 
 
@@ -35,7 +35,7 @@ def build_participant_rows(
     The dates of a series that a participant has declined are only shown to that participant and to the organizer.
     """
     event = aggregate.event
-    outdated_names = get_unconfirmed_names(aggregate, now)
+    outdated_names = get_outdated_names(aggregate, now)
     visitor = credentials.get_own_participant(aggregate)
     organizer = get_organizer(aggregate)
     is_organizer = credentials.is_organizer(event)

@@ -20,7 +20,7 @@ from user_service.contrib.events.services.participants import (
     SavedResponse,
     add_participant,
     get_responding_user,
-    save_own_response,
+    save_edited_response,
 )
 from user_service.contrib.pages import cookies, grid
 from user_service.contrib.pages.authentication import get_tab_credentials
@@ -115,7 +115,7 @@ class EventDetailView(EventPageView):
         is_adding_participant = self.request.GET.get("person") == ""
         if is_adding_participant and credentials.is_organizer(event):
             return add_participant(event.id, name, response_input, credentials)
-        return save_own_response(event.id, name, response_input, credentials, previous_name=data["before"])
+        return save_edited_response(event.id, name, response_input, credentials, previous_name=data["before"])
 
     def _build_response_input(self, aggregate: EventAggregate, form_state: ResponseFormState) -> ResponseInput | None:
         """Return the submitted availability, or None if the participant keeps responding with their week."""

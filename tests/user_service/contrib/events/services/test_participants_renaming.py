@@ -10,7 +10,7 @@ from tests.support.problems import assert_problem
 from user_service.contrib.events.exceptions import NameTaken
 from user_service.contrib.events.models import ResponseInput
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.participants import add_participant, save_own_response
+from user_service.contrib.events.services.participants import add_participant, save_edited_response
 
 MARKS = ResponseInput(hours={"2030-01-08": 0xF << 48}, timezone="Europe/Berlin")
 
@@ -31,7 +31,7 @@ def save(event: Any, key: str, name: str, previous_name: str | None, response: R
     event_id = event.path.removeprefix("/events/")
     if previous_name is None:
         return add_participant(event_id, name, response, Credentials(key)).participant.name
-    return save_own_response(event_id, name, response, Credentials(key), previous_name).participant.name
+    return save_edited_response(event_id, name, response, Credentials(key), previous_name).participant.name
 
 
 def test_renamed_participant_stays_the_same_participant(
