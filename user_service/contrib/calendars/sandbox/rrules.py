@@ -113,11 +113,11 @@ class RecurrenceRule:
             step = period * self.interval
             return dtstart + (earliest - dtstart) // step * step
         period_months = _MONTHS_PER_PERIOD[self.frequency]
+        # The result keeps the time of day. On the date of `earliest`, it would hide occurrences with an earlier BYHOUR.
+        target = max(dtstart, earliest - DAY)
         # Periods are calendar months or years, counted from the year 0.
-        first_period, earliest_period = (
-            (day.year * 12 + day.month - 1) // period_months for day in (dtstart, earliest)
-        )
-        skipped_periods = (earliest_period - first_period) // self.interval * self.interval
+        first_period, target_period = ((day.year * 12 + day.month - 1) // period_months for day in (dtstart, target))
+        skipped_periods = (target_period - first_period) // self.interval * self.interval
         year, month_index = divmod((first_period + skipped_periods) * period_months, 12)
         return dtstart.replace(year=year, month=month_index + 1, day=1)
 

@@ -51,6 +51,16 @@ def test_occurrences_match_the_plain_expansion(rule_and_start: tuple[str, dateti
     assert list(rule.expand(start, until, earliest)) == expected
 
 
+@pytest.mark.parametrize("frequency", ["YEARLY;BYMONTHDAY=1", "MONTHLY;BYMONTHDAY=1", "WEEKLY;BYDAY=TU", "DAILY"])
+def test_first_day_keeps_occurrences_before_the_time_of_the_start(frequency: str) -> None:
+    start, earliest, until = map(datetime.fromisoformat, ("2000-02-29 09:30", "2030-01-01 00:00", "2030-01-02 00:00"))
+    rule, _ = parse_rrule(f"FREQ={frequency};BYHOUR=0,23;WKST=TU", datetime.fromisoformat, is_all_day=False)
+
+    occurrences = list(map(str, rule.expand(start, until, earliest)))
+
+    assert occurrences == ["2030-01-01 00:30:00", "2030-01-01 23:30:00"]
+
+
 @pytest.mark.parametrize(("rule", "count"), [("YEARLY", 1), ("MONTHLY", 13)])
 def test_series_since_1604_cost_no_more_than_recent_ones(rule: str, count: int) -> None:
     """Apple Contacts uses that year for birthdays without one."""
