@@ -25,7 +25,7 @@ class RateLimit(StrEnum):
 
     CREATE = "new"  # a guest creates an event or a response
     UPDATE = "changes"  # a guest tries to change a response, whether that succeeds or not
-    EMAIL = "mail"  # anyone, even a user, has an email sent to an address that they entered
+    EMAIL = "mail"  # a guest or a user enters an address, to which an email is then sent
 
 
 # Guests need no account, so they could fill Redis. The limits are high because a whole school may share one address.
@@ -133,7 +133,8 @@ class Credentials:
 
     def check_rate_limit(self, limit: RateLimit) -> None:
         """Count an action of this client address. Raise Throttled above its limit."""
-        is_limited = self.caller is None or limit == RateLimit.EMAIL  # other requests of users count for their token
+        # Authenticated callers have a rate limit per token, so only the limit on emails applies to their address.
+        is_limited = self.caller is None or limit == RateLimit.EMAIL
         if self.address and is_limited:
             enforce_rate_limit(tokens.count_request(f"{limit}:{self.address}", REQUESTS_PER_MINUTE[limit]))
 

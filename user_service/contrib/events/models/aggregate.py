@@ -108,7 +108,10 @@ class EventAggregate:
         return restored.with_event(replace(self.event, declined_participants=others))
 
     def with_past_schedule(self, previous: Self, now: int) -> Self:
-        """Return the aggregate with a record of the meetings that `previous` had, and that it no longer has."""
+        """Return the aggregate with a record of the meetings that `previous` had, and that it no longer has.
+
+        `now` is in minutes since the epoch.
+        """
         removed = sorted(set(previous.event.meetings) - set(self.event.meetings))
         if not removed:
             return self

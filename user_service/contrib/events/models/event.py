@@ -59,7 +59,10 @@ class Series(NamedTuple):
 
 
 class PastSchedule(NamedTuple):
-    """Meetings that were canceled, moved or declined at `changed_at`, and their users. Stored as a JSON array."""
+    """Meetings that were canceled, moved or declined at `changed_at`, and their users. Stored as a JSON array.
+
+    Unlike that of an `EventAggregate`, this `changed_at` is in minutes since the epoch.
+    """
 
     changed_at: int
     user_ids: tuple[str, ...]

@@ -129,7 +129,9 @@ class Participant:
         hours = self.seen_hours
         if not hours:
             return event.hours, event.timezone
-        return hours, event.timezone if event.is_all_day else self.seen_timezone
+        if event.is_all_day:  # its dates stay the same if the organizer changes the time zone
+            return hours, event.timezone
+        return hours, self.seen_timezone
 
     @property
     def etag(self) -> str:

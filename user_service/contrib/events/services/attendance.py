@@ -128,7 +128,10 @@ def _update_attendance(event_id: str, name: str, edit: _Edit) -> None:
 
 
 def _decline_busy_dates(aggregate: EventAggregate, participant: Participant) -> Participant:
-    """Return the participant with an absence for each date on which they are busy, unless that is every date."""
+    """Return the participant with an absence for each date on which they are busy.
+
+    A participant who is busy on every date is returned unchanged, so that `_update_attendance` raises NotFree.
+    """
     meetings = _get_attended_meetings(aggregate, participant)
     busy_meetings = _get_busy_meetings(aggregate, participant, meetings)
     if len(busy_meetings) == len(meetings):

@@ -127,8 +127,11 @@ def get_user_availability(event: Event, emails: Sequence[str], start: int, end: 
     return users
 
 
-def get_users_by_id(aggregate: EventAggregate, start: int, end: int) -> dict[str, Availability]:
-    """Return the availability of the participating users. It is keyed by id, because an email can change hands."""
+def get_availability_by_user_id(aggregate: EventAggregate, start: int, end: int) -> dict[str, Availability]:
+    """Return the availability of the participating users, as if this event were not scheduled.
+
+    It is keyed by user id, because an email can change hands.
+    """
     event = aggregate.event
     emails_by_id = {participant.user_id: participant.email for participant in aggregate.user_participants}
     users = get_user_availability(event, list(emails_by_id.values()), start, end)
@@ -179,12 +182,12 @@ def get_outdated_names(aggregate: EventAggregate, now: datetime) -> set[str]:
     """Return the normalized names of participants who have not seen some hours, because those were added later."""
     event = aggregate.event
     current_hours = (event.hours, event.timezone)
-    outdated = {
+    saw_other_hours = {
         name: participant
         for name, participant in aggregate.participants.items()
         if participant.resolve_seen_hours(event) != current_hours
     }
-    if not outdated:
+    if not saw_other_hours:
         return set()
     if event.dates:
         start, end = event.span()
@@ -194,7 +197,7 @@ def get_outdated_names(aggregate: EventAggregate, now: datetime) -> set[str]:
     hours = hours_to_intervals(event.hours, event.timezone, start, end)
     return {
         name
-        for name, participant in outdated.items()
+        for name, participant in saw_other_hours.items()
         if subtract(hours, get_seen_intervals(event, participant, start, end, now))
     }
 

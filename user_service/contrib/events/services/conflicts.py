@@ -23,7 +23,11 @@ ParticipantsByName = Mapping[str, Participant | None]
 
 
 def participants_to_check(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
-    """Return the participants whom an update adds to a meeting: new and changed ones, or all if a meeting is new."""
+    """Return the participants whom an update adds to a meeting: new and changed ones, or all if a meeting is new.
+
+    Raises:
+        ValidationError: The event is a poll with a series, which does not support `if_free`.
+    """
     if new.event.series and not new.event.is_booking:
         raise build_field_error("if_free", SERIES_NOT_CHECKED_MESSAGE, "one_of")
     if not new.event.slot:
@@ -44,7 +48,9 @@ def update_if_free(
     default: EventAggregate | None = None,
     ignored_booking: EventAggregate | None = None,
 ) -> EventAggregate:
-    """Like `store.update`, but only if the selected participants are free at all meetings of the edited event.
+    """Like `store.update`, but only if the selected participants are free for the edited event.
+
+    A series can tolerate conflicts on some of its dates: see `filter_blocking_conflicts`.
 
     `select_participants` receives the aggregate before and after `edit`. Participants also need `buffer` minutes before
     and after each meeting. Reservations of `ignored_booking`, such as one that is being moved here, are not

@@ -26,13 +26,13 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.services.availability import (
     compute_earliest_start,
+    get_availability_by_user_id,
     get_unavailable_intervals,
-    get_users_by_id,
 )
 
 # With more participants than this, responses with many short intervals can take a second of CPU time.
 HEAVY_QUERY_PARTICIPANTS = 50
-# For all participants of one query together. 200 participants with three busy times a day have fewer in a year.
+# The limit for all participants of a query together. It allows a year of 200 participants who are busy 3 times a day.
 MAX_TOTAL_INTERVALS = 300_000
 
 
@@ -108,7 +108,7 @@ def query_availability(query: EventAvailabilityQuery) -> EventAvailability:
     if not hours:
         raise _window_error("start", "The event has no hours in this window.")
 
-    users = get_users_by_id(aggregate, window.start, end)
+    users = get_availability_by_user_id(aggregate, window.start, end)
     busy: dict[str, Intervals] = {}
     not_preferred: dict[str, Intervals] = {}
     interval_count = 0
@@ -162,8 +162,9 @@ def _resolve_quorum(aggregate: EventAggregate, query: EventAvailabilityQuery) ->
 
 def _resolve_window(event: Event, query: EventAvailabilityQuery, now: datetime) -> Window:
     """Return the window of a query. By default it is the rest of the event, or seven whole days for weekdays."""
-    # An all-day event has the same dates in every time zone.
-    tz = timezones.get_timezone(event.timezone if event.is_all_day else query.timezone or event.timezone)
+    # An all-day event has the same dates in every time zone, so it ignores the time zone of the query.
+    requested_timezone = None if event.is_all_day else query.timezone
+    tz = timezones.get_timezone(requested_timezone or event.timezone)
     if event.dates and query.repeat:
         message = "This event asks about single dates. Only an event on weekdays can repeat."
         raise ValidationError({"repeat": ErrorDetail(message, code="single_dates")})

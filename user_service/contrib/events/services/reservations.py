@@ -117,19 +117,19 @@ def get_other_busy_intervals(
 
     - A reserved slot that the calendars cover completely, unless the user was already busy when it was scheduled.
     - One of the `past_slots`, in a calendar that has not been synced since the meeting was moved or canceled.
-    - The `buffer` around those `meetings` that are already reserved.
+    - Each of the `meetings` that is already reserved without a prior conflict, and the `buffer` around it.
     """
     own, others = _split_reservations(calendars, event_ids)
     prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
     reserved = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
     vacated = [(changed_at, slot) for changed_at, slot in past_slots if not clip(prior_conflicts, *slot)]
     external_busy = _get_external_busy(calendars, vacated)
-    invitations = [slot for slot in reserved if _covers(external_busy, slot)]
-    invitations += widen([slot for slot in reserved if slot in meetings], buffer)
+    ignored = [slot for slot in reserved if _covers(external_busy, slot)]
+    ignored += widen([slot for slot in reserved if slot in meetings], buffer)
 
     now = int(time.time()) // 60
     other_reservations = [reservation.slot for reservation in others if reservation.end > now]
-    busy = merge([*other_reservations, *subtract(external_busy, merge(invitations))])
+    busy = merge([*other_reservations, *subtract(external_busy, merge(ignored))])
     return intersect(slots, busy)
 
 

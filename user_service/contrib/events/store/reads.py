@@ -51,8 +51,10 @@ def get_events(event_ids: Sequence[str]) -> list[Event]:
     for event_id, raw in zip(event_ids, replies, strict=True):
         if raw:
             event = Event.decode(event_id, raw)
-            may_name_emails = event.is_booking and "@" in event.title  # see `replace_email_names`
-            events.append(get(event_id, default=EventAggregate(event)).event if may_name_emails else event)
+            title_may_have_emails = event.is_booking and "@" in event.title  # see `replace_email_names`
+            if title_may_have_emails:
+                event = get(event_id, default=EventAggregate(event)).event
+            events.append(event)
     return events
 
 
