@@ -71,7 +71,7 @@ def test_guest_needs_only_the_link(api_request: Any, lunch: str) -> None:
     assert api_request("PUT", f"{lunch}/people/Ben", saved.json()["key"], {"intervals": []}).status_code == 200
 
 
-def test_group_can_be_queried_with_only_the_link(api_request: Any, lunch: str, system: dict[str, Service]) -> None:
+def test_event_can_be_queried_with_only_the_link(api_request: Any, lunch: str, system: dict[str, Service]) -> None:
     assert api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).status_code == 201
     query = {"event": lunch.rpartition("/")[2]}
 

@@ -12,7 +12,7 @@ from tests.support.servers import Service
 
 
 @pytest.mark.long
-def test_an_abbreviation_is_rejected_unless_a_group_has_stored_it(
+def test_an_abbreviation_is_rejected_unless_an_attendee_has_stored_it(
     client: APIClient, common: SendQuery, users: Service, tmp_path: Path
 ) -> None:
     """Earlier releases have stored it, and services forward it."""

@@ -131,9 +131,8 @@ def test_window_and_time_zone_can_be_overridden(api_request: Any, create_event_w
     assert _read_window(result) == ("08 18:15", "09 18:15")
     assert _utc(*result["hours"]) == [("09 10:00", "09 14:00")]
     day = {"start": "2030-01-09", "end": "2030-01-09"}
-    assert get_field_errors(api_request("POST", "/events/query", day | {"event": event.path[8:]})) == [
-        ("end", "invalid_window")
-    ]
+    rejected = api_request("POST", "/events/query", day | {"event": event.path.removeprefix("/events/")})
+    assert get_field_errors(rejected) == [("end", "invalid_window")]
 
 
 def test_guests_and_users_are_both_listed_by_name(api_request: Any, lunch: Any, respond: Any, ann: Any) -> None:

@@ -24,7 +24,7 @@ def list_days(api_request: Any) -> Callable[..., dict[str, list[str]]]:
     """Return a function that lists the days on which each participant is free, in the event's time zone."""
 
     def list_days(event: Any, **window: str) -> dict[str, list[str]]:
-        result = api_request("POST", "/events/query", {"event": event.path[8:], **window}).json()
+        result = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/"), **window}).json()
         tz, free_days = ZoneInfo(result["event"]["window"][2]), {}
         for name, busy in result["busy"].items():
             taken = {minute for start, end in busy for minute in range(start, end, 15)}
@@ -83,7 +83,7 @@ def test_day_marked_if_needed_is_the_same_in_every_time_zone(api_request: Any, c
     for name, tz in (("Ann", "Europe/Berlin"), ("Ari", "Pacific/Auckland")):
         respond(event, name, *days, timezone=tz)
 
-    result = api_request("POST", "/events/query", {"event": event.path[8:]}).json()
+    result = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/")}).json()
 
     start, end = result["hours"][0]
     assert result["if_needed"] == {name: [[start, (start + end) // 2]] for name in ("Ann", "Ari")}

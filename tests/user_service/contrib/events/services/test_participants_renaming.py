@@ -12,7 +12,7 @@ from user_service.contrib.events.models import ResponseInput
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.participants import add_participant, save_edited_response
 
-MARKS = ResponseInput(hours={"2030-01-08": 0xF << 48}, timezone="Europe/Berlin")
+ONE_HOUR = ResponseInput(hours={"2030-01-08": 0xF << 48}, timezone="Europe/Berlin")
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def people(api_request: Any) -> Any:
     return people
 
 
-def save(event: Any, key: str, name: str, previous_name: str | None, response: ResponseInput | None = MARKS) -> str:
+def save(event: Any, key: str, name: str, previous_name: str | None, response: ResponseInput | None = ONE_HOUR) -> str:
     """Save a response as the page does, and return the participant's name. Without `previous_name`, add someone."""
     event_id = event.path.removeprefix("/events/")
     if previous_name is None:

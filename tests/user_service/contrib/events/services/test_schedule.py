@@ -243,17 +243,17 @@ def test_users_who_were_busy_before_scheduling_stay_busy(
     event = create_event(**MONDAY)
     people = [join(event, name) for name in ("Nick", "Ann")]
 
-    def fill(email: str, *times: dict[str, str]) -> None:
+    def set_busy(email: str, *times: dict[str, str]) -> None:
         api_request("PUT", f"/users/{email}/calendars/own", {"kind": "busy", "intervals": times})
 
     def list_busy(time: dict[str, str]) -> list[str]:
         """Return the participants who have a conflict."""
-        group = api_request("POST", "/events/query", {"event": event.path[8:], **time}).json()
-        return sorted(name for name, times in group["busy"].items() if times)
+        result = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/"), **time}).json()
+        return sorted(name for name, times in result["busy"].items() if times)
 
-    fill(people[0], hour(10))
+    set_busy(people[0], hour(10))
     api_request("PUT", f"{event.path}/slot", hour(10), event.key)
-    fill(people[1], hour(10))
+    set_busy(people[1], hour(10))
     assert list_busy(hour(10)) == ["Nick"]
     api_request("PATCH", event.path, {"title": "Lunch"}, event.key)
     assert list_busy(hour(10)) == ["Nick"]
@@ -275,4 +275,5 @@ def test_user_who_joins_a_scheduled_event_may_already_have_its_invitation(
 
     join(event, "Ben", key=event.key, is_new=False)
 
-    assert api_request("POST", "/events/query", {"event": event.path[8:], **hour(10)}).json()["busy"] == {"Ben": []}
+    result = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/"), **hour(10)}).json()
+    assert result["busy"] == {"Ben": []}

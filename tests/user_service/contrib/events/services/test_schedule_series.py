@@ -266,7 +266,7 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
         "2030-03-18",
         ["2030-03-04", "2030-03-11"],
     )
-    press(organizer, f"{path}/slot", organizer.get(path), "Mon 11 Mar")  # it comes back where it was left out
+    press(organizer, f"{path}/slot", organizer.get(path), "Mon 11 Mar")  # restores the skipped date
     scheduled = api_request("GET", event).json()
     assert (scheduled["slot"]["start"], scheduled["series"]["skipped"]) == ("2030-03-11T09:00:00+01:00", ["2030-03-04"])
     press(organizer, f"{path}/slot", organizer.get(path), "Mon 11 Mar")

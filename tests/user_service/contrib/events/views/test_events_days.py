@@ -80,7 +80,7 @@ def test_default_window_has_each_weekday_once_at_any_hour(
     respond(event, "Ben", {"day": "monday", "start": "09:00", "end": "10:00"})
     for day in range(8):
         with time_machine.travel(datetime(2030, 3, 25 + day % 7, hour, 20, tzinfo=UTC), tick=False):
-            hours = api_request("POST", "/events/query", {"event": event.path[8:]}).json()["hours"]
+            hours = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/")}).json()["hours"]
 
         assert [end - start for start, end in hours] == [570] * 7
         assert len({(EPOCH + start * MINUTE).weekday() for start, _ in hours}) == 7
@@ -102,24 +102,27 @@ def test_feed_has_a_placeholder_on_the_next_candidate_date(api_request: Any, cre
 
 
 def test_commands_print_absolute_urls(lunch: Any) -> None:
-    shown = call_command("show_event", lunch.path.rpartition("/")[2]).out
+    event_id = lunch.path.removeprefix("/events/")
+    shown = call_command("show_event", event_id).out
 
-    assert f"url            http://localhost:8001/event/{lunch.path[8:]}" in shown
+    assert f"url            http://localhost:8001/event/{event_id}" in shown
 
 
 def test_event_id_is_case_insensitive(api_request: Any, lunch: Any, respond: Any) -> None:
+    event_id = lunch.path.removeprefix("/events/")
     respond(lunch, "Ben")
-    upper_case_id = lunch.path[8:].upper()
+    upper_case_id = event_id.upper()
 
-    assert api_request("GET", f"/events/{upper_case_id}").json()["id"] == lunch.path[8:]
+    assert api_request("GET", f"/events/{upper_case_id}").json()["id"] == event_id
     assert api_request("POST", "/events/query", {"event": upper_case_id}).status_code == 200
     # The visitor's key cookie belongs to the lower-case path.
-    assert api_request("GET", f"/event/{upper_case_id}")["Location"] == f"/event/{lunch.path[8:]}"
+    assert api_request("GET", f"/event/{upper_case_id}")["Location"] == f"/event/{event_id}"
     assert call_command("show_event", upper_case_id).code == 0
 
 
 def test_link_may_have_trailing_punctuation(api_request: Any, lunch: Any) -> None:
-    assert api_request("GET", f"/event/{lunch.path[8:]}).?a=b")["Location"] == f"/event/{lunch.path[8:]}?a=b"
+    event_id = lunch.path.removeprefix("/events/")
+    assert api_request("GET", f"/event/{event_id}).?a=b")["Location"] == f"/event/{event_id}?a=b"
 
 
 @pytest.mark.parametrize(
@@ -127,11 +130,12 @@ def test_link_may_have_trailing_punctuation(api_request: Any, lunch: Any) -> Non
     ["%23KEY", "%23KEY%22", "%22", "*", "%3E", "%20", "%E2%80%9D.", "%C2%A0", "%0A", "%E2%80%8B", "%E3%80%82%E8%AF%B7"],
 )
 def test_link_works_as_email_clients_rewrite_it(api_request: Any, lunch: Any, end: str) -> None:
+    event_id = lunch.path.removeprefix("/events/")
     key = lunch.key
 
-    response = api_request("GET", f"/event/{lunch.path[8:]}{end.replace('KEY', key)}")
+    response = api_request("GET", f"/event/{event_id}{end.replace('KEY', key)}")
 
-    assert response["Location"] == f"/event/{lunch.path[8:]}" + (f"#{key}" if "KEY" in end else "")
+    assert response["Location"] == f"/event/{event_id}" + (f"#{key}" if "KEY" in end else "")
 
 
 @pytest.mark.parametrize(
