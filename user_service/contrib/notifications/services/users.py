@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 
 from user_service.contrib.events.services.users import UserChange
-from user_service.contrib.notifications import log_store
+from user_service.contrib.notifications import log_editing
 from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
 from user_service.signals import ProgressTracker
 from user_service.store.connection import Transaction
@@ -20,7 +20,7 @@ _KINDS_WITH_NAME = (NotificationKind.WITHDRAWAL, NotificationKind.NEW_DATES)
 
 def build_log_transaction(event_id: str, change: UserChange) -> Transaction:
     """Return the transaction that applies a change to the delivery log of an event."""
-    return log_store.build_transaction(event_id, partial(_apply, change))
+    return log_editing.build_transaction(event_id, partial(_apply, change))
 
 
 def change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) -> None:
@@ -28,12 +28,12 @@ def change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) ->
 
     Scanning the events is not enough: a log can outlive its event, and can name recipients that the event has lost.
     """
-    for event_id, recipients in track(log_store.iter_recipient_pages(), "Delivery logs"):
+    for event_id, recipients in track(log_editing.iter_recipient_pages(), "Delivery logs"):
         if not recipients.isdisjoint(emails):
-            log_store.edit(event_id, partial(_apply, UserChange(emails=emails)))
+            log_editing.edit(event_id, partial(_apply, UserChange(emails=emails)))
 
 
-def _apply(change: UserChange, key: NotificationKey, notification: Notification) -> log_store.Entry | None:
+def _apply(change: UserChange, key: NotificationKey, notification: Notification) -> log_editing.Entry | None:
     """Return the changed entry, or None to remove it."""
     recipient = change.emails.get(key.recipient, key.recipient)
     detail = change.names.get(key.detail, key.detail) if key.kind in _KINDS_WITH_NAME else key.detail
