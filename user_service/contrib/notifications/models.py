@@ -45,7 +45,8 @@ class NotificationKey:
         recipient: The email address. For `OPT_IN` it is a token that contains the address, so that Redis holds no
             readable address of somebody who has not consented.
         detail: The count for `RESPONSE_COUNT`, and the participant's name for `WITHDRAWAL` and `NEW_DATES`.
-            The `WITHDRAWAL` of a deleted attendee has a slash and the number of deletions so far instead of a name.
+            A deleted attendee's name must not be stored, so their `WITHDRAWAL` is numbered instead: `/2` is the event's
+            second deletion.
     """
 
     kind: NotificationKind
@@ -147,8 +148,8 @@ class Notification:
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, one change per line.
-        is_attending: The person whom the email is about has said that they are available. That is the recipient of an
-            invitation, or the participant that a `WITHDRAWAL` names, who has then undone their decline.
+        is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
+            For a `WITHDRAWAL`, the participant has undone their decline.
         absences: For `ABSENCES`, what the email reports. It is None if an earlier release sent the email.
     """
 
@@ -259,7 +260,7 @@ Notifications = Mapping[NotificationKey, Notification]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Roster:
-    """The people that invitations name. It is looked up for each delivery, so that the delivery log holds no names.
+    """The people that invitations name. It is looked up for each delivery, so that stored invitations omit them.
 
     Attributes:
         organizer_name: Empty unless the organizer was logged in.

@@ -114,7 +114,7 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
 
     unsent = {}
     for key, notification in due.items():
-        if notification.is_sent:
+        if notification.is_sent:  # it needs no email, and only has to be deleted from the delivery log
             store.save_delivery_state(lease, key, notification)
         else:
             unsent[key] = notification
@@ -164,7 +164,8 @@ def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: 
         store.save_delivery_state(lease, key, retry)
         smtp.rset()  # smtplib omits this after a rejected DATA, so the next message would be a "nested MAIL command"
     except smtplib.SMTPSenderRefused:
-        store.save_delivery_state(lease, key, notification)  # an outage: it affects every message
+        # This affects every message, so it is an outage. Undo the failed attempt that was stored above.
+        store.save_delivery_state(lease, key, notification)
         raise
     else:
         sent = replace(notification, is_sent=True, may_be_in_calendar=notification.is_invitation)

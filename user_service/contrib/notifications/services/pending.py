@@ -72,7 +72,10 @@ def get_pending_notifications(
 
 
 def _is_expired(key: NotificationKey, notification: Notification, previous: Notification | None, now: int) -> bool:
-    """Return whether delivery has failed too often, or both the new and the previous time have passed."""
+    """Return whether delivery has failed too often, or the notification is no longer relevant.
+
+    If a meeting is moved into the past, the update stays relevant until the `previous` meeting would have ended.
+    """
     max_attempts = MAX_OPT_IN_ATTEMPTS if key.is_opt_in else MAX_DELIVERY_ATTEMPTS
     if notification.failed_attempts >= max_attempts:
         return True

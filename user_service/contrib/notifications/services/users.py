@@ -41,17 +41,27 @@ def _apply(change: UserChange, key: NotificationKey, notification: Notification)
         return None
 
     if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES):
-        lines = notification.text.splitlines()
-        for name, replacement in change.names.items():
-            whole_name = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")  # "Ann" must not match "Anna"
-            if replacement:  # not `sub`, which would interpret backslashes in the replacement
-                lines = [replacement.join(whole_name.split(line)) for line in lines]
-            elif key.kind is NotificationKind.ABSENCES:
-                lines = [line for line in lines if not whole_name.search(line)]
-        notification = replace(notification, text="\n".join(lines))
+        notification = replace(notification, text=_replace_names(notification.text, key.kind, change.names))
     if change.titles:
         notification = _replace_titles(notification, change.titles)
     return replace(key, recipient=recipient, detail=detail), notification
+
+
+def _replace_names(text: str, kind: NotificationKind, names: Mapping[str, str | None]) -> str:
+    """Rename participants in the text of an email. A replacement of None means that the participant is removed.
+
+    An `ABSENCES` email lists several participants, so it loses the lines about a removed one. A `WITHDRAWAL` is about
+    one participant, and `_apply` removes it as a whole.
+    """
+    lines = text.splitlines()
+    for name, replacement in names.items():
+        whole_name = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")  # "Ann" must not match "Anna"
+        if replacement:
+            # `whole_name.sub` would interpret backslashes in the replacement.
+            lines = [replacement.join(whole_name.split(line)) for line in lines]
+        elif kind is NotificationKind.ABSENCES:
+            lines = [line for line in lines if not whole_name.search(line)]
+    return "\n".join(lines)
 
 
 def _replace_titles(notification: Notification, titles: Mapping[str, str]) -> Notification:
