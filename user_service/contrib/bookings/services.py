@@ -287,7 +287,7 @@ def _build_unsaved_booking(event_id: str, now: datetime) -> EventAggregate:
         timezone=timezones.DEFAULT_TIMEZONE,
         start=0,
         end=week.QUARTERS_PER_DAY,
-        buffer=0,
+        buffer=0,  # without a buffer, the event would be a poll: see `Event.kind`
     )
     return EventAggregate(event)
 

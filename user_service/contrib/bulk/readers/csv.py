@@ -51,7 +51,7 @@ def _parse_row(layout: Layout, cells: Sequence[str] | None) -> dict[str, Any]:
     if len(words := data.get("timezone", "").split()) > 1:  # a Windows time zone name
         with suppress(ValueError):
             data["timezone"] = resolve_timezone(" ".join(words))
-    validate_new_timezone(data)
+    validate_new_timezone(data)  # rejects legacy names such as EST, which the serializer accepts for JSON exports
     if name := _build_name(values, layout.selected):
         data["name"] = normalize_name(name)
     if intervals := data.pop("intervals", ""):

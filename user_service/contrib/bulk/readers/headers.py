@@ -74,7 +74,7 @@ _WORD_BOUNDARY = re.compile(r"[\W_]+|(?<=[a-z])(?=[A-Z])")
 _POSSESSIVE = re.compile(r"\b(?!(?:what|where|that|it|let)['’])\w+['’]s\b", re.IGNORECASE)
 _PRIVATE_WORDS = "private|personal|home|perso(?:nnelle)?|private?"
 # Words beside "email" that do not change whose address it is, and do not make it private.
-_OTHER_EMAIL_WORDS = (
+_NEUTRAL_EMAIL_WORDS = (
     "primar(?:[ey]|i[ao])|main|work|business|school|premiere|principale?|pro(?:fessionnelle)?|"
     "(?:geschaftlich|dienstlich|schulisch|schul)e?|institucional|adresse(?:de)?|direcciondel?|indirizzo|"
     "company|corporate|office|official|university|college|campus|institutional|firm(?:a|en)|buro|arbeit|travail|"
@@ -83,7 +83,7 @@ _OTHER_EMAIL_WORDS = (
 _PRIVATE = re.compile(_PRIVATE_WORDS)
 _BACKUP = re.compile("recovery|alternat|second|backup|other|additional")
 _EMAIL_QUALIFIERS = re.compile(
-    f"^(?:{_PRIVATE_WORDS}|{_OTHER_EMAIL_WORDS})+|(?:{_PRIVATE_WORDS}|{_OTHER_EMAIL_WORDS})+$"
+    f"^(?:{_PRIVATE_WORDS}|{_NEUTRAL_EMAIL_WORDS})+|(?:{_PRIVATE_WORDS}|{_NEUTRAL_EMAIL_WORDS})+$"
 )
 _FORM_PROMPT = re.compile("^(?:please)?(?:enter|whatis|whats)?(?:your|ihre?|deine?|votre|ton|tu|su)")
 _EMAIL_WORD = re.compile("mail|courriel|correo")
