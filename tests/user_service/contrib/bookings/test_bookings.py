@@ -21,6 +21,7 @@ from tests.support.problems import assert_problem
 from tests.support.threads import call_concurrently
 from user_service.contrib.bookings.services import booking_event_id
 from user_service.contrib.events.formatting import format_utc
+from user_service.contrib.events.models import to_epoch_minutes
 from user_service.contrib.events.services.reservations import hold_reservations
 from user_service.contrib.events.tasks import sync_stalled_reservations
 
@@ -241,9 +242,9 @@ def test_requests_to_redis_do_not_grow_with_the_group(book: Any, create_user: An
         )
 
     counts = []
-    for people in ((ANN, BEN), (ANN, BEN, *singers)):
+    for start, attendees in ((10, (ANN, BEN)), (12, (ANN, BEN, *singers))):
         before = count_round_trips()
-        assert book(f"for-{len(people)}", hour(8 + len(people) % 9), *people).status_code == 201
+        assert book(f"at-{start}", hour(start), *attendees).status_code == 201
         counts.append(count_round_trips() - before)
     assert counts[0] == counts[1]
 
@@ -311,26 +312,27 @@ def test_joining_a_scheduled_event_can_check_for_conflicts(
     book("one", hour(10), ANN)
     api_request("PUT", f"{event.path}/slot", hour(10), event.key)
 
-    def join(name: str, **body: Any) -> Any:
+    def join(event: Any, name: str, **body: Any) -> Any:
         return api_request("PUT", f"{event.path}/people/{name}", body | {"if_free": True}, event.key)
 
-    assert join("Ann", email=ANN).json()["people"] == ["Ann"]
-    assert join("Eve", intervals=[]).json()["people"] == ["Eve"]
-    assert join("Ben", email=BEN).status_code == 201
+    assert join(event, "Ann", email=ANN).json()["people"] == ["Ann"]
+    assert join(event, "Eve", intervals=[]).json()["people"] == ["Eve"]
+    assert join(event, "Ben", email=BEN).status_code == 201
     assert [participant["name"] for participant in api_request("GET", event.path).json()["people"]] == ["Ben"]
     assert busy_hours(BEN) == ["10-11"]
     api_request("DELETE", f"{event.path}/slot", key=event.key)
-    assert join("Ann", email=ANN).status_code == 201
+    assert join(event, "Ann", email=ANN).status_code == 201
     weekly = create_event(**MONDAY | {"dates": None, "weekdays": ["monday"]})
     api_request("PUT", f"{weekly.path}/slot", hour(10) | {"repeat": "weekly", "until": "2030-02-01"}, weekly.key)
-    event = weekly
-    assert_problem(join("Ann", email=ANN), 400, "if_free: This field cannot be used with a series")
+    assert_problem(join(weekly, "Ann", email=ANN), 400, "if_free: This field cannot be used with a series")
 
 
 def test_slot_held_by_a_dead_process_is_released(book: Any, busy_hours: Any) -> None:
     book("other", hour(12), ANN)  # creates the users
+    start = to_epoch_minutes(datetime(2030, 1, 7, 22, tzinfo=UTC))
+    slots = [(start, start + 60)]
     with pytest.raises(SystemExit):
-        hold_reservations(booking_event_id("one"), [(31567560, 31567620)], [ANN], list, sys.exit)
+        hold_reservations(booking_event_id("one"), slots, [ANN], has_conflicts=lambda: False, commit=sys.exit)
     assert busy_hours(ANN) == ["12-13", "22-23"]
 
     with time_machine.travel(datetime.now(UTC) + timedelta(minutes=1)):

@@ -189,7 +189,7 @@ def test_columns_that_are_not_used_are_named() -> None:
     assert [row.values for row in import_file.rows] == [ANN | {"name": "Ann"}]
 
 
-def test_a_wrong_value_below_good_ones_is_an_error() -> None:
+def test_invalid_week_after_a_valid_row_is_an_error() -> None:
     """Otherwise a typo in a W2Meet export would silently drop a user's weekly availability."""
     file = f"email,name,week\nann@example.org,Ann Albers,{'0' * 42}\nbob@example.org,Bob Baker,0\n"
 
@@ -454,8 +454,9 @@ def test_the_first_email_of_a_contact_counts() -> None:
 
     assert read_users(card) == [ANN]
     assert read_users(card.replace("EMAIL:a@", "EMAIL;TYPE=pref:a@")) == [ANN | {"email": "a@example.org"}]
-    for way in (":mailto:ann@example.org", ";ENCODING=QUOTED-PRINTABLE:ann=40example.org", ":\u200eann@example.org "):
-        assert read_users(card.replace(":ann@example.org", way)) == [ANN]
+    variants = (":mailto:ann@example.org", ";ENCODING=QUOTED-PRINTABLE:ann=40example.org", ":\u200eann@example.org ")
+    for variant in variants:
+        assert read_users(card.replace(":ann@example.org", variant)) == [ANN]
 
 
 @pytest.mark.parametrize("parameters", ["ENCODING=BASE64", "ENCODING=b", "BASE64;CHARSET=UTF-8"])

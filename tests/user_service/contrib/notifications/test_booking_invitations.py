@@ -157,17 +157,19 @@ def test_outage_does_not_count_as_a_rejection(
     mail_server.replies |= replies
     with pytest.raises(OSError, match=r"."):
         send_emails()
-    first = mail_server.take()
+    unacknowledged = mail_server.take()
     mail_server.replies.clear()
-    time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61 * len(first)))
+    if unacknowledged:  # a message that may have been delivered is only retried after a minute
+        time_machine.move_to(datetime.now(UTC) + timedelta(seconds=61))
     tasks.send_due(threading.Event())
     messages = mail_server.take()
 
     assert [message["To"] for message in messages] == [ANN, BEN]
-    assert all(message["Message-ID"] == messages[0]["Message-ID"] for message in first), "the copy can be recognized"
+    for message in unacknowledged:
+        assert message["Message-ID"] == messages[0]["Message-ID"], "the copy can be recognized"
 
 
-def test_past_meeting_is_sent_only_to_those_who_expect_a_later_one(
+def test_meeting_moved_into_the_past_is_sent_only_to_earlier_invitees(
     book: Any, send_emails: Any, time_machine: Any
 ) -> None:
     book("one", hour(14), invite=[ANN])
