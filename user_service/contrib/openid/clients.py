@@ -45,7 +45,7 @@ class ProviderClient:
         self._metadata: dict[str, Any] = {}
         self._keys: PyJWKSet | None = None
         self._last_success = self._last_attempt = float("-inf")
-        self._is_outage = True  # false if the last failed fetch points to wrong settings instead
+        self._is_misconfigured = False  # whether the last failed fetch had a cause other than an outage
         self._lock = threading.Lock()
 
     def get_metadata(self) -> dict[str, Any]:
@@ -67,9 +67,9 @@ class ProviderClient:
             finally:
                 self._lock.release()
         if self._keys is None or not _is_recent(self._last_success, STALE_KEYS_TTL_SECONDS):
-            if self._is_outage:
-                raise ServiceUnavailable(str(PROVIDER_DOWN_MESSAGE))
-            raise ProviderMisconfigured("OIDC_ISSUER")
+            if self._is_misconfigured:
+                raise ProviderMisconfigured("OIDC_ISSUER")
+            raise ServiceUnavailable(str(PROVIDER_DOWN_MESSAGE))
         return self._keys
 
     def fetch_keys(self) -> None:
@@ -81,7 +81,7 @@ class ProviderClient:
                 keys = PyJWKSet.from_dict(fetch_json_object(metadata["jwks_uri"], DISCOVERY_TIMEOUT_SECONDS))
             # PyJWT raises the built-in ones for key members of the wrong type, and for the algorithm "none".
             except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError, NotImplementedError) as exc:
-                self._is_outage = is_outage(exc)
+                self._is_misconfigured = not is_outage(exc)
                 raise ServiceUnavailable(f"Cannot fetch the keys of the OpenID provider: {exc}") from None
         self._metadata, self._keys, self._last_success = metadata, keys, time.time()
 
