@@ -193,9 +193,11 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         error.calendar = calendar.with_sync_state(sync_state)
         raise error
 
-    # An added failure makes `sync` continue early. That helps only if this sync has made progress.
+    # A sync that ran out of time counts as a failure, so that `sync` schedules the next one before the regular interval
+    # ends. If it fetched no calendar at all, an earlier attempt would not help.
     ran_out_of_time, made_progress = bool(caldav_state.resume_url), bool(event_counts)
-    failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if ran_out_of_time and made_progress else 0
+    is_incomplete = ran_out_of_time and made_progress
+    failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures)
     return _merge_account(calendar, busy_times, errors, names, sync_state)
 

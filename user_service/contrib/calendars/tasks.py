@@ -42,7 +42,8 @@ def sync_calendar(claim: store.Claim) -> None:
         calendar = calendars.get(claim.name)
     except exceptions.UnknownUser:
         calendar = None
-    # A change of the user's time zone queues all their calendars, also those that have nothing to sync.
+    # A change of the user's time zone queues all their calendars. For the reservations calendar, the receivers of this
+    # signal move the all-day reservations. Any calendar that has nothing to sync is then removed from the queue.
     if calendar and is_reservations_calendar(calendar):
         reservations_outdated.send(User, user=user)
     if calendar is None or calendar.kind == CalendarKind.BUSY or calendar.next_sync is None:

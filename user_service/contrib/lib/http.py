@@ -45,7 +45,7 @@ class CachedTLSAdapter(HTTPAdapter):
         return host_params, pool_kwargs
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:
-        """Skip loading certificates, which the TLS context already has. A connection to a proxy lacks that context."""
+        """Load the CA certificates only if a proxy is used. Direct connections get them from the cached TLS context."""
         if self.proxy_manager:
             super().cert_verify(conn, url, verify, cert)  # type: ignore[no-untyped-call]
 

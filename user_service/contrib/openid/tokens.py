@@ -54,7 +54,7 @@ def verify_id_token(token: str, nonce: str) -> dict[str, Any]:
         PyJWTError, KeyError, ValueError: The token is invalid.
         ServiceUnavailable: The provider's keys cannot be fetched.
     """
-    # An ID token comes straight from the provider, so its key id cannot be forged and needs no rate limit.
+    # Refresh the keys without a rate limit: an ID token comes straight from the provider, so nobody can forge a key id.
     refresh_keys = get_provider_client(settings.OIDC_ISSUER).fetch_keys
     payload = _decode(token, settings.OIDC_CLIENT_ID, refresh_keys)
     if payload.get("nonce") != nonce or payload.get("azp", settings.OIDC_CLIENT_ID) != settings.OIDC_CLIENT_ID:

@@ -30,8 +30,8 @@ _SNIFF_BYTES = 4 * 64  # enough for the first line in UTF-32
 
 _EXCHANGE_PRODID = "Microsoft Exchange Server"
 _EXCHANGE_DEFAULT_RANGE = timedelta(days=90)
-# Only days 1 to 28, which exist in every month.
-_VALID_DATE = re.compile(r"\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|1\d|2[0-8])", re.ASCII)
+# Matches only the days 1 to 28. They exist in every month, so parsing a match cannot fail on an impossible day.
+_DATE_UP_TO_28TH = re.compile(r"\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|1\d|2[0-8])", re.ASCII)
 
 # Load the time zone names once, in the fork server: this takes longer than parsing a small file.
 timezones.get_timezone_names()
@@ -170,6 +170,6 @@ def _compute_published_end(calendars: list[Component], start: int) -> int | None
     if not any(calendar.text("PRODID").startswith(_EXCHANGE_PRODID) for calendar in calendars):
         return None
     vevents = [component for calendar in calendars for component in calendar.components if component.name == "VEVENT"]
-    start_dates = [match[0] for vevent in vevents if (match := _VALID_DATE.match(vevent.text("DTSTART")))]
+    start_dates = [match[0] for vevent in vevents if (match := _DATE_UP_TO_28TH.match(vevent.text("DTSTART")))]
     last_date = date.fromisoformat(max(start_dates)) if start_dates else EPOCH.date()
     return max((last_date - EPOCH.date() + DAY) // MINUTE, start + _EXCHANGE_DEFAULT_RANGE // MINUTE)

@@ -229,7 +229,8 @@ class _Series:
         if isinstance(self._master.start, datetime) and not isinstance(until, datetime):
             return datetime.combine(until, time.max)
         rule_end = self._to_occurrence_start(until)
-        # Occurrences fall in the first pass of a repeated hour, so all of them precede an UNTIL in the second pass.
+        # When daylight saving time ends, an hour repeats. An occurrence in that hour falls in its first pass, so it
+        # precedes any UNTIL in the second pass.
         is_second_pass = isinstance(until, datetime) and until.astimezone(self._tz).fold
         return rule_end.replace(minute=59, second=59) if is_second_pass else rule_end
 

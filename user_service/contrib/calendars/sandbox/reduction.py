@@ -129,9 +129,9 @@ def extract_calendars(
 
 
 def _iter_relevant_lines(content: bytes, owner_emails: set[str]) -> Iterator[str]:
-    """Yield the lines that busy times can depend on, and add the owners that the file names to `owner_emails`.
+    """Yield the lines that busy times can depend on. Skipping the others is much faster than parsing them.
 
-    Most lines are irrelevant, and skipping a line is much faster than parsing it.
+    If the file contains its owner's email, this function adds that email to `owner_emails`.
     """
     for block in ical.iter_unfolded_blocks(content):
         text = b"\n" + block

@@ -135,6 +135,7 @@ def parse_rrule(
     parts = _split_rule(_convert_vcalendar_rule(text.upper().strip()))
     if parts.get("FREQ") not in _FREQUENCIES:
         raise ValueError("the rule has no valid frequency")
+    # Other calendar systems, and moving an invalid date instead of omitting it (RFC 7529), are not supported.
     is_complete = parts.pop("RSCALE", "GREGORIAN") == "GREGORIAN" and parts.pop("SKIP", "OMIT") == "OMIT"
     frequency = _FREQUENCIES[parts.pop("FREQ")]
     until = None

@@ -17,7 +17,8 @@ from user_service.ical.tzid import USED_TIMEZONES_PROPERTY, resolve_timezone
 # A date in the user's time zone, or an aware datetime.
 DateOrTime = date | datetime
 
-# Some programs write "forever" as the year 9999. Python cannot convert its first and last year between time zones.
+# Years are clamped to this range, because converting between time zones can overflow in the years 1 and 9999. Some
+# programs write "forever" as the year 9999.
 FIRST_YEAR, LAST_YEAR = 2, 9998
 
 # The standard form, 20270105T100000Z, and variants such as 2027-01-05T10:00+01:00.
