@@ -110,7 +110,7 @@ def test_only_the_owner_sees_the_calendar_names_of_an_account(api_request: APIRe
     private = Calendar(name="home", kind=CalendarKind.FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
     calendars.change_calendar(ANN, "home", lambda *_: private)
 
-    def read(token: str) -> str:
+    def get_missing_name(token: str) -> str:
         return str(api_request("GET", f"/users/{ANN}/calendars/home", token).json()["missing"][0]["name"])
 
-    assert (read(ann), read(root)) == ("Therapy", "a calendar of this account")
+    assert (get_missing_name(ann), get_missing_name(root)) == ("Therapy", "a calendar of this account")

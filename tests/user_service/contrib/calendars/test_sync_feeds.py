@@ -43,9 +43,9 @@ class Feed(StubServer):
     def add(self, **extra: str) -> list[dict[str, str]]:
         """Add or replace it among Ann's calendars, and sync it."""
         assert put(self._client, WORK, {"kind": "feed", "url": self.url, **extra}).status_code == 202
-        return self.read()
+        return self.refresh()
 
-    def read(self) -> list[dict[str, str]]:
+    def refresh(self) -> list[dict[str, str]]:
         """Sync it now. Return Ann's busy times."""
         assert self._client.post(f"{WORK}/refresh").status_code == 202
         sync_due()
@@ -59,8 +59,9 @@ def feed(client: APIClient) -> Iterator[Feed]:
         yield started
 
 
-@pytest.fixture(params=["", '"1"'], ids=["without versions", "with versions"])
-def versioned(request: pytest.FixtureRequest, feed: Feed) -> Feed:
+@pytest.fixture(params=["", '"1"'], ids=["without ETag", "with ETag"])
+def any_feed(request: pytest.FixtureRequest, feed: Feed) -> Feed:
+    """The feed, once without and once with support for conditional requests."""
     feed.etag = request.param
     return feed
 
@@ -86,11 +87,11 @@ def clock() -> Iterator[Any]:
         yield stopped
 
 
-def test_unchanged_feed_is_not_parsed_again(versioned: Feed, parsed: list[str]) -> None:
-    first = versioned.add()
+def test_unchanged_feed_is_not_parsed_again(any_feed: Feed, parsed: list[str]) -> None:
+    first = any_feed.add()
 
     assert first[0] == interval(0, 1)
-    assert versioned.read() == versioned.read() == first
+    assert any_feed.refresh() == any_feed.refresh() == first
     assert parsed == ["work"]
 
 
@@ -98,9 +99,9 @@ def test_changed_timestamps_do_not_count_as_a_change(feed: Feed, parsed: list[st
     for minute in (10, 11, 12):
         stamps = [f"{name}:20261223T10{minute}00Z" for name in ("DTSTAMP", "CREATED", "LAST-MODIFIED")]
         feed.events, feed.etag = [event(0, 1, *stamps)], f'"{minute}"'
-        assert (feed.read() if parsed else feed.add()) == [interval(0, 1)]
+        assert (feed.refresh() if parsed else feed.add()) == [interval(0, 1)]
 
-    assert feed.read() == [interval(0, 1)]
+    assert feed.refresh() == [interval(0, 1)]
     assert feed.received[-1].headers["If-None-Match"] == '"12"'
     assert parsed == ["work"]
 
@@ -110,56 +111,56 @@ def test_changed_event_is_detected(feed: Feed) -> None:
 
     feed.events = [event(0, 2)]
 
-    assert feed.read() == [interval(0, 2)]
+    assert feed.refresh() == [interval(0, 2)]
 
 
 @pytest.mark.long
-def test_new_time_zone_of_the_user_is_detected(client: APIClient, versioned: Feed) -> None:
-    first = versioned.add()
+def test_new_time_zone_of_the_user_is_detected(client: APIClient, any_feed: Feed) -> None:
+    first = any_feed.add()
 
     client.patch("/users/ann@example.org", {"timezone": "Europe/London"}, format="json")
-    moved = versioned.read()
+    moved = any_feed.refresh()
     client.patch("/users/ann@example.org", {"timezone": "Europe/Berlin"}, format="json")
 
     assert (moved[0], moved[1] != first[1]) == (first[0], True)
-    assert versioned.read() == first
+    assert any_feed.refresh() == first
 
 
 @pytest.mark.long
-def test_new_settings_are_detected(versioned: Feed) -> None:
+def test_new_settings_are_detected(any_feed: Feed) -> None:
     declined = "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@work.example"
-    versioned.events = [event(0, 1, TENTATIVE), event(2, 3, declined)]
+    any_feed.events = [event(0, 1, TENTATIVE), event(2, 3, declined)]
 
-    assert versioned.add() == [interval(0, 1), interval(2, 3)]
-    assert versioned.add(tentative="free") == [interval(2, 3)]
-    assert versioned.add(tentative="free", owner="ann@work.example") == []
-    assert versioned.add(tentative="busy", owner="ann@work.example") == [interval(0, 1)]
+    assert any_feed.add() == [interval(0, 1), interval(2, 3)]
+    assert any_feed.add(tentative="free") == [interval(2, 3)]
+    assert any_feed.add(tentative="free", owner="ann@work.example") == []
+    assert any_feed.add(tentative="busy", owner="ann@work.example") == [interval(0, 1)]
 
 
-def test_window_moves_each_day(client: APIClient, versioned: Feed, parsed: list[str], clock: Any) -> None:
-    versioned.events = [event(0, 1, "RRULE:FREQ=DAILY")]
-    first = versioned.add()
+def test_window_moves_each_day(client: APIClient, any_feed: Feed, parsed: list[str], clock: Any) -> None:
+    any_feed.events = [event(0, 1, "RRULE:FREQ=DAILY")]
+    first = any_feed.add()
     before = client.get(WORK).json()["covers"]
 
     clock.shift(timedelta(days=1))
 
-    assert versioned.read()[-1] == versioned.read()[-1] != first[-1]
+    assert any_feed.refresh()[-1] == any_feed.refresh()[-1] != first[-1]
     after = client.get(WORK).json()["covers"]
     for side in ("start", "end"):
         assert datetime.fromisoformat(after[side]) - datetime.fromisoformat(before[side]) == timedelta(days=1)
     assert len(parsed) == 2
 
 
-def test_better_parser_reaches_an_unchanged_feed_within_a_day(versioned: Feed, clock: Any) -> None:
+def test_better_parser_reaches_an_unchanged_feed_within_a_day(any_feed: Feed, clock: Any) -> None:
     """A release that cannot parse an event does not store what a later release would need."""
-    readable = versioned.events
-    versioned.events = [event(2, 3)]
-    versioned.add()
-    versioned.events = readable  # what the later release parses from the same file
+    readable = any_feed.events
+    any_feed.events = [event(2, 3)]
+    any_feed.add()
+    any_feed.events = readable  # what the later release parses from the same file
 
     clock.shift(timedelta(days=1))
 
-    assert versioned.read()[0] == interval(0, 1)
+    assert any_feed.refresh()[0] == interval(0, 1)
 
 
 def test_feed_synced_by_an_earlier_release_is_parsed_again(feed: Feed, parsed: list[str]) -> None:
@@ -174,5 +175,5 @@ def test_feed_synced_by_an_earlier_release_is_parsed_again(feed: Feed, parsed: l
         redis.hset(keys.calendars(ann), "work", json.dumps(before))
         redis.hset(keys.sync_cache(ann), "work", json.dumps({"kept": cached, "progress": ""}))
         count = len(parsed)
-        assert feed.read()[0] == feed.read()[0] == interval(0, 1)
+        assert feed.refresh()[0] == feed.refresh()[0] == interval(0, 1)
         assert len(parsed) == count + 1

@@ -408,11 +408,11 @@ def test_expired_claim_passes_to_another_worker(client: APIClient, ann: dict[str
     assert second == first._replace(token="another")
     assert second is not None
 
-    def read(claim: store.Claim) -> str:
+    def save_result(claim: store.Claim) -> str:
         store.change_calendar("ann@example.org", "work", lambda user, before: replace(before, host=claim.token), claim)
         return store.get_user_calendars("ann@example.org")[1]["work"].host
 
-    assert [read(first), read(second)] == ["", "another"]  # the first claim has expired
+    assert [save_result(first), save_result(second)] == ["", "another"]  # the first claim has expired
 
 
 def test_calendar_of_a_later_version_is_not_synced(client: APIClient, ann: dict[str, Any]) -> None:

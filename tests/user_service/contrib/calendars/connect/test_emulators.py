@@ -97,19 +97,19 @@ def test_busy_times_and_errors_of_myworld() -> None:
         api_url = f"{gateway}/www.googleapis.com/calendar/v3/freeBusy"
         app = OAuthApp("google", "w2meet", "secret", "", token_url, api_url, "", "", "")
 
-        assert read(app, secret) == ({"primary": (((30007260, 30007320), (30488160, 30488220)), 0)}, {})
+        assert fetch_busy_times(app, secret) == ({"primary": (((30007260, 30007320), (30488160, 30488220)), 0)}, {})
 
         world.fail("rate_limit")
-        assert read(app, secret) == ({}, {"primary": "Google Calendar gets too many requests from W2Meet."})
+        assert fetch_busy_times(app, secret) == ({}, {"primary": "Google Calendar gets too many requests from W2Meet."})
         world.fail("unavailable")
-        assert read(app, secret) == ({}, {"primary": "Google Calendar answered with status 503."})
-        _, errors = read(app, secret | {"calendars": ["gone@acme.com"]})
+        assert fetch_busy_times(app, secret) == ({}, {"primary": "Google Calendar answered with status 503."})
+        _, errors = fetch_busy_times(app, secret | {"calendars": ["gone@acme.com"]})
         assert "does not find this calendar" in errors["gone@acme.com"]
-        _, errors = read(app, secret | {"refresh_token": "other"})
+        _, errors = fetch_busy_times(app, secret | {"refresh_token": "other"})
         assert "revoked or has expired" in errors["primary"]
 
 
-def read(app: OAuthApp, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
+def fetch_busy_times(app: OAuthApp, secret: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the busy times of the selected calendars, and the error messages of those that failed."""
     known = dict.fromkeys(secret["calendars"], ())
     result, _ = fetch_account(app, dict(secret), 0, known, FetchOptions(START, END))

@@ -18,9 +18,9 @@ from user_service.contrib.calendars.sandbox.reduction import extract_calendars
 
 pytestmark = pytest.mark.long
 
-WALKED_DAYS = 120
+EXPANDED_DAYS = 120
 # In these time zones, a transition skips a day or the first hour of one. All offsets are whole hours.
-HOMES = ("Africa/Cairo", "America/Havana", "America/New_York", "Europe/Berlin", "Pacific/Apia")
+USER_ZONES = ("Africa/Cairo", "America/Havana", "America/New_York", "Europe/Berlin", "Pacific/Apia")
 
 
 @dataclass
@@ -35,10 +35,10 @@ class Rule:
     first_day: int = 0
     count: int = 0
     until: date | None = None
-    left_out: set[date] = field(default_factory=set)
+    excluded: set[date] = field(default_factory=set)
     moved: dict[date, datetime] = field(default_factory=dict)
 
-    def write(self) -> str:
+    def format_rrule(self) -> str:
         by_day = ",".join(DAYS[day] for day in sorted(self.days))
         parts = {
             "FREQ": self.frequency,
@@ -50,33 +50,33 @@ class Rule:
         }
         return "RRULE:" + ";".join(f"{name}={value}" for name, value in parts.items() if value)
 
-    def walk(self) -> Iterator[date]:
+    def iter_days(self) -> Iterator[date]:
         """Yield the days of all occurrences, excluded and moved ones included."""
-        result = 0
-        for ahead in range(WALKED_DAYS):
+        occurrences = 0
+        for ahead in range(EXPANDED_DAYS):
             day = self.start.date() + timedelta(ahead)
-            if (self.until and day > self.until) or (self.count and result == self.count):
+            if (self.until and day > self.until) or (self.count and occurrences == self.count):
                 return
-            if self._is_in(day):
-                result += 1
+            if self._occurs_on(day):
+                occurrences += 1
                 yield day
 
-    def _is_in(self, day: date) -> bool:
+    def _occurs_on(self, day: date) -> bool:
         first = self.start.date()
         if self.frequency == "DAILY":
             return (day - first).days % self.interval == 0 and (not self.days or day.weekday() in self.days)
         if self.frequency == "WEEKLY":
-            weeks = (self._week(day) - self._week(first)).days // 7
+            weeks = (self._week_start(day) - self._week_start(first)).days // 7
             return weeks % self.interval == 0 and day.weekday() in (self.days or {first.weekday()})
         months = 12 * (day.year - first.year) + day.month - first.month
         if months % (self.interval * (12 if self.frequency == "YEARLY" else 1)):
             return False
         if not self.nth:
             return day.day == first.day
-        to_the_end = (day + timedelta(7)).month != day.month if self.nth < 0 else (day.day - 1) // 7 == self.nth - 1
-        return day.weekday() == first.weekday() and to_the_end
+        is_nth_weekday = (day + timedelta(7)).month != day.month if self.nth < 0 else (day.day - 1) // 7 == self.nth - 1
+        return day.weekday() == first.weekday() and is_nth_weekday
 
-    def _week(self, day: date) -> date:
+    def _week_start(self, day: date) -> date:
         return day - timedelta((day.weekday() - self.first_day) % 7)
 
 
@@ -97,9 +97,9 @@ def rules(draw: st.DrawFn, zone: str) -> Rule:
     ends = draw(st.sampled_from(["never", "count", "until"]))
     rule.count = draw(st.integers(1, 40)) if ends == "count" else 0
     rule.until = start.date() + timedelta(draw(st.integers(0, 90))) if ends == "until" else None
-    days = list(rule.walk())
-    rule.left_out = draw(st.sets(st.sampled_from(days), max_size=3))
-    for day in draw(st.sets(st.sampled_from(days), max_size=2)) - rule.left_out:
+    days = list(rule.iter_days())
+    rule.excluded = draw(st.sets(st.sampled_from(days), max_size=3))
+    for day in draw(st.sets(st.sampled_from(days), max_size=2)) - rule.excluded:
         moved = datetime.combine(day, rule.start.time()) + timedelta(minutes=draw(st.integers(-3000, 3000)))
         rule.moved[day] = moved
     return rule
@@ -108,7 +108,7 @@ def rules(draw: st.DrawFn, zone: str) -> Rule:
 def window(rule: Rule) -> tuple[int, int]:
     """Return the minutes to compare, without the outer days: occurrences may have moved beyond them."""
     first = (rule.start.replace(tzinfo=UTC) - EPOCH) // MINUTE
-    return first + 10 * 24 * 60, first + (WALKED_DAYS - 10) * 24 * 60
+    return first + 10 * 24 * 60, first + (EXPANDED_DAYS - 10) * 24 * 60
 
 
 @given(st.data(), st.sampled_from(ZONES), st.integers(1, 4000), st.booleans())
@@ -122,8 +122,8 @@ def test_timed_series_match_the_reference(data: st.DataObject, zone: str, length
         event(
             f"DTSTART;TZID={zone}:{format_value(rule.start)}",
             size,
-            rule.write(),
-            *(f"EXDATE;TZID={zone}:{format_value(datetime.combine(day, at))}" for day in rule.left_out),
+            rule.format_rrule(),
+            *(f"EXDATE;TZID={zone}:{format_value(datetime.combine(day, at))}" for day in rule.excluded),
         ),
         *(
             event(
@@ -136,22 +136,22 @@ def test_timed_series_match_the_reference(data: st.DataObject, zone: str, length
     )
     start, end = window(rule)
 
-    stay = [datetime.combine(day, at) for day in rule.walk() if day not in {*rule.left_out, *rule.moved}]
-    expected = {minute for begin in stay for minute in covered_minutes(begin, where, length)}
+    unchanged = [datetime.combine(day, at) for day in rule.iter_days() if day not in {*rule.excluded, *rule.moved}]
+    expected = {minute for begin in unchanged for minute in covered_minutes(begin, where, length)}
     expected |= {minute for moved in rule.moved.values() for minute in covered_minutes(moved, where, 7)}
 
     assert_busy(content, UTC_ZONE, (start, end), expected)
 
 
-@given(st.data(), st.sampled_from(HOMES), st.integers(1, 9))
-def test_all_day_series_match_the_reference(data: st.DataObject, home: str, length: int) -> None:
-    rule = data.draw(rules(home))
+@given(st.data(), st.sampled_from(USER_ZONES), st.integers(1, 9))
+def test_all_day_series_match_the_reference(data: st.DataObject, user_zone: str, length: int) -> None:
+    rule = data.draw(rules(user_zone))
     content = calendar(
         event(
             f"DTSTART;VALUE=DATE:{format_value(rule.start.date())}",
             f"DTEND;VALUE=DATE:{format_value(rule.start.date() + timedelta(length))}",
-            rule.write(),
-            *(f"EXDATE;VALUE=DATE:{format_value(day)}" for day in rule.left_out),
+            rule.format_rrule(),
+            *(f"EXDATE;VALUE=DATE:{format_value(day)}" for day in rule.excluded),
         ),
         *(
             event(f"RECURRENCE-ID;VALUE=DATE:{format_value(day)}", f"DTSTART;VALUE=DATE:{format_value(moved.date())}")
@@ -160,10 +160,10 @@ def test_all_day_series_match_the_reference(data: st.DataObject, home: str, leng
     )
     start, end = window(rule)
 
-    stay = [day for day in rule.walk() if day not in {*rule.left_out, *rule.moved}]
-    days = {day + timedelta(ahead) for day in stay for ahead in range(length)}
+    unchanged = [day for day in rule.iter_days() if day not in {*rule.excluded, *rule.moved}]
+    days = {day + timedelta(ahead) for day in unchanged for ahead in range(length)}
     days |= {moved.date() for moved in rule.moved.values()}
-    zone = timezones.get_timezone(home)
+    zone = timezones.get_timezone(user_zone)
     hours = [hour for hour in range(start // 60, end // 60 + 1) if local_time(60 * hour, zone).date() in days]
     expected = {60 * hour + minute for hour in hours for minute in range(60)}
 

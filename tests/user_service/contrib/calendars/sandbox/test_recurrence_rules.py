@@ -16,7 +16,7 @@ from tests.support.reference_model import ZONES, local_time, offset_transitions
 
 pytestmark = pytest.mark.long
 
-WALKED_DAYS = 500
+EXPANDED_DAYS = 500
 
 
 @dataclass
@@ -33,7 +33,7 @@ class Rule:
     weekdays: frozenset[int]
     position: int
 
-    def write(self) -> str:
+    def format_rrule(self) -> str:
         parts = {
             "FREQ": self.frequency,
             "INTERVAL": str(self.interval),
@@ -44,19 +44,19 @@ class Rule:
         }
         return "RRULE:" + ";".join(f"{name}={value}" for name, value in parts.items() if value)
 
-    def walk(self, first: date) -> Iterator[date]:
+    def iter_days(self, first: date) -> Iterator[date]:
         """Yield the matching days from the first on."""
-        for ahead in range(WALKED_DAYS):
+        for ahead in range(EXPANDED_DAYS):
             day = first + timedelta(ahead)
-            if self._counts(day, first) and self._matches(day) and self._is_chosen(day):
+            if self._matches_interval(day, first) and self._matches_filters(day) and self._matches_position(day):
                 yield day
 
-    def _counts(self, day: date, first: date) -> bool:
+    def _matches_interval(self, day: date, first: date) -> bool:
         years = day.year - first.year
         periods = years if self.frequency == "YEARLY" else 12 * years + day.month - first.month
         return periods % self.interval == 0
 
-    def _matches(self, day: date) -> bool:
+    def _matches_filters(self, day: date) -> bool:
         length = months.monthrange(day.year, day.month)[1]
         is_of_month = not self.month_days or not self.month_days.isdisjoint({day.day, day.day - length - 1})
         return (
@@ -65,19 +65,21 @@ class Rule:
             and (not self.weekdays or day.weekday() in self.weekdays)
         )
 
-    def _is_chosen(self, day: date) -> bool:
+    def _matches_position(self, day: date) -> bool:
         """Return whether the position chooses this day of its month or year."""
         if not self.position:
             return True
         of_year = (date(day.year, 1, 1) + timedelta(ahead) for ahead in range(365 + months.isleap(day.year)))
         matching = [
-            item for item in of_year if self._matches(item) and (self.frequency == "YEARLY" or item.month == day.month)
+            item
+            for item in of_year
+            if self._matches_filters(item) and (self.frequency == "YEARLY" or item.month == day.month)
         ]
         index = self.position - 1 if self.position > 0 else self.position
         return -len(matching) <= index < len(matching) and matching[index] == day
 
 
-def some(low: int, high: int, size: int) -> st.SearchStrategy[frozenset[int]]:
+def nonzero_sets(low: int, high: int, size: int) -> st.SearchStrategy[frozenset[int]]:
     """Draw numbers other than 0."""
     return st.frozensets(st.integers(low, high).filter(bool), min_size=1, max_size=size)
 
@@ -87,9 +89,9 @@ RULES = st.builds(
     Rule,
     frequency=st.sampled_from(["MONTHLY", "YEARLY"]),
     interval=st.integers(1, 2),
-    months=NONE | some(1, 12, 4),
-    month_days=NONE | some(-31, 31, 5),
-    weekdays=NONE | some(1, 7, 4).map(lambda days: frozenset(day - 1 for day in days)),
+    months=NONE | nonzero_sets(1, 12, 4),
+    month_days=NONE | nonzero_sets(-31, 31, 5),
+    weekdays=NONE | nonzero_sets(1, 7, 4).map(lambda days: frozenset(day - 1 for day in days)),
     position=st.sampled_from([0, 0, 1, 2, -1, -2]),
 ).filter(lambda rule: bool(rule.month_days or rule.weekdays))
 
@@ -103,7 +105,7 @@ def series(draw: st.DrawFn, zone: str) -> tuple[Rule, datetime]:
     ).replace(second=0)
     since = around + timedelta(draw(st.integers(-60, 0)), minutes=draw(st.integers(-120, 120)))
     assume(since.year < 2098)
-    days = list(rule.walk(since.date()))
+    days = list(rule.iter_days(since.date()))
     assume(days)
     return rule, datetime.combine(days[0], since.time())
 
@@ -114,14 +116,14 @@ def test_series_with_added_and_changed_dates_match_the_reference(
 ) -> None:
     rule, start = data.draw(series(zone))
     tz = timezones.get_timezone(zone)
-    days = [day for day in rule.walk(start.date()) if day.toordinal() - start.toordinal() < WALKED_DAYS - 40]
+    days = [day for day in rule.iter_days(start.date()) if day.toordinal() - start.toordinal() < EXPANDED_DAYS - 40]
     named = f"TZID={zone}:"
     added = data.draw(
         st.sets(st.integers(1, 400).map(lambda ahead: start + timedelta(ahead, minutes=17)), max_size=3), "added"
     )
     added -= {datetime.combine(day, start.time()) for day in days}
     lines = [f"RDATE;{named}{format_value(moment)}" for moment in added]
-    parts = [event(f"DTSTART;{named}{format_value(start)}", f"DURATION:PT{length}M", rule.write(), *lines)]
+    parts = [event(f"DTSTART;{named}{format_value(start)}", f"DURATION:PT{length}M", rule.format_rrule(), *lines)]
     begins = sorted({*(datetime.combine(day, start.time()) for day in days), *added})
     changed, later = set(), timedelta()
     if has_change and len(days) > 1:
@@ -137,7 +139,7 @@ def test_series_with_added_and_changed_dates_match_the_reference(
         changed = {begin for begin in begins if begin >= since}
 
     first = min(covered_minutes(start, tz, length)) - 2 * 24 * 60
-    last = first + (WALKED_DAYS - 60) * 24 * 60
+    last = first + (EXPANDED_DAYS - 60) * 24 * 60
     expected = {minute for begin in begins if begin not in changed for minute in covered_minutes(begin, tz, length)}
     expected |= {minute for begin in changed for minute in covered_minutes(begin + later, tz, 7)}
 

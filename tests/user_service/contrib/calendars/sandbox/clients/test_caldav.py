@@ -35,17 +35,17 @@ EVENING = ("DTSTART:20270302T180000Z", "DTEND:20270302T190000Z")
         pytest.param(SabreDAV, marks=pytest.mark.extended),
     ],
 )
-def running(request: pytest.FixtureRequest) -> Iterator[CalDAVServer]:
+def running_server(request: pytest.FixtureRequest) -> Iterator[CalDAVServer]:
     with request.param() as started:
         yield started
 
 
 @pytest.fixture
-def server(running: CalDAVServer) -> Iterator[CalDAVServer]:
+def server(running_server: CalDAVServer) -> Iterator[CalDAVServer]:
     """A server with an empty calendar `work`."""
-    running.add_calendar("work")
-    yield running
-    running.delete_calendar("work")
+    running_server.add_calendar("work")
+    yield running_server
+    running_server.delete_calendar("work")
 
 
 @pytest.fixture(autouse=True)
@@ -64,16 +64,16 @@ def fetch(
     return fetch_caldav(url, USERNAME, password, state=state, start=start, end=end, **extra)
 
 
-def texts(account: Account) -> list[bytes]:
+def fetched_events(account: Account) -> list[bytes]:
     """Return the events of all calendars that have changed."""
-    return [text for texts in account.vevents.values() for text in texts]
+    return [vevent for vevents in account.vevents.values() for vevent in vevents]
 
 
-def text(account: Account) -> str:
-    return b"".join(texts(account)).decode()
+def fetched_text(account: Account) -> str:
+    return b"".join(fetched_events(account)).decode()
 
 
-def is_same(account: Account) -> bool:
+def is_unchanged(account: Account) -> bool:
     """Return whether no calendar has changed."""
     return not account.vevents and not account.errors
 
@@ -90,33 +90,33 @@ def test_only_changes_are_synced_again(server: CalDAVServer) -> None:
     server.delete("work", "2")
     last = fetch(server.url, third.state)
 
-    assert "20270302T090000Z" in text(first)
-    assert "20270302T180000Z" not in text(first)
-    assert is_same(unchanged)
+    assert "20270302T090000Z" in fetched_text(first)
+    assert "20270302T180000Z" not in fetched_text(first)
+    assert is_unchanged(unchanged)
     assert unchanged.state == first.state
-    assert "20270302T090000Z" in text(second)
-    assert "20270302T180000Z" in text(second)
-    assert "20270302T090000Z" not in text(third)
-    assert "20270302T180000Z" in text(third)
-    assert "20270302T" not in text(last)
-    assert is_same(fetch(server.url, last.state))
+    assert "20270302T090000Z" in fetched_text(second)
+    assert "20270302T180000Z" in fetched_text(second)
+    assert "20270302T090000Z" not in fetched_text(third)
+    assert "20270302T180000Z" in fetched_text(third)
+    assert "20270302T" not in fetched_text(last)
+    assert is_unchanged(fetch(server.url, last.state))
 
 
 def test_new_window_is_synced_again(server: CalDAVServer) -> None:
     server.put("work", "1", *MORNING)
     state = fetch(server.url).state
 
-    assert is_same(fetch(server.url, state, start=START + 60, end=END - 60))
+    assert is_unchanged(fetch(server.url, state, start=START + 60, end=END - 60))
     moved = fetch(server.url, state, start=START + 3 * 1440, end=END + 3 * 1440)
-    assert "20270302T090000Z" not in text(moved)
-    assert is_same(fetch(server.url, moved.state, start=START + 3 * 1440, end=END + 3 * 1440))
+    assert "20270302T090000Z" not in fetched_text(moved)
+    assert is_unchanged(fetch(server.url, moved.state, start=START + 3 * 1440, end=END + 3 * 1440))
 
 
 @pytest.mark.parametrize("path", ["", "/", "/ann/", "/ann", "/nowhere/at/all", "/.well-known/caldav", "/#here"])
 def test_account_is_found_from_several_addresses(server: CalDAVServer, path: str) -> None:
     server.put("work", "1", *MORNING)
 
-    assert "20270302T090000Z" in text(fetch(server.url + path))
+    assert "20270302T090000Z" in fetched_text(fetch(server.url + path))
 
 
 def test_address_of_one_calendar_reads_that_calendar(server: CalDAVServer) -> None:
@@ -128,10 +128,10 @@ def test_address_of_one_calendar_reads_that_calendar(server: CalDAVServer) -> No
     other = fetch(f"{server.url}{server.home}home/", named.state)
     server.delete_calendar("home")
 
-    assert "20270302T090000Z" in text(named)
-    assert "20270302T180000Z" not in text(named)
-    assert is_same(unchanged)
-    assert "20270302T180000Z" in text(other)
+    assert "20270302T090000Z" in fetched_text(named)
+    assert "20270302T180000Z" not in fetched_text(named)
+    assert is_unchanged(unchanged)
+    assert "20270302T180000Z" in fetched_text(other)
 
 
 @pytest.mark.parametrize("forged", [{}, {"account": 1}, {"seen": {}}])
@@ -142,7 +142,7 @@ def test_invalid_state_is_ignored(server: CalDAVServer, forged: dict[str, Any]) 
     again = fetch(server.url, state | forged if forged else {})
 
     assert again.state == state
-    assert "20270302T090000Z" in text(again)
+    assert "20270302T090000Z" in fetched_text(again)
 
 
 @pytest.mark.parametrize("moved", [{"url": "gone"}, {"is_calendar": True}])
@@ -174,7 +174,7 @@ def collection(href: str, extra: str = "", **options: str) -> str:
     return response(href, calendar(extra, **options))
 
 
-def stored(*events: str) -> Behavior:
+def respond_with_events(*events: str) -> Behavior:
     data = [f"<C:calendar-data>{event}</C:calendar-data>" for event in events]
     return multistatus(*(response(f"/dav/{number}.ics", item) for number, item in enumerate(data)))
 
@@ -190,7 +190,7 @@ class Hostile(StubServer):
             "PROPFIND /": principal(),
             "PROPFIND /ann/": home(),
             "PROPFIND /dav/": multistatus(response("/dav/", ""), collection("/dav/team/")),
-            "REPORT /dav/team/": stored("BEGIN:VCALENDAR 1", "BEGIN:VCALENDAR 2"),
+            "REPORT /dav/team/": respond_with_events("BEGIN:VCALENDAR 1", "BEGIN:VCALENDAR 2"),
         }
 
     def _behave(self, connection: Any) -> None:
@@ -219,23 +219,23 @@ def test_unchanged_account_costs_one_request(hostile: Hostile) -> None:
     first = fetch(hostile.url)
     hostile.received.clear()
 
-    assert is_same(fetch(hostile.url, first.state))
+    assert is_unchanged(fetch(hostile.url, first.state))
     assert hostile.requested == ["PROPFIND /dav/"]
-    assert texts(first) == [b"BEGIN:VCALENDAR 1", b"BEGIN:VCALENDAR 2"]
+    assert fetched_events(first) == [b"BEGIN:VCALENDAR 1", b"BEGIN:VCALENDAR 2"]
 
 
 def test_state_of_another_account_is_ignored(hostile: Hostile, other: Hostile) -> None:
     state = fetch(hostile.url).state
     hostile.received.clear()
 
-    assert texts(fetch(other.url, state))
+    assert fetched_events(fetch(other.url, state))
     assert not hostile.received
 
 
 def test_calendar_without_a_version_is_always_synced(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", version=""))
 
-    assert texts(fetch(hostile.url, fetch(hostile.url).state))
+    assert fetched_events(fetch(hostile.url, fetch(hostile.url).state))
 
 
 @pytest.mark.parametrize("version", ["{}", "EGw-{}-wGE"])
@@ -248,13 +248,13 @@ def test_second_change_within_a_second_is_synced(hostile: Hostile, version: str)
 
     change(0)
     first = fetch(hostile.url)
-    hostile.routes["REPORT /dav/team/"] = stored(SERIES)
+    hostile.routes["REPORT /dav/team/"] = respond_with_events(SERIES)
     second = fetch(hostile.url, first.state)
-    assert texts(second) == [SERIES.encode()]
+    assert fetched_events(second) == [SERIES.encode()]
     change(3600)
     third = fetch(hostile.url, second.state)
-    assert texts(third) == [SERIES.encode()]
-    assert is_same(fetch(hostile.url, third.state))
+    assert fetched_events(third) == [SERIES.encode()]
+    assert is_unchanged(fetch(hostile.url, third.state))
 
 
 def test_tasks_contacts_and_transparent_calendars_are_not_synced(hostile: Hostile, other: Hostile) -> None:
@@ -271,7 +271,7 @@ def test_tasks_contacts_and_transparent_calendars_are_not_synced(hostile: Hostil
         collection("/dav/team/", both + "<C:schedule-calendar-transp><C:opaque/></C:schedule-calendar-transp>"),
     )
 
-    assert len(texts(fetch(hostile.url))) == 2
+    assert len(fetched_events(fetch(hostile.url))) == 2
     assert {asked for asked in hostile.requested if asked.startswith("REPORT")} == {"REPORT /dav/team/"}
     assert not other.received
 
@@ -303,23 +303,23 @@ def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, mon
     monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 2)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
     hostile.routes |= {
-        "REPORT /dav/a/": stored(SERIES),
+        "REPORT /dav/a/": respond_with_events(SERIES),
         "REPORT /dav/b/": hostile.hang,
-        "REPORT /dav/c/": stored(SERIES),
+        "REPORT /dav/c/": respond_with_events(SERIES),
     }
 
-    def read(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
+    def sync_account(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
         credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
         result, _ = caldav.fetch_account(sync.get_network_policy(), hostile.url, credentials, state, days)
         assert {reason for _, reason, _ in result["errors"].values()} <= {"127.0.0.1 does not answer in time."}
         return result["state"], [url[-2] for url in result["errors"]]
 
-    first, missing = read({})
+    first, missing = sync_account({})
     assert missing == ["b", "c"]
     hostile.received.clear()
-    second, missing = read(first)
+    second, missing = sync_account(first)
     assert (hostile.requested, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c"])
-    third, missing = read(second)
+    third, missing = sync_account(second)
     assert missing == ["b"]
     assert third["seen"].keys() == {f"{hostile.url}/dav/{name}/" for name in "ac"}
 
@@ -340,9 +340,9 @@ ETAG = response("/dav/team/0.ics", "<getetag>1</getetag>")
 def test_events_are_listed_if_queries_find_nothing(hostile: Hostile) -> None:
     """As some releases of Stalwart do."""
     hostile.routes["PROPFIND /dav/team/"] = multistatus(response("/dav/team/", "<getetag>1</getetag>"), ETAG)
-    hostile.routes["REPORT /dav/team/"] = respond_by_body(hostile, calendar_multiget=stored(SERIES))
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(hostile, calendar_multiget=respond_with_events(SERIES))
 
-    assert texts(fetch(hostile.url)) == [SERIES.encode()]
+    assert fetched_events(fetch(hostile.url)) == [SERIES.encode()]
 
 
 def test_events_are_fetched_if_queries_return_only_their_urls(hostile: Hostile) -> None:
@@ -351,7 +351,7 @@ def test_events_are_fetched_if_queries_return_only_their_urls(hostile: Hostile) 
         hostile, calendar_multiget=multiget, calendar_query=multistatus(ETAG)
     )
 
-    assert texts(fetch(hostile.url)) == [SERIES.encode()]
+    assert fetched_events(fetch(hostile.url)) == [SERIES.encode()]
 
 
 def test_archive_is_not_fetched(hostile: Hostile) -> None:
@@ -360,7 +360,7 @@ def test_archive_is_not_fetched(hostile: Hostile) -> None:
         hostile, time_range=multistatus(), prop_filter=multistatus(), calendar_query=multistatus(ETAG)
     )
 
-    assert texts(fetch(hostile.url)) == []
+    assert fetched_events(fetch(hostile.url)) == []
     assert b"multiget" not in b"".join(received.body for received in hostile.received)
 
 
@@ -368,10 +368,10 @@ def test_failed_query_for_missed_series_only_counts_an_unread_event(hostile: Hos
     for event, unread in (("BEGIN:VCALENDAR", 1), (SERIES, 0)):
         for error_status, warnings in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
             hostile.routes["REPORT /dav/team/"] = respond_by_body(
-                hostile, prop_filter=respond_with(b"", error_status), calendar_query=stored(event)
+                hostile, prop_filter=respond_with(b"", error_status), calendar_query=respond_with_events(event)
             )
 
-            assert len(texts(fetch(hostile.url))) == 1 + warnings
+            assert len(fetched_events(fetch(hostile.url))) == 1 + warnings
 
 
 def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
@@ -380,10 +380,10 @@ def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
     hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile,
         prop_filter=in_sequence(close_connection, multistatus(), close_connection, multistatus()),
-        calendar_query=in_sequence(close_connection, stored("BEGIN:VCALENDAR")),
+        calendar_query=in_sequence(close_connection, respond_with_events("BEGIN:VCALENDAR")),
     )
 
-    assert texts(fetch(hostile.url)) == [b"BEGIN:VCALENDAR"]
+    assert fetched_events(fetch(hostile.url)) == [b"BEGIN:VCALENDAR"]
     hostile.routes["PROPFIND /dav/"] = close_connection
     hostile.received.clear()
     with pytest.raises(RetryableSyncError, match="cannot be reached"):
@@ -391,7 +391,7 @@ def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
     assert hostile.requested == ["PROPFIND /dav/"] * 2
 
 
-def owned(home: str, owner: str) -> Behavior:
+def respond_with_owner(home: str, owner: str) -> Behavior:
     listed = response(home, f"<resourcetype><collection/></resourcetype><owner><href>{owner}</href></owner>")
     return multistatus(listed, collection(f"{home}work/"))
 
@@ -403,27 +403,30 @@ def test_shared_calendars_are_synced_only_if_selected(hostile: Hostile) -> None:
         response("/ann/", f"<C:calendar-home-set>{homes}</C:calendar-home-set>")
     )
     for name, owner in (("bob", "/bob/"), ("ann", "/ann"), ("more", "/ann/")):
-        hostile.routes[f"PROPFIND /dav/{name}/"] = owned(f"/dav/{name}/", owner)
-        hostile.routes[f"REPORT /dav/{name}/work/"] = stored(SERIES)
+        hostile.routes[f"PROPFIND /dav/{name}/"] = respond_with_owner(f"/dav/{name}/", owner)
+        hostile.routes[f"REPORT /dav/{name}/work/"] = respond_with_events(SERIES)
     first = fetch(hostile.url)
 
     assert [url.removeprefix(hostile.url) for url in first.names] == ["/dav/ann/work/", "/dav/more/work/"]
     chosen = fetch(hostile.url, first.state, selected_urls=[f"{hostile.url}/dav/bob/work/"])
     assert [url.removeprefix(hostile.url) for url in chosen.names] == ["/dav/bob/work/"]
     hostile.routes["PROPFIND /dav/bob/"] = respond_with(b"", "500 Oops")
-    assert is_same(fetch(hostile.url, first.state))
+    assert is_unchanged(fetch(hostile.url, first.state))
     with pytest.raises(RetryableSyncError, match="answered with status 500"):
         fetch(hostile.url, chosen.state, selected_urls=[f"{hostile.url}/dav/bob/work/"])
 
 
 def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> None:
     """GMX and Kerio report no principal."""
-    hostile.routes = {"PROPFIND /dav/": hostile.routes["PROPFIND /dav/"], "REPORT /dav/team/": stored(SERIES)}
+    hostile.routes = {
+        "PROPFIND /dav/": hostile.routes["PROPFIND /dav/"],
+        "REPORT /dav/team/": respond_with_events(SERIES),
+    }
 
     first = fetch(f"{hostile.url}/dav/")
-    assert texts(first) == [SERIES.encode()]
+    assert fetched_events(first) == [SERIES.encode()]
     hostile.received.clear()
-    assert is_same(fetch(f"{hostile.url}/dav/", first.state))
+    assert is_unchanged(fetch(f"{hostile.url}/dav/", first.state))
     assert hostile.requested == ["PROPFIND /dav/"]
 
 
@@ -434,7 +437,7 @@ def test_free_busy_is_fetched_if_events_are_not_shared(hostile: Hostile) -> None
     hostile.routes["PROPFIND /dav/"] = multistatus(collection("/dav/team/", reports="<C:free-busy-query/>"))
     hostile.routes["REPORT /dav/team/"] = respond_with(FREE_BUSY, "200 OK", "text/calendar")
 
-    assert texts(fetch(hostile.url)) == [FREE_BUSY]
+    assert fetched_events(fetch(hostile.url)) == [FREE_BUSY]
 
 
 @pytest.mark.parametrize(
@@ -525,7 +528,7 @@ def test_server_error_fails(hostile: Hostile) -> None:
 def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(3)))
     for number in range(3):
-        hostile.routes[f"REPORT /dav/{number}/"] = stored("x" * (4 << 20))
+        hostile.routes[f"REPORT /dav/{number}/"] = respond_with_events("x" * (4 << 20))
 
     account = fetch(hostile.url)
     assert len(account.vevents) == 2
@@ -549,7 +552,7 @@ def test_password_goes_to_the_host_that_the_server_names(hostile: Hostile, other
     hostile.routes["PROPFIND /ann/"] = home(f"{other.url}/dav/")
 
     state = fetch(hostile.url).state
-    assert is_same(fetch(hostile.url, state))
+    assert is_unchanged(fetch(hostile.url, state))
     assert all(passwords(hostile))
     assert passwords(other)
     assert all(passwords(other))

@@ -447,11 +447,11 @@ def test_decompression_bomb_takes_little_memory(stub_server: StubServer) -> None
     assert grown < 100 << 10  # the limit and some buffers, but not the whole content
 
 
-def measure_growth(rules: NetworkPolicy, url: str) -> tuple[int, list[bytes]]:
+def measure_growth(network_policy: NetworkPolicy, url: str) -> tuple[int, list[bytes]]:
     """Return how many KiB this process grows while it fails to fetch a feed."""
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with contextlib.suppress(RetryableSyncError):
-        feed.fetch_feed(rules, url, "", "")
+        feed.fetch_feed(network_policy, url, "", "")
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before, []
 
 
@@ -544,11 +544,11 @@ def test_webcal_falls_back_to_http_where_there_is_no_tls(stub_server: StubServer
 
 def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, resolver: Resolver) -> None:
     resolver.addresses = ["127.0.0.1"]
-    rules = NetworkPolicy((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
+    network_policy = NetworkPolicy((*OPEN.networks, ip_network("127.0.0.2/32")), str(certificate))
 
-    assert fetch_in_process(rules, f"https://{resolver.name}:{port(secure)}/") == CALENDAR
+    assert fetch_in_process(network_policy, f"https://{resolver.name}:{port(secure)}/") == CALENDAR
     with pytest.raises(RetryableSyncError, match="has no valid certificate"):
-        feed.fetch_feed(rules, f"https://2130706433:{port(secure)}/", "", "")
+        feed.fetch_feed(network_policy, f"https://2130706433:{port(secure)}/", "", "")
 
 
 def test_certificate_must_be_trusted(secure: StubServer) -> None:
