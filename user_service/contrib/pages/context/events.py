@@ -89,6 +89,8 @@ class EventPageContext:
         self.language = get_page_language(request)
         self.is_organizer = credentials.is_organizer(self.event)
         self.is_editing_other = self.is_organizer and "person" in request.GET
+        self.is_logged_in = bool(credentials.caller and credentials.caller.email)
+        self.logged_in_participant = Credentials(caller=credentials.caller).get_own_participant(aggregate)
         self.event_url = build_event_url(self.event, request)
         self.span = grid.compute_span(aggregate, self.tz, self.now)
         self.grid = grid.build_grid(self.event, self.span, self.tz, form_state.selection, self.now, self.language)
@@ -107,15 +109,17 @@ class EventPageContext:
             "grid": self.grid,
             "is_organizer": self.is_organizer,
             "is_editing_other": self.is_editing_other,
+            "is_logged_in": self.is_logged_in,
             "is_over": not upcoming,
-            # The event is scheduled, so the page hides the controls for choosing a time.
+            # Hides the controls for choosing a time. The organizer brings them back with `?another`.
             "is_time_fixed": bool(event.slot) and not is_choosing_another_time,
             "schedule": self._build_schedule_summary(),
-            "group": self._build_group_queries(),
+            "group_queries": self._build_group_queries(),
             **self._build_header_context(),
             **self._build_response_context(),
             **self._build_participants_context(),
-            **self._build_links_context(),
+            **self._build_personal_link_context(),
+            **self._build_subscription_context(),
         }
 
     def _build_header_context(self) -> dict[str, Any]:
@@ -165,6 +169,7 @@ class EventPageContext:
         email = caller.email if caller and caller.email else get_visitor_email(self.request)
         if not email or any(participant.email == email for participant in self.aggregate.participants.values()):
             return None
+        # The visitor has not responded, so a temporary participant stands in for their user.
         visitor = Participant(name="", key_digest="", responded_at=self.now, email=email)
         return grid.get_free_time(self.event, visitor, self.span, self.now)
 
@@ -182,7 +187,8 @@ class EventPageContext:
             "participant_names": format_truncated_list([row.name for row in rows]) if rows else "",
             "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
             "is_response_outdated": any(row.is_outdated for row in rows if row.name == shown_name),
-            "has_no_others": len(rows) <= (1 if self.participant else 0),  # besides the participant who is shown
+            # Nobody has responded, except perhaps the participant in the response form.
+            "is_alone": len(rows) <= (1 if self.participant else 0),
             "is_below_quorum": len(rows) < (self.event.min_attendees or 0),
             "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
             "declined_visitor": declined_visitor,
@@ -190,37 +196,36 @@ class EventPageContext:
             "absences": format_absences(aggregate, self.tz, self.now, self.language) if self.is_organizer else [],
         }
 
-    def _build_links_context(self) -> dict[str, Any]:
-        """The personal link, the email subscription and the calendar feed.
-
-        A logged-in user gets no personal link if the login identifies them, and is not offered emails that they
-        already receive.
-        """
-        aggregate, caller, key = self.aggregate, self.credentials.caller, self.credentials.key
-        is_logged_in = bool(caller and caller.email)
-        logged_in_participant = Credentials(caller=caller).get_own_participant(aggregate)
+    def _build_personal_link_context(self) -> dict[str, Any]:
+        """The visitor's personal link. They need none if their login identifies them."""
         if self.event.is_booking:
-            needs_personal_link = not is_logged_in
+            needs_personal_link = not self.is_logged_in
         else:  # on pages, only the key identifies the organizer of a poll
-            is_identified_by_login = logged_in_participant is not None and logged_in_participant == self.participant
+            is_identified_by_login = self.participant is not None and self.participant == self.logged_in_participant
             needs_personal_link = self.is_organizer or not is_identified_by_login
-        gets_email = bool(logged_in_participant and logged_in_participant.notification_email)
-        # Without a login, any visitor of a booking may be one of its attendees.
-        takes_part = bool(self.participant) or self.is_organizer or (self.event.is_booking and not is_logged_in)
-        can_email = subscriptions.is_available()
-        has_personal_link = needs_personal_link and authentication.is_valid_key(aggregate, key)
-        others = [participant for participant in aggregate.participants.values() if participant != self.participant]
-        feed_query = urlencode({"format": ical.FORMAT, "language": get_language()})
+        key = self.credentials.key
+        has_personal_link = needs_personal_link and authentication.is_valid_key(self.aggregate, key)
         return {
-            "is_logged_in": is_logged_in,
-            "sends_email": can_email,
             "needs_personal_link": needs_personal_link,
             "personal_link": f"{self.event_url}#{key}" if has_personal_link else "",
-            "can_subscribe": can_email and takes_part and not gets_email,
-            "is_everyone_emailed": can_email and bool(others) and all(other.notification_email for other in others),
-            "feed_links": links.build_subscription_links(
-                urljoin(self.event_url, f"/events/{self.event.id}?{feed_query}")
-            ),
+        }
+
+    def _build_subscription_context(self) -> dict[str, Any]:
+        """The email subscription and the calendar feed."""
+        is_email_enabled = subscriptions.is_available()
+        is_subscribed = bool(self.logged_in_participant and self.logged_in_participant.notification_email)
+        # Without a login, any visitor of a booking may be one of its attendees.
+        may_be_attendee = self.event.is_booking and not self.is_logged_in
+        takes_part = bool(self.participant) or self.is_organizer or may_be_attendee
+        others = [other for other in self.aggregate.participants.values() if other != self.participant]
+        is_everyone_emailed = is_email_enabled and bool(others) and all(other.notification_email for other in others)
+        feed_query = urlencode({"format": ical.FORMAT, "language": get_language()})
+        feed_url = urljoin(self.event_url, f"/events/{self.event.id}?{feed_query}")
+        return {
+            "is_email_enabled": is_email_enabled,
+            "can_subscribe": is_email_enabled and takes_part and not is_subscribed,
+            "is_everyone_emailed": is_everyone_emailed,
+            "feed_links": links.build_subscription_links(feed_url),
         }
 
     def _build_schedule_summary(self) -> ScheduleSummary | None:
