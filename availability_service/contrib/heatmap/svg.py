@@ -21,6 +21,8 @@ NOTE_HEIGHT = 16
 MAX_COLUMN_WIDTH = 88
 SWATCH_WIDTH = 28
 DIGIT_WIDTH = 7
+BOX_GAP = 1  # between adjacent boxes
+MIN_BOX_HEIGHT = 0.5
 MIN_HEIGHT_FOR_TEXT = 6
 MIN_HEIGHT_FOR_LARGE_TEXT = 13
 TIME_LABEL_GAP = 5  # between a time of day and its row
@@ -29,6 +31,9 @@ FRAME_INSET = 2.5  # of the frame around the best hours
 TIME_BASELINE = 13
 WEEKDAY_BASELINE = 14
 DATE_BASELINE = 28
+# Text baselines, from the middle of a box.
+SMALL_TEXT_BASELINE = 3
+LARGE_TEXT_BASELINE = 4.5
 
 
 class Label(NamedTuple):
@@ -115,8 +120,8 @@ def _build_day_boxes(cells: Sequence[grid.Cell], left: float, midnight_y: float,
             yield Box(
                 x=round(left + position * width / len(row), 2),
                 y=round(midnight_y + (cell.start.hour + cell.start.minute / 60) * ROW_HEIGHT, 2),
-                width=round(width / len(row) - 1, 2),
-                height=round(max(minutes / 60 * ROW_HEIGHT - 1, 0.5), 2),
+                width=round(width / len(row) - BOX_GAP, 2),
+                height=round(max(minutes / 60 * ROW_HEIGHT - BOX_GAP, MIN_BOX_HEIGHT), 2),
                 cell=cell,
             )
 
@@ -152,7 +157,7 @@ def _render_box(box: Box) -> SafeString:
             corner = f"{round(x + FRAME_INSET, 2)} {round(y + FRAME_INSET, 2)}"
             shapes += f'<path d="M{corner}h{frame_width}v{frame_height}h-{frame_width}z"/>'
         is_small = height < MIN_HEIGHT_FOR_LARGE_TEXT or len(cell.text) * DIGIT_WIDTH > width - 1
-        baseline = round(y + height / 2 + (3 if is_small else 4.5), 2)
+        baseline = round(y + height / 2 + (SMALL_TEXT_BASELINE if is_small else LARGE_TEXT_BASELINE), 2)
         class_attribute = ' class="small"' if is_small else ""
         shapes += f'<text{class_attribute} x="{round(x + width / 2, 2)}" y="{baseline}">{cell.text}</text>'
     # Only the label needs escaping. Everything else is numbers and constants.

@@ -116,7 +116,7 @@ def compute_span(aggregate: EventAggregate, visitor_tz: ZoneInfo, now: datetime)
 
 
 def find_typical_week(tzs: Collection[ZoneInfo], today: date) -> date:
-    """Return the Monday of the next week in which these time zones are their usual distance apart.
+    """Return the Monday of the next week in which the UTC offsets of these time zones differ as they usually do.
 
     New York changes to DST two weeks before Berlin. Hours that are selected in between would be wrong in other weeks.
     A typical week has no DST change, and the differences between its UTC offsets are the same four weeks later.
@@ -129,6 +129,7 @@ def find_typical_week(tzs: Collection[ZoneInfo], today: date) -> date:
     for weeks_ahead in range(_MAX_WEEKS_AHEAD):
         monday = next_monday + weeks_ahead * _WEEK
         has_dst_change = elapsed_minutes(monday, weeks=1) != {_WEEK // MINUTE}
+        # The differences between the offsets stay the same if the same time elapses in every time zone.
         if not has_dst_change and len(elapsed_minutes(monday, weeks=4)) == 1:
             return monday.date()
     return next_monday.date()

@@ -46,7 +46,7 @@ _WEEKEND = ("saturday", "sunday")
 
 
 class FutureDatesField(forms.MultipleChoiceField):
-    """ISO dates from `today` on. With a list of choices, each submitted date would need a linear search."""
+    """ISO dates from `today` on. The field has no `choices`, because Django would scan them for each submitted date."""
 
     today: date
 
@@ -145,8 +145,8 @@ class EventForm(SerializerForm):
     @cached_property
     def date_picker(self) -> DatePicker:
         selected = self["dates"].value() or ()
-        # The dates may be on another page of the picker. Each can add a row, so their number is limited:
-        # to MAX_DATES stored dates and as many selected ones.
+        # The picker also shows the weeks of stored and selected dates that lie outside its current page.
+        # Each such date can add a row, so their number is capped. A valid form has at most MAX_DATES of either kind.
         extra_dates = [*self.initial.get("dates", ()), *selected][: 2 * MAX_DATES]
         return DatePicker(
             today=self.today,

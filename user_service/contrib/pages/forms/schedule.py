@@ -47,7 +47,9 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
         return ScheduleRequest(replace(event, slot=None, series=None), if_free=None)
 
     start, _, rest = data.get("slot", "").partition("/")
-    end, *names_or_dates = rest.split("/")  # participant names for a single meeting, skipped dates for a series
+    # The rest is participant names for a single meeting, and skipped dates for a series. Both uses below get the whole
+    # list: a series only uses the entries of `if_free` that name a participant, and a single meeting ignores `skipped`.
+    end, *names_or_dates = rest.split("/")
     if_free: ParticipantSelection
     if start:
         if_free = [*names_or_dates, *_get_unseen_names(data, aggregate)]

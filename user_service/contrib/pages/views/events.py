@@ -37,7 +37,7 @@ class EventCreateView(PageView):
 
     template_name = "user_service/event_form.html"
     is_public = True
-    lists_meetings = False
+    lists_meetings = False  # whether the page lists the upcoming meetings of a logged-in user
 
     @cached_property
     def caller(self) -> Caller | None:
@@ -67,7 +67,7 @@ class EventCreateView(PageView):
         return response
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        caller = self.caller if self.lists_meetings else None
+        caller = self.caller if self.lists_meetings else None  # without a caller, the context has no meetings
         return super().get_context_data(**build_start_context(self.request, caller), **kwargs)
 
     def _build_form(self, data: QueryDict | None) -> EventCreateForm:

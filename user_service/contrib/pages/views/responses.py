@@ -103,10 +103,12 @@ class EventDetailView(EventPageView):
         name = data["name"]
         participant = form_state.participant
         is_confirmed = "sure" in self.request.POST
-        if participant and name and not is_confirmed and not aggregate.get_participant(name):  # a rename
-            raise ConfirmationRequired(
-                gettext("Is %(before)s now called %(name)s?") % {"before": participant.name, "name": name}
-            )
+        if participant and not is_confirmed:
+            is_rename = name and not aggregate.get_participant(name)
+            if is_rename:
+                raise ConfirmationRequired(
+                    gettext("Is %(before)s now called %(name)s?") % {"before": participant.name, "name": name}
+                )
         if not name:
             name = to_participant_name(get_responding_user(data["week"], credentials).name)
 

@@ -115,10 +115,10 @@ class ScheduleView(ConfirmView):
     def _get_series_confirmation(
         self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection
     ) -> Confirmation | None:
-        """Return a confirmation if, on some date of the series, a needed participant is not free or nobody is.
+        """Return a confirmation if a meeting of the series has a conflict.
 
-        A participant is needed if they are required or in `if_free`. The suggestion has already shown which other
-        participants are missing.
+        A meeting has a conflict if a needed participant is not free, or if no participant is free. A participant is
+        needed if they are required or in `if_free`. The suggestion has already shown which others are missing.
         """
         if if_free is True:  # all required participants
             needed_names = [participant.name for participant in aggregate.required_participants]
@@ -134,24 +134,25 @@ class ScheduleView(ConfirmView):
         language = get_page_language(self.request)
 
         possible_meetings: list[Slot] = []
-        days_by_absent_names: dict[str, list[str]] = {}
+        days_by_blocking_names: dict[str, list[str]] = {}
         for meeting in new_event.meetings:
             absent_names = [name for name, slots in conflicts.items() if meeting in slots]
             is_everyone_absent = len(absent_names) == len(participants)
-            if not is_everyone_absent:
-                absent_names = [name for name in needed_names if name in absent_names]
-            if absent_names:
+            blocking_names = (
+                absent_names if is_everyone_absent else [name for name in needed_names if name in absent_names]
+            )
+            if blocking_names:
                 start, _ = meeting
                 day = format_day(to_local(start, tz), language)
-                days_by_absent_names.setdefault(format_truncated_list(absent_names), []).append(day)
+                days_by_blocking_names.setdefault(format_truncated_list(blocking_names), []).append(day)
             else:
                 possible_meetings.append(meeting)
-        if not days_by_absent_names:
+        if not days_by_blocking_names:
             return None
 
         lines = [
             gettext("Without %(names)s: %(dates)s") % {"names": names, "dates": format_truncated_list(days)}
-            for names, days in days_by_absent_names.items()
+            for names, days in days_by_blocking_names.items()
         ]
         alternative = format_meetings_value(new_event.occurrences, possible_meetings)
         return _build_conflict_confirmation(
