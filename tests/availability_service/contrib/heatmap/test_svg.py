@@ -213,7 +213,7 @@ def test_invalid_request_returns_json_instead_of_an_image(client: APIClient) -> 
     assert (response.status_code, response["Content-Type"]) == (400, "application/problem+json")
 
 
-def lightness(color: str) -> float:
+def compute_luminance(color: str) -> float:
     """Return the relative luminance of a color (WCAG 2.2)."""
     parts = [int(color[at : at + 2], 16) / 255 for at in (1, 3, 5)]
     red, green, blue = (part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4 for part in parts)
@@ -224,11 +224,11 @@ def lightness(color: str) -> float:
 def test_colors_differ_in_lightness_and_have_readable_numbers(scheme: str) -> None:
     light, dark = STYLE.read_text().split("@media (prefers-color-scheme: dark)")
     colors = COLORS.findall(light if scheme == "light" else dark)
-    backgrounds = [lightness(background) for _, background, _ in colors]
+    backgrounds = [compute_luminance(background) for _, background, _ in colors]
 
     assert backgrounds == sorted(backgrounds, reverse=scheme == "light")
     assert len(set(backgrounds)) == 10
     assert [int(level) for level, _, _ in colors] == list(range(10))
     for level, background, text in colors:
-        darker, lighter = sorted((lightness(background), lightness(text)))
+        darker, lighter = sorted((compute_luminance(background), compute_luminance(text)))
         assert (lighter + 0.05) / (darker + 0.05) >= 4.5, level

@@ -12,7 +12,8 @@ def test_link_to_google_has_a_whole_day_as_dates() -> None:
     assert parse_qs(urlsplit(link).query)["dates"] == ["20300112/20300113"]
 
 
-def test_link_to_google_repeats_the_place_which_its_app_for_phones_drops() -> None:
+def test_link_to_google_repeats_the_location_in_the_details() -> None:
+    """Google's mobile app drops the location."""
     noon = datetime(2030, 1, 8, 12, tzinfo=UTC)
 
     link = build_google_calendar_url("Lunch", noon, noon, "https://example.org/event/1", "Room 5")

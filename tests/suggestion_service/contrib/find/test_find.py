@@ -236,7 +236,7 @@ def test_unknown_attendees_get_a_link_that_leads_back_to_the_query(
     assert f"{ANN}\n" in page.text
 
 
-def test_one_of_six_has_not_joined_and_one_is_never_free(
+def test_page_offers_to_search_without_unknown_and_unavailable_attendees(
     store_user: StoreUser, availability: Service, find: Find
 ) -> None:
     four = [store_user(name, "monday 09-12", "tuesday 09-12") for name in ("ann", "bob", "cyd", "dee")]

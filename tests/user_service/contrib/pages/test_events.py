@@ -305,15 +305,15 @@ def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann:
 
     assert save(organizer, path, "", week=ann["email"]).status_code == 302
 
-    def is_by_week() -> bool:
+    def responds_with_weekly_availability() -> bool:
         return bool(api_request("GET", path.replace("event", "events")).json()["people"][0]["is_user"])
 
     assert "Your week answers for you" in organizer.get(path).content.decode()
     form = read_form(organizer.get(path))
     organizer.post(path, form)
-    assert is_by_week()
+    assert responds_with_weekly_availability()
     organizer.post(path, form | {"free": form["free"][1:]})
-    assert not is_by_week()
+    assert not responds_with_weekly_availability()
     assert read_form(organizer.get(path))["free"] == form["free"][1:]
 
 

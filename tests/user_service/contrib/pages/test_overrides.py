@@ -17,7 +17,7 @@ from tests.support.servers import Service
 
 OVERRIDES = "/users/ann@example.org/overrides"
 PAGE = "/week/ann@example.org/dates"
-TODAY = date.today()  # noqa: DTZ011  what matters is some days away from it
+TODAY = date.today()  # noqa: DTZ011  the dates in the tests are weeks away, so the time zone does not matter
 SUMMER = TODAY + timedelta(days=200)
 
 
