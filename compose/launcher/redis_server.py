@@ -15,7 +15,7 @@ Version = tuple[int, int]
 
 # The first Valkey with the option `--rdb-version-check relaxed`.
 RELAXED_VALKEY = (8, 1)
-# An RDB file starts with the version of its format. Each name has the first Redis that writes that format.
+# An RDB file starts with the version of its format. Redis 7.2 introduced format 11, and Redis 7.4 format 12.
 REDIS_7_2_HEADER = b"REDIS0011"
 REDIS_7_4_HEADER = b"REDIS0012"
 
