@@ -2,6 +2,9 @@
 
 Deleting a user and changing an email take several writes. An interrupted attempt is completed by repeating it, so the
 receivers of these signals must be idempotent.
+
+A reference to a user has an index if it can be looked up from that user, as their scheduled meetings can. Finding the
+other references, such as entries in the sharing lists of other users, takes a scan, which only commands perform.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

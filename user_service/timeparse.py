@@ -19,7 +19,7 @@ _PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})
 _DASH = re.compile(r"\s*(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
 _SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
 _UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
-# A range that starts earlier and has no am or pm, such as 1-5, probably means the afternoon.
+# Without am or pm, a range that starts before this time, such as 1-5, probably means the afternoon.
 _EARLIEST_UNAMBIGUOUS_START = "06:00"
 _NO_DAY = ""  # the `day` of a range in a text without days
 
@@ -141,6 +141,7 @@ def _reject_ambiguous_ranges(ranges: Sequence[_Range]) -> None:
                 f"{time_range.text!r} could be before or after noon. Write 13:00-17:00 or 1pm-5pm for the afternoon, "
                 "and 01:00-05:00 for the night."
             )
+        # Ranges are usually typed in chronological order, so a step back in time also suggests the afternoon.
         earliest_start = max(earliest_start, time_range.start)
 
 

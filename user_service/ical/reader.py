@@ -233,8 +233,10 @@ class _AvailabilityParser:
             if len(names) > _MAX_TIMEZONES_SHOWN:
                 listing += ", ..."
             raise _build_error("AVAILABLE", f"All times must be in one time zone, not in {listing}.")
-        if used - {UTC_SUFFIX}:
+        has_tzid = bool(used - {UTC_SUFFIX})
+        if has_tzid:
             return names[0]
+        # All times are floating or end with Z. Neither tells which time zone the user is in.
         default = self._parse_default_timezone(weekly)
         if UTC_SUFFIX in used and default != timezones.DEFAULT_TIMEZONE:
             raise _build_error("AVAILABLE", _UNEXPECTED_UTC)

@@ -10,7 +10,7 @@ from icalendar.timezone.windows_to_olson import WINDOWS_TO_OLSON
 from common.domain import timezones
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, Component, Property
 
-# `normalize_timezones` lists the IANA names of the VTIMEZONEs that it removes in this property.
+# `normalize_timezones` removes VTIMEZONEs, and records their IANA names in this property of the VCALENDAR.
 USED_TIMEZONES_PROPERTY = "X-W2MEET-ZONES"
 
 _LOCATION_PROPERTY = "X-LIC-LOCATION"  # the IANA name of a VTIMEZONE, as libical writes it

@@ -14,7 +14,8 @@ from user_service.store import tokens, users
 def delete_user(email: str, precondition: Precondition | None = None) -> User:
     """Remove a user from their scheduled meetings, delete them with all that they own, and return the deleted user.
 
-    This scans nothing. References without an index are hidden when they are read, until `remove_references` runs.
+    This scans nothing, so references that only a scan can find remain stored, such as entries in the sharing lists of
+    other users. They are hidden when they are read, until `remove_references` deletes them.
 
     Raises:
         UnknownUser: There is no user with this email.

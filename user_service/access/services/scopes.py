@@ -28,6 +28,8 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
 
     `owner` is the email of the user that the request is about. The scope `self` counts only if that is the caller, or
     if there is no owner.
+
+    If the caller uses `users:read` or `users:write` on other users, this also marks the request for the audit log.
     """
     if not scopes:
         return
