@@ -49,10 +49,10 @@ def target_server(tmp_path: Path) -> Iterator[Redis]:
 
 @pytest.fixture
 def source_redis(store: redis.Redis, create_user: Callable[..., Any]) -> redis.Redis:
-    """A Redis with everything that a release stored, and with users of odd emails."""
+    """A Redis with everything that release 1.1 (commit e898f72) stored, plus users with unusual emails."""
     stores.load("e898f72", store)
     for email in UNUSUAL_EMAILS:
-        if email != "a/busy@example.org":
+        if email != "a/busy@example.org":  # the loaded data already has this user
             create_user(email)
     account = f"aaaaaaaa-{'0' * 24}"  # the core also copies the data of disabled optional apps
     store.zadd(keys.account_index(keys.bucket_tag(account)), {f"{account} {CYD}": 0})

@@ -21,8 +21,8 @@ from tests.support.raw_http import (
 )
 from tests.support.servers import Service
 
-LATE = "The body did not arrive within 0.5 s."
-LIVE = b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n"
+BODY_TIMEOUT_MESSAGE = "The body did not arrive within 0.5 s."
+GET_LIVENESS = b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n"
 CREATE = b"POST /users HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
 CHUNKED = CREATE + b"Transfer-Encoding: chunked\r\n"
 
@@ -74,7 +74,7 @@ def test_chunked_bodies_are_read(server: Service) -> None:
     body = user("chunked@example.org")
     chunks = b"".join(chunk(body[i : i + 7]) for i in range(0, len(body), 7)) + chunk(b"")
 
-    responses = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
+    responses = send_raw(server, CHUNKED + b"\r\n" + chunks + GET_LIVENESS + END)
 
     assert statuses(responses) == [201, 200]
 
@@ -87,7 +87,7 @@ def test_large_chunked_bodies_return_413(server: Service) -> None:
 
 @pytest.mark.parametrize("chunks", [b"two\r\n{}\r\n0\r\n\r\n", b"2\r\n{}..0\r\n\r\n", b"-2\r\n{}\r\n0\r\n\r\n"])
 def test_broken_chunks_end_the_connection(server: Service, chunks: bytes) -> None:
-    response = send_raw(server, CHUNKED + b"\r\n" + chunks + LIVE + END)
+    response = send_raw(server, CHUNKED + b"\r\n" + chunks + GET_LIVENESS + END)
 
     assert_problem_sent(response, 400, "The request body is incomplete.")
 
@@ -96,7 +96,7 @@ def test_pipelined_requests_get_responses_in_order(server: Service) -> None:
     body = user("first@example.org")
     read = b"GET /users/first@example.org HTTP/1.1\r\nHost: localhost\r\n"
 
-    responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + b"\r\n" + read + END)
+    responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + GET_LIVENESS + b"\r\n" + read + END)
 
     assert statuses(responses) == [201, 200, 200]
     assert content(responses[responses.rindex(b"HTTP/1.1") :])["email"] == "first@example.org"
@@ -119,9 +119,9 @@ def test_large_body_is_rejected_before_it_is_sent(server: Service) -> None:
 
 
 def test_unread_body_is_not_parsed_as_a_request(server: Service) -> None:
-    body = (LIVE + b"\r\n").ljust(MAX_BODY_BYTES + 1)
+    body = (GET_LIVENESS + b"\r\n").ljust(MAX_BODY_BYTES + 1)
 
-    responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + LIVE + END)
+    responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + GET_LIVENESS + END)
 
     assert statuses(responses) in ([413, 200], [413])
 
@@ -132,7 +132,7 @@ def test_missing_body_returns_408(short_timeout_service: Service, sent: bytes) -
     with connect(short_timeout_service) as connection:
         connection.sendall(CREATE + b"Content-Length: 200000\r\n\r\n" + sent)
 
-        assert_problem_sent(read_until_closed(connection), 408, LATE)
+        assert_problem_sent(read_until_closed(connection), 408, BODY_TIMEOUT_MESSAGE)
 
 
 def test_slow_body_returns_408(short_timeout_service: Service) -> None:
@@ -142,15 +142,15 @@ def test_slow_body_returns_408(short_timeout_service: Service) -> None:
             while not select.select([connection], [], [], 0.05)[0]:
                 connection.sendall(chunk(b" "))
 
-        assert_problem_sent(read_until_closed(connection), 408, LATE)
+        assert_problem_sent(read_until_closed(connection), 408, BODY_TIMEOUT_MESSAGE)
 
 
 @pytest.mark.parametrize("beginning", [b"/health/live?", b"/users/"])
 def test_request_line_has_at_most_64_kib(server: Service, beginning: bytes) -> None:
     longest = beginning.ljust(64 * 1024 - len(b"GET  HTTP/1.1"), b"a")
 
-    read = send_raw(server, LIVE.replace(b"/health/live", longest) + END)
-    rejected = send_raw(server, LIVE.replace(b"/health/live", longest + b"a") + END)
+    read = send_raw(server, GET_LIVENESS.replace(b"/health/live", longest) + END)
+    rejected = send_raw(server, GET_LIVENESS.replace(b"/health/live", longest + b"a") + END)
 
     if b"?" in beginning:
         assert statuses(read) == [400]

@@ -173,7 +173,7 @@ def test_socket_can_have_a_password(tmp_path: Path) -> None:
 def test_maintenance_notifications_are_disabled(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """redis-py waits longer if it has subscribed to Redis Cloud's notifications. Other servers reply with an error."""
     with monkeypatch.context() as changed:
-        changed.setenv("PATH", "")  # so that it is Valkey 9, which knows everything else that is sent
+        changed.setenv("PATH", "")  # forces Valkey 9, which supports all other commands that redis-py sends
         server = Redis(tmp_path)
     server.env |= os.environ
     with server, server.client() as client:
