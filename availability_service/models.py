@@ -47,12 +47,12 @@ class EventConstraints:
     Attributes:
         hours: The times that the event offers. Nobody is available at other times.
         required: The participants who must attend regardless of the quorum.
-        if_needed: By participant, the times that suit them only if needed. These include their busy time.
+        not_preferred: For each participant with "if needed" times, those times merged with their busy time.
     """
 
     hours: list[Interval]
     required: list[str]
-    if_needed: dict[str, CompactIntervals]
+    not_preferred: dict[str, CompactIntervals]
 
 
 @dataclass(frozen=True, slots=True)
