@@ -134,8 +134,6 @@ class LoginRedirectView(View):
 class NotFoundView(ServiceView):
     """The 404 response for an unknown path."""
 
-    http_method_names = ["options"]
-
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
         super().initial(request, *args, **kwargs)  # checks the credentials
         raise NotFound("No such path. See /docs.")
