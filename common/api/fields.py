@@ -340,7 +340,7 @@ class EventIdField(serializers.RegexField):
 class BookingIdField(serializers.RegexField):
     """The id of a booking, which the API client chooses."""
 
-    default_error_messages = {"invalid": "Use up to 100 ASCII letters, digits and signs, without spaces and slashes."}
+    default_error_messages = {"invalid": "Use up to 100 printable ASCII characters, without spaces or slashes."}
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(rf"^{BOOKING_ID_PATTERN}\Z", trim_whitespace=False, **kwargs)
