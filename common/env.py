@@ -59,7 +59,7 @@ def downstream_url(name: str, default_port: int) -> str:
     If it is unset, return localhost with the port in the matching variable, such as USER_SERVICE_PORT. That is where
     `make run` starts the service.
     """
-    # Read the port only if it is needed: Kubernetes sets variables of the same name to something else.
+    # Read the port only if it is needed: Kubernetes sets USER_SERVICE_PORT to a URL such as tcp://10.0.0.1:8001.
     return url(name) or f"http://127.0.0.1:{port(port_variable(name), default_port)}"
 
 

@@ -24,7 +24,10 @@ WEEKDAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 
 
 class Text(icalendar.vText):
-    """A TEXT value (RFC 5545, section 3.3.11). Unlike `vText`, it never takes a backslash and an N for a line break."""
+    r"""A TEXT value (RFC 5545, section 3.3.11) that escapes every backslash.
+
+    `vText` would turn the two characters `\N` in the text into a line break.
+    """
 
     __slots__ = ()
 

@@ -71,7 +71,7 @@ _SERVER_ERROR_LOG_FORMAT = f"{_ACCESS_LOG_FORMAT}, problem %(problem)s"
 class ObservabilityMiddleware:
     """Assigns a request ID, writes the access log and records metrics.
 
-    Both use the route instead of the path, because an email in a path is personal data.
+    The log and the metrics use the route instead of the path, because an email in a path is personal data.
     """
 
     def __init__(self, get_response: GetResponse) -> None:

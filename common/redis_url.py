@@ -62,7 +62,7 @@ def parse_redis_url(text: str) -> RedisURL:
 def split_url(text: str) -> SplitResult:
     """Like `urlsplit`, but accept several hosts.
 
-    Recent versions of Python reject these if any but the first has brackets (CVE-2025-0938).
+    Since the fix for CVE-2025-0938, `urlsplit` rejects a list in which a later host is an IPv6 address in brackets.
     """
     scheme, separator, rest = text.partition("://")
     hosts = re.split("[/?#]", rest, maxsplit=1)[0]

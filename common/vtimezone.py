@@ -63,8 +63,8 @@ def build_vtimezones(tz: ZoneInfo, start: int, end: int) -> tuple[icalendar.Time
     dst_offsets = {before.seconds for before, after in pairwise(offsets) if before.seconds > after.seconds}
     vtimezone = _build_vtimezone(tz, offsets, (start, range_end), dst_offsets)
     if any("RDATE" in component for component in vtimezone.subcomponents):
-        # No rule holds for all those years. One may still hold from the last transition before the start to the end,
-        # or to the next transition if that is later.
+        # No yearly rule fits all those years, so try again with only the transitions near the window: the last one
+        # before `start`, and all until `end`. If the window has no transition, include the next one after it.
         first_index = max(bisect_right(offsets, start, key=lambda offset: offset.since) - 1, 0)
         end_index = max(bisect_left(offsets, end, key=lambda offset: offset.since), first_index + 2)
         # A transition is a pair of offsets, so the first one also needs the offset before it.

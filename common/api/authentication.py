@@ -89,7 +89,10 @@ def is_well_formed_token(text: str) -> bool:
 
 
 def is_same_origin(request: HttpRequest) -> bool:
-    """Return whether a browser sent the request from a page of this service (same host and port), or from no page."""
+    """Return whether a browser sent the request from a page of this service (same host and port).
+
+    A request that the user started directly, such as from a bookmark or the address bar, also counts.
+    """
     origin = request.headers.get("Origin")
     if origin is None:
         return request.headers.get("Sec-Fetch-Site") in ("same-origin", "none")

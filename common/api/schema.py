@@ -190,7 +190,9 @@ class ServiceAutoSchema(AutoSchema):
         """Return whether the operation requires a token, accepts one, or ignores it."""
         if isinstance(self.view, PublicView):
             return []
-        is_optional = settings.IS_OPEN or self.view.permission_classes != APIView.permission_classes
+        # The default permission requires a token. A view replaces it to admit other credentials, such as an event link.
+        has_own_permissions = self.view.permission_classes != APIView.permission_classes
+        is_optional = settings.IS_OPEN or has_own_permissions
         return [{_SECURITY_SCHEME: []}, {}] if is_optional else [{_SECURITY_SCHEME: []}]
 
 

@@ -28,9 +28,10 @@ class EventLinkView(ServiceView):
                 raise
 
     def finalize_response(self, request: Request, response: Any, *args: Any, **kwargs: Any) -> Response:
-        """Allow any origin to read responses about an event, because user-service serves the event's page.
+        """Allow any origin to read responses about an event (CORS).
 
-        This is safe: the page must know the event's id, and browsers send no cookies with such a request.
+        The event's page needs this: user-service serves it, so its requests to this service are cross-origin. It is
+        safe because the page must know the event's id, and browsers send no cookies with such a request.
         """
         final_response = super().finalize_response(request, response, *args, **kwargs)
         if request.method == "GET" and "event" in request.query_params:

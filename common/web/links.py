@@ -14,7 +14,7 @@ _PORT_SUFFIX = re.compile(r":\d*$")
 
 
 def get_page_url(request: HttpRequest, name: str) -> str:
-    """Return the URL of a page in the setting PAGES, which is only a path if this service serves the page.
+    """Return the URL of a page in the setting PAGES: a path if this service serves it, otherwise an absolute URL.
 
     Return "" if pages are disabled, or if the public URL of the page's service is not configured.
     """

@@ -146,7 +146,7 @@ class _SeriesEvaluator:
     def __init__(self, common_time: CommonTime, duration: int, occurrences: Sequence[tuple[int, int]]) -> None:
         query, index = common_time.query, common_time.attendee_index
         self._everyone = index.everyone
-        self._required = index.to_bitmask(query.attendees) or index.everyone
+        self._required = index.to_bitmask(query.attendees) or index.everyone  # a query may have only pools
         self._not_in_pools = index.everyone & ~index.to_bitmask(query.pool_attendees)
         self._pools = [Quorum(index.to_bitmask(pool.attendees), pool.min_attendees) for pool in query.pools]
 
