@@ -57,7 +57,7 @@ def test_hosts_that_all_work_get_no_warning(settings: Any, hosts: list[str]) -> 
 
 @pytest.mark.long
 @pytest.mark.parametrize(("hosts", "exit_code"), [("localhost,https://a.example.com", 0), ("https://a.example.com", 1)])
-def test_service_reports_the_entry_at_the_start_and_stops_only_if_none_is_valid(hosts: str, exit_code: int) -> None:
+def test_startup_reports_a_malformed_entry_and_fails_only_if_none_is_valid(hosts: str, exit_code: int) -> None:
     started = subprocess.run(
         [sys.executable, "-c", "import suggestion_service.wsgi"],
         env=os.environ | {"ALLOWED_HOSTS": hosts, "DJANGO_SETTINGS_MODULE": "suggestion_service.settings"},

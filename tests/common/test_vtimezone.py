@@ -41,7 +41,7 @@ def test_offsets_are_right_around_every_transition(change, days):
 
 
 @pytest.mark.parametrize("name", ["Etc/UTC", "Asia/Kathmandu", "Etc/GMT+12"])
-def test_zone_without_transitions_has_one_standard_part(name):
+def test_zone_without_transitions_has_one_standard_observance(name):
     text = vtimezone_text(get_timezone(name), minute("2024-01-01T00:00Z"), minute("2100-01-01T00:00Z"))
 
     assert text.count("BEGIN:STANDARD") == 1
@@ -99,7 +99,7 @@ def test_dates_without_a_rule_have_a_line_each():
 
 
 @pytest.mark.long
-def test_every_zone_has_a_standard_part():
+def test_every_zone_has_a_standard_observance():
     for name in sorted(timezones.get_timezone_names() - {timezones.DEFAULT_TIMEZONE}):
         assert "BEGIN:STANDARD" in vtimezone_text(
             get_timezone(name), minute("2026-07-15T00:00Z"), minute("2026-07-22T00:00Z")

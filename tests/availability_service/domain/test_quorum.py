@@ -22,11 +22,11 @@ EVENING = Segment(120, 180, CYD)
 ATTENDEES = AttendeeIndex(("zoe", "yan", "ann", "bob", "cyd"))
 
 Groups = list[frozenset[int]]
-History = tuple[Groups, frozenset[int]]
+Situation = tuple[Groups, frozenset[int]]
 
 
 @st.composite
-def histories(draw: st.DrawFn) -> History:
+def situations(draw: st.DrawFn) -> Situation:
     """Draw who of up to five attendees is free in each minute, and who is required."""
     attendees = range(draw(st.sampled_from([1, 2, 3, 4, 5, 5])))
     anyone = [frozenset(group) for size in range(len(attendees) + 1) for group in combinations(attendees, size)]
@@ -35,13 +35,13 @@ def histories(draw: st.DrawFn) -> History:
     return groups, draw(st.sampled_from(anyone[1:])) | draw(st.sampled_from(anyone))
 
 
-def filter_history(segments: list[Segment], required: int, quorum: int) -> tuple[list[Segment], EmptyReason | None]:
+def filter_segments(segments: list[Segment], required: int, quorum: int) -> tuple[list[Segment], EmptyReason | None]:
     return filter_by_quorum(segments, [Quorum(required, quorum)])
 
 
 def reason(segments: list[Segment], required: int, quorum: int) -> EmptyReason:
     """Check that there is no common time, and return the reason."""
-    common, empty_reason = filter_history(segments, required, quorum)
+    common, empty_reason = filter_segments(segments, required, quorum)
     assert common == []
     assert empty_reason
     return empty_reason
@@ -72,14 +72,14 @@ def empty_results(groups: Groups, required: frozenset[int]) -> Iterator[tuple[in
 def test_common_time_needs_a_quorum_of_the_required_attendees() -> None:
     day = [MORNING, NOON, EVENING]
 
-    assert filter_history(day, ANN | BOB, 2) == ([MORNING], None)
-    assert filter_history(day, ALL, 2) == ([MORNING, NOON], None)
-    assert filter_history(day, ALL, 1) == (day, None)
+    assert filter_segments(day, ANN | BOB, 2) == ([MORNING], None)
+    assert filter_segments(day, ALL, 2) == ([MORNING, NOON], None)
+    assert filter_segments(day, ALL, 1) == (day, None)
     assert reason(day, ALL, 3) == EmptyReason(NO_OVERLAP, CYD)
 
 
 def test_optional_attendees_are_listed_but_not_counted() -> None:
-    assert filter_history([MORNING, NOON, EVENING], BOB, 1) == ([MORNING, NOON], None)
+    assert filter_segments([MORNING, NOON, EVENING], BOB, 1) == ([MORNING, NOON], None)
     assert reason([MORNING, NOON, EVENING], ANN | CYD, 2).code == NO_OVERLAP
 
 
@@ -88,14 +88,14 @@ def test_only_attendees_without_free_time_are_blockers() -> None:
     assert reason([Segment(0, 60, 0)], ALL, 1) == EmptyReason(NO_AVAILABILITY, ALL)
 
 
-def test_blockers_leave_the_others_the_soonest_time() -> None:
+def test_tie_between_blockers_goes_to_the_earliest_common_time() -> None:
     early, late = Segment(0, 60, ANN), Segment(60, 120, BOB)
 
     assert reason([early, late], ANN | BOB, 2) == EmptyReason(NO_OVERLAP, BOB)
     assert reason([late, early], ANN | BOB, 2) == EmptyReason(NO_OVERLAP, ANN)
 
 
-def test_blockers_are_as_few_as_the_quorum_lacks() -> None:
+def test_number_of_blockers_equals_the_shortfall_of_the_quorum() -> None:
     alone = [Segment(0, 60, ANN), Segment(60, 120, BOB), Segment(120, 180, CYD)]
 
     assert reason(alone, ALL, 2).blockers.bit_count() == 1
@@ -109,33 +109,33 @@ def test_reason_is_no_overlap_if_enough_attendees_have_free_time() -> None:
     assert reason(apart, ALL, 3) == EmptyReason(NO_AVAILABILITY, CYD)
 
 
-@given(histories())
-def test_common_time_has_all_segments_with_a_quorum(history: History) -> None:
-    groups, required = history
+@given(situations())
+def test_common_time_has_all_segments_with_a_quorum(situation: Situation) -> None:
+    groups, required = situation
     segments = as_segments(groups)
     for quorum in range(1, len(required) + 1):
-        common, empty_reason = filter_history(segments, bits(required), quorum)
+        common, empty_reason = filter_segments(segments, bits(required), quorum)
 
         assert common == [segment for segment in segments if len(groups[segment.start] & required) >= quorum]
         assert (empty_reason is None) == bool(common)
 
 
-@given(histories(), st.integers(0, 7))
-def test_reason_is_about_the_first_quorum_that_is_missing(history: History, must: int) -> None:
-    groups, required = history
+@given(situations(), st.integers(0, 7))
+def test_reason_is_about_the_first_quorum_that_is_missing(situation: Situation, mandatory: int) -> None:
+    groups, required = situation
     segments = as_segments(groups)
-    quorums = [Quorum(must, must.bit_count()), Quorum(bits(required), len(required))]
+    quorums = [Quorum(mandatory, mandatory.bit_count()), Quorum(bits(required), len(required))]
 
     common, empty_reason = filter_by_quorum(segments, quorums)
 
-    with_required = [segment for segment in segments if segment.present & must == must]
+    with_required = [segment for segment in segments if segment.present & mandatory == mandatory]
     assert common == [segment for segment in with_required if segment.present & bits(required) == bits(required)]
     assert common or empty_reason == filter_by_quorum(with_required or segments, quorums[bool(with_required) :])[1]
 
 
-@given(histories())
-def test_reason_is_no_availability_if_too_few_attendees_have_free_time(history: History) -> None:
-    groups, required = history
+@given(situations())
+def test_reason_is_no_availability_if_too_few_attendees_have_free_time(situation: Situation) -> None:
+    groups, required = situation
     idle = required.difference(*groups)
     for quorum, empty_reason in empty_results(groups, required):
         too_few = len(required) - len(idle) < quorum
@@ -144,9 +144,9 @@ def test_reason_is_no_availability_if_too_few_attendees_have_free_time(history: 
         assert not too_few or empty_reason.blockers == bits(idle) != 0
 
 
-@given(histories())
-def test_blockers_of_no_overlap_match_a_check_of_every_subset(history: History) -> None:
-    groups, required = history
+@given(situations())
+def test_blockers_of_no_overlap_match_a_check_of_every_subset(situation: Situation) -> None:
+    groups, required = situation
     blocked = [
         (quorum, empty_reason.blockers)
         for quorum, empty_reason in empty_results(groups, required)

@@ -230,11 +230,11 @@ def test_post_accepts_no_query_parameters(client: APIClient) -> None:
 
 
 @pytest.mark.parametrize("text", ["\u202aAnn\u202c", "\u2068 Ann\u2069", "A\u202enn"])
-def test_direction_characters_are_removed_from_text(client: APIClient, text: str) -> None:
+def test_bidi_controls_are_removed_from_text(client: APIClient, text: str) -> None:
     assert client.post("/echo", {"text": text}, format="json").json()["text"] == "Ann"
 
 
-def test_text_of_direction_characters_alone_is_rejected(client: APIClient) -> None:
+def test_text_of_bidi_controls_alone_is_rejected(client: APIClient) -> None:
     assert get_field_errors(client.post("/echo", {"text": "\u202a\u202c"}, format="json")) == [("text", "invisible")]
 
 

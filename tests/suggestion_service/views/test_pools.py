@@ -101,8 +101,10 @@ def test_pools_alone_are_a_group(send_query: Any) -> None:
 def situations(draw: st.DrawFn) -> tuple[list[int], list[Quorum]]:
     """Draw who of six attendees is free in each of up to 12 minutes, and up to three pools of them."""
     free = draw(st.lists(st.integers(0, 63), min_size=1, max_size=12))
-    places = [1, *draw(st.lists(st.integers(0, 3), min_size=5, max_size=5))]  # 0: in no pool
-    members = [sum(1 << at for at, place in enumerate(places) if place == number) for number in (1, 2, 3)]
+    pool_numbers = [1, *draw(st.lists(st.integers(0, 3), min_size=5, max_size=5))]  # 0: in no pool
+    members = [
+        sum(1 << at for at, pool_number in enumerate(pool_numbers) if pool_number == number) for number in (1, 2, 3)
+    ]
     return free, [Quorum(group, draw(st.integers(1, group.bit_count()))) for group in members if group]
 
 
@@ -134,7 +136,9 @@ def test_meetings_match_a_search_of_every_choice_of_attendees(
 
 
 @given(st.lists(st.tuples(st.integers(0, 50), st.integers(1, 20)), max_size=4), st.integers(0, 9), st.integers(0, 70))
-def test_a_meeting_is_a_buffer_away_from_each_other_one(others: list[tuple[int, int]], buffer: int, start: int) -> None:
+def test_buffer_separates_a_meeting_from_all_other_meetings(
+    others: list[tuple[int, int]], buffer: int, start: int
+) -> None:
     end = start + 5
     busy = [(since, since + length) for since, length in others]
 

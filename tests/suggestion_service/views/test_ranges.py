@@ -85,7 +85,7 @@ def test_calendar_files_have_single_meetings(group: list[str], client: APIClient
 
 
 @given(situations())
-def test_everyone_of_a_range_can_come_all_the_time(situation: Situation) -> None:
+def test_attendees_of_a_range_are_available_throughout(situation: Situation) -> None:
     segments, required, quorum = situation
     meetings = list_candidates(segments, required=required, quorum=quorum, duration=20, step=5)
     ranges = select_ranges(meetings, Criteria(limit=50), UTC)

@@ -146,7 +146,7 @@ def thursday_at_two(time_machine: TimeMachineFixture) -> None:
 
 
 @pytest.mark.usefixtures("thursday_at_two")
-def test_a_period_in_progress_is_offered_in_full_a_week_later(store_user: StoreUser, suggest: SendQuery) -> None:
+def test_a_meeting_may_run_over_the_default_end_only(store_user: StoreUser, suggest: SendQuery) -> None:
     ann = store_user("ann", "thursday 00-05")
 
     result = suggest(ann, duration=240, timezone="UTC")
@@ -179,7 +179,7 @@ def test_time_after_the_window_does_not_count(
     assert (result["suggestions"], result["empty_reason"], result["blockers"]) == ([], "no_availability", [ann])
 
 
-def test_a_meeting_ends_within_the_last_year(store_user: StoreUser, suggest: SendQuery) -> None:
+def test_no_meeting_ends_after_the_year_2100(store_user: StoreUser, suggest: SendQuery) -> None:
     result = suggest(store_user("ann", *ALWAYS), duration=120, prefer="last", start="2100-12-25")
 
     assert starts(result) == ["31 22:00"]
