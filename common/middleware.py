@@ -1,4 +1,4 @@
-"""Django middleware, in the order of the MIDDLEWARE setting. `common.wsgi.BodyReader` runs before all of it."""
+"""Django middleware, in the order of the MIDDLEWARE setting. `BodyReader`, a WSGI middleware, runs before all of it."""
 
 import logging
 import re

@@ -24,8 +24,8 @@ from common.web.formatting import format_date, format_day, format_day_and_time, 
 from suggestion_service import formatting
 from suggestion_service.contrib.find import links
 from suggestion_service.contrib.find.forms import FindForm
-from suggestion_service.domain.series import summarize_series
 from suggestion_service.domain.series_starts import list_equivalent_series
+from suggestion_service.domain.series_summary import summarize_series
 from suggestion_service.models import Criteria, SeriesSuggestion, SeriesSummary, Suggestions
 
 # Within this distance of a DST change, times are shown with their offset. No change is longer than one hour.

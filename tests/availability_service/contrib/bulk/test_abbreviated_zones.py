@@ -1,4 +1,4 @@
-"""Abbreviated time zones, which have no DST, in events."""
+"""Abbreviated time zones such as EST, which have no DST, and which only an import can still store."""
 
 import json
 from pathlib import Path

@@ -1,0 +1,1 @@
+"""Tests of availability-service that need the optional app `bulk`."""
