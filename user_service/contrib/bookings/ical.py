@@ -12,7 +12,6 @@ from user_service.contrib.events.ical import (
     build_meeting,
     build_meeting_calendar,
     build_vevent,
-    get_uid,
 )
 from user_service.contrib.events.models import Event, EventAggregate
 
@@ -27,7 +26,8 @@ def build_booking_uid(booking_id: str, event: Event) -> str:
 
 def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer: str | None = None) -> Calendar:
     """Return a booking as a calendar file. With an `organizer`, it is an invitation (RFC 5546) to the attendees."""
-    calendar = build_meeting_calendar(build_meeting(aggregate, uid=build_booking_uid(booking_id, aggregate.event)))
+    uid = build_booking_uid(booking_id, aggregate.event)
+    calendar = build_meeting_calendar(build_meeting(aggregate, uid=uid, description=""))
     if organizer:
         ical.add_attendees(calendar.events[0], organizer, list(aggregate.participants))
         calendar.add("METHOD", "REQUEST")
@@ -36,7 +36,7 @@ def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer
 
 def build_bookings_feed(aggregates: Sequence[EventAggregate]) -> Calendar:
     """Return a calendar to subscribe to. It has titles, places and times, but no attendees or links."""
-    meetings = [build_meeting(aggregate, uid=get_uid(aggregate.event)) for aggregate in aggregates]
+    meetings = [build_meeting(aggregate, description="") for aggregate in aggregates]
     components: list[Component] = []
     if timezone_names := {meeting.recurrence.timezone for meeting in meetings if meeting.recurrence}:
         start = min(meeting.start for meeting in meetings)
