@@ -5,6 +5,7 @@
 - the memory of user-service while four visitors query the largest event at once, and afterwards
 """
 
+import re
 import sys
 import time
 from collections.abc import Iterator, Sequence
@@ -97,7 +98,9 @@ def query_largest(services: Sequence[Service]) -> Iterator[str]:
     assert rejection.status_code == 400, rejection.text
     message = rejection.json()["errors"][0]["message"]
     yield f"largest event: {rejection.elapsed.total_seconds():.1f} s for a year: {message}"
-    weeks = int(rejection.text.partition("a window of ")[2].partition(" ")[0])
+    limit = re.search(r"at most (\d+) weeks", message)
+    assert limit, message
+    weeks = int(limit[1])
     body["end"] = str(date.fromisoformat(YEAR["start"]) + timedelta(weeks=weeks))
     most = dict.fromkeys(services, 0)
     with ThreadPoolExecutor(VISITORS) as pool:

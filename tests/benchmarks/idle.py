@@ -59,7 +59,7 @@ def copy_users(client: Client, count: int) -> None:
 
 def count_reads(client: Client) -> int:
     """Return how often records of users were read so far."""
-    return int(client.info("commandstats")["cmdstat_mget"]["calls"])
+    return int(client.info("commandstats").get("cmdstat_mget", {}).get("calls", 0))
 
 
 def is_idle(client: Client) -> bool:
