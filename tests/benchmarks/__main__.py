@@ -13,9 +13,8 @@ from pathlib import Path
 import redis
 from rich.console import Console
 from rich.progress import Progress
-from rich.table import Table
 
-from tests.benchmarks import bookings, chart, events, growth, meetings, nodes, population
+from tests.benchmarks import bookings, chart, events, growth, nodes, population, tables
 from tests.benchmarks import calendars as reading
 from tests.benchmarks.load import Row, Times, run_concurrently, run_sequentially, timed
 from tests.benchmarks.queries import Calls
@@ -25,7 +24,6 @@ from user_service.store import keys
 
 GROUPS = (10, 100, 1_000, 10_000)
 POPULATIONS = (1_000, 100_000, 1_000_000)
-AIM_SECONDS = 1  # for the first suggestion, if everyone in the largest group has meetings
 
 
 class Bench:
@@ -129,81 +127,17 @@ def main() -> None:
                 endpoints, groups = list(bench.endpoints(calls)), list(bench.groups(calls))
         calendars = bench.calendars()
         bytes_per_response, responded = events.measure(system, 100 if options.quick else 1_000, bench.seconds)
-    console.print(endpoints_table(endpoints), groups_table(groups), calendars_table(calendars))
-    console.print(look_ups_table(look_ups), events_table(responded))
-    console.print(nodes_table(nodes.measure(0.5 if options.quick else 2)))
+    console.print(
+        tables.endpoints_table(endpoints), tables.groups_table(groups), tables.calendars_table(calendars, GROUPS[-1])
+    )
+    console.print(tables.look_ups_table(look_ups), tables.events_table(responded))
+    console.print(tables.nodes_table(nodes.measure(0.5 if options.quick else 2)))
     for line in chain(growth.measure(), reading.measure(), bookings.measure()):
         console.print(line)
     console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in sizes))
     console.print(f"Bytes in Redis for each response to an event: {bytes_per_response:.0f}")
     if options.picture:
         chart.draw(groups, look_ups, options.picture)
-
-
-def milliseconds(seconds: float) -> str:
-    """Format a time in milliseconds with three significant digits."""
-    return f"{seconds * 1000:.3g}"
-
-
-def table(title: str, *columns: str) -> Table:
-    """Return a table with text in the first column and numbers in the others."""
-    result = Table(title=title, title_justify="left")
-    for index, column in enumerate(columns):
-        result.add_column(column, justify="right" if index else "left")
-    return result
-
-
-def endpoints_table(rows: list[Row]) -> Table:
-    """Show requests per second, and milliseconds per request."""
-    result = table("Each call", "call", "req/s", "median ms", "99 % ms", "MGET ms")
-    for row in rows:
-        figures = map(milliseconds, (row.times.median, row.times.p99, row.mget.median))
-        result.add_row(row.name, f"{row.per_second or 0:.0f}", *figures)
-    return result
-
-
-def groups_table(rows: list[Row]) -> Table:
-    """Show milliseconds per group, and microseconds per attendee."""
-    result = table("Groups", "query", "attendees", "median ms", "µs each", "MGET µs each")
-    for row in rows:
-        each = (f"{times.median / row.size * 1e6:.3g}" for times in (row.times, row.mget))
-        result.add_row(row.name, f"{row.size:,}", milliseconds(row.times.median), *each)
-    return result
-
-
-def calendars_table(rows: dict[str, tuple[Times, Times]]) -> Table:
-    """Show milliseconds for the first suggestion, without and with busy time."""
-    busy = f"{meetings.MEETINGS} meetings in {meetings.DAYS} days"
-    title = f"First hour in 7 days for {GROUPS[-1]:,} attendees, without and with {busy} for each"
-    result = table(title, "required", "median ms", "with meetings", "aim")
-    for name, (before, after) in rows.items():
-        result.add_row(name, *map(milliseconds, (before.median, after.median)), f"< {AIM_SECONDS * 1000:,}")
-    return result
-
-
-def events_table(rows: dict[str, Times]) -> Table:
-    """Show milliseconds for calls about events."""
-    result = table(f"Events with {events.PARTICIPANTS} participants", "call", "median ms", "99 % ms")
-    for name, times in rows.items():
-        result.add_row(name, milliseconds(times.median), milliseconds(times.p99))
-    return result
-
-
-def nodes_table(engines: dict[str, dict[str, Times]]) -> Table:
-    """Show milliseconds per call, on each kind of Redis."""
-    result = table("Kinds of Redis", "call", *(f"{name}, median ms" for name in engines))
-    for call in engines[nodes.ONE]:
-        result.add_row(call, *(milliseconds(times[call].median) for times in engines.values()))
-    return result
-
-
-def look_ups_table(rows: list[Row]) -> Table:
-    """Show milliseconds per call, by the number of users."""
-    result = table("Populations", "call", "users", "median ms", "99 % ms", "MGET of 50, ms")
-    for row in rows:
-        figures = map(milliseconds, (row.times.median, row.times.p99, row.mget.median))
-        result.add_row(row.name, f"{row.size:,}", *figures)
-    return result
 
 
 if __name__ == "__main__":

@@ -3,11 +3,9 @@
 Measures the CPU time of user-service for each request. Each attendee has 20 other meetings.
 """
 
-import os
 import sys
 import tempfile
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import requests
@@ -15,18 +13,13 @@ import requests
 from common.domain.intervals import merge
 from common.domain.timezones import EPOCH, MINUTE
 from tests.benchmarks.meetings import meetings
+from tests.benchmarks.processes import get_cpu_seconds
 from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Redis, Service
 
 SIZES = (2, 10, 50, 250)
 ROUNDS = 10
 YEAR = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
-
-
-def get_cpu_seconds(service: Service) -> float:
-    """Return the CPU seconds of the workers of a service."""
-    fields = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in service.workers]
-    return sum(int(ticks) for stat in fields for ticks in stat[11:13]) / os.sysconf("SC_CLK_TCK")
 
 
 def measure() -> Iterator[str]:
@@ -56,10 +49,10 @@ def measure() -> Iterator[str]:
         for size in SIZES:
             for name, series in {"once": {}, "weekly for a year": YEAR}.items():
                 book(size, 0, **series)
-                before = get_cpu_seconds(service)
+                before = get_cpu_seconds([service])
                 for round_number in range(ROUNDS):
                     book(size, round_number, **series)
-                milliseconds = (get_cpu_seconds(service) - before) / ROUNDS * 1000
+                milliseconds = (get_cpu_seconds([service]) - before) / ROUNDS * 1000
                 yield f"booking {size} attendees {name}, and canceling it: {milliseconds:.0f} ms of CPU"
 
 

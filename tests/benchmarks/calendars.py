@@ -3,7 +3,6 @@
 Measures the CPU time of the worker with all of its processes. Everything is fetched over TLS.
 """
 
-import os
 import socket
 import statistics
 import sys
@@ -18,12 +17,13 @@ import certifi
 import requests
 from cryptography.fernet import Fernet
 
+from tests.benchmarks.processes import Worker
 from tests.support.calendar_providers import PASSWORD, USERNAME, Nextcloud
 from tests.support.certificates import create_server_context
 from tests.support.commands import command
 from tests.support.factories import create_user
 from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.servers import HOST, Redis, Server, Service, eventually
+from tests.support.servers import HOST, Redis, Service, eventually
 from tests.support.stub_server import StubServer, respond_with
 from user_service.store import keys
 
@@ -60,24 +60,6 @@ class Feed(StubServer):
             lines += ["RRULE:FREQ=WEEKLY;COUNT=9"] if number % 5 == 0 else []
             lines += [f"SUMMARY:Meeting {number}", f"DESCRIPTION:{'Join with this link. ' * 3}", "END:VEVENT"]
         return "\r\n".join([*lines, "END:VCALENDAR", ""]).encode()
-
-
-class Worker(Server):
-    """The worker."""
-
-    def ready(self) -> bool:
-        """Return whether the process is running. It has no port to check."""
-        return self.running
-
-    def get_cpu_seconds(self) -> float:
-        """Return the CPU seconds of all its processes, also of those that have ended."""
-        assert self.process
-        threads = Path(f"/proc/{self.process.pid}/task").glob("*/children")
-        ticks = 0
-        for pid in (self.process.pid, *(child for thread in threads for child in thread.read_text().split())):
-            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-            ticks += sum(map(int, fields[11:15]))
-        return ticks / os.sysconf("SC_CLK_TCK")
 
 
 class Bench:

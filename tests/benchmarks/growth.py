@@ -17,7 +17,8 @@ from typing import Any
 import requests
 
 from common.domain.week import DAYS
-from tests.benchmarks.time_zones import ZONES, format_time, start_services
+from tests.benchmarks.processes import start_services
+from tests.benchmarks.time_zones import ZONES, format_time
 from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Service
 

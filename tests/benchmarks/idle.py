@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from redis import Redis as Client
 
 from tests.benchmarks import population
-from tests.benchmarks.calendars import Worker
+from tests.benchmarks.processes import Worker
 from tests.support.commands import command
 from tests.support.servers import Redis, eventually
 from user_service.store import keys

@@ -4,22 +4,17 @@
 requests wait while three visitors repeat it. Each service has one worker.
 """
 
-import os
 import random
 import sys
-import tempfile
 import threading
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
 from datetime import date, timedelta
-from pathlib import Path
 
 import requests
 
 from common.domain import timezones
 from tests.benchmarks.load import Call, Times, run_sequentially
-from tests.support.servers import Redis, Service
+from tests.benchmarks.processes import get_cpu_seconds, start_services
 
 PARTICIPANTS, DATES, VISITORS, REPEAT = 200, 60, 3, 10
 SECONDS = 5.0
@@ -54,28 +49,6 @@ def store(users: str) -> str:
             url = f"{users}/events/{created['id']}/people/{number}"
             assert session.put(url, json=body, timeout=30).status_code == 201
     return str(created["id"])
-
-
-def get_cpu_seconds(services: Sequence[Service]) -> float:
-    """Return the CPU seconds that all workers have used."""
-    ticks = 0
-    for pid in (pid for service in services for pid in service.workers):
-        fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-        ticks += int(fields[11]) + int(fields[12])  # in user mode and in the kernel
-    return ticks / os.sysconf("SC_CLK_TCK")
-
-
-@contextmanager
-def start_services(**env: str) -> Iterator[list[Service]]:
-    """Run all services, on a Redis of their own."""
-    with ExitStack() as running:
-        redis = running.enter_context(Redis(running.enter_context(tempfile.TemporaryDirectory())))
-        env |= {"REDIS_URL": redis.url, "LOG_LEVEL": "ERROR"}
-        services = []
-        for name in ("user-service", "availability-service", "suggestion-service"):
-            services.append(running.enter_context(Service(name, **env)))
-            env[f"{name.replace('-', '_').upper()}_URL"] = services[-1].url
-        yield services
 
 
 def main() -> None:
