@@ -1,7 +1,7 @@
 """Measure W2Meet: `python -m tests.benchmarks [--quick] [--picture FILE.svg]`.
 
 Absolute times depend on the machine. So each time is shown next to that of a Redis MGET of the same keys in the same
-run. The load comes from the same machine.
+run. The clients run on the same machine as the services.
 """
 
 import argparse
@@ -14,130 +14,149 @@ import redis
 from rich.console import Console
 from rich.progress import Progress
 
-from tests.benchmarks import bookings, chart, events, growth, nodes, population, tables
-from tests.benchmarks import calendars as reading
-from tests.benchmarks.load import Row, Times, run_concurrently, run_sequentially, timed
-from tests.benchmarks.queries import Calls
+from tests.benchmarks import bookings, calendars, chart, events, growth, nodes, population, tables
+from tests.benchmarks.load import Latencies, Request, Result, run_concurrently, run_sequentially, time_function
+from tests.benchmarks.queries import RequestBuilder, RequestFactory
 from tests.support.redis_data import stored_emails
 from tests.support.servers import System
 from user_service.store import keys
 
-GROUPS = (10, 100, 1_000, 10_000)
-POPULATIONS = (1_000, 100_000, 1_000_000)
+GROUP_SIZES = (10, 100, 1_000, 10_000)
+USER_COUNTS = (1_000, 100_000, 1_000_000)
+STANDARD_USER_COUNT = 100_000  # endpoints and groups are measured at this one of USER_COUNTS
+CREATE_BATCH_SIZE = 30_000
 
 
-class Bench:
-    """One run on one system."""
+class Benchmark:
+    """The measurements that share one running system. Each figure is measured for `seconds`."""
 
     def __init__(self, system: System, progress: Progress, seconds: float) -> None:
         self.system, self.progress, self.seconds = system, progress, seconds
         self.redis = redis.Redis.from_url(system.redis_url)
-        self.users = 0
-        self.empty = self._bytes()
+        self.user_count = 0
+        self.initial_memory = self._get_used_memory()
 
-    def grow(self, users: int) -> Calls:
-        """Store users until there are `users`."""
-        population.store(self.system.redis_url, self.users, users)
-        self.users = users
-        return Calls(self.system, users)
+    def populate(self, user_count: int) -> RequestFactory:
+        """Add users until there are `user_count`. Return a factory for requests about them."""
+        population.store(self.system.redis_url, self.user_count, user_count)
+        self.user_count = user_count
+        return RequestFactory(self.system, user_count)
 
-    def mget(self, count: int) -> Times:
-        """Time an MGET of `count` records."""
-        names = [keys.user(population.email(number)) for number in range(count)]
-        return timed(lambda: self.redis.mget(names), 20)
+    def measure_mget(self, count: int) -> Latencies:
+        """Time an MGET of `count` user records."""
+        user_keys = [keys.user(population.email(number)) for number in range(count)]
+        return time_function(lambda: self.redis.mget(user_keys), 20)
 
-    def endpoints(self, calls: Calls) -> Iterator[Row]:
-        """Time each call with one client, and count requests per second with several."""
-        kinds = {
-            "POST /users": (calls.create, 1),
-            "GET /users/{email}": (calls.read, 1),
-            "GET /users/{email}/availability": (calls.read_week, 1),
-            "PUT /users/{email}/availability": (calls.replace_week, 1),
-            "GET /users, a page of 100": (calls.page, 100),
-            "GET /users/availability, 50": (calls.look_up, 50),
-            "GET /availability/common, 2": (calls.common(2), 2),
-            "GET /availability/common, 50": (calls.common(50), 50),
-            "GET /availability/heatmap, 50": (calls.heatmap(50), 50),
-            "GET /suggestions, 2": (calls.suggest(2), 2),
-            "GET /suggestions, 50": (calls.suggest(50), 50),
+    def measure_endpoints(self, factory: RequestFactory) -> Iterator[Result]:
+        """Measure each endpoint's latency with one client, and its throughput with several."""
+        # The builder of each request, and the number of users that the request involves.
+        endpoints = {
+            "POST /users": (factory.create_user, 1),
+            "GET /users/{email}": (factory.get_user, 1),
+            "GET /users/{email}/availability": (factory.get_availability, 1),
+            "PUT /users/{email}/availability": (factory.put_availability, 1),
+            "GET /users, a page of 100": (factory.list_users, 100),
+            "GET /users/availability, 50": (factory.get_bulk_availability, 50),
+            "GET /availability/common, 2": (factory.common_time(2), 2),
+            "GET /availability/common, 50": (factory.common_time(50), 50),
+            "GET /availability/heatmap, 50": (factory.heatmap(50), 50),
+            "GET /suggestions, 2": (factory.suggestions(2), 2),
+            "GET /suggestions, 50": (factory.suggestions(50), 50),
         }
-        for name, (make, count) in self.progress.track(kinds.items(), description="Endpoints"):
-            # Each user can only be created once, so prepare enough for the whole measurement.
-            some = calls.some(make, 30_000) if make == calls.create else calls.some(make)
-            half = len(some) // 2
-            per_second, _ = run_concurrently(some[:half], self.seconds)
-            yield Row(count, name, run_sequentially(some[half:], self.seconds), self.mget(count), per_second)
+        for name, (build, size) in self.progress.track(endpoints.items(), description="Endpoints"):
+            requests = _build_requests(factory, build)
+            half = len(requests) // 2
+            requests_per_second, _ = run_concurrently(requests[:half], self.seconds)
+            latencies = run_sequentially(requests[half:], self.seconds)
+            yield Result(size, name, latencies, self.measure_mget(size), requests_per_second)
 
-    def groups(self, calls: Calls) -> Iterator[Row]:
-        """Time calls about groups of increasing size."""
-        for size in self.progress.track([size for size in GROUPS if size <= self.users], description="Groups"):
-            for name, kind in {"common": calls.common, "suggestions": calls.suggest}.items():
-                some = calls.some(kind(size), 5)
-                yield Row(size, name, run_sequentially(some, self.seconds), self.mget(size))
+    def measure_groups(self, factory: RequestFactory) -> Iterator[Result]:
+        """Time queries for groups of increasing size."""
+        sizes = [size for size in GROUP_SIZES if size <= self.user_count]
+        for size in self.progress.track(sizes, description="Groups"):
+            builders = {"common": factory.common_time(size), "suggestions": factory.suggestions(size)}
+            for name, build in builders.items():
+                requests = factory.build_batch(build, 5)
+                yield Result(size, name, run_sequentially(requests, self.seconds), self.measure_mget(size))
 
-    def calendars(self) -> dict[str, tuple[Times, Times]]:
+    def measure_busy_times(self) -> dict[str, tuple[Latencies, Latencies]]:
         """Time the first suggestion for the largest group, before and after storing meetings for everyone."""
-        size = GROUPS[-1]
-        calls = Calls(self.system, size)
-        queries = {"all": calls.suggest(size), "half of them": calls.suggest(size, min_attendees=size // 2)}
-        some = {name: calls.some(make, 5) for name, make in queries.items()}
-        before = {name: run_sequentially(calls, self.seconds) for name, calls in some.items()}
+        size = GROUP_SIZES[-1]
+        factory = RequestFactory(self.system, size)
+        batches = {
+            "all": factory.build_batch(factory.suggestions(size), 5),
+            "half": factory.build_batch(factory.suggestions(size, min_attendees=size // 2), 5),
+        }
+        before = {quorum: run_sequentially(requests, self.seconds) for quorum, requests in batches.items()}
         population.store_meetings(self.system.redis_url, size)
-        return {name: (before[name], run_sequentially(calls, self.seconds)) for name, calls in some.items()}
+        after = {quorum: run_sequentially(requests, self.seconds) for quorum, requests in batches.items()}
+        return {quorum: (before[quorum], after[quorum]) for quorum in batches}
 
-    def look_ups(self, calls: Calls) -> Iterator[Row]:
-        """Time calls to user-service whose duration should not depend on the number of users."""
-        for name, make in {
-            "create": calls.create,
-            "read": calls.read,
-            "page": calls.page,
-            "look up 50": calls.look_up,
-        }.items():
-            some = calls.some(make, 30_000) if make == calls.create else calls.some(make)
-            yield Row(self.users, name, run_sequentially(some, self.seconds), self.mget(50))
+    def measure_scaling(self, factory: RequestFactory) -> Iterator[Result]:
+        """Time requests to user-service whose latency should not depend on the number of stored users."""
+        builders = {
+            "create a user": factory.create_user,
+            "get a user": factory.get_user,
+            "list 100 users": factory.list_users,
+            "availability of 50": factory.get_bulk_availability,
+        }
+        for name, build in builders.items():
+            requests = _build_requests(factory, build)
+            yield Result(self.user_count, name, run_sequentially(requests, self.seconds), self.measure_mget(50))
 
-    def bytes_per_user(self) -> float:
+    def measure_bytes_per_user(self) -> float:
         """Return the memory that Redis needs for each user."""
-        return (self._bytes() - self.empty) / len(stored_emails(self.redis))
+        return (self._get_used_memory() - self.initial_memory) / len(stored_emails(self.redis))
 
-    def _bytes(self) -> float:
+    def _get_used_memory(self) -> float:
         return float(self.redis.info("memory")["used_memory"])
 
 
+def _build_requests(factory: RequestFactory, build: RequestBuilder) -> list[Request]:
+    if build == factory.create_user:
+        # Each user can only be created once, so prepare enough for the whole measurement.
+        return factory.build_batch(build, CREATE_BATCH_SIZE)
+    return factory.build_batch(build)
+
+
 def main() -> None:
-    """Print the tables, and draw them with --picture."""
-    cli = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    cli.add_argument("--quick", action="store_true", help="half a second for each figure, and 100,000 users at most")
-    cli.add_argument("--picture", type=Path, help="also draw the figures into this SVG file")
-    options = cli.parse_args()
+    """Run the benchmarks and print the results. With --picture, also save a chart."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--quick", action="store_true", help="half a second for each figure, and 100,000 users at most")
+    parser.add_argument("--picture", type=Path, help="also save a chart of the results to this SVG file")
+    options = parser.parse_args()
+    seconds = 0.5 if options.quick else 2
     console = Console()
     with (
         tempfile.TemporaryDirectory() as folder,
         System(DATA_DIR=folder) as system,
         Progress(console=console) as progress,
     ):
-        bench = Bench(system, progress, 0.5 if options.quick else 2)
-        look_ups: list[Row] = []
-        sizes: list[float] = []
-        for users in POPULATIONS[:2] if options.quick else POPULATIONS:
-            calls = bench.grow(users)
-            look_ups += bench.look_ups(calls)
-            sizes.append(bench.bytes_per_user())
-            if users == POPULATIONS[1]:
-                endpoints, groups = list(bench.endpoints(calls)), list(bench.groups(calls))
-        calendars = bench.calendars()
-        bytes_per_response, responded = events.measure(system, 100 if options.quick else 1_000, bench.seconds)
+        benchmark = Benchmark(system, progress, seconds)
+        scaling_results: list[Result] = []
+        bytes_per_user: list[float] = []
+        for user_count in USER_COUNTS[:2] if options.quick else USER_COUNTS:
+            factory = benchmark.populate(user_count)
+            scaling_results += benchmark.measure_scaling(factory)
+            bytes_per_user.append(benchmark.measure_bytes_per_user())
+            if user_count == STANDARD_USER_COUNT:
+                endpoint_results = list(benchmark.measure_endpoints(factory))
+                group_results = list(benchmark.measure_groups(factory))
+        busy_time_results = benchmark.measure_busy_times()
+        bytes_per_response, event_results = events.measure(system, 100 if options.quick else 1_000, seconds)
     console.print(
-        tables.endpoints_table(endpoints), tables.groups_table(groups), tables.calendars_table(calendars, GROUPS[-1])
+        tables.endpoints_table(endpoint_results),
+        tables.groups_table(group_results),
+        tables.busy_times_table(busy_time_results, GROUP_SIZES[-1]),
     )
-    console.print(tables.look_ups_table(look_ups), tables.events_table(responded))
-    console.print(tables.nodes_table(nodes.measure(0.5 if options.quick else 2)))
-    for line in chain(growth.measure(), reading.measure(), bookings.measure()):
+    console.print(tables.scaling_table(scaling_results), tables.events_table(event_results))
+    console.print(tables.topologies_table(nodes.measure(seconds)))
+    for line in chain(growth.measure(), calendars.measure(), bookings.measure()):
         console.print(line)
-    console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in sizes))
+    console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in bytes_per_user))
     console.print(f"Bytes in Redis for each response to an event: {bytes_per_response:.0f}")
     if options.picture:
-        chart.draw(groups, look_ups, options.picture)
+        chart.draw(group_results, scaling_results, options.picture)
 
 
 if __name__ == "__main__":

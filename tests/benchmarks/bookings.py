@@ -12,46 +12,48 @@ import requests
 
 from common.domain.intervals import merge
 from common.domain.timezones import EPOCH, MINUTE
-from tests.benchmarks.meetings import meetings
+from tests.benchmarks.meetings import generate_meetings
 from tests.benchmarks.processes import get_cpu_seconds
 from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Redis, Service
 
-SIZES = (2, 10, 50, 250)
+GROUP_SIZES = (2, 10, 50, 250)
 ROUNDS = 10
-YEAR = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
+YEARLONG_SERIES = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
 
 
 def measure() -> Iterator[str]:
-    """Yield a line for each size of a group."""
+    """Yield a line for each group size, for a single meeting and for a series."""
     with (
         tempfile.TemporaryDirectory() as folder,
         Redis(folder) as redis,
         Service("user-service", REDIS_URL=redis.url, WEB_CONCURRENCY="1", LOG_LEVEL="ERROR") as service,
     ):
-        attendees = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(SIZES[-1])]
+        attendees = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(GROUP_SIZES[-1])]
         for number, email in enumerate(attendees):
-            slots = ((EPOCH + minute * MINUTE for minute in slot) for slot in merge(meetings(number)))
-            busy = [{"start": start.isoformat(), "end": end.isoformat()} for start, end in slots]
+            busy = [
+                {"start": (EPOCH + start * MINUTE).isoformat(), "end": (EPOCH + end * MINUTE).isoformat()}
+                for start, end in merge(generate_meetings(number))
+            ]
             body = {"kind": "busy", "intervals": busy}
             requests.put(f"{service.url}/users/{email}/calendars/work", json=body, timeout=30).raise_for_status()
 
-        def book(size: int, round_number: int, **series: Any) -> None:
-            hour = {
+        def book_and_cancel(size: int, round_number: int, **series: Any) -> None:
+            slot = {
                 "start": f"2032-01-{round_number + 5:02}T10:00:00+01:00",
                 "end": f"2032-01-{round_number + 5:02}T11:00:00+01:00",
             }
-            body = {"title": "Choir", "attendees": attendees[:size], **hour, **series}
-            path = f"{service.url}/bookings/{size}-{round_number}-{len(series)}"
-            requests.put(path, json=body, timeout=60).raise_for_status()
-            requests.delete(path, timeout=60).raise_for_status()
+            body = {"title": "Choir", "attendees": attendees[:size], **slot, **series}
+            url = f"{service.url}/bookings/{size}-{round_number}-{len(series)}"
+            requests.put(url, json=body, timeout=60).raise_for_status()
+            requests.delete(url, timeout=60).raise_for_status()
 
-        for size in SIZES:
-            for name, series in {"once": {}, "weekly for a year": YEAR}.items():
-                book(size, 0, **series)
+        for size in GROUP_SIZES:
+            for name, series in {"once": {}, "weekly for a year": YEARLONG_SERIES}.items():
+                book_and_cancel(size, 0, **series)  # warm-up
                 before = get_cpu_seconds([service])
                 for round_number in range(ROUNDS):
-                    book(size, round_number, **series)
+                    book_and_cancel(size, round_number, **series)
                 milliseconds = (get_cpu_seconds([service]) - before) / ROUNDS * 1000
                 yield f"booking {size} attendees {name}, and canceling it: {milliseconds:.0f} ms of CPU"
 

@@ -11,11 +11,12 @@ import sys
 
 import redis
 
-from tests.benchmarks.load import Call, Times, run_sequentially
+from tests.benchmarks.load import Latencies, Request, run_sequentially
 from tests.benchmarks.population import ZONES
 from tests.support.servers import ROOT, System
 
 PARTICIPANTS = 50
+MAX_QUERIED_EVENTS = 100
 DATES = [f"2030-01-{day:02}" for day in range(7, 12)]
 EVENT = {"title": "Team lunch", "timezone": ZONES[0], "dates": DATES, "start": "09:00", "end": "17:00"}
 
@@ -28,32 +29,35 @@ def build_response(rng: random.Random) -> dict[str, object]:
     return {"timezone": rng.choice(ZONES), "intervals": intervals}
 
 
-def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str, Times]]:
-    """Store `count` events. Return the bytes that Redis needs per response, and the times of each call."""
+def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str, Latencies]]:
+    """Store `count` events. Return the bytes that Redis needs per response, and the latencies by request."""
     with redis.Redis.from_url(system.redis_url) as client:
         before = client.info("memory")["used_memory"]
         env = os.environ | {"REDIS_URL": system.redis_url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
         command = [sys.executable, "-m", __name__, str(count)]
-        ids = subprocess.run(command, cwd=ROOT, env=env, check=True, capture_output=True, text=True).stdout.split()[
-            :100
-        ]
-        size = (client.info("memory")["used_memory"] - before) / (count * PARTICIPANTS)
+        output = subprocess.run(command, cwd=ROOT, env=env, check=True, capture_output=True, text=True).stdout
+        bytes_per_response = (client.info("memory")["used_memory"] - before) / (count * PARTICIPANTS)
+    event_ids = output.split()[:MAX_QUERIED_EVENTS]
     rng = random.Random(0)
-    calls = {
+    batches = {
         "PUT a new response": [
-            Call("PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(build_response(rng)).encode())
+            Request(
+                "PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(build_response(rng)).encode()
+            )
             for number in range(100)
-            for event in ids
+            for event in event_ids
         ],
-        "GET /events/{id}": [Call("GET", system.users, f"/events/{event}") for event in ids],
+        "GET /events/{id}": [Request("GET", system.users, f"/events/{event}") for event in event_ids],
         "GET /availability/common?event=": [
-            Call("GET", system.availability, f"/availability/common?event={event}&min_attendees=25") for event in ids
+            Request("GET", system.availability, f"/availability/common?event={event}&min_attendees=25")
+            for event in event_ids
         ],
         "GET /suggestions?event=": [
-            Call("GET", system.suggestions, f"/suggestions?event={event}&min_attendees=1&prefer=best") for event in ids
+            Request("GET", system.suggestions, f"/suggestions?event={event}&min_attendees=1&prefer=best")
+            for event in event_ids
         ],
     }
-    return size, {name: run_sequentially(some, seconds) for name, some in calls.items()}
+    return bytes_per_response, {name: run_sequentially(requests, seconds) for name, requests in batches.items()}
 
 
 def store(count: int) -> None:

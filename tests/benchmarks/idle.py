@@ -1,6 +1,6 @@
 """What an idle minute of the worker costs, by the number of stored users: `python -m tests.benchmarks.idle`.
 
-Measures the CPU time of the worker and of Redis, after the worker has read all users once, as it does when it starts.
+Measures the CPU time of the worker and of Redis, after the worker has scanned all users once, as it does when it starts.
 """
 
 import os
@@ -17,9 +17,9 @@ from tests.support.commands import command
 from tests.support.servers import Redis, eventually
 from user_service.store import keys
 
-POPULATIONS = (1_000, 1_000_000)
-MINUTE = 60
-BATCH = 1_000
+USER_COUNTS = (1_000, 1_000_000)
+IDLE_SECONDS = 60
+BATCH_SIZE = 1_000
 TIMEOUT_SECONDS = 600.0
 
 
@@ -27,46 +27,49 @@ def measure() -> Iterator[str]:
     """Yield the figures as text."""
     with tempfile.TemporaryDirectory() as folder, Redis(folder) as redis, redis.client() as client:
         env = {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
-        population.store(redis.url, 0, POPULATIONS[0])
-        for count in POPULATIONS:
+        population.store(redis.url, 0, USER_COUNTS[0])
+        for count in USER_COUNTS:
             copy_users(client, count)
-            reads_before = count_reads(client)
-            with Worker(command("user_service", "read_calendars"), os.environ | env) as reader:
+            mgets_before = count_mgets(client)
+            with Worker(command("user_service", "read_calendars"), os.environ | env) as worker:
                 eventually(
-                    lambda reads_before=reads_before: count_reads(client) > reads_before,
-                    "the first read",
+                    lambda mgets_before=mgets_before: count_mgets(client) > mgets_before,
+                    "the first MGET of the worker",
                     TIMEOUT_SECONDS,
                 )
-                eventually(lambda: is_idle(client), "an idle reader", TIMEOUT_SECONDS)
-                start, before = reader.get_cpu_seconds(), client.info("cpu")
-                time.sleep(MINUTE)
-                own, after = reader.get_cpu_seconds() - start, client.info("cpu")
-            server = sum(after[name] - before[name] for name in ("used_cpu_user", "used_cpu_sys"))
-            yield f"{count:,} users: {start:.1f} s for the start, then {own:.2f} s a minute, {server:.2f} s in Redis"
+                eventually(lambda: is_idle(client), "an idle worker", TIMEOUT_SECONDS)
+                startup_cpu, before = worker.get_cpu_seconds(), client.info("cpu")
+                time.sleep(IDLE_SECONDS)
+                idle_cpu, after = worker.get_cpu_seconds() - startup_cpu, client.info("cpu")
+            redis_cpu = sum(after[name] - before[name] for name in ("used_cpu_user", "used_cpu_sys"))
+            yield (
+                f"{count:,} users: {startup_cpu:.1f} s of CPU at startup, "
+                f"then {idle_cpu:.2f} s per minute in the worker and {redis_cpu:.2f} s in Redis"
+            )
 
 
 def copy_users(client: Client, count: int) -> None:
     """Store the first users again under other emails, until there are `count`."""
-    records = [client.get(keys.user(population.email(number))) for number in range(POPULATIONS[0])]
-    for first in range(POPULATIONS[0], count, BATCH):
+    records = [client.get(keys.user(population.email(number))) for number in range(USER_COUNTS[0])]
+    for first in range(USER_COUNTS[0], count, BATCH_SIZE):
         with client.pipeline(transaction=False) as pipeline:
-            for number in range(first, first + BATCH):
+            for number in range(first, first + BATCH_SIZE):
                 email = population.email(number)
                 pipeline.set(keys.user(email), records[number % len(records)])
                 pipeline.zadd(keys.user_index(keys.bucket_tag(email)), {email: 0})
             pipeline.execute()
 
 
-def count_reads(client: Client) -> int:
-    """Return how often records of users were read so far."""
+def count_mgets(client: Client) -> int:
+    """Return how many MGET commands Redis has run. The worker loads user records with them."""
     return int(client.info("commandstats").get("cmdstat_mget", {}).get("calls", 0))
 
 
 def is_idle(client: Client) -> bool:
-    """Return whether no user is read for five seconds."""
-    before = count_reads(client)
+    """Return whether the worker loads no users for five seconds."""
+    before = count_mgets(client)
     time.sleep(5)
-    return count_reads(client) == before
+    return count_mgets(client) == before
 
 
 if __name__ == "__main__":

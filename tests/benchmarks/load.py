@@ -10,98 +10,106 @@ from functools import partial
 from itertools import chain, islice
 from urllib.parse import urlsplit
 
-PROCESSES, THREADS = 2, 4
+PROCESSES = 2
+THREADS_PER_PROCESS = 4
 
 
 @dataclass(frozen=True)
-class Call:
-    """One request. `path` begins with a slash; a body is JSON."""
+class Request:
+    """An HTTP request. `path` begins with a slash, and `body` is JSON."""
 
     method: str
-    url: str
+    base_url: str
     path: str
     body: bytes | None = None
 
 
 @dataclass(frozen=True)
-class Times:
-    """The durations of calls, in seconds."""
+class Latencies:
+    """The durations of a repeated operation, in seconds."""
 
     seconds: tuple[float, ...]
 
     @property
     def median(self) -> float:
-        """Return the median."""
         return statistics.median(self.seconds)
 
     @property
     def p99(self) -> float:
-        """Return the 99th percentile."""
+        """The 99th percentile."""
         return sorted(self.seconds)[int(len(self.seconds) * 0.99)]
 
 
 @dataclass(frozen=True)
-class Row:
-    """The results for one kind of call."""
+class Result:
+    """The measurements for one kind of request.
+
+    Attributes:
+        size: The number of users in the request, or the number of stored users if that is what varies.
+        mget: The latencies of a Redis MGET in the same run, as a baseline.
+    """
 
     size: int
     name: str
-    times: Times
-    mget: Times
-    per_second: float | None = None
+    latencies: Latencies
+    mget: Latencies
+    requests_per_second: float | None = None
 
 
-def run_sequentially(calls: list[Call], seconds: float, at_least: int = 5) -> Times:
-    """Repeat the calls with one client for `seconds`, and return their times."""
-    return Times(tuple(_loop(calls, seconds, at_least)))
+def run_sequentially(requests: list[Request], seconds: float, min_requests: int = 5) -> Latencies:
+    """Repeat the requests with one client for `seconds`. At least `min_requests` + 1 are sent.
+
+    All requests go to the `base_url` of the first one.
+    """
+    return Latencies(tuple(_run_client(requests, seconds, min_requests)))
 
 
-def run_concurrently(calls: list[Call], seconds: float) -> tuple[float, Times]:
-    """Repeat the calls with several clients. Return the requests per second, and the times."""
-    parts = [calls[part::PROCESSES] or calls for part in range(PROCESSES)]
+def run_concurrently(requests: list[Request], seconds: float) -> tuple[float, Latencies]:
+    """Repeat the requests with several clients. Return the requests per second, and the latencies."""
+    shares = [requests[index::PROCESSES] or requests for index in range(PROCESSES)]
     with ProcessPoolExecutor(PROCESSES) as pool:
-        times = list(chain.from_iterable(pool.map(partial(_threads, seconds), parts)))
-    return len(times) / seconds, Times(tuple(times))
+        durations = list(chain.from_iterable(pool.map(partial(_run_client_threads, seconds), shares)))
+    return len(durations) / seconds, Latencies(tuple(durations))
 
 
-def timed(work: Callable[[], object], times: int) -> Times:
-    """Run `work` several times, and return the times."""
-    return Times(tuple(_seconds(work) for _ in range(times)))
+def time_function(function: Callable[[], object], repetitions: int) -> Latencies:
+    return Latencies(tuple(_time_once(function) for _ in range(repetitions)))
 
 
-def _threads(seconds: float, calls: list[Call]) -> list[float]:
-    parts = [calls[part::THREADS] or calls for part in range(THREADS)]
-    with ThreadPoolExecutor(THREADS) as pool:
-        return list(chain.from_iterable(pool.map(lambda part: list(_loop(part, seconds, 1)), parts)))
+def _run_client_threads(seconds: float, requests: list[Request]) -> list[float]:
+    shares = [requests[index::THREADS_PER_PROCESS] or requests for index in range(THREADS_PER_PROCESS)]
+    with ThreadPoolExecutor(THREADS_PER_PROCESS) as pool:
+        return list(chain.from_iterable(pool.map(lambda share: list(_run_client(share, seconds, 1)), shares)))
 
 
-def _loop(calls: list[Call], seconds: float, at_least: int) -> Iterator[float]:
-    connection = http.client.HTTPConnection(urlsplit(calls[0].url).netloc)
-    until = time.perf_counter() + seconds
-    responses = _run_calls(connection, calls)
-    yield from islice(responses, at_least)
-    for durations in responses:
-        yield durations
-        if time.perf_counter() > until:
+def _run_client(requests: list[Request], seconds: float, min_requests: int) -> Iterator[float]:
+    """Send the requests in a cycle on one connection, and yield the duration of each."""
+    connection = http.client.HTTPConnection(urlsplit(requests[0].base_url).netloc)
+    deadline = time.perf_counter() + seconds
+    durations = _time_requests_forever(connection, requests)
+    yield from islice(durations, min_requests)
+    for duration in durations:
+        yield duration
+        if time.perf_counter() > deadline:
             break
     connection.close()
 
 
-def _run_calls(connection: http.client.HTTPConnection, calls: list[Call]) -> Iterator[float]:
+def _time_requests_forever(connection: http.client.HTTPConnection, requests: list[Request]) -> Iterator[float]:
     while True:
-        for call in calls:
-            yield _seconds(partial(_send_call, connection, call))
+        for request in requests:
+            yield _time_once(partial(_send_request, connection, request))
 
 
-def _send_call(connection: http.client.HTTPConnection, call: Call) -> None:
-    headers = {"Content-Type": "application/json"} if call.body else {}
-    connection.request(call.method, call.path, call.body, headers)
+def _send_request(connection: http.client.HTTPConnection, request: Request) -> None:
+    headers = {"Content-Type": "application/json"} if request.body else {}
+    connection.request(request.method, request.path, request.body, headers)
     response = connection.getresponse()
     content = response.read()
-    assert response.status < 300, f"{call.method} {call.path}: {response.status} {content[:200]!r}"
+    assert response.status < 300, f"{request.method} {request.path}: {response.status} {content[:200]!r}"
 
 
-def _seconds(work: Callable[[], object]) -> float:
+def _time_once(function: Callable[[], object]) -> float:
     started = time.perf_counter()
-    work()
+    function()
     return time.perf_counter() - started

@@ -2,48 +2,46 @@
 
 import tempfile
 from collections.abc import Iterator
-from contextlib import contextmanager
 
 from tests.benchmarks import population
-from tests.benchmarks.load import Times, run_sequentially
-from tests.benchmarks.queries import Calls
+from tests.benchmarks.load import Latencies, run_sequentially
+from tests.benchmarks.queries import RequestFactory
 from tests.support.redis_nodes.cluster import MASTERS, Cluster
 from tests.support.redis_nodes.network import DirectNetwork
 from tests.support.servers import System
 
-ONE, CLUSTER = "one Redis", f"cluster of {MASTERS} masters"
+SINGLE_NODE, CLUSTER = "single node", f"cluster of {MASTERS} masters"
 REPLICATED = f"{CLUSTER}, REDIS_REPLICAS=1"
-BATCH = 10_000
-CREATED = 10_000  # more than can be created during the measurement
+GROUP_SIZE = 10_000
+USER_COUNT = 2 * GROUP_SIZE
+CREATE_BATCH_SIZE = 10_000  # more than can be created during the measurement
 
 
-def measure(seconds: float) -> dict[str, dict[str, Times]]:
-    """Return the times by kind of Redis and call, each with the same users."""
+def measure(seconds: float) -> dict[str, dict[str, Latencies]]:
+    """Return the latencies by Redis topology and request. All topologies have the same users."""
     with (
         tempfile.TemporaryDirectory() as folder,
-        System(DATA_DIR=folder) as one,
+        System(DATA_DIR=folder) as single_node,
         Cluster(replicas=1, network=DirectNetwork()) as nodes,
-        _running(nodes) as cluster,
-        _running(nodes, REDIS_REPLICAS="1") as replicated,
+        System(**nodes.env) as cluster,
+        System(**nodes.env, REDIS_REPLICAS="1") as replicated,
     ):
-        for system in (one, cluster):
-            population.store(system.redis_url, 0, 2 * BATCH)
-        systems = {ONE: one, CLUSTER: cluster, REPLICATED: replicated}
-        return {name: dict(_measure_calls(system, name, seconds)) for name, system in systems.items()}
+        for system in (single_node, cluster):
+            population.store(system.redis_url, 0, USER_COUNT)
+        systems = {SINGLE_NODE: single_node, CLUSTER: cluster, REPLICATED: replicated}
+        # Two systems share the cluster, so each creates users with its own range of numbers.
+        return {
+            name: dict(_measure_requests(system, seconds, created_count=index * CREATE_BATCH_SIZE))
+            for index, (name, system) in enumerate(systems.items())
+        }
 
 
-@contextmanager
-def _running(nodes: Cluster, **env: str) -> Iterator[System]:
-    with System(**nodes.env, **env) as system:
-        yield system
-
-
-def _measure_calls(system: System, name: str, seconds: float) -> Iterator[tuple[str, Times]]:
-    calls = Calls(system, 2 * BATCH)
-    yield f"weeks of {BATCH:,}", run_sequentially(calls.some(calls.fetch_weeks(BATCH), 5), seconds)
-    yield "GET /users, a page of 100", run_sequentially(calls.some(calls.page), seconds)
-    yield "GET /users/{email}", run_sequentially(calls.some(calls.read), seconds)
-    yield "PUT /users/{email}/availability", run_sequentially(calls.some(calls.replace_week), seconds)
-    # Skip the users that the measurement before has created.
-    calls.created = len(name) * CREATED
-    yield "POST /users", run_sequentially(calls.some(calls.create, CREATED), seconds)
+def _measure_requests(system: System, seconds: float, *, created_count: int) -> Iterator[tuple[str, Latencies]]:
+    factory = RequestFactory(system, USER_COUNT)
+    group_queries = factory.build_batch(factory.query_bulk_availability(GROUP_SIZE), 5)
+    yield f"weekly availability of {GROUP_SIZE:,}", run_sequentially(group_queries, seconds)
+    yield "GET /users, a page of 100", run_sequentially(factory.build_batch(factory.list_users), seconds)
+    yield "GET /users/{email}", run_sequentially(factory.build_batch(factory.get_user), seconds)
+    yield "PUT /users/{email}/availability", run_sequentially(factory.build_batch(factory.put_availability), seconds)
+    factory.created_count = created_count
+    yield "POST /users", run_sequentially(factory.build_batch(factory.create_user, CREATE_BATCH_SIZE), seconds)

@@ -11,7 +11,7 @@ from tests.support.servers import ROOT
 
 ZONES = ("Europe/Berlin", "America/New_York", "Asia/Kathmandu", "Australia/Lord_Howe", "UTC")
 WORKING_HOURS = (10, 11, 14, 15)
-DIFFERENT_WEEKS = 1000
+DISTINCT_GRIDS = 1000
 
 
 def email(number: int) -> str:
@@ -20,7 +20,7 @@ def email(number: int) -> str:
 
 
 def grid(number: int) -> list[list[int]]:
-    """Return a random week that is free during working hours."""
+    """Return a random weekly availability grid that is always free during `WORKING_HOURS` on working days."""
     rng = random.Random(number)
     return [[int((day < 5 and hour in WORKING_HOURS) or rng.random() < 0.5) for hour in range(24)] for day in range(7)]
 
@@ -30,27 +30,27 @@ def timezone(number: int) -> str:
     return ZONES[number % len(ZONES)]
 
 
-def store(redis_url: str, first: int, last: int) -> None:
-    """Import the users from number `first` up to `last`."""
-    weeks = [grid(number) for number in range(DIFFERENT_WEEKS)]
+def store(redis_url: str, first: int, stop: int) -> None:
+    """Import the users with the numbers in `range(first, stop)`."""
+    grids = [grid(number) for number in range(DISTINCT_GRIDS)]
     with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as file:
-        for number in range(first, last):
+        for number in range(first, stop):
             user = {
                 "email": email(number),
                 "name": f"User {number}",
                 "timezone": timezone(number),
-                "availability": {"grid": weeks[number % DIFFERENT_WEEKS]},
+                "availability": {"grid": grids[number % DISTINCT_GRIDS]},
             }
             file.write(json.dumps(user) + "\n")
         file.flush()
-        _run(redis_url, "user_service/manage.py", "import_users", file.name)
+        _run_python(redis_url, "user_service/manage.py", "import_users", file.name)
 
 
 def store_meetings(redis_url: str, count: int) -> None:
     """Store meetings of the first `count` users."""
-    _run(redis_url, "-m", "tests.benchmarks.meetings", str(count))
+    _run_python(redis_url, "-m", "tests.benchmarks.meetings", str(count))
 
 
-def _run(redis_url: str, *arguments: str) -> None:
+def _run_python(redis_url: str, *arguments: str) -> None:
     env = os.environ | {"REDIS_URL": redis_url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
     subprocess.run([sys.executable, *arguments], cwd=ROOT, env=env, check=True)

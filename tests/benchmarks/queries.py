@@ -5,92 +5,99 @@ import random
 from collections.abc import Callable
 from urllib.parse import urlencode
 
-from tests.benchmarks.load import Call
-from tests.benchmarks.meetings import FIRST
+from tests.benchmarks.load import Request
+from tests.benchmarks.meetings import FIRST_DATE
 from tests.benchmarks.population import ZONES, email, grid
 from tests.support.servers import System
 
-WINDOW = {"start": FIRST.isoformat(), "timezone": ZONES[0]}
-DIFFERENT = 100
+WINDOW = {"start": FIRST_DATE.isoformat(), "timezone": ZONES[0]}
+DEFAULT_BATCH_SIZE = 100
+MAX_ATTENDEES_IN_QUERY_STRING = 50
 
-Make = Callable[[random.Random], Call]
+RequestBuilder = Callable[[random.Random], Request]
 
 
-class Calls:
-    """Random calls to a system with a given number of users, the same in each run."""
+class RequestFactory:
+    """Builds random requests, the same in each run, for a system with `user_count` stored users.
 
-    def __init__(self, system: System, users: int) -> None:
+    Nothing is sent. A method that takes `rng` is a `RequestBuilder`, and one that takes a group size returns one.
+    """
+
+    def __init__(self, system: System, user_count: int) -> None:
         self.system = system
-        self.users = users
-        self.created = 0
+        self.user_count = user_count
+        self.created_count = 0
 
-    def some(self, make: Make, count: int = DIFFERENT) -> list[Call]:
-        """Return different calls of one kind."""
+    def build_batch(self, build: RequestBuilder, count: int = DEFAULT_BATCH_SIZE) -> list[Request]:
+        """Return `count` requests of one kind, with random parameters."""
         rng = random.Random(0)
-        return [make(rng) for _ in range(count)]
+        return [build(rng) for _ in range(count)]
 
-    def emails(self, rng: random.Random, count: int) -> list[str]:
-        """Return random users, without repetition."""
-        return [email(number) for number in rng.sample(range(self.users), count)]
+    def _sample_emails(self, rng: random.Random, count: int) -> list[str]:
+        """Return the emails of random users, without repetition."""
+        return [email(number) for number in rng.sample(range(self.user_count), count)]
 
-    def read(self, rng: random.Random) -> Call:
-        """Read a user."""
-        return Call("GET", self.system.users, f"/users/{email(rng.randrange(self.users))}")
+    def get_user(self, rng: random.Random) -> Request:
+        return Request("GET", self.system.users, f"/users/{email(rng.randrange(self.user_count))}")
 
-    def read_week(self, rng: random.Random) -> Call:
-        """Read a user's week."""
-        return Call("GET", self.system.users, f"/users/{email(rng.randrange(self.users))}/availability")
+    def get_availability(self, rng: random.Random) -> Request:
+        """Get a user's weekly availability."""
+        return Request("GET", self.system.users, f"/users/{email(rng.randrange(self.user_count))}/availability")
 
-    def replace_week(self, rng: random.Random) -> Call:
-        """Replace a user's week."""
-        number = rng.randrange(self.users)
+    def put_availability(self, rng: random.Random) -> Request:
+        """Replace a user's weekly availability."""
+        number = rng.randrange(self.user_count)
         body = json.dumps({"grid": grid(number)}).encode()
-        return Call("PUT", self.system.users, f"/users/{email(number)}/availability", body)
+        return Request("PUT", self.system.users, f"/users/{email(number)}/availability", body)
 
-    def create(self, rng: random.Random) -> Call:
+    def create_user(self, rng: random.Random) -> Request:
         """Create a user. Each email is used once."""
-        self.created += 1
-        body = {"email": f"new{self.users}-{self.created}@example.com", "name": "New", "timezone": rng.choice(ZONES)}
-        return Call("POST", self.system.users, "/users", json.dumps(body).encode())
+        self.created_count += 1
+        body = {
+            "email": f"new{self.user_count}-{self.created_count}@example.com",
+            "name": "New",
+            "timezone": rng.choice(ZONES),
+        }
+        return Request("POST", self.system.users, "/users", json.dumps(body).encode())
 
-    def page(self, rng: random.Random) -> Call:
-        """List a hundred users."""
-        return Call("GET", self.system.users, f"/users?{urlencode({'limit': rng.choice([99, 100])})}")
+    def list_users(self, rng: random.Random) -> Request:
+        """List a page of about 100 users."""
+        return Request("GET", self.system.users, f"/users?{urlencode({'limit': rng.choice([99, 100])})}")
 
-    def look_up(self, rng: random.Random) -> Call:
-        """Look up the weeks of fifty users."""
-        query = urlencode([("email", address) for address in self.emails(rng, 50)])
-        return Call("GET", self.system.users, f"/users/availability?{query}")
+    def get_bulk_availability(self, rng: random.Random) -> Request:
+        """Get the weekly availability of 50 users."""
+        query = urlencode([("email", address) for address in self._sample_emails(rng, 50)])
+        return Request("GET", self.system.users, f"/users/availability?{query}")
 
-    def fetch_weeks(self, count: int) -> Make:
-        """Query the weeks of a group, as availability-service does."""
+    def query_bulk_availability(self, count: int) -> RequestBuilder:
+        """Query the weekly availability of a group, as availability-service does."""
 
-        def make(rng: random.Random) -> Call:
-            body = json.dumps({"emails": self.emails(rng, count), "encoding": "compact"}).encode()
-            return Call("POST", self.system.users, "/users/availability/query", body)
+        def build(rng: random.Random) -> Request:
+            body = json.dumps({"emails": self._sample_emails(rng, count), "encoding": "compact"}).encode()
+            return Request("POST", self.system.users, "/users/availability/query", body)
 
-        return make
+        return build
 
-    def group(self, url: str, path: str, count: int, **extra: object) -> Make:
+    def _group_query(self, base_url: str, path: str, count: int, **extra: object) -> RequestBuilder:
         """Query a group with GET, or with POST if it is too large for a query string."""
 
-        def make(rng: random.Random) -> Call:
-            attendees = self.emails(rng, count)
-            if count <= 50:
+        def build(rng: random.Random) -> Request:
+            attendees = self._sample_emails(rng, count)
+            if count <= MAX_ATTENDEES_IN_QUERY_STRING:
                 query = urlencode([("attendees", email) for email in attendees] + list({**WINDOW, **extra}.items()))
-                return Call("GET", url, f"{path}?{query}")
-            return Call("POST", url, path, json.dumps({"attendees": attendees, **WINDOW, **extra}).encode())
+                return Request("GET", base_url, f"{path}?{query}")
+            return Request("POST", base_url, path, json.dumps({"attendees": attendees, **WINDOW, **extra}).encode())
 
-        return make
+        return build
 
-    def common(self, count: int) -> Make:
+    def common_time(self, count: int) -> RequestBuilder:
         """Request the common time of `count` attendees."""
-        return self.group(self.system.availability, "/availability/common", count)
+        return self._group_query(self.system.availability, "/availability/common", count)
 
-    def heatmap(self, count: int) -> Make:
+    def heatmap(self, count: int) -> RequestBuilder:
         """Request the heat map of `count` attendees."""
-        return self.group(self.system.availability, "/availability/heatmap", count)
+        return self._group_query(self.system.availability, "/availability/heatmap", count)
 
-    def suggest(self, count: int, **extra: object) -> Make:
-        """Request suggestions for `count` users."""
-        return self.group(self.system.suggestions, "/suggestions", count, **extra)
+    def suggestions(self, count: int, **extra: object) -> RequestBuilder:
+        """Request suggestions for `count` attendees."""
+        return self._group_query(self.system.suggestions, "/suggestions", count, **extra)

@@ -3,72 +3,72 @@
 from rich.table import Table
 
 from tests.benchmarks import events, meetings, nodes
-from tests.benchmarks.load import Row, Times
+from tests.benchmarks.load import Latencies, Result
 
-AIM_SECONDS = 1  # for the first suggestion, if everyone in the largest group has meetings
+TARGET_SECONDS = 1  # for the first suggestion, if everyone in the largest group has meetings
 
 
-def milliseconds(seconds: float) -> str:
+def format_milliseconds(seconds: float) -> str:
     """Format a time in milliseconds with three significant digits."""
     return f"{seconds * 1000:.3g}"
 
 
-def table(title: str, *columns: str) -> Table:
+def _create_table(title: str, *columns: str) -> Table:
     """Return a table with text in the first column and numbers in the others."""
-    result = Table(title=title, title_justify="left")
+    table = Table(title=title, title_justify="left")
     for index, column in enumerate(columns):
-        result.add_column(column, justify="right" if index else "left")
-    return result
+        table.add_column(column, justify="right" if index else "left")
+    return table
 
 
-def endpoints_table(rows: list[Row]) -> Table:
+def endpoints_table(results: list[Result]) -> Table:
     """Show requests per second, and milliseconds per request."""
-    result = table("Each call", "call", "req/s", "median ms", "99 % ms", "MGET ms")
-    for row in rows:
-        figures = map(milliseconds, (row.times.median, row.times.p99, row.mget.median))
-        result.add_row(row.name, f"{row.per_second or 0:.0f}", *figures)
-    return result
+    table = _create_table("Endpoints", "endpoint", "req/s", "median ms", "p99 ms", "MGET ms")
+    for result in results:
+        figures = map(format_milliseconds, (result.latencies.median, result.latencies.p99, result.mget.median))
+        table.add_row(result.name, f"{result.requests_per_second or 0:.0f}", *figures)
+    return table
 
 
-def groups_table(rows: list[Row]) -> Table:
+def groups_table(results: list[Result]) -> Table:
     """Show milliseconds per group, and microseconds per attendee."""
-    result = table("Groups", "query", "attendees", "median ms", "µs each", "MGET µs each")
-    for row in rows:
-        each = (f"{times.median / row.size * 1e6:.3g}" for times in (row.times, row.mget))
-        result.add_row(row.name, f"{row.size:,}", milliseconds(row.times.median), *each)
-    return result
+    table = _create_table("Groups", "query", "attendees", "median ms", "µs/attendee", "MGET µs/attendee")
+    for result in results:
+        per_attendee = (f"{latencies.median / result.size * 1e6:.3g}" for latencies in (result.latencies, result.mget))
+        table.add_row(result.name, f"{result.size:,}", format_milliseconds(result.latencies.median), *per_attendee)
+    return table
 
 
-def calendars_table(rows: dict[str, tuple[Times, Times]], group_size: int) -> Table:
+def busy_times_table(results: dict[str, tuple[Latencies, Latencies]], group_size: int) -> Table:
     """Show milliseconds for the first suggestion, without and with busy time."""
-    busy = f"{meetings.MEETINGS} meetings in {meetings.DAYS} days"
-    title = f"First hour in 7 days for {group_size:,} attendees, without and with {busy} for each"
-    result = table(title, "required", "median ms", "with meetings", "aim")
-    for name, (before, after) in rows.items():
-        result.add_row(name, *map(milliseconds, (before.median, after.median)), f"< {AIM_SECONDS * 1000:,}")
-    return result
+    busy = f"{meetings.MEETINGS_PER_USER} meetings in {meetings.DAYS} days"
+    title = f"First free hour in 7 days for {group_size:,} attendees, without and with {busy} for each"
+    table = _create_table(title, "quorum", "median ms", "with meetings", "target")
+    for name, (before, after) in results.items():
+        table.add_row(name, *map(format_milliseconds, (before.median, after.median)), f"< {TARGET_SECONDS * 1000:,}")
+    return table
 
 
-def events_table(rows: dict[str, Times]) -> Table:
-    """Show milliseconds for calls about events."""
-    result = table(f"Events with {events.PARTICIPANTS} participants", "call", "median ms", "99 % ms")
-    for name, times in rows.items():
-        result.add_row(name, milliseconds(times.median), milliseconds(times.p99))
-    return result
+def events_table(results: dict[str, Latencies]) -> Table:
+    """Show milliseconds per request about an event."""
+    table = _create_table(f"Events with {events.PARTICIPANTS} participants", "request", "median ms", "p99 ms")
+    for name, latencies in results.items():
+        table.add_row(name, format_milliseconds(latencies.median), format_milliseconds(latencies.p99))
+    return table
 
 
-def nodes_table(engines: dict[str, dict[str, Times]]) -> Table:
-    """Show milliseconds per call, on each kind of Redis."""
-    result = table("Kinds of Redis", "call", *(f"{name}, median ms" for name in engines))
-    for call in engines[nodes.ONE]:
-        result.add_row(call, *(milliseconds(times[call].median) for times in engines.values()))
-    return result
+def topologies_table(results: dict[str, dict[str, Latencies]]) -> Table:
+    """Show milliseconds per request, for each Redis topology."""
+    table = _create_table("Redis topologies", "request", *(f"{name}, median ms" for name in results))
+    for request in results[nodes.SINGLE_NODE]:
+        table.add_row(request, *(format_milliseconds(latencies[request].median) for latencies in results.values()))
+    return table
 
 
-def look_ups_table(rows: list[Row]) -> Table:
-    """Show milliseconds per call, by the number of users."""
-    result = table("Populations", "call", "users", "median ms", "99 % ms", "MGET of 50, ms")
-    for row in rows:
-        figures = map(milliseconds, (row.times.median, row.times.p99, row.mget.median))
-        result.add_row(row.name, f"{row.size:,}", *figures)
-    return result
+def scaling_table(results: list[Result]) -> Table:
+    """Show milliseconds per request, by the number of stored users."""
+    table = _create_table("Number of stored users", "request", "users", "median ms", "p99 ms", "MGET of 50, ms")
+    for result in results:
+        figures = map(format_milliseconds, (result.latencies.median, result.latencies.p99, result.mget.median))
+        table.add_row(result.name, f"{result.size:,}", *figures)
+    return table
