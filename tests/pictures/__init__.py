@@ -1,1 +1,1 @@
-"""The pictures of the README, which `make pictures` draws."""
+"""`make pictures`: generate the images of the README."""

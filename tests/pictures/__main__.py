@@ -1,4 +1,4 @@
-"""Draw the pictures of the README into .github/images, from a system with the users of `seed_demo`."""
+"""Generate the images of the README in .github/images, from a system with the users of `seed_demo`."""
 
 import tempfile
 from pathlib import Path
@@ -12,59 +12,66 @@ from tests.support.commands import run
 from tests.support.servers import ROOT, System
 
 IMAGES = ROOT / ".github" / "images"
-GROUP = [f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eva")]
-QUERY = {"start": "2030-01-07", "timezone": "Europe/Berlin", "min_attendees": 4}
-# What a page shows once it is complete.
+ATTENDEES = [f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eva")]
+TIMEZONE = "Europe/Berlin"
+QUERY = {"start": "2030-01-07", "timezone": TIMEZONE, "min_attendees": 4}
+# Elements that exist once a page has finished loading.
 API_SELECTORS = (".response-info .str",)
 EVENT_SELECTORS = ("#heatmap button", "#best li")
 
 
 def main() -> None:
-    """Draw the browsable API, the heat map, an event on a phone, and the picture that chats show beside a link."""
+    """Capture the browsable API, the heat map, an event on a phone, and the image for link previews."""
     with tempfile.TemporaryDirectory() as folder, System(DATA_DIR=folder) as system:
         assert run("user_service", "seed_demo", REDIS_URL=system.redis_url).code == 0
-        photograph(build_suggestions_url(system), IMAGES / "browsable-api.png", API_SELECTORS, width=1000, height=900)
-        (IMAGES / "heatmap.svg").write_text(heatmap(system))
+        take_screenshot(
+            build_suggestions_url(system), IMAGES / "browsable-api.png", API_SELECTORS, width=1000, height=900
+        )
+        (IMAGES / "heatmap.svg").write_text(fetch_heatmap(system))
         event = create_event(system)
-        photograph(event, IMAGES / "event.png", EVENT_SELECTORS, width=390, height=1080)
-        photograph(event, ROOT / "common/web/static/common/preview.png", EVENT_SELECTORS, width=1200, height=630)
+        take_screenshot(event, IMAGES / "event.png", EVENT_SELECTORS, width=390, height=1080)
+        take_screenshot(event, ROOT / "common/web/static/common/preview.png", EVENT_SELECTORS, width=1200, height=630)
 
 
 def build_suggestions_url(system: System) -> str:
     """Return the URL of a suggestion for two users."""
     query = {
-        "attendees": GROUP[:2],
+        "attendees": ATTENDEES[:2],
         "duration": 60,
         "prefer": "first",
         "start": QUERY["start"],
-        "timezone": QUERY["timezone"],
+        "timezone": TIMEZONE,
     }
     return f"{system.suggestions}/suggestions?{urlencode(query, doseq=True, safe='@/')}"
 
 
-def heatmap(system: System) -> str:
-    """Return the heat map of five users, as the service draws it."""
-    query = urlencode([*(("attendees", email) for email in GROUP), *QUERY.items(), ("format", "svg")])
+def fetch_heatmap(system: System) -> str:
+    """Return the heat map of five users as SVG."""
+    query = urlencode([*(("attendees", email) for email in ATTENDEES), *QUERY.items(), ("format", "svg")])
     return requests.get(f"{system.availability}/availability/heatmap?{query}", timeout=30).text
 
 
 def create_event(system: System) -> str:
     """Create an event with a few responses, and return the URL of its page."""
     dates = ["2030-01-08", "2030-01-09", "2030-01-10"]
-    fields = {"title": "Team lunch", "timezone": "Europe/Berlin", "dates": dates, "start": "11:00", "end": "15:00"}
+    fields = {"title": "Team lunch", "timezone": TIMEZONE, "dates": dates, "start": "11:00", "end": "15:00"}
     event = requests.post(f"{system.users}/events", json=fields, timeout=30).json()
-    hours = {"Ben": ("11:00", "13:00"), "Cleo": ("12:00", "15:00"), "Dana": ("12:00", "14:00")}
-    for name, (start, end) in hours.items():
-        response = {"intervals": [{"date": day, "start": start, "end": end} for day in dates[: len(name) - 1]]}
+    availability = {
+        "Ben": (dates[:2], "11:00", "13:00"),
+        "Cleo": (dates, "12:00", "15:00"),
+        "Dana": (dates, "12:00", "14:00"),
+    }
+    for name, (free_dates, start, end) in availability.items():
+        response = {"intervals": [{"date": day, "start": start, "end": end} for day in free_dates]}
         assert requests.put(f"{system.users}/events/{event['id']}/people/{name}", json=response, timeout=30).ok
     return str(event["url"])
 
 
-def photograph(url: str, file: Path, selectors: tuple[str, ...], **size: int) -> None:
+def take_screenshot(url: str, file: Path, selectors: tuple[str, ...], *, width: int, height: int) -> None:
     """Take a screenshot of a page, once it has an element for each of the selectors."""
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium.path(), args=list(chromium.OPTIONS))
-        page = browser.new_page(viewport=size, locale="en-GB", timezone_id=QUERY["timezone"])
+        page = browser.new_page(viewport={"width": width, "height": height}, locale="en-GB", timezone_id=TIMEZONE)
         page.goto(url)
         for selector in selectors:
             page.locator(selector).first.wait_for()

@@ -17,8 +17,8 @@ _DATE_TIME_PATTERN = (
     "^20[2-9][0-9]-(0[1-9]|1[0-2])-(0[1-9]|1[0-9]|2[0-8])"
     "(T([01][0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9])?(Z|[+-](0[0-9]|1[0-2]):[0-5][0-9]))?$"
 )
-_DAY = {"type": "array", "minItems": 24, "maxItems": 24, "items": {"enum": [0, 1]}}
-# Requests have exactly one of these fields.
+_ROW_SCHEMA = {"type": "array", "minItems": 24, "maxItems": 24, "items": {"enum": [0, 1]}}
+# Mutually exclusive fields, and the components that require exactly one of them.
 _ONE_OF = {
     ("attendees", "event"): ("CommonQuestion", "Question", "SegmentsQuestion", "SuggestionRequest"),
     ("date", "day"): ("AnswerInterval", "DayHours"),
@@ -30,7 +30,7 @@ _RESPONSE_RULES = {
     "oneOf": [{"required": ["intervals"]}, {"required": ["email"]}, {"required": ["name"], "maxProperties": 1}],
     "dependentRequired": {"timezone": ["intervals"]},
 }
-_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
+_CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 _TIME_OF_DAY = re.compile(r"\d\d:\d\d")
 LUNCH: dict[str, Any] = {
     "title": "Lunch",
@@ -43,76 +43,79 @@ LUNCH: dict[str, Any] = {
 
 @schemathesis.hook
 def before_load_schema(context: HookContext, raw_schema: dict[str, Any]) -> None:
-    """Add the rules that only the descriptions state: many generators of clients could not read it in the schemas."""
+    """Add the constraints that the published schemas only describe in prose.
+
+    They are left out there because many client generators do not support them.
+    """
     schemas = raw_schema["components"]["schemas"]
-    schemas["TimeZone"]["enum"] = [
-        "UTC",
-        *sorted(timezones.get_timezone_names())[::50],
-    ]  # all of them would take too long
+    # Only a sample, because fuzzing all time zones would take too long.
+    schemas["TimeZone"]["enum"] = ["UTC", *sorted(timezones.get_timezone_names())[::50]]
     schemas["Moment"]["pattern"] = _DATE_TIME_PATTERN
     schemas.get("NewAnswer", {}).update(_RESPONSE_RULES)
-    for call in (call for calls in raw_schema["paths"].values() for call in calls.values() if isinstance(call, dict)):
-        # The documents describe the JSON alone.
-        call["parameters"] = [
-            parameter for parameter in call.get("parameters", []) if parameter.get("name") != "format"
+    operations = [item for path in raw_schema["paths"].values() for item in path.values() if isinstance(item, dict)]
+    for operation in operations:
+        # `format` selects other media types, but the OpenAPI documents only describe the JSON responses.
+        operation["parameters"] = [
+            parameter for parameter in operation.get("parameters", []) if parameter.get("name") != "format"
         ]
     for fields, names in _ONE_OF.items():
         for name in schemas.keys() & {*names}:
             schemas[name]["oneOf"] = [{"required": [field]} for field in fields]
-    _restrict(raw_schema)
+    _add_grid_constraints(raw_schema)
 
 
-def _restrict(part: Any) -> None:
-    """Add the length of grids and rows to all schemas."""
-    if isinstance(part, list):
-        for inner in part:
-            _restrict(inner)
-    if not isinstance(part, dict):
+def _add_grid_constraints(node: Any) -> None:
+    """Recursively constrain each `grid` to 7 rows, and each `row` to 24 cells of 0 or 1."""
+    if isinstance(node, list):
+        for child in node:
+            _add_grid_constraints(child)
+    if not isinstance(node, dict):
         return
-    for name, inner in part.items():
-        _restrict(inner)
-        if not isinstance(inner, dict):
-            continue  # of an example
+    for name, child in node.items():
+        _add_grid_constraints(child)
+        if not isinstance(child, dict):
+            continue  # an example value, not a schema
         if name == "row":
-            inner.update(_DAY)
+            child.update(_ROW_SCHEMA)
         if name == "grid":
-            inner.update({"minItems": 7, "maxItems": 7, "items": _DAY})
+            child.update({"minItems": 7, "maxItems": 7, "items": _ROW_SCHEMA})
 
 
 @schemathesis.hook
 def before_call(context: HookContext, case: Case[Any], kwargs: dict[str, Any]) -> None:
-    """Make requests valid that only match the schema."""
+    """Adjust a request that matches the schema so that it also passes the other validation rules."""
     if case.meta is None or case.meta.generation.mode is not GenerationMode.POSITIVE:
         return
     if "/events" in case.path:
         _fix_event(case)
     if "/bookings" in case.path and isinstance(case.body, dict):
         _fix_booking(case.body)
-    if "email" in case.path_parameters and case.meta.phase.name != "stateful":  # where deleted users stay deleted
+    # The stateful phase expects deleted users to stay deleted.
+    if "email" in case.path_parameters and case.meta.phase.name != "stateful":
         _restore_user(case)
     if case.path.endswith("/busy"):
         case.query.pop("start", None)  # the default end is in 400 days
     for values in (case.query, case.body, case.path_parameters):
         if isinstance(values, dict):
-            values.update(_fix_texts(values))
+            values.update(_fix_strings(values))
             _fix_dates(values)
             _fix_window(values)
-            _fix_range(values)
+            _fix_date_range(values)
             _fix_calendar(values)
             _fix_attendees(values)
             _fix_booking_in_query(values)
             _fix_intervals(values)
             if b"\0" in base64.urlsafe_b64decode(str(values.get("cursor", ""))):
-                values["cursor"] = "YQ=="
+                values["cursor"] = "YQ=="  # "a" in Base64; a cursor must not contain NUL
 
 
-def _fix_texts(value: Any) -> Any:
-    """Replace strings that are invisible or have control characters."""
+def _fix_strings(value: Any) -> Any:
+    """Replace strings that have no letter or digit, or that contain control characters."""
     if isinstance(value, dict):
-        return {name: _fix_texts(inner) for name, inner in value.items()}
+        return {name: _fix_strings(child) for name, child in value.items()}
     if isinstance(value, list):
-        return [_fix_texts(inner) for inner in value]
-    if not isinstance(value, str) or (any(map(str.isalnum, value)) and not _CONTROL.search(unquote(value))):
+        return [_fix_strings(child) for child in value]
+    if not isinstance(value, str) or (any(map(str.isalnum, value)) and not _CONTROL_CHARACTER.search(unquote(value))):
         return value
     return "Text"
 
@@ -153,7 +156,7 @@ def _fix_event(case: Case[Any]) -> None:
 
 
 def _fix_booking(body: dict[str, Any]) -> None:
-    """Book a future time, once or as a whole series, also if users are busy. The fuzzed service sends no mail."""
+    """Book a future time, once or as a whole series, even if users are busy. The fuzzed service sends no email."""
     body |= {"start": "2030-01-08T12:00:00Z", "end": "2030-01-08T13:00:00Z", "if_free": False}
     if {"repeat", "until", "skipped"} & body.keys():
         body |= {"repeat": "weekly", "until": "2030-01-22", "skipped": ["2030-01-15"]}
@@ -177,8 +180,8 @@ def _fix_event_body(body: dict[str, Any]) -> None:
 
 def _fix_window(values: dict[str, Any]) -> None:
     """Replace windows that are too long, end before they start, or lie outside the supported years."""
-    texts = [values.get(name, "") for name in ("start", "end")]
-    if not all(isinstance(text, str) and not _TIME_OF_DAY.fullmatch(text) for text in texts):
+    bounds = [values.get(name, "") for name in ("start", "end")]
+    if not all(isinstance(bound, str) and not _TIME_OF_DAY.fullmatch(bound) for bound in bounds):
         return
     try:
         start, end = (
@@ -200,7 +203,7 @@ def _fix_dates(values: dict[str, Any]) -> None:
         values["dates"] = [f"2028{day[4:]}" for day in values["dates"]]
 
 
-def _fix_range(values: dict[str, Any]) -> None:
+def _fix_date_range(values: dict[str, Any]) -> None:
     """Put the dates in order, less than a year apart."""
     if {"from", "to"} <= values.keys():
         first, last = sorted(map(date.fromisoformat, (values["from"], values["to"])))
@@ -208,7 +211,7 @@ def _fix_range(values: dict[str, Any]) -> None:
 
 
 def _fix_calendar(values: dict[str, Any]) -> None:
-    """Send the fields of the calendar's kind. Push busy time for kinds that need an app at Google or Microsoft."""
+    """Send the fields of the calendar's kind. Google and Microsoft need an OAuth app, so use `busy` instead."""
     intervals = [{"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}]
     # The worker looks up these hosts. `.invalid` never exists (RFC 6761).
     fields: dict[str, dict[str, Any]] = {
@@ -218,9 +221,9 @@ def _fix_calendar(values: dict[str, Any]) -> None:
     }
     fields["google"] = fields["microsoft"] = fields["busy"] | {"kind": "busy"}
     if str(values.get("kind", "")).lower() in fields:
-        kept = {name: values[name] for name in ("kind", "tentative") if name in values}
+        common_fields = {name: values[name] for name in ("kind", "tentative") if name in values}
         values.clear()
-        values |= kept | fields[str(kept["kind"]).lower()]
+        values |= common_fields | fields[str(common_fields["kind"]).lower()]
 
 
 def _fix_booking_in_query(values: dict[str, Any]) -> None:
@@ -231,7 +234,7 @@ def _fix_booking_in_query(values: dict[str, Any]) -> None:
 
 def _fix_attendees(values: dict[str, Any]) -> None:
     """Limit the number of attendees and the quorum, and make an attendee the organizer."""
-    values.pop("first_meeting", None)  # it has to be that of a series
+    values.pop("first_meeting", None)  # it must be the start of a series that the query finds
     for name in ("attendees", "optional_attendees", "email"):
         if isinstance(values.get(name), list):
             values[name] = values[name][: MAX_EMAILS_IN_QUERY // 2]
@@ -247,14 +250,14 @@ def _fix_attendees(values: dict[str, Any]) -> None:
         for name in ("prefer", "seed", "stretches"):
             values.pop(name, None)
     if "min_attendees" in values:
-        # In a query string it is text.
+        # In a query string, the value is a string.
         values["min_attendees"] = min(int(values["min_attendees"]), len(set(values["attendees"])))
     if "organizer" in values:
         values["organizer"] = values["attendees"][0]
 
 
 def _fix_intervals(values: dict[str, Any]) -> None:
-    """Make the intervals of a week end after they start."""
+    """Make the intervals of weekly availability end after they start."""
     for interval in values.get("availability", values).get("intervals", []):
         interval["start"], interval["end"] = sorted([interval["start"], interval["end"]])
         if interval["start"] == interval["end"]:
