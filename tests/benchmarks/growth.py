@@ -53,9 +53,8 @@ def time_series_scheduling(users_url: str, attendees: Sequence[str]) -> float:
     started = time.monotonic()
     assert send("PUT", f"{event_url}/slot", SERIES, key).status_code == 200
     elapsed = time.monotonic() - started
-    assert (
-        len(send("GET", f"{users_url}/users/{attendees[-1]}/busy?start=2030-01-01&end=2031-01-01").json()["busy"]) == 53
-    )
+    busy = send("GET", f"{users_url}/users/{attendees[-1]}/busy?start=2030-01-01&end=2031-01-01").json()["busy"]
+    assert len(busy) == 53  # the Tuesdays of 2030
     send("DELETE", event_url, key=key)
     return elapsed
 
@@ -133,7 +132,8 @@ def measure() -> Iterator[str]:
         users_url, _, suggestions_url = (service.url for service in services)
         attendees = [create_user(users_url, f"p{number:03}", *ALWAYS) for number in range(GROUP_SIZES[-1])]
         for count in GROUP_SIZES:
-            yield f"scheduling a series, {count} attendees: {time_series_scheduling(users_url, attendees[:count]):.1f} s"
+            elapsed = time_series_scheduling(users_url, attendees[:count])
+            yield f"scheduling a series, {count} attendees: {elapsed:.1f} s"
         for count in (1, 50):
             elapsed = time_series_suggestion(users_url, suggestions_url, ZONES[:: len(ZONES) // count][:count])
             yield f"suggesting a series for 50 attendees in {count} time zones: {elapsed:.1f} s"

@@ -1,6 +1,6 @@
 """What an idle minute of the worker costs, by the number of stored users: `python -m tests.benchmarks.idle`.
 
-Measures the CPU time of the worker and of Redis, after the worker has scanned all users once, as it does when it starts.
+Measures the CPU time of the worker and of Redis, after the scan of all users that the worker runs at startup.
 """
 
 import os

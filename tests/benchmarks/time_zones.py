@@ -81,9 +81,8 @@ def main() -> None:
             for visitor in visitors:
                 visitor.join()
             sys.stdout.write(f"{name:18}{cpu_per_request * 1000:6.0f} ms of CPU; {format_latencies(latencies)}\n")
-        sys.stdout.write(
-            f"{'no load':18}{0:6} ms of CPU; {format_latencies(run_sequentially(light_requests, SECONDS))}\n"
-        )
+        latencies = run_sequentially(light_requests, SECONDS)
+        sys.stdout.write(f"{'no load':18}{0:6} ms of CPU; {format_latencies(latencies)}\n")
 
 
 def repeat_until(request: Request, deadline: float) -> None:
