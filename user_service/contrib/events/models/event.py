@@ -151,7 +151,8 @@ class Event(EventFields):
             they get notifications.
         response_thresholds: Maps email addresses to the number of responses at which they are notified.
         creator_id: The user whose token created the event.
-        withdrawn_names: Participants who removed their response after the event was scheduled.
+        withdrawn_names: The display names of the participants who declined the meeting, that is, who removed their
+            response after the event was scheduled.
         declined_participants: The records of those participants, so that they can return. Earlier releases stored
             only the names.
         deleted_attendee_count: How many users were deleted while they had an upcoming meeting of this event.

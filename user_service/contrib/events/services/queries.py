@@ -119,7 +119,8 @@ def query_availability(query: EventAvailabilityQuery) -> EventAvailability:
             not_preferred[name] = get_unavailable_intervals(event, _with_preferred_hours(participant), None, hours, now)
         interval_count += len(busy[name]) + len(not_preferred.get(name, ()))
         if interval_count > MAX_TOTAL_INTERVALS:
-            # Assume that the remaining participants have as many intervals.
+            # Estimate the fraction of the window that fits the limit, assuming that the remaining participants have
+            # as many intervals on average as those counted so far.
             allowed_share = MAX_TOTAL_INTERVALS * participant_count / (interval_count * len(participants))
             raise _too_many_intervals_error(end - window.start, allowed_share)
 

@@ -47,7 +47,8 @@ def preview_schedule(
     event = rescheduled.event
     new_meetings = set(event.meetings) - set(aggregate.event.meetings)
     conflicts = {}
-    # The caller's permission to see the participants' availability is only checked if there are new meetings.
+    # Without new meetings, `build_rescheduled_booking` has not checked that the caller may see the participants'
+    # availability, so no conflicts may be revealed.
     if new_meetings:
         tolerated_conflicts = check_conflicts(aggregate, event, _participants_by_name(rescheduled), event.buffer or 0)
         for name, slots in tolerated_conflicts.items():
@@ -64,9 +65,10 @@ def preview_schedule(
 def get_restore_conflicts(
     aggregate: EventAggregate, slot: Slot, series: Series, restored: Slot, credentials: Credentials
 ) -> dict[str, list[Slot]]:
-    """Return who is not free at a skipped meeting that the new `slot` and `series` restore.
+    """Return the conflicts, by participant name, that restoring the skipped meeting `restored` would cause.
 
-    In a poll, only the required participants count.
+    `slot` and `series` are the schedule that includes this meeting again. In a poll, only the required participants
+    count.
     """
     if aggregate.event.is_booking:
         return preview_schedule(aggregate, slot, series, credentials).conflicts

@@ -206,7 +206,7 @@ def _build_scheduled_reservations(
 
 
 def _build_reservations(event_id: str, slots: Sequence[Slot], state: ReservationState) -> list[Reservation]:
-    # The first one has no suffix, because releases without series look it up by the event id alone.
+    # The first reservation has no suffix: W2Meet versions that predate series look it up by the event id alone.
     return [Reservation(event_id, slot, state, str(index) if index else "") for index, slot in enumerate(slots)]
 
 

@@ -107,7 +107,8 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
     event = aggregate.event
     all_participants = _get_all_participants(aggregate)
     removed = [participant for participant in all_participants if participant.email in users]
-    # An email without a user may be a guest's. Remove it only if a participant of this event was a user with it.
+    # If an email no longer has a user, it may be a guest's notification address. So it is only removed if the deleted
+    # user was a participant of this event.
     emails = {email for email, user in users.items() if user} | {participant.email for participant in removed}
     names = {participant.name for participant in removed}
     # Another participant may have taken the name of one who declined.
