@@ -271,7 +271,10 @@ def _choose_booking_timezone(booking: BookingInput, attendees: _Attendees, store
 
 
 def _get_utc_dates(slot: Slot) -> tuple[date, ...]:
-    """Return the UTC dates that a slot touches. A slot of 25 hours can touch three."""
+    """Return the UTC dates that a slot touches.
+
+    A slot can last 25 hours, on the day on which DST ends. It can then touch three dates, so its midpoint is included.
+    """
     start, end = slot
     minutes = (start, (start + end) // 2, end - 1)
     return tuple(sorted({from_epoch_minutes(minute).date() for minute in minutes}))

@@ -27,7 +27,7 @@ _RETENTION_SECONDS = int(RETENTION.total_seconds())
 # Fields of the delivery log that are not notifications.
 _LEASE_FIELDS = ("lease", "until")
 _DEBOUNCE_FIELD = "@"  # neither an address nor a token, so it cannot be the key of a notification
-_SAVED = 1  # the reply of _SAVE; see _REQUIRE_LEASE for the others
+_SAVED = 1  # the reply of _SAVE on success
 
 # In all scripts but _COUNT_OPT_IN, KEYS are the delivery log and the queue, and ARGV[1] is the event id.
 
@@ -40,7 +40,8 @@ redis.call('HSET', KEYS[1], 'lease', ARGV[2], 'until', ARGV[4])
 if redis.call('TTL', KEYS[1]) < 0 then redis.call('EXPIRE', KEYS[1], ARGV[5]) end
 return 1
 """
-# The scripts that include this return -1 if another process holds the lease, and 0 if the event has changed.
+# Makes the including script return -1 if another process holds the lease. Otherwise it sets `is_changed`: whether the
+# event has changed since the lease was acquired.
 _REQUIRE_LEASE = """
 if redis.call('HGET', KEYS[1], 'lease') ~= ARGV[2] then return -1 end
 local lease_end = tonumber(redis.call('HGET', KEYS[1], 'until'))
@@ -48,7 +49,7 @@ local is_changed = tonumber(redis.call('ZSCORE', KEYS[2], ARGV[1]) or 0) ~= leas
 """
 # ARGV: event id, token, end of the lease, field, value ('' deletes it), TTL, '1' to upsert.
 # An upsert creates or replaces the field, but only if the event is unchanged. Any other write only updates or deletes
-# a field that still exists.
+# a field that still exists. Returns 0 for a rejected upsert, and 1 on success.
 _SAVE = f"""
 {_REQUIRE_LEASE}
 if is_changed and ARGV[7] == '1' then return 0 end

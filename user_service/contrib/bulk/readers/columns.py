@@ -236,7 +236,8 @@ def _select_name_columns(
 def _find_role_column(columns: list[Column], email_header: Header, *, has_other_names: bool) -> Column | None:
     """Return a column whose header is only the role, such as "Guest" beside "Guest email".
 
-    Values without spaces may be ids or logins, so such a column is only used if the file has no name column.
+    If none of its values contains a space, they may be ids or logins. It is then only used if the file has no name
+    column.
     """
     if not email_header.role:
         return None
@@ -417,7 +418,10 @@ def _has_name_header(column: Column) -> bool:
 
 
 def _is_same_party(header: Header, other: Header) -> bool:
-    """Return whether two headers describe one person. "Student" and no role do, "Invitee" and "Guest" do not."""
+    """Return whether two headers describe the same person.
+
+    "Student name" and "Email" do, because a row has only one subject. "Invitee name" and "Guest email" do not.
+    """
     return header.party == other.party and (header.party == Party.SUBJECT or header.role == other.role)
 
 

@@ -15,10 +15,10 @@ _WORD = re.compile(r"\w+")
 
 
 class _FirstUse(NamedTuple):
-    """The first row with a given email, and the first name given for that email."""
+    """The first row with a given email, and the `_build_name_key` of the earliest name given for that email."""
 
     line: int
-    name: str
+    name_key: str
 
 
 def validate_row(line: int, serializer_class: type[UserImportSerializer], parse: Callable[[], Any]) -> ImportRow:
@@ -52,12 +52,12 @@ def reject_shared_emails(rows: Iterable[ImportRow]) -> Iterator[ImportRow]:
     first_uses: dict[str, _FirstUse] = {}
     for row in rows:
         if email := row.values.get("email"):
-            name = _build_name_key(row.values.get("name", ""))
-            first_use = first_uses.get(email, _FirstUse(row.line, name))
-            if not first_use.name:
-                first_use = _FirstUse(first_use.line, name)
+            name_key = _build_name_key(row.values.get("name", ""))
+            first_use = first_uses.get(email, _FirstUse(row.line, name_key))
+            if not first_use.name_key:
+                first_use = _FirstUse(first_use.line, name_key)
             first_uses[email] = first_use
-            if name and name != first_use.name:
+            if name_key and name_key != first_use.name_key:
                 message = (
                     f"line {first_use.line} has the same email, but another name. "
                     "Each user needs an email of their own."

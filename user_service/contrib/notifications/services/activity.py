@@ -85,7 +85,8 @@ class ActivityBuilder:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, name)
             logged = self.log.get(key)
             is_attending = self.aggregate.get_participant(name) is not None
-            # Undoing a decline removes the participant from `declined_participants`. Being added again does not.
+            # A participant who undoes their decline is removed from `declined_participants`. One who attends but is
+            # still listed there was added again by the organizer, who needs no email about that.
             is_readded_by_organizer = is_attending and name in declined_names
             if is_readded_by_organizer:
                 continue

@@ -152,7 +152,7 @@ class _InvitationBuilder:
             change_summary = format_changes(delivered, invitation.details, text, summary_timezone, language)
         return replace(
             invitation,
-            # The previous email may have come from a host whose clock is ahead.
+            # SEQUENCE is derived from the time, and the previous one may be from a server whose clock is ahead.
             sequence=max(invitation.sequence, previous.sequence + 1) if previous else invitation.sequence,
             language=language,
             text=text,
@@ -165,7 +165,8 @@ class _InvitationBuilder:
     def _get_participants(self, email: str) -> dict[str, Participant]:
         """Return the participants whose notifications go to this address. Several may share one.
 
-        The organizer subscribes on the event, not as a participant. Their own response is found by their key.
+        The organizer's address is in `Event.subscribers`, not in their own response. That response is recognized by
+        its `key_digest`, which equals the event's.
         """
         is_organizer = self.event.kind is not EventKind.API_BOOKING and email in self.event.subscribers
         return {
