@@ -31,7 +31,8 @@ def copy_calendars(old_user: User, new_user: User) -> None:
     copies = {name: _rebind_calendar(calendar, old_user, new_user) for name, calendar in originals.items()}
 
     def edit(current: store.CalendarsByName) -> store.CalendarsByName:
-        # Events that have already moved keep their reservations up to date only under the new email.
+        # An event that already refers to the new email updates its reservations only there, so the reservations
+        # calendar under the old email may be outdated.
         reservations = current.get(RESERVATIONS_CALENDAR)
         if reservations and is_reservations_calendar(reservations):
             return {**copies, RESERVATIONS_CALENDAR: reservations}

@@ -119,7 +119,8 @@ def build_oauth_session(metadata: Mapping[str, Any]) -> OAuth2Session:
         _get_client_auth_method(metadata),
         scope="openid email",
         code_challenge_method="S256",
-        leeway=0,  # the access token is used immediately or not at all, so it may be about to expire
+        # By default, Authlib treats an access token that expires soon as expired. A login uses its token immediately.
+        leeway=0,
     )
     limit_session(session, LOGIN_TIMEOUT_SECONDS)
     return session

@@ -113,7 +113,8 @@ class RecurrenceRule:
             step = period * self.interval
             return dtstart + (earliest - dtstart) // step * step
         period_months = _MONTHS_PER_PERIOD[self.frequency]
-        # The result keeps the time of day. On the date of `earliest`, it would hide occurrences with an earlier BYHOUR.
+        # Stop a day before `earliest`. The new start keeps the time of day of `dtstart`, so if it fell on the date of
+        # `earliest`, dateutil would skip that day's occurrences with an earlier BYHOUR.
         target = max(dtstart, earliest - DAY)
         # Periods are calendar months or years, counted from the year 0.
         first_period, target_period = ((day.year * 12 + day.month - 1) // period_months for day in (dtstart, target))

@@ -51,7 +51,7 @@ RECENT_CHANGE_SECONDS = 60
 
 # The version of a whole calendar: RFC 6578, section 4, and Apple's older property.
 _VERSION_PROPERTIES = (f"{DAV}sync-token", "{http://calendarserver.org/ns/}getctag")
-# The versions of SOGo and EGroupware end with the Unix time of the last change.
+# On SOGo and EGroupware, a calendar's version ends with the Unix time of its last change.
 _VERSION_TIMESTAMP = re.compile(r"(?<!\d)(\d{10})\D*$")
 
 

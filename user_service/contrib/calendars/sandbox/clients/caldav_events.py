@@ -116,7 +116,8 @@ def is_matched_by_recurrence(event: bytes, days: range) -> bool:
     text = _VTIMEZONE.sub(b"", event)
     # The query starts one day before `days`. The second day allows for the event's time zone.
     cutoff = f"{EPOCH + (days.start - 2) * DAY:%Y%m%d}".encode()
-    # Without DTEND, the end of the first occurrence is not known here. An override may have matched by itself.
+    # Two kinds of series prove nothing. Without DTEND, the end of the first occurrence is not known here. With a
+    # RECURRENCE-ID, the server may have matched that override without expanding the rule.
     is_simple_series = b"\nRRULE" in text and b"\nDTEND" in text and b"\nRECURRENCE-ID" not in text
     return is_simple_series and all(day < cutoff for day in _START_OR_END_DATE.findall(text))
 
