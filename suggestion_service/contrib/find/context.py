@@ -28,7 +28,8 @@ from suggestion_service.domain.series_starts import list_equivalent_series
 from suggestion_service.domain.series_summary import summarize_series
 from suggestion_service.models import Criteria, SeriesSuggestion, SeriesSummary, Suggestions
 
-# Within this distance of a DST change, times are shown with their offset. No change is longer than one hour.
+# Within this distance of a DST change, times are shown with their UTC offset. It covers the local times that the
+# change repeats.
 DST_MARGIN_MINUTES = 120
 MAX_ABSENTEES_SHOWN = 10
 

@@ -69,7 +69,8 @@ class SetOverridesForm(OverridesForm):
         help_text=gettext_lazy("For example 09:00 to 12:00, 14:00 to 17:30."),
         max_length=500,
         required=False,
-        widget=forms.TextInput({"autocomplete": "off", "placeholder": " "}),  # week.css hides it while it is empty
+        # The placeholder lets week.css detect an empty field, which it hides unless CUSTOM_TIMES is selected.
+        widget=forms.TextInput({"autocomplete": "off", "placeholder": " "}),
     )
 
     def clean(self) -> None:

@@ -47,8 +47,9 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
         return ScheduleRequest(replace(event, slot=None, series=None), if_free=None)
 
     start, _, rest = data.get("slot", "").partition("/")
-    # The rest is participant names for a single meeting, and skipped dates for a series. Both uses below get the whole
-    # list: a series only uses the entries of `if_free` that name a participant, and a single meeting ignores `skipped`.
+    # The values after the end are participant names for a single meeting, and skipped dates for a series. They are
+    # passed as both `if_free` and `skipped`. That is harmless: for a series, entries of `if_free` that name no
+    # participant are ignored, and for a single meeting, `skipped` is ignored.
     end, *names_or_dates = rest.split("/")
     if_free: ParticipantSelection
     if start:

@@ -122,6 +122,8 @@ class EventDetailView(EventPageView):
     def _build_response_input(self, aggregate: EventAggregate, form_state: ResponseFormState) -> ResponseInput | None:
         """Return the submitted availability, or None if the participant keeps responding with their week."""
         data = form_state.form.cleaned_data
+        # `shown_hours` are the hours of the event that the visitor has seen. They come from the input `asked`, and are
+        # unrelated to the input `shown`, which has the initially selected cells.
         shown_hours: Hours = {}
         shown_timezone = ""
         if data["asked_in"] in timezones.get_timezone_names():

@@ -128,6 +128,7 @@ def _parse_email(text: str) -> str:
 
 
 def _parse_response_count(text: str) -> int:
+    """Parse the number of responses at which the organizer gets an email. 0 means no such email."""
     try:
         count = int(text)
     except ValueError:
