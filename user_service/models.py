@@ -154,8 +154,8 @@ def apply_changes(user: User, now: datetime, **changes: Any) -> User:
     if "week" in changes:
         changes["has_week"] = True
     changed = replace(user, **changes)
-    is_unchanged = changed == replace(user, sharing=changed.sharing)
-    if is_unchanged or "updated_at" in changes:
+    is_same_except_sharing = changed == replace(user, sharing=changed.sharing)
+    if is_same_except_sharing or "updated_at" in changes:
         return changed
     return replace(changed, updated_at=now)
 

@@ -79,7 +79,7 @@ class Supervisor:
                         self._flush_startup_log()
                     return event.error
                 if isinstance(event, _Exited) and (error := self._schedule_restart(event.program)):
-                    if event.program.captures_output:
+                    if event.program.captures_output:  # other programs have printed their errors directly
                         self._flush_startup_log()
                     return error
         finally:

@@ -156,7 +156,10 @@ class _AvailabilityParser:
             raise ValidationError(self.errors)
 
     def _select_by_priority(self) -> tuple[list[Component], list[_Prioritized]]:
-        """Return the weekly components with the highest priority, and the dated ones that outrank them, best first."""
+        """Return the weekly components with the highest priority, and the dated ones that outrank them.
+
+        A dated component has an end, and so contains overrides. They are sorted with the highest priority first.
+        """
         weekly = []
         dated = []
         for vavailability in self.vavailabilities:
@@ -202,7 +205,7 @@ class _AvailabilityParser:
         """Return the overrides, or raise all errors so far. On each date, only the highest priority counts."""
         parsed: list[tuple[int, Period, list[FreeTime]]] = []
         for priority, vavailability in dated:
-            free_times: list[FreeTime] = []
+            free_times: list[FreeTime] = []  # filled below, even if the period is invalid, to collect all errors
             with self._collect_errors(vavailability):
                 parsed.append((priority, _parse_period(vavailability), free_times))
             for available in vavailability.components:

@@ -64,7 +64,7 @@ def check_no_unfinished_change(user: User) -> None:
 def _validate(user: User, new_email: str) -> None:
     if new_email == user.email:
         raise CannotChangeEmail(f"The user already has the email {new_email}.")
-    if new_email != user.new_email:
+    if new_email != user.new_email:  # otherwise this call resumes the unfinished change
         check_no_unfinished_change(user)
     [record] = users.get_records([new_email])
     if record and users.get_ids([new_email]).get(new_email) != user.id:

@@ -103,6 +103,7 @@ class AvailabilityView(ServiceView):
         return self._render(user)
 
     def _get_current(self, email: str) -> dict[str, Any]:
+        """Return the stored values with which each `ImmutableField` of the serializer is compared."""
         user = users.get(email)
         self._check_etag(user)  # an outdated copy gets a 412 rather than an error about its time zone
         return {"email": user.email, "timezone": user.timezone}
