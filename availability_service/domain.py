@@ -55,7 +55,9 @@ class _DatedToggles(NamedTuple):
 def build_timeline(
     attendees: Sequence[Attendee], start: int, end: int, hours: Sequence[Interval] | None = None
 ) -> Timeline:
-    """Return who is available from `start` to `end`, exclusive. With `hours`, nobody is available at other times.
+    """Return who is available from `start` to `end`, exclusive.
+
+    `hours` are the intervals that an event offers. If they are given, nobody is available at other times.
 
     Attendees with the same UTC offsets and cell size form a cohort and are processed together, so the cost depends
     mostly on the number of cohorts.

@@ -49,7 +49,7 @@ class UnknownDownstreamPath(BadGateway):
 
 
 class _PoolCachingAdapter(HTTPAdapter):
-    """Looks up the connection pool once per URL, which saves 2 % of a small request. TLS settings must not vary."""
+    """Caches the connection pool by URL, which saves 2 % of a small request's time. TLS settings must not vary."""
 
     def __init__(self, pool_maxsize: int) -> None:
         super().__init__(pool_maxsize=pool_maxsize)

@@ -45,7 +45,10 @@ class _Observance(NamedTuple):
 
 
 class _YearlyPattern(NamedTuple):
-    """A time on a weekday of a month, such as 02:00 on `-1SU` of March."""
+    """A time on a weekday of a month, such as 02:00 on `-1SU` of March.
+
+    Among the patterns of one onset, `min()` prefers the last weekday (`-1SU`) to the nth (`4SU`).
+    """
 
     time_of_day: time
     month: int
@@ -60,6 +63,7 @@ def build_vtimezones(tz: ZoneInfo, start: int, end: int) -> tuple[icalendar.Time
     range_start = _get_year_start(to_local(start, tz).year - 1)
     range_end = _get_year_start(to_local(end, tz).year + _YEARS_AHEAD + 1)
     offsets = get_utc_offsets(tz, range_start, range_end)
+    # An offset counts as DST if a transition from it sets the clocks back.
     dst_offsets = {before.seconds for before, after in pairwise(offsets) if before.seconds > after.seconds}
     vtimezone = _build_vtimezone(tz, offsets, (start, range_end), dst_offsets)
     if any("RDATE" in component for component in vtimezone.subcomponents):
@@ -87,7 +91,7 @@ def _build_vtimezone(
     has_transition_before_start = len(offsets) > 1 and offsets[1].since <= start
     if not has_transition_before_start or all(observance.is_daylight for observance in observances):
         observances.insert(0, _build_initial_observance(tz, offsets[0]))
-    # If the first observance has two onsets that fit no yearly rule, try to move the one before the window to fit.
+    # If the first observance has two onsets that fit no yearly rule, try to backdate the first onset so that they do.
     onsets = observances[0].onsets
     has_at_most_one_earlier_transition = len(offsets) > 2 and offsets[2].since > start
     if len(onsets) == 2 and has_at_most_one_earlier_transition and not _find_yearly_rule(onsets, naive_end):

@@ -35,7 +35,7 @@ def load_application(settings_module: str) -> Application:
 
 
 def _disconnect_database_signals() -> None:
-    # There is no database, and Redis connections stay open. These receivers take a seventh of a small request.
+    # There is no database, and Redis connections stay open. These receivers take a seventh of a small request's time.
     request_started.disconnect(reset_queries)
     request_started.disconnect(close_old_connections)
     request_finished.disconnect(close_old_connections)

@@ -30,7 +30,7 @@ class ContentNegotiation(DefaultContentNegotiation):
             requested_format = request.query_params.get(api_settings.URL_FORMAT_OVERRIDE)
         default = renderers[0]
         if requested_format is None and request.META.get("HTTP_ACCEPT", "*/*") in ("*/*", default.media_type):
-            # A shortcut for typical API clients: full negotiation takes a tenth of a small request.
+            # A shortcut for typical API clients: full negotiation takes a tenth of a small request's time.
             return default, default.media_type
         if requested_format == "":
             raise Http404

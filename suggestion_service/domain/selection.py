@@ -92,8 +92,10 @@ def select_meetings(
 ) -> list[Segment]:
     """Return up to `criteria.limit` candidates in order of preference. The result is deterministic.
 
-    `best` sorts by the number of attendees, then by how many of them are also in the `preferred` timeline, then by
-    start. `random` depends on `criteria.seed`.
+    `criteria.prefer` selects the order. `best` sorts by the number of attendees, then by how many of them are available
+    without using "if needed" time, then by start. `random` depends on `criteria.seed`.
+
+    `preferred` is the timeline of an event without its participants' "if needed" times.
     """
     if criteria.prefer == "first":
         return list(islice(candidates, criteria.limit))

@@ -274,7 +274,10 @@ def _extend_to_ranges(
 
 
 def _find_slack(series: SeriesSuggestion, attendance: Mapping[int, Segment], align: int, tz: ZoneInfo) -> int:
-    """Return how many minutes later the same attendees can meet. A range of more than 24 hours ends at midnight."""
+    """Return how many minutes later all meetings could start with the same attendees.
+
+    If the resulting range would be longer than 24 hours, it is cut off at the first local midnight.
+    """
     occurrences = sorted([*series.meetings, *series.skipped])
     first = occurrences[0]
     duration = first.end - first.start
