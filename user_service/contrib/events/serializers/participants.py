@@ -13,7 +13,7 @@ from common.api.schema import with_examples
 from common.api.serializers import Errors, IgnoredField, ServiceSerializer, StrictSerializer
 from common.api.validators import get_order_errors
 from common.domain import week
-from user_service.contrib.events.fields import NameField
+from user_service.contrib.events.fields import NewNameField
 from user_service.contrib.events.formatting import format_utc
 from user_service.contrib.events.models import Event, Participant, ResponseInput, ResponseInterval
 from user_service.contrib.events.permissions import owns_email
@@ -60,7 +60,7 @@ class ResponseInputSerializer(StrictSerializer):
         required=False,
         help_text="Only join a scheduled event if this participant is free at its time. Default: false.",
     )
-    name = NameField(
+    name = NewNameField(
         required=False, help_text="Renames the participant. If this is the only field, the response is kept."
     )
     answered_at = IgnoredField()

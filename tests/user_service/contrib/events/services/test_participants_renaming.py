@@ -131,3 +131,14 @@ def test_error_for_a_late_response_has_the_scheduled_time(api_request: Any, lunc
 
     assert_problem(rejected, 409, "A time was agreed meanwhile. Your answer was not saved.", code="event-closed")
     assert rejected.json()["slot"] == slot
+
+
+@pytest.mark.parametrize("name", [".", ".."])
+def test_participant_cannot_be_renamed_to_a_dot_segment(
+    api_request: Any, lunch: Any, respond: Any, people: Any, name: str
+) -> None:
+    response = api_request("PUT", f"{lunch.path}/people/Ann", {"name": name}, respond(lunch, "Ann"))
+
+    assert response.status_code == 400
+    assert response.json()["errors"][0]["code"] == "dots"
+    assert people(lunch) == ["Ann*"]
