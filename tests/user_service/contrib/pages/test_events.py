@@ -469,3 +469,9 @@ def test_series_defaults_to_tomorrow_until_the_end_of_the_third_month(
 
     assert f'name="first" value="{first}"' in page
     assert f'name="until" value="{until}"' in page
+
+
+def test_date_picker_ignores_a_date_whose_week_starts_before_year_one(organizer: Client) -> None:
+    query = {"month": "", "dates": "0001-01-01"}
+
+    assert organizer.get("/event/new", query, headers={"Accept-Language": "en-US"}).status_code == 200

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from datetime import date
+from datetime import MINYEAR, date
 from functools import cached_property
 from typing import Any, cast
 
@@ -320,7 +320,7 @@ def _parse_dates(values: Iterable[str]) -> list[date]:
     for value in values:
         with suppress(ValueError):  # reported by the field
             day = date.fromisoformat(value)
-            if day.year <= LAST_YEAR:
+            if MINYEAR < day.year <= LAST_YEAR:  # the date picker must be able to compute the date's week
                 dates.append(day)
     return dates
 
