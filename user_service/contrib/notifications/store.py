@@ -74,7 +74,8 @@ return 1
 # KEYS: the set of recent requests for one address. ARGV: this request. Returns 1 if an email may be sent.
 _COUNT_OPT_IN = f"""
 if redis.call('SCARD', KEYS[1]) >= {MAX_OPT_INS_PER_DAY} or redis.call('SADD', KEYS[1], ARGV[1]) == 0 then return 0 end
-return redis.call('EXPIRE', KEYS[1], 86400)
+if redis.call('TTL', KEYS[1]) < 0 then redis.call('EXPIRE', KEYS[1], 86400) end
+return 1
 """
 # ARGV: event id, field, value, TTL, now.
 _ENQUEUE = """
@@ -152,7 +153,7 @@ def enqueue_opt_in(event_id: str, email: str, token: str, notification: Notifica
     """Queue an opt-in email under its `token`.
 
     Does nothing if, within a day, the address has already had an email for the same event and `request_id`, or has
-    had MAX_OPT_INS_PER_DAY emails in total.
+    had MAX_OPT_INS_PER_DAY emails in total. The day starts with the first of these emails.
     """
     counter_key = keys.opt_in_requests(hashlib.sha256(email.encode()).hexdigest())
     if connection.write(connection.script(_COUNT_OPT_IN, [counter_key], f"{event_id}{request_id}")):

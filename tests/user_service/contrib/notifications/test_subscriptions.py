@@ -2,8 +2,10 @@
 
 import re
 from datetime import UTC, datetime
+from hashlib import sha256
 from typing import Any
 
+import django_redis
 import pytest
 from django.test import Client
 from icalendar import Calendar
@@ -12,7 +14,8 @@ from tests.support.event_pages import DAY, confirm, create, extract_link_path, s
 from tests.support.pages import read_form
 from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.notifications import store
-from user_service.contrib.notifications.models import DeliveryLog
+from user_service.contrib.notifications.models import DeliveryLog, Notification
+from user_service.store import keys
 
 EVE = "eve@example.org"
 GERMAN = {"Accept-Language": "de"}
@@ -193,3 +196,17 @@ def test_rejected_opt_in_email_is_dropped(
 
     assert store.count_queued_events() == 0
     assert store.get_delivery_log(path.rpartition("/")[2]) == DeliveryLog({})
+
+
+def test_later_opt_in_does_not_extend_the_daily_limit(create_event: Any) -> None:
+    event_id = create_event().path.removeprefix("/events/")
+    redis, counter_key = django_redis.get_redis_connection(), keys.opt_in_requests(sha256(EVE.encode()).hexdigest())
+    opt_in = Notification(uid="", end=0, title="")
+    store.enqueue_opt_in(event_id, EVE, "first", opt_in, request_id="1")
+    assert redis.ttl(counter_key) > 86_000
+    redis.expire(counter_key, 60)  # the day is almost over
+
+    store.enqueue_opt_in(event_id, EVE, "second", opt_in, request_id="2")
+
+    assert redis.scard(counter_key) == 2
+    assert 0 < redis.ttl(counter_key) <= 60
