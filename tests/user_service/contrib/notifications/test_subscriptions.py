@@ -1,6 +1,7 @@
 """Subscribing to the notifications of an event, and unsubscribing."""
 
 import re
+from dataclasses import replace
 from datetime import UTC, datetime
 from hashlib import sha256
 from typing import Any
@@ -12,9 +13,13 @@ from icalendar import Calendar
 
 from tests.support.event_pages import DAY, confirm, create, extract_link_path, save
 from tests.support.pages import read_form
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.exceptions import TooManyParticipants
 from user_service.contrib.events.models import MAX_PARTICIPANTS
 from user_service.contrib.notifications import store
 from user_service.contrib.notifications.models import DeliveryLog, Notification
+from user_service.contrib.notifications.services import subscriptions
+from user_service.contrib.notifications.tokens import Subscription
 from user_service.store import keys
 
 EVE = "eve@example.org"
@@ -210,3 +215,17 @@ def test_later_opt_in_does_not_extend_the_daily_limit(create_event: Any) -> None
 
     assert redis.scard(counter_key) == 2
     assert 0 < redis.ttl(counter_key) <= 60
+
+
+def test_subscribed_organizer_can_confirm_again_at_the_limit(create_event: Any) -> None:
+    event_id = create_event().path.removeprefix("/events/")
+    subscribers = {f"{number}@example.org": "en" for number in range(MAX_PARTICIPANTS - 1)} | {EVE: "en"}
+    event_store.update(event_id, lambda old: old.with_event(replace(old.event, subscribers=subscribers)))
+
+    subscriptions.subscribe(event_id, Subscription(email=EVE, participant_digest="", response_count=0, language="de"))
+
+    assert event_store.get(event_id).event.subscribers[EVE] == "de"
+    with pytest.raises(TooManyParticipants):
+        subscriptions.subscribe(
+            event_id, Subscription(email="new@example.org", participant_digest="", response_count=0, language="de")
+        )

@@ -106,7 +106,7 @@ def _subscribe_participant(aggregate: EventAggregate, subscription: Subscription
 
 def _subscribe_organizer(aggregate: EventAggregate, subscription: Subscription) -> EventAggregate:
     event = aggregate.event
-    if len(event.subscribers) >= MAX_PARTICIPANTS:
+    if subscription.email not in event.subscribers and len(event.subscribers) >= MAX_PARTICIPANTS:
         raise TooManyParticipants
     event = replace(event, subscribers={**event.subscribers, subscription.email: subscription.language})
     if subscription.response_count:
