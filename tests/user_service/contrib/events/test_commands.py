@@ -6,6 +6,7 @@ from typing import Any
 
 from tests.support.commands import call as call_command
 from tests.support.commands import get_audit_lines
+from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event_id
 
 LUNCH = ("Team lunch", "--timezone", "Europe/Berlin", "--start", "11:00", "--end", "15:00")
@@ -69,3 +70,15 @@ def test_unknown_event_is_an_error() -> None:
 
     assert shown.code == 1
     assert "There is no such event." in shown.err
+
+
+def test_responses_saved_with_the_organizer_key_move_to_the_new_key(api_request: Any, lunch: Any, respond: Any) -> None:
+    assert api_request("PUT", f"{lunch.path}/people/Ann", {"intervals": []}, lunch.key).status_code == 201
+    bens_key = respond(lunch, "Ben")
+
+    call_command("show_event", lunch.path.rpartition("/")[2], "--new-key")
+
+    assert api_request("PUT", f"{lunch.path}/people/Ann", {"intervals": []}, lunch.key).status_code == 403
+    assert api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}, bens_key).status_code == 200
+    aggregate = store.get(lunch.path.rpartition("/")[2])
+    assert aggregate.event.is_organized_by(aggregate.participants["ann"])

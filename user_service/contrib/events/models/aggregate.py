@@ -1,6 +1,6 @@
 """An event together with its participants."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import NamedTuple, Self
@@ -90,6 +90,12 @@ class EventAggregate:
     def with_participant(self, name: str, participant: Participant) -> Self:
         """Return the aggregate with `participant` in place of the one called `name`."""
         return replace(self, participants={**self.participants, self.resolve_name(name): participant})
+
+    def map_participants(self, edit: Callable[[Participant], Participant]) -> Self:
+        """Return the aggregate with `edit` applied to each participant, including those who have declined."""
+        participants = {name: edit(participant) for name, participant in self.participants.items()}
+        declined = tuple(map(edit, self.event.declined_participants))
+        return replace(self, event=replace(self.event, declined_participants=declined), participants=participants)
 
     @property
     def declined_participants(self) -> dict[str, Participant]:

@@ -11,12 +11,13 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from common.api.validators import validate_new_timezone
 from common.domain import timezones
 from user_service.contrib.events import store
-from user_service.contrib.events.identifiers import ID_LENGTH, generate_key, hash_key
+from user_service.contrib.events.identifiers import ID_LENGTH, NO_KEY, REVOKED_KEY, generate_key, hash_key
 from user_service.contrib.events.models import (
     Event,
     EventAggregate,
     EventChanges,
     EventInput,
+    Participant,
     apply_changes,
     hours_to_intervals,
 )
@@ -90,9 +91,24 @@ def delete_event(event_id: str, credentials: Credentials) -> None:
 
 
 def renew_organizer_key(event_id: str) -> str:
-    """Replace the organizer's key, and return the new one. This checks no credentials: it is for operators."""
+    """Replace the organizer's key, also for the responses that were saved with it, and return the new one.
+
+    This checks no credentials: it is for operators.
+    """
     key = generate_key()
-    store.update(event_id, lambda aggregate: aggregate.with_event(replace(aggregate.event, key_digest=hash_key(key))))
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        old_digest = aggregate.event.key_digest
+
+        def renew(participant: Participant) -> Participant:
+            # After a revocation, the new key is for a new organizer, who does not take over the responses.
+            has_old_key = participant.key_digest == old_digest and old_digest not in (NO_KEY, REVOKED_KEY)
+            return replace(participant, key_digest=hash_key(key)) if has_old_key else participant
+
+        renewed = aggregate.map_participants(renew)
+        return renewed.with_event(replace(renewed.event, key_digest=hash_key(key)))
+
+    store.update(event_id, edit)
     return key
 
 
