@@ -1,5 +1,6 @@
 """Events on weekdays that are scheduled as a series."""
 
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
 
@@ -274,3 +275,58 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
     time_machine.move_to("2030-03-20")  # after the first meeting
     press(organizer, f"{path}/slot", organizer.get(path), "Mon 25 Mar")
     assert "No meeting on Mon 25 Mar" in organizer.get(path).text
+
+
+@pytest.mark.parametrize(
+    ("repeat", "until", "skipped", "absence", "expected"),
+    [
+        ("weekly", "04-09", "03-26", "03-19", ["03-13", "04-03", "04-10"]),
+        ("monthly", "06-11", "05-14", "04-09", ["03-13", "06-12"]),
+    ],
+)
+def test_new_timezone_keeps_the_same_meetings_of_a_series(
+    choir, api_request, repeat, until, skipped, absence, expected
+):
+    """Tuesday evening in Berlin is Wednesday in Tokyo."""
+    series = SERIES | {"repeat": repeat, "until": f"2030-{until}", "skipped": [f"2030-{skipped}"]}
+    assert api_request("PUT", f"{choir.path}/slot", series, choir.key).status_code == 200
+    event_id = choir.path.removeprefix("/events/")
+    ann = replace(events.get(event_id).participants["ann"], absences=(date.fromisoformat(f"2030-{absence}"),))
+    events.update(event_id, lambda aggregate: aggregate.with_participant("Ann", ann))
+
+    assert api_request("PATCH", choir.path, {"timezone": "Asia/Tokyo"}, choir.key).status_code == 200
+
+    event = events.get(event_id).event_for_user(ann.email, ann.user_id)
+    assert [f"{day:%m-%d}" for day in event.occurrences if day not in event.skipped_dates] == expected
+
+
+def test_new_timezone_keeps_the_only_meeting_of_a_series(choir, api_request, guest):
+    two_weeks = {"until": "2030-03-19", "skipped": []}
+    assert api_request("PUT", f"{choir.path}/slot", SERIES | two_weeks, choir.key).status_code == 200
+    events.update(
+        choir.path.removeprefix("/events/"),
+        lambda aggregate: aggregate.with_event(aggregate.event.without_dates([date(2030, 3, 12)])),
+    )
+
+    response = api_request("PATCH", choir.path, {"timezone": "Asia/Tokyo"}, choir.key)
+
+    assert response.json()["series"] == {"repeat": "weekly", "until": "2030-03-20", "skipped": ["2030-03-13"]}
+    assert guest.get(choir.path.replace("events", "event")).status_code == 200
+
+
+def test_new_timezone_keeps_a_first_meeting_that_moves_into_the_fifth_week(choir, api_request):
+    series = {"start": "2030-05-28T19:00:00+02:00", "end": "2030-05-28T20:00:00+02:00", "until": "2030-09-30"}
+    assert api_request("PUT", f"{choir.path}/slot", series | {"repeat": "monthly"}, choir.key).status_code == 200
+
+    response = api_request("PATCH", choir.path, {"timezone": "Asia/Tokyo"}, choir.key)
+
+    assert response.json()["slot"]["start"] == "2030-05-29T02:00:00+09:00"
+
+
+def test_series_stays_when_its_event_changes_to_dates(choir, api_request, guest):
+    api_request("PUT", f"{choir.path}/slot", SERIES, choir.key)
+
+    assert api_request("PATCH", choir.path, {"dates": ["2030-03-12"]}, choir.key).status_code == 200
+
+    assert busy_starts(api_request) == MEETINGS
+    assert guest.get(choir.path.replace("events", "event")).status_code == 200
