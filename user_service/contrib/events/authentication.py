@@ -45,7 +45,7 @@ def get_credentials(request: Request) -> Credentials:
     return Credentials(
         key=key,
         caller=caller,
-        address=get_client_address(request),
+        rate_limit_key=get_client_address(request),
         creator_id=creator_id,
         precondition=partial(check_preconditions, request),
     )

@@ -21,7 +21,7 @@ from user_service.store import tokens, users
 
 
 class RateLimit(StrEnum):
-    """The actions that are limited per client address. The value is part of a Redis key."""
+    """The actions that are limited per `Credentials.rate_limit_key`. The value is part of a Redis key."""
 
     CREATE = "new"  # a guest creates an event or a response
     UPDATE = "changes"  # a guest tries to change a response, whether that succeeds or not
@@ -49,7 +49,7 @@ class Credentials:
     Attributes:
         key: The key of the organizer or of a participant.
         caller: The authenticated user or client.
-        address: The client's IP address, for rate limits.
+        rate_limit_key: Whose actions are counted: the client's IP address, or the email of a user who books.
         creator_id: The caller's user id, if the caller may manage the events that they created without a key. It is
             None on pages, where the personal link decides who the visitor is.
         precondition: Checks the conditional headers of the request.
@@ -60,7 +60,7 @@ class Credentials:
 
     key: str | None = None
     caller: Caller | None = None
-    address: str = ""
+    rate_limit_key: str = ""
     creator_id: str | None = None
     precondition: Precondition = no_precondition
     visitor_email: str = ""
@@ -132,11 +132,11 @@ class Credentials:
         self.precondition(aggregate.etag(timezone.now()))
 
     def check_rate_limit(self, limit: RateLimit) -> None:
-        """Count an action of this client address. Raise Throttled above its limit."""
+        """Count an action under `rate_limit_key`. Raise Throttled above its limit."""
         # Authenticated callers have a rate limit per token, so only the limit on emails applies to their address.
         is_limited = self.caller is None or limit == RateLimit.EMAIL
-        if self.address and is_limited:
-            enforce_rate_limit(tokens.count_request(f"{limit}:{self.address}", REQUESTS_PER_MINUTE[limit]))
+        if self.rate_limit_key and is_limited:
+            enforce_rate_limit(tokens.count_request(f"{limit}:{self.rate_limit_key}", REQUESTS_PER_MINUTE[limit]))
 
     def _matches_key(self, key_digest: str) -> bool:
         return self.key is not None and compare_digest(hash_key(self.key), key_digest)

@@ -39,9 +39,9 @@ def get_credentials(request: HttpRequest) -> Credentials:
     key = cookies.get_key(request)
     address = get_client_address(request)
     if "new" in request.GET:
-        return Credentials(key=key, address=address)
+        return Credentials(key=key, rate_limit_key=address)
     return Credentials(
-        key=key, caller=get_page_caller(request), address=address, visitor_email=get_visitor_email(request)
+        key=key, caller=get_page_caller(request), rate_limit_key=address, visitor_email=get_visitor_email(request)
     )
 
 
@@ -66,7 +66,7 @@ def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: s
     if was_renamed:
         return credentials
     # The tab's participant was removed. Without a key, the tab's next response creates a new participant.
-    return Credentials(address=credentials.address)
+    return Credentials(rate_limit_key=credentials.rate_limit_key)
 
 
 def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller: Caller | None) -> dict[str, str]:

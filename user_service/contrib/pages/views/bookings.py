@@ -50,7 +50,7 @@ class BookingCreateView(PageView):
         booking = self._build_booking(key)
         # Limit by user if possible, because a whole company may share one IP address.
         rate_limit_key = get_caller(request).email or get_client_address(request)
-        Credentials(address=rate_limit_key).check_rate_limit(RateLimit.EMAIL)
+        Credentials(rate_limit_key=rate_limit_key).check_rate_limit(RateLimit.EMAIL)
         try:
             services.save_booking(booking)
         except NotFree as exc:

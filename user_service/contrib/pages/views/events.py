@@ -53,7 +53,7 @@ class EventCreateView(PageView):
         form = self._build_form(request.POST)
 
         def create() -> EventWithKey:
-            credentials = Credentials(caller=self.caller, address=get_client_address(request))
+            credentials = Credentials(caller=self.caller, rate_limit_key=get_client_address(request))
             credentials.check_rate_limit(RateLimit.CREATE)
             creator_id = self.caller.user_id if self.caller else ""
             return create_event(form.event_input, creator_id or None)
