@@ -285,7 +285,7 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
     ],
 )
 def test_new_timezone_keeps_the_same_meetings_of_a_series(
-    choir, api_request, repeat, until, skipped, absence, expected
+    choir, api_request, *, repeat, until, skipped, absence, expected
 ):
     """Tuesday evening in Berlin is Wednesday in Tokyo."""
     series = SERIES | {"repeat": repeat, "until": f"2030-{until}", "skipped": [f"2030-{skipped}"]}
