@@ -309,6 +309,21 @@ def test_errors_in_an_array_have_the_line_of_their_object() -> None:
     assert rows[2].errors[0]["message"] == "Invalid JSON: Expecting ':' delimiter. The rest of the file is skipped."
 
 
+def test_huge_integer_in_an_array_is_an_error_of_its_row() -> None:
+    rows = read_rows(f'[\n{{"name": {"1" * 5000}}},\n{json.dumps(BOB)}]')
+
+    assert [(row.line, bool(row.errors)) for row in rows] == [(2, True), (3, False)]
+
+
+def test_very_deep_nesting_in_an_array_skips_the_rest_of_the_file() -> None:
+    nested = "[" * 500_000 + "]" * 500_000
+
+    rows = read_rows(f'[\n{json.dumps(ANN)},\n{{"name": {nested}}},\n{json.dumps(BOB)}]')
+
+    assert [(row.line, bool(row.errors)) for row in rows] == [(2, False), (3, True)]
+    assert rows[1].errors[0]["message"] == "Invalid JSON: It is nested too deeply. The rest of the file is skipped."
+
+
 def test_names_are_normalized() -> None:
     assert read_users("email,name\nann@example.org,Ann\u00a0 A\u0308lbers\n") == [ANN | {"name": "Ann Älbers"}]
 

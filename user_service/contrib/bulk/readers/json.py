@@ -20,6 +20,8 @@ from user_service.contrib.bulk.serializers import UserImportSerializer
 MAX_DOCUMENT_LENGTH = 32 * 1024 * 1024
 # Skips the brackets and commas of an array, so that its objects are parsed one by one.
 _VALUE_START = re.compile(r"[^\s,\[\]]")
+# Only finds where a value ends. It does not convert integers, because `int` rejects very long ones.
+_VALUE_SCANNER = json.JSONDecoder(parse_int=str)
 
 
 def read_json(file: io.TextIOWrapper, first_line: str, first_line_number: int) -> ImportFile:
@@ -51,10 +53,14 @@ def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]
         start = match.start()
         line_number += document.count("\n", position, start)
         try:
-            _, position = json.JSONDecoder().raw_decode(document, start)
+            _, position = _VALUE_SCANNER.raw_decode(document, start)
         except json.JSONDecodeError as exc:
             message = f"Invalid JSON: {exc.msg}. The rest of the file is skipped."
             yield build_error_row(first_line_number + exc.lineno - 1, ParseError(message))
+            return
+        except RecursionError:
+            message = "Invalid JSON: It is nested too deeply. The rest of the file is skipped."
+            yield build_error_row(line_number, ParseError(message))
             return
         yield _validate_object(line_number, document[start:position])
         line_number += document.count("\n", start, position)
