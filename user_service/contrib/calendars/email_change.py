@@ -6,17 +6,14 @@ from user_service.contrib.calendars import store
 from user_service.contrib.calendars.crypto import decrypt, encrypt
 from user_service.contrib.calendars.fields import MAX_OWNER_EMAILS
 from user_service.contrib.calendars.models import (
+    KINDS_WITH_OWNER,
     RESERVATIONS_CALENDAR,
     Calendar,
-    CalendarKind,
     is_reservations_calendar,
 )
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.exceptions import CannotChangeEmail
 from user_service.models import User
-
-# These calendars recognize declined invitations by the addresses in `owner`, so they keep the old email.
-_KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
 
 
 def validate_credentials(user: User) -> None:
@@ -59,7 +56,7 @@ def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Cale
     if sync_state.encrypted_names:
         encrypted_names = reencrypt(sync_state.encrypted_names)
         calendar = calendar.with_sync_state(replace(sync_state, encrypted_names=encrypted_names))
-    if calendar.kind in _KINDS_WITH_OWNER:
+    if calendar.kind in KINDS_WITH_OWNER:  # invitations that were declined under the old email stay declined
         addresses = dict.fromkeys([*calendar.owner.split(","), old_user.email])
         others = [address for address in addresses if address not in ("", new_user.email)]
         calendar = replace(calendar, owner=",".join(others[:MAX_OWNER_EMAILS]))

@@ -56,6 +56,8 @@ class TransparentPolicy(StrEnum):
 
 
 OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
+# These recognize declined invitations by the addresses in `Calendar.owner`.
+KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
 # Accounts contain several calendars, and the user can select which of them to sync.
 ACCOUNT_KINDS = (*OAUTH_KINDS, CalendarKind.CALDAV)
 # These can change at their source, so they become stale unless they are synced.

@@ -224,6 +224,20 @@ def test_uploaded_calendar_is_synced_and_no_title_is_kept(client: APIClient, ann
     assert b"kept" not in redis.hget(keys.calendars("ann@example.org"), "work")
 
 
+def test_upload_can_be_sent_back_after_an_email_change(client: APIClient, ann: dict[str, Any]) -> None:
+    put(client, WORK, calendar(event(0, 1)))
+    call("change_email", "ann@example.org", "ann@example.com")
+    path = WORK.replace("example.org", "example.com")
+    work = client.get(path).json()
+    assert work["owner"] == "ann@example.org"
+
+    response = put(client, path, work)
+
+    assert (response.status_code, response.json()) == (200, work)
+    changed = put(client, path, work | {"owner": "bob@example.org"})
+    assert_problem(changed, 400, "owner: This cannot be changed for an uploaded file.")
+
+
 def test_upload_of_another_file_is_rejected_at_once(client: APIClient, ann: dict[str, Any]) -> None:
     assert_problem(put(client, WORK, b"This is no calendar."), 400, "This is not a calendar")
     assert client.get(CALENDARS).json() == {"calendars": []}
