@@ -135,7 +135,9 @@ def _merge_userinfo(session: OAuth2Session, userinfo_url: str, payload: dict[str
     """Fetch the user info. If it has an email, merge it into the payload of the ID token."""
     response = session.get(userinfo_url)
     response.raise_for_status()
-    userinfo: dict[str, Any] = response.json()
+    userinfo = response.json()
+    if not isinstance(userinfo, dict):
+        raise TypeError("the user info is not an object")
     if userinfo.get("sub") != payload["sub"]:
         raise ValueError("the user info describes another subject")
     if "email" not in userinfo:

@@ -409,6 +409,14 @@ def test_user_info_of_another_user_is_rejected(provider: Provider, browser: Clie
     assert get_error_type(browser, grant(provider, begin_login(browser), email=None)) is BadGateway
 
 
+@pytest.mark.parametrize("userinfo", [[], "ann", None])
+def test_user_info_that_is_not_an_object_is_rejected(provider: Provider, browser: Client, userinfo: Any) -> None:
+    provider.description["userinfo_endpoint"] = provider.url + USERINFO
+    provider.userinfo = userinfo
+
+    assert get_error_type(browser, grant(provider, begin_login(browser), email=None)) is BadGateway
+
+
 def test_login_without_an_email(provider: Provider, browser: Client) -> None:
     assert browser.get(grant(provider, begin_login(browser), email=None)).json()["email"] is None
 
