@@ -276,8 +276,12 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60)
     for calendar_id, (busy, unread_events) in account["busy_times"].items():
         busy_times[calendar_id] = RemoteBusyTimes(_to_intervals(busy), unread_events)
-    calendar = replace(calendar, covers=(start, covers_until))
-    return _merge_account(calendar, busy_times, errors, credentials.get("names", {}), sync_state)
+    synced = replace(calendar, covers=(start, covers_until))
+    try:
+        return _merge_account(synced, busy_times, errors, credentials.get("names", {}), sync_state)
+    except SyncError as exc:
+        exc.calendar = calendar  # keeps the refreshed tokens
+        raise
 
 
 # The sync function of each kind. It receives the window in minutes since the epoch, and may raise SyncError.

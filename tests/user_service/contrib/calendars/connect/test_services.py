@@ -35,6 +35,7 @@ from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.selection import list_choices
+from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
 
 
 @pytest.fixture(autouse=True)
@@ -226,6 +227,23 @@ def test_new_refresh_token_of_microsoft_is_stored_with_the_busy_time(client: API
         newest = list(microsoft.grants)[-1]
         microsoft.grants = {newest: microsoft.grants[newest]}
         assert sync_again(client)["state"] == "ok"
+
+
+def test_new_refresh_token_is_stored_despite_too_many_busy_times(client: APIClient, microsoft: Microsoft) -> None:
+    microsoft.others["team"] = []
+    connect(client, microsoft, calendars=["primary", "team"])
+    microsoft.events.clear()
+    for index in range(MAX_BUSY_TIMES + 1):
+        start = NINE + timedelta(minutes=2 * index)
+        microsoft.add(start, start + timedelta(minutes=1), calendar="team" if index % 2 else "")
+    microsoft.expire_access_tokens()
+    assert "separate busy times" in sync_again(client)["reason"]
+
+    microsoft.events.clear()
+    newest = list(microsoft.grants)[-1]
+    microsoft.grants = {newest: microsoft.grants[newest]}
+
+    assert sync_again(client)["state"] == "ok"
 
 
 @pytest.mark.parametrize(
