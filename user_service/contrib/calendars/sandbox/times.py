@@ -91,8 +91,9 @@ class TimeZoneResolver:
             tz = self.get_timezone(tzid or self._default_tzid)
         hour, minute = int(match["hour"]), int(match["minute"])
         second = min(int(match["second"] or 0), 59)  # a leap second is written as 60 (RFC 5545, section 3.3.12)
-        value = datetime(year, month, day, hour % 24, minute, second, tzinfo=tz)
-        return value + DAY if hour == 24 else value
+        if hour == 24:  # some programs write the end of a day as 24:00
+            return datetime(year, month, day, 0, minute, second, tzinfo=tz) + DAY
+        return datetime(year, month, day, hour, minute, second, tzinfo=tz)
 
     def get_timezone(self, tzid: str) -> tzinfo:
         """Return the time zone of a TZID. An unknown one counts as an error and falls back to the user's."""

@@ -613,6 +613,13 @@ def test_past_event_with_a_duration_is_dropped_only_if_it_has_ended(duration, is
     assert bool(reduced.components) == is_kept
 
 
+@pytest.mark.parametrize("time", ["106000", "250000", "990000"])
+def test_start_at_an_impossible_time_counts_as_unread(time):
+    content = calendar(event(f"DTSTART:20270105T{time}Z", "DURATION:PT1H"))
+
+    assert read_busy(content) == ([], 1)
+
+
 def test_space_before_a_fold_does_not_hide_a_declined_invitation():
     content = calendar(event(NINE, "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@exam  \n ple.org"))
 
