@@ -109,8 +109,9 @@ def parse_length(component: Component, start: LocalTime) -> tuple[str, timedelta
     if "DURATION" in component.properties:
         if "DTEND" in component.properties:
             raise PropertyError("DTEND", "Give a DTEND or a DURATION, not both.")
+        duration = get_single(component, "DURATION")
         try:
-            return "DURATION", components.parse_duration(get_single(component, "DURATION").value)
+            return "DURATION", components.parse_duration(duration.value)
         except (ValueError, OverflowError):
             raise PropertyError("DURATION", "Give a DTEND, or a DURATION such as PT3H.") from None
     if start.is_date and "DTEND" not in component.properties:

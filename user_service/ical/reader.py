@@ -230,8 +230,8 @@ class _AvailabilityParser:
     def _resolve_timezone(self, weekly: list[Component]) -> str | None:
         """Return the time zone that the times use, or else the default time zone of the file."""
         used = {timezone for timezone in self.used_timezones if timezone}
-        names = sorted(timezones.DEFAULT_TIMEZONE if timezone == UTC_SUFFIX else timezone for timezone in used)
-        if len(set(names)) > 1:
+        names = sorted({timezones.DEFAULT_TIMEZONE if timezone == UTC_SUFFIX else timezone for timezone in used})
+        if len(names) > 1:
             listing = ", ".join(names[:_MAX_TIMEZONES_SHOWN])
             if len(names) > _MAX_TIMEZONES_SHOWN:
                 listing += ", ..."

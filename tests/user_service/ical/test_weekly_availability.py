@@ -396,6 +396,25 @@ def test_unknown_time_zone_of_the_calendar_returns_400(put: Callable[..., Any]) 
     assert [error["field"] for error in response.json()["errors"]] == ["VCALENDAR.X-WR-TIMEZONE"]
 
 
+def test_duplicate_duration_is_reported(put: Callable[..., Any]) -> None:
+    lines = ["DTSTART;TZID=Europe/Berlin:20240101T080000", "DURATION:PT1H", "DURATION:PT2H", "RRULE:FREQ=DAILY"]
+    other = ["BEGIN:AVAILABLE", *lines, "END:AVAILABLE", "END:VAVAILABILITY"]
+
+    response = put(available_calendar().replace("END:VAVAILABILITY\r\n", join_lines(*other)))
+
+    assert [error["message"] for error in response.json()["errors"]] == ["There is more than one DURATION."]
+
+
+def test_error_about_time_zones_lists_utc_once(put: Callable[..., Any]) -> None:
+    others = []
+    for start in ("DTSTART:20240101T080000Z", "DTSTART;TZID=UTC:20240101T100000"):
+        others += ["BEGIN:AVAILABLE", start, "DURATION:PT1H", "RRULE:FREQ=DAILY", "END:AVAILABLE"]
+
+    response = put(available_calendar().replace("END:VAVAILABILITY\r\n", join_lines(*others, "END:VAVAILABILITY")))
+
+    assert response.json()["detail"].endswith("must be in one time zone, not in Europe/Berlin, UTC.")
+
+
 def test_times_in_two_zones_return_400(put: Callable[..., Any]) -> None:
     lines = ["DTSTART:20240101T080000Z", "DURATION:PT1H", "RRULE:FREQ=DAILY"]
     other = ["BEGIN:AVAILABLE", *lines, "END:AVAILABLE", "END:VAVAILABILITY"]
