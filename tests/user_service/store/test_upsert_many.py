@@ -28,6 +28,19 @@ def test_concurrent_changes_are_kept() -> None:
     assert (ann.name, ann.timezone) == ("Anna", "Asia/Tokyo")
 
 
+@pytest.mark.usefixtures("ann")
+def test_last_attempt_can_succeed() -> None:
+    conflicting_names = [f"Ann {number}" for number in range(users.MAX_ATTEMPTS - 1)]
+
+    def edit(user: User | None) -> User:
+        assert user
+        if conflicting_names:
+            users.transform(user.email, lambda current: replace(current, name=conflicting_names.pop()))
+        return replace(user, timezone="Asia/Tokyo")
+
+    assert users.upsert_many({"ann@example.org": edit}) == {"ann@example.org": "updated"}
+
+
 def test_users_created_during_the_call_are_updated() -> None:
     seen: list[User | None] = []
     created: list[User] = []
