@@ -49,7 +49,7 @@ class UserUpdateSerializer(UserCreateSerializer):
     """The fields of a user to change."""
 
     email = ImmutableField(  # type: ignore[assignment]
-        "An email cannot be changed: create a new user instead.", matches=is_same_email
+        "Only an operator can change an email, with the command change_email.", matches=is_same_email
     )
     availability = None  # type: ignore[assignment]  # this is how REST framework removes a field
     # Clients may send back a deprecated name that is already stored. `update_user` rejects it as a new value.

@@ -223,8 +223,8 @@ def test_edited_response_is_stored(resources: Resources, read: Any, write: Any, 
 @pytest.mark.parametrize(
     ("name", "changes", "field", "code", "remedy"),
     [
-        ("user", {"email": BEN}, "email", "unknown", "create a new user"),
-        ("user", {"email": [ANN]}, "email", "unknown", "create a new user"),
+        ("user", {"email": BEN}, "email", "unknown", "the command change_email"),
+        ("user", {"email": [ANN]}, "email", "unknown", "the command change_email"),
         ("week", {"email": BEN}, "email", "unknown", "path selects the user"),
         ("week", {"timezone": "Asia/Tokyo"}, "timezone", "unknown", "PATCH /users/{email}"),
         ("week", {"grid": EMPTY_GRID}, "", "one_of", "leave out the other"),
