@@ -90,7 +90,7 @@ class UserDetailView(ServiceView):
     def patch(self, request: Request, email: str) -> Response:
         """Change the name or the time zone.
 
-        The email cannot be changed.
+        Only the command `change_email` changes the email.
         """
         email = normalize_email(email)
         serializer = UserUpdateSerializer(data=request.data, context={"get_current": lambda: {"email": email}})

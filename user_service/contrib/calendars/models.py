@@ -32,7 +32,7 @@ class CalendarKind(StrEnum):
     MICROSOFT = "microsoft"
 
 
-class SyncStatus(StrEnum):
+class CalendarState(StrEnum):
     """The outcome of a calendar's last sync."""
 
     WAITING = "waiting"  # not synced or not connected yet
@@ -188,7 +188,7 @@ class Calendar:
     Attributes:
         kind: A CalendarKind, unless a later release wrote the record.
         generation: Changes whenever the calendar is replaced. Sync results of an older generation are discarded.
-        state: A SyncStatus.
+        state: A CalendarState.
         tentative: A TentativePolicy.
         transparent: A TransparentPolicy.
         reason: The error message of the last sync.
@@ -210,7 +210,7 @@ class Calendar:
     name: str
     kind: str
     generation: str = field(default_factory=lambda: secrets.token_hex(8))
-    state: str = SyncStatus.WAITING
+    state: str = CalendarState.WAITING
     tentative: str = TentativePolicy.BUSY
     transparent: str = TransparentPolicy.FREE
     reason: str = ""
@@ -237,7 +237,7 @@ class Calendar:
         return cls(
             name=RESERVATIONS_CALENDAR,
             kind=CalendarKind.BUSY,
-            state=SyncStatus.OK,
+            state=CalendarState.OK,
             as_of=as_of,
             busy=busy,
             cached_content=orjson.dumps(reservations),
@@ -327,7 +327,7 @@ def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:
     ]
     status = CalendarSyncStatus(
         as_of=min((calendar.as_of for calendar in synced if calendar.as_of is not None), default=None),
-        is_stale=any(calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED) for calendar in synced),
+        is_stale=any(calendar.state in (CalendarState.FAILING, CalendarState.REFUSED) for calendar in synced),
         is_unread=any(calendar.as_of is None for calendar in synced),
         until=min((calendar.covers[1] for calendar in synced if calendar.covers), default=None),
         is_partial=any(calendar.unread_events or calendar.missing for calendar in synced),

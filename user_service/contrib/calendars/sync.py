@@ -23,10 +23,10 @@ from user_service.contrib.calendars.exceptions import ProviderNotConfigured
 from user_service.contrib.calendars.models import (
     Calendar,
     CalendarKind,
+    CalendarState,
     MissingCalendar,
     RemoteBusyTimes,
     SyncState,
-    SyncStatus,
 )
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
@@ -73,7 +73,7 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     not_before = synced.next_sync or 0  # `_merge_account` sets it from a server's Retry-After
     return replace(
         synced,
-        state=SyncStatus.OK,
+        state=CalendarState.OK,
         reason="",
         failures=synced.failures if is_incomplete else 0,
         as_of=now,
@@ -85,16 +85,16 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
     """Return a calendar whose sync failed, with the error message and the time of the next attempt."""
     if calendar.kind == CalendarKind.UPLOAD and not isinstance(error, TransientSyncError):
         # The file cannot change, so a retry would fail again.
-        return replace(calendar, state=SyncStatus.REFUSED, reason=error.reason, next_sync=None, cached_content=b"")
+        return replace(calendar, state=CalendarState.REFUSED, reason=error.reason, next_sync=None, cached_content=b"")
     if isinstance(error, OperatorActionRequired):
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, error.reason)
 
     delay: float
     if isinstance(error, UserActionRequired):
-        state, delay = SyncStatus.REFUSED, DAY_MINUTES
+        state, delay = CalendarState.REFUSED, DAY_MINUTES
     else:
         base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
-        state, delay = SyncStatus.FAILING, min(base_delay * 2**calendar.failures, MAX_BACKOFF_MINUTES)
+        state, delay = CalendarState.FAILING, min(base_delay * 2**calendar.failures, MAX_BACKOFF_MINUTES)
     return replace(
         calendar,
         state=state,
@@ -336,7 +336,7 @@ def _get_stored_busy_times(
     """Return the last synced busy times of these calendars of an account, by id or URL."""
     stored = sync_state.remote_calendars
     # Earlier releases stored only the merged busy times of the account. Use them until each calendar has its own.
-    is_legacy = not stored and calendar.state != SyncStatus.WAITING
+    is_legacy = not stored and calendar.state != CalendarState.WAITING
     default = RemoteBusyTimes(calendar.busy if is_legacy else (), 0)
     return {calendar_id: stored.get(_hash_id(calendar_id), default) for calendar_id in calendar_ids}
 

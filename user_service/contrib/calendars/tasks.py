@@ -17,7 +17,7 @@ from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import (
     RESERVATIONS_CALENDAR,
     CalendarKind,
-    SyncStatus,
+    CalendarState,
     is_reservations_calendar,
 )
 from user_service.contrib.calendars.services import refresh_calendar
@@ -64,7 +64,7 @@ def resume_abandoned_calendars(users: Iterable[User]) -> None:
             _, calendars = store.get_user_calendars(email)
             for name, calendar in calendars.items():
                 is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
-                if is_connected and calendar.state == SyncStatus.REFUSED and calendar.next_sync is None:
+                if is_connected and calendar.state == CalendarState.REFUSED and calendar.next_sync is None:
                     refresh_calendar(email, name)
 
 

@@ -133,7 +133,7 @@ class Credentials:
 
     def check_rate_limit(self, limit: RateLimit) -> None:
         """Count an action under `rate_limit_key`. Raise Throttled above its limit."""
-        # Authenticated callers have a rate limit per token, so only the limit on emails applies to their address.
+        # Authenticated callers already have the general rate limit, so only the limit on emails applies to them.
         is_limited = self.caller is None or limit == RateLimit.EMAIL
         if self.rate_limit_key and is_limited:
             enforce_rate_limit(tokens.count_request(f"{limit}:{self.rate_limit_key}", REQUESTS_PER_MINUTE[limit]))

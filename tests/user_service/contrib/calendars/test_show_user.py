@@ -12,7 +12,7 @@ from rest_framework.test import APIClient
 from tests.support.commands import call
 from tests.support.user_requests import HOUR_HEADINGS
 from user_service.contrib.calendars import store
-from user_service.contrib.calendars.models import Calendar, SyncStatus
+from user_service.contrib.calendars.models import Calendar, CalendarState
 
 
 @pytest.fixture
@@ -76,7 +76,9 @@ def test_each_busy_time_of_the_two_weeks_names_its_calendar() -> None:
 
 @pytest.mark.usefixtures("ann")
 def test_failing_calendar_is_shown_with_its_reason_on_one_line() -> None:
-    failing = Calendar(name="team", kind="feed", state=SyncStatus.FAILING, reason="Not\n\x1b[2Jfound", secret="s3cret")
+    failing = Calendar(
+        name="team", kind="feed", state=CalendarState.FAILING, reason="Not\n\x1b[2Jfound", secret="s3cret"
+    )
     store.change_calendar("ann@example.org", "team", lambda user, old: failing)
 
     text = call("show_user", "ann@example.org").out

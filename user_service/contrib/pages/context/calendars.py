@@ -13,7 +13,7 @@ from user_service.contrib.calendars.models import (
     OAUTH_KINDS,
     Calendar,
     CalendarKind,
-    SyncStatus,
+    CalendarState,
     TentativePolicy,
 )
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
@@ -26,15 +26,15 @@ _SOURCE_LABELS = {
     **PROVIDER_NAMES,
 }
 _STATUS_LABELS = {
-    SyncStatus.WAITING: gettext_lazy("Being read. This takes a few seconds"),
-    SyncStatus.OK: gettext_lazy("Up to date"),
-    SyncStatus.FAILING: gettext_lazy("Can’t be read"),
-    SyncStatus.REFUSED: gettext_lazy("Refused. To try again, choose “Read now”"),
+    CalendarState.WAITING: gettext_lazy("Being read. This takes a few seconds"),
+    CalendarState.OK: gettext_lazy("Up to date"),
+    CalendarState.FAILING: gettext_lazy("Can’t be read"),
+    CalendarState.REFUSED: gettext_lazy("Refused. To try again, choose “Read now”"),
 }
 _UPLOAD_STATUS_LABELS = {
     **_STATUS_LABELS,
-    SyncStatus.OK: gettext_lazy("Read"),
-    SyncStatus.REFUSED: gettext_lazy("Can’t be read. Remove it, or upload another file"),
+    CalendarState.OK: gettext_lazy("Read"),
+    CalendarState.REFUSED: gettext_lazy("Can’t be read. Remove it, or upload another file"),
 }
 
 
@@ -58,8 +58,8 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     if not is_owner:
         calendar = calendar.hide_names()
     is_oauth = calendar.kind in OAUTH_KINDS
-    was_never_connected = calendar.state == SyncStatus.WAITING and calendar.next_sync is None
-    needs_consent = is_oauth and (calendar.state == SyncStatus.REFUSED or was_never_connected)
+    was_never_connected = calendar.state == CalendarState.WAITING and calendar.next_sync is None
+    needs_consent = is_oauth and (calendar.state == CalendarState.REFUSED or was_never_connected)
     # An upload never changes, so the page shows neither "Read now" nor its next sync, although it is parsed daily.
     can_sync = (is_oauth or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)) and not needs_consent
     # The calendars of a CalDAV account can be chosen once it has been synced.
@@ -67,13 +67,13 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     can_choose = has_choices and is_owner and not needs_consent
 
     next_sync_at = None
-    if can_sync and calendar.state != SyncStatus.WAITING and calendar.next_sync is not None:
+    if can_sync and calendar.state != CalendarState.WAITING and calendar.next_sync is not None:
         next_sync_at = to_local(calendar.next_sync, tz)
     return CalendarRow(
         calendar=calendar,
         source_label=f"{_SOURCE_LABELS[calendar.kind]} {calendar.host or calendar.account}".strip(),
         status_label=_get_status_label(calendar, needs_consent=needs_consent, is_owner=is_owner),
-        has_error=calendar.state in (SyncStatus.FAILING, SyncStatus.REFUSED),
+        has_error=calendar.state in (CalendarState.FAILING, CalendarState.REFUSED),
         synced_at=None if calendar.as_of is None else to_local(calendar.as_of, tz),
         next_sync_at=next_sync_at,
         is_tentative_free=calendar.tentative == TentativePolicy.FREE,
@@ -89,4 +89,4 @@ def _get_status_label(calendar: Calendar, *, needs_consent: bool, is_owner: bool
     if needs_consent:
         return gettext("Not connected. Only its owner can connect it, on this page")
     labels = _UPLOAD_STATUS_LABELS if calendar.kind == CalendarKind.UPLOAD else _STATUS_LABELS
-    return str(labels[SyncStatus(calendar.state)])
+    return str(labels[CalendarState(calendar.state)])
