@@ -180,13 +180,17 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
         ("list_tokens", ANN),
         ("revoke_token", ANN, token),
         ("show_event", event),
+        ("list_events",),
+        ("list_meetings", ANN),
+        ("delete_event", event, "--yes"),
         ("allow_account", ANN, f"{'1' * 8}-{'1' * 24}"),
         ("read_calendars", "--once"),
         ("migrate_store",),
         ("check_health",),
-        ("delete_user", "zoe@example.org", "--yes"),
+        ("change_email", "zoe@example.org", "zoe@example.com"),
+        ("delete_user", "zoe@example.com", "--yes"),
     ]
-    assert day.run("user_service", *others).endswith("deleted zoe@example.org\n")
+    assert day.run("user_service", *others).endswith("deleted zoe@example.com\n")
     group = (ANN, CYD, "--timezone", "Europe/Berlin")
     assert "\t2" in day.run("availability_service", ("common", *group))
     suggesting = [("suggest", *group, f"--{name}", value) for name, value in CHOICES]
