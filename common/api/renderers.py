@@ -15,7 +15,6 @@ from rest_framework import renderers
 from rest_framework.exceptions import APIException
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
-from rest_framework.utils.serializer_helpers import ReturnDict
 
 from common.api.curl import build_curl_command
 from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
@@ -71,8 +70,6 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         there is no query yet, show only the form instead of an error.
         """
         assert renderer_context is not None
-        if isinstance(data, ReturnDict):
-            data = dict(data)  # otherwise REST framework would render the output serializer as the form
         request, response = renderer_context["request"], renderer_context["response"]
         query_serializer_class = getattr(renderer_context["view"], "query_serializer_class", None)
         if query_serializer_class is not None and request.method == "GET":
