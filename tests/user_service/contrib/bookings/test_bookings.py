@@ -194,7 +194,7 @@ def test_invalid_bookings_are_rejected(api_request: Any, book: Any, busy_hours: 
         "eve@example.org",
         "mal@example.org",
     ]
-    assert_problem(book("a%20b", hour(10)), 400, "booking_id: Use up to 100 ASCII letters", code="invalid")
+    assert_problem(book("a%20b", hour(10)), 400, "booking_id: Use up to 100 printable ASCII", code="invalid")
     assert_problem(book("one", hour(10), title=""), 400, code="invalid")
     many = [f"{number}@example.org" for number in range(251)]
     assert book("one", hour(10), *many).status_code == 400
@@ -526,7 +526,7 @@ def test_past_booking_can_be_corrected_for_thirty_days(api_request: Any, book: A
         (SEMINAR | {"until": "2031-04-15"}, "until: The last date must be after the start, by at most 366 days."),
         (SEMINAR | {"skipped": ["2030-03-04"]}, "skipped: The first meeting is on this date. Choose a later start."),
         (SEMINAR | {"repeat": "monthly", "start": "2030-03-29T10:00", "end": "2030-03-29T11:00"}, "start: Not every"),
-        ({"booking": "a b"}, "booking: Use up to 100 ASCII letters"),
+        ({"booking": "a b"}, "booking: Use up to 100 printable ASCII"),
     ],
 )
 def test_invalid_series_are_rejected(api_request: Any, book: Any, fields: Any, message: str) -> None:
