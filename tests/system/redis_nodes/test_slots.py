@@ -28,11 +28,12 @@ def test_no_request_fails_while_a_slot_moves(cluster: Cluster, how: str) -> None
     cluster.wait_until_healthy()
     names = (f"{how}-{number}" for number in range(4000))
     with Service("user-service", None, **cluster.env, REDIS_REPLICAS="1") as users:
+        eventually(users.is_healthy, "a connection to the cluster")
         emails = [factories.create_user(users.url, name) for name in names if is_in_the_slot(factories.email(name))]
-        run_sequentially = [Request("GET", f"/users/{email}") for email in emails]
-        at_once = [Request("POST", "/users/availability/query", {"emails": emails})]
+        single_reads = [Request("GET", f"/users/{email}") for email in emails]
+        batch_reads = [Request("POST", "/users/availability/query", {"emails": emails})]
         pages = [Request("GET", "/users?limit=100")]
-        with Load(users.url, run_sequentially, at_once, pages, is_chosen=is_in_the_slot).running() as load:
+        with Load(users.url, single_reads, batch_reads, pages, is_chosen=is_in_the_slot).running() as load:
             for _ in range(COUNT):
                 wait_for_writes(load)
                 source = cluster.master_of(FAILING_BUCKET)
