@@ -18,7 +18,7 @@ def site_context(request: HttpRequest) -> dict[str, Any]:
     - `language`: selects the formats of dates and times. Scripts read it from the `lang` attribute of the page.
     """
     pages = {name: links.get_page_url(request, name) for name in settings.PAGES}
-    pages["login"] = links.LOGIN_PATH if settings.PAGES and not settings.IS_OPEN else ""
+    pages["login"] = "" if settings.IS_OPEN else links.LOGIN_PATH
     return {
         "pages": pages,
         "preview_image_url": request.build_absolute_uri(static("common/preview.png")),

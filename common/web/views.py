@@ -19,8 +19,9 @@ from django.views.generic import TemplateView
 from rest_framework.exceptions import APIException, PermissionDenied
 
 from common.api.exceptions import DeniedForEveryAccount, ServiceUnavailable, flatten_errors, get_retry_after
+from common.middleware import CSP_SELF, set_security_headers
 from common.web.i18n import activate_language, translate_message
-from common.web.links import LOGIN_PATH, NEXT_PARAM
+from common.web.links import LOGIN_PATH, NEXT_PARAM, get_public_origins
 
 CSRF_FAILURE_MESSAGE = gettext_lazy(
     "This form is too old, or did not come from this site. Reload the page, then send it again."
@@ -75,6 +76,15 @@ def _redirect_to_login(request: HttpRequest) -> HttpResponse:
     if request.method == "POST":
         next_url += "#kept"  # after the login, the page's script restores the form from the draft that it has saved
     return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: next_url})}")
+
+
+def render_cross_service_form(
+    request: HttpRequest, template_name: str, context: dict[str, Any], status: int
+) -> HttpResponse:
+    """Render a page whose form may redirect to another service: browsers apply CSP `form-action` to redirects too."""
+    response = render(request, template_name, context, status=status)
+    set_security_headers(response, forms=" ".join([CSP_SELF, *get_public_origins(request)]))
+    return response
 
 
 def format_exception(exc: APIException) -> str:

@@ -22,7 +22,7 @@ from tests.support.servers import ROOT, Service
 
 GRID = [[int(day < 5 and 9 <= hour < 12) for hour in range(24)] for day in range(7)]
 ANN, BOB = "ann@example.org", "bob@example.org"
-OPTIONAL_PATHS = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login")
+OPTIONAL_PATHS = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login/tokens")
 PACKAGES = ("common", *map(config.package_name, config.SERVICES))
 LONG = pytest.mark.long
 SERVICE_TEST_PACKAGES = ["access", "availability_service", "common", "suggestion_service", "user_service"]

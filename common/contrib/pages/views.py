@@ -1,4 +1,4 @@
-"""The base view of the pages "Find a time" and "Heat map", and helpers for rendering forms."""
+"""The base view of the pages "Find a time" and "Heat map"."""
 
 from collections.abc import Mapping
 from http import HTTPStatus
@@ -6,7 +6,6 @@ from typing import Any, ClassVar
 from urllib.parse import urlencode, urljoin
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
-from django.shortcuts import render
 
 from common.api.exceptions import APIProblem, get_retry_after
 from common.contrib.pages.queries import (
@@ -16,9 +15,8 @@ from common.contrib.pages.queries import (
     build_query_string,
     encode_params,
 )
-from common.middleware import CSP_SELF, set_security_headers
 from common.scheduling.models import AvailabilityQuery
-from common.web.links import NEXT_PARAM, get_page_url, get_public_origins
+from common.web.links import NEXT_PARAM, get_page_url
 from common.web.views import PageView, format_exception
 
 MIN_MEETING_SIZE = 2
@@ -120,12 +118,3 @@ def build_invitation_url(request: HttpRequest, query_string: str, emails: list[s
     if len(emails) == 1:
         params["email"] = emails[0]
     return f"{urljoin(base_url, week_url)}?{urlencode(params)}"
-
-
-def render_cross_service_form(
-    request: HttpRequest, template_name: str, context: dict[str, Any], status: int
-) -> HttpResponse:
-    """Render a page whose form may redirect to another service: browsers apply CSP `form-action` to redirects too."""
-    response = render(request, template_name, context, status=status)
-    set_security_headers(response, forms=" ".join([CSP_SELF, *get_public_origins(request)]))
-    return response

@@ -1,45 +1,25 @@
-"""Login with a token, and the session that it starts."""
+"""The pages under a session, and what they add to the login."""
 
 import html
 import re
-from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from urllib.parse import quote
 
-import django_redis
 import pytest
 import requests
 import time_machine
-from django.test import Client, RequestFactory
+from django.test import Client
 
 from common.api import authentication
-from common.views import LoginRedirectView
-from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
-from tests.support.login import OTHER_ORIGIN, SAME_ORIGIN, submit_form
-from tests.support.pages import FormReader
-from tests.support.problems import assert_problem
-from tests.support.servers import HOST, Service, free_port
+from tests.support.access import ANN, BOB, ROOT, APIRequest
+from tests.support.login import log_in, submit_form
+from tests.support.servers import Service
 from tests.support.stub_server import closed_port
 from user_service.access.services.tokens import issue_token, start_session
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims
-
-Browser = Callable[[str], Client]
-
-
-@pytest.fixture
-def browser() -> Browser:
-    """Log in with a token, and return the browser."""
-
-    def log_in(token: str) -> Client:
-        browser = Client(enforce_csrf_checks=True)
-        response = submit_form(browser, "/login", token=token)
-        assert response.status_code == 302, response.content
-        return browser
-
-    return log_in
 
 
 def test_login_returns_to_the_page_that_needed_it(ann: str) -> None:
@@ -52,94 +32,6 @@ def test_login_returns_to_the_page_that_needed_it(ann: str) -> None:
 
     assert (back.status_code, back["Location"]) == (302, next_url)
     assert browser.get(next_url).status_code == 200
-
-
-def test_session_cookie_is_a_token_hidden_from_scripts(ann: str, browser: Browser) -> None:
-    cookie = browser(ann).cookies[authentication.SESSION_COOKIE]
-
-    assert cookie.value != ann
-    assert re.fullmatch(r"w2m_\w{36}", cookie.value)
-    assert (cookie["httponly"], cookie["samesite"], cookie["path"], cookie["domain"]) == (True, "Lax", "/", "")
-    assert not cookie["secure"]
-    assert 0 < cookie["max-age"] <= 86_400  # no longer than the token
-
-
-def test_cookie_is_secure_over_https(ann: str, users: Service) -> None:
-    secure = {"X-Forwarded-Proto": "https"}
-    with requests.Session() as session:
-        page = session.get(f"{users.url}/login", headers=secure, timeout=30)
-        match = re.search(r'name="csrfmiddlewaretoken" value="(\w+)"', page.text)
-        assert match
-        host = users.url.removeprefix("http://")
-        headers = secure | {"Origin": f"https://{host}", "Referer": f"https://{host}/login"}
-        fields = {"csrfmiddlewaretoken": match[1], "token": ann}
-        response = session.post(f"{users.url}/login", fields, headers=headers, timeout=30, allow_redirects=False)
-
-    assert response.status_code == 302, response.text
-    assert "Secure" in response.headers["Set-Cookie"]
-
-
-@pytest.mark.parametrize("token", ["nonsense", "w2m_nonsense", "x" * 5000, "a.b.c", "é"])
-def test_invalid_token_starts_no_session(token: str) -> None:
-    browser = Client(enforce_csrf_checks=True)
-
-    response = submit_form(browser, "/login", token=token)
-
-    assert response.status_code == 401
-    assert authentication.SESSION_COOKIE not in browser.cookies
-    assert token not in response.content.decode()
-    assert not list(django_redis.get_redis_connection().scan_iter("token*"))
-
-
-def test_too_many_logins_return_429(ann: str, settings: Any) -> None:
-    settings.RATE_PER_MINUTE = 1
-    browser = Client(enforce_csrf_checks=True)
-    while (rejected := submit_form(browser, "/login", token=ann)).status_code == 302:
-        pass
-
-    assert rejected.status_code == 429
-    assert 1 <= int(rejected["Retry-After"]) <= 60
-    assert "Try again in" in rejected.content.decode()
-
-
-@pytest.mark.long
-def test_login_without_redis_returns_503(ann: str) -> None:
-    with Service("user-service", REDIS_URL=f"redis://{HOST}:{free_port()}") as service:
-        session = requests.Session()
-        token = FormReader(session.get(f"{service.url}/login", timeout=30).text).fields["csrfmiddlewaretoken"]
-        form = {"csrfmiddlewaretoken": token, "token": ann}
-        rejected = session.post(f"{service.url}/login", form, headers={"Origin": service.url}, timeout=30)
-
-    assert rejected.status_code == 503
-    assert rejected.headers["Retry-After"] == "1"
-    assert "Redis cannot be reached." in rejected.text
-
-
-@pytest.mark.parametrize(
-    "next_url",
-    ["//evil.example", "https://evil.example/", r"\\evil.example", "javascript:alert(1)", "http:evil"],
-)
-def test_login_does_not_lead_to_other_sites(next_url: str, ann: str) -> None:
-    browser = Client(enforce_csrf_checks=True)
-
-    assert submit_form(browser, f"/login?next={quote(next_url)}", token=ann)["Location"] == "/start"
-
-
-@pytest.mark.parametrize(
-    ("next_url", "location"),
-    [
-        ("http://find.example.org:8003/find?a=1", "http://find.example.org:8003/find?a=1"),
-        ("http://find.example.org/find", "/start"),
-        ("http://find.example.org:8003.evil.example/", "/start"),
-    ],
-)
-def test_login_returns_to_known_services_only(next_url: str, location: str, ann: str, settings: Any) -> None:
-    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "http://find.example.org:8003"}
-
-    assert (
-        submit_form(Client(enforce_csrf_checks=True), f"/login?next={quote(next_url)}", token=ann)["Location"]
-        == location
-    )
 
 
 def test_other_services_redirect_to_the_login_of_user_service(system: dict[str, Service]) -> None:
@@ -156,118 +48,8 @@ def test_other_services_redirect_to_the_login_of_user_service(system: dict[str, 
     )
 
 
-def test_login_returns_to_the_public_url_of_a_service(settings: Any) -> None:
-    settings.SERVICE_NAME = "suggestion-service"
-    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {
-        "user-service": "http://users.example.org", "suggestion-service": "http://find.example.org",
-    }  # fmt: skip
-
-    redirect = LoginRedirectView.as_view()(RequestFactory().get("/login?next=%2Ffind%3Fa%3D1"))
-
-    back = quote("http://find.example.org/find?a=1", safe="")
-    assert redirect["Location"] == f"http://users.example.org/login?next={back}"
-
-
-@pytest.mark.parametrize(
-    ("query", "is_requested"), [("", False), ("?next=%2Fweek", True), ("?next=%2F%2Fevil.example", False)]
-)
-def test_login_page_links_to_the_requested_page(query: str, is_requested: bool, ann: str, browser: Browser) -> None:
-    stranger, logged_in = (client.get(f"/login{query}").content.decode() for client in (Client(), browser(ann)))
-
-    assert ("Please log in to see this page." in stranger) == is_requested
-    assert ('<a class="button" href="/week">Continue</a>' in logged_in) == is_requested
-    assert f"You are {ANN}." in logged_in
-    assert "evil" not in stranger + logged_in
-
-
-def test_missing_login_url_names_the_setting(settings: Any) -> None:
-    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"user-service": ""}
-
-    response = LoginRedirectView.as_view()(RequestFactory().get("/login"))
-
-    assert response.status_code == 404
-    assert "USER_SERVICE_PUBLIC_URL" in response.content.decode()
-
-
-def test_session_has_the_scopes_of_its_token(create_token: CreateToken, ann: str, browser: Browser) -> None:
-    session = browser(create_token(ANN, "self"))
-
-    assert session.get("/me").json()["scopes"] == ["self"]
-    assert_problem(session.get(f"/users/availability?email={ANN}"), 403)
-
-
-def test_session_ends_with_its_token_and_with_its_user(
-    ann: str, bob: str, root: str, api_request: APIRequest, browser: Browser
-) -> None:
-    ann_browser, bob_browser = browser(ann), browser(bob)
-    (token,) = [item for item in api_request("GET", "/tokens", ann).json()["results"] if not item["is_session"]]
-
-    assert api_request("DELETE", f"/tokens/{token['id']}", ann).status_code == 204
-    assert api_request("DELETE", f"/users/{BOB}", root).status_code == 204
-
-    for session in (ann_browser, bob_browser):
-        assert session.get("/me").status_code == 401
-        assert session.get("/week")["Location"].startswith("/login")
-    redis = django_redis.get_redis_connection()
-    assert all(redis.ttl(key) > 0 for key in redis.scan_iter("token*"))
-
-
-def test_logout_ends_the_session_and_keeps_the_token(ann: str, browser: Browser) -> None:
-    session = browser(ann)
-    cookie_value = session.cookies[authentication.SESSION_COOKIE].value
-
-    response = submit_form(session, "/logout", "/login")
-
-    assert (response.status_code, response["Location"]) == (302, "/login")
-    assert session.cookies[authentication.SESSION_COOKIE].value == ""
-    assert Client().get("/me", headers={"Cookie": f"{authentication.SESSION_COOKIE}={cookie_value}"}).status_code == 401
-    assert Client().get("/me", headers={"Authorization": f"Bearer {ann}"}).status_code == 200
-
-
-@pytest.mark.parametrize(
-    ("headers", "status"),
-    [
-        ({"Origin": SAME_ORIGIN}, 200),
-        ({"Sec-Fetch-Site": "same-origin"}, 200),
-        ({"Sec-Fetch-Site": "none"}, 200),
-        ({}, 403),
-        ({"Origin": OTHER_ORIGIN}, 403),
-        ({"Origin": OTHER_ORIGIN, "Sec-Fetch-Site": "same-origin"}, 403),
-        ({"Origin": "null"}, 403),
-        ({"Origin": "http://evil.example"}, 403),
-        ({"Origin": ""}, 403),
-        ({"Sec-Fetch-Site": "same-site"}, 403),
-        ({"Sec-Fetch-Site": "cross-site"}, 403),
-    ],
-)
-@pytest.mark.parametrize("method", ["PATCH", "DELETE"])
-def test_changes_under_a_session_must_come_from_this_site(
-    method: str, headers: dict[str, str], status: int, ann: str, browser: Browser
-) -> None:
-    session = browser(ann)
-
-    response = session.generic(method, f"/users/{ANN}", '{"name": "Anna"}', "application/json", headers=headers)
-
-    if status == 403:
-        assert_problem(response, 403)
-        assert session.get(f"/users/{ANN}").json()["name"] == "Ann"
-    else:
-        assert response.status_code in (200, 204)
-
-
-def test_authorization_header_wins_over_the_session(ann: str, bob: str, browser: Browser) -> None:
-    session = browser(ann)
-
-    assert session.get("/me", headers={"Authorization": f"Bearer {bob}"}).json()["email"] == BOB
-    assert_problem(session.get("/me", headers={"Authorization": "Bearer nonsense"}), 401)
-    changed = session.patch(
-        f"/users/{BOB}", {"name": "Rob"}, "application/json", headers={"Authorization": f"Bearer {bob}"}
-    )
-    assert changed.status_code == 200
-
-
-def test_only_administrators_see_the_weeks_of_others(ann: str, bob: str, root: str, browser: Browser) -> None:
-    ann_browser, admin_browser = browser(ann), browser(root)
+def test_only_administrators_see_the_weeks_of_others(ann: str, bob: str, root: str) -> None:
+    ann_browser, admin_browser = log_in(ann), log_in(root)
 
     assert ann_browser.get("/week")["Location"] == f"/week/{ANN}"
     assert ann_browser.get(f"/week/{ANN}").status_code == 200
@@ -277,16 +59,9 @@ def test_only_administrators_see_the_weeks_of_others(ann: str, bob: str, root: s
     assert admin_browser.get(f"/week/{BOB}").status_code == 200
 
 
-def test_form_for_a_new_token_lists_the_scopes(ann: str, browser: Browser) -> None:
-    page = browser(ann).get("/tokens", headers={"Accept": "text/html"}).content.decode()
-
-    assert "What the token allows: any of self, freebusy:read, " in page
-    assert "Default: self, freebusy:read." in page
-
-
-def test_only_administrators_can_look_up_weeks(ann: str, root: str, browser: Browser) -> None:
+def test_only_administrators_can_look_up_weeks(ann: str, root: str) -> None:
     offered = []
-    for session in (browser(ann), browser(root)):
+    for session in (log_in(ann), log_in(root)):
         response = submit_form(session, "/week", "/login", email="no email", name="Eve", timezone="UTC")
         assert response.status_code == 400
         offered.append("Been here before?" in response.content.decode())
@@ -294,8 +69,8 @@ def test_only_administrators_can_look_up_weeks(ann: str, root: str, browser: Bro
     assert offered == [False, True]
 
 
-def test_users_cannot_change_the_week_of_others(ann: str, bob: str, browser: Browser) -> None:
-    session = browser(ann)
+def test_users_cannot_change_the_week_of_others(ann: str, bob: str) -> None:
+    session = log_in(ann)
 
     response = submit_form(session, f"/week/{BOB}", f"/week/{ANN}", name="Changed", timezone="UTC", hours=["0.1"])
 
@@ -303,32 +78,13 @@ def test_users_cannot_change_the_week_of_others(ann: str, bob: str, browser: Bro
     assert Client().get(f"/users/{BOB}", headers={"Authorization": f"Bearer {bob}"}).json()["name"] == "Bob"
 
 
-def test_users_change_their_week_without_scripts(ann: str, browser: Browser) -> None:
-    session = browser(ann)
+def test_users_change_their_week_without_scripts(ann: str) -> None:
+    session = log_in(ann)
 
     response = submit_form(session, f"/week/{ANN}", name="Anna", timezone="UTC", hours=["0.1"])
 
     assert response.status_code == 302
     assert session.get(f"/users/{ANN}").json()["name"] == "Anna"
-
-
-def test_pages_are_not_cached(ann: str, browser: Browser) -> None:
-    session = browser(ann)
-
-    for path in ("/login", "/me", "/tokens"):
-        assert session.get(path)["Cache-Control"] == "no-store"
-
-
-def test_browsable_api_works_under_a_session(ann: str, browser: Browser) -> None:
-    session = browser(ann)
-    page = {"Accept": "text/html"}
-
-    assert ANN in session.get(f"/users/{ANN}", headers=page).content.decode()
-    stranger = Client().get(f"/users/{ANN}", headers=page)
-    assert stranger.status_code == 401
-    assert (
-        f'You are not logged in. <a href="/login?next=%2Fusers%2F{quote(ANN, safe="")}">' in stranger.content.decode()
-    )
 
 
 def log_in_at_provider(email: str) -> str:
@@ -370,12 +126,10 @@ def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(api_reque
 
 
 @pytest.mark.parametrize("forget", [True, False])
-def test_logout_forgets_the_events_of_the_browser_on_demand(
-    api_request: APIRequest, ann: str, browser: Browser, *, forget: bool
-) -> None:
+def test_logout_forgets_the_events_of_the_browser_on_demand(api_request: APIRequest, ann: str, *, forget: bool) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
     pages = [api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/") for _ in range(2)]
-    ann_browser = browser(ann)
+    ann_browser = log_in(ann)
     for page in pages:
         ann_browser.get(page)
     assert ann_browser.get("/start").text.count(">Lunch") == 2
@@ -397,15 +151,8 @@ def test_pages_that_depend_on_the_visitor_are_in_no_shared_cache(path: str) -> N
     assert "Cookie" in page["Vary"]
 
 
-def test_responses_to_a_token_or_a_session_are_in_no_shared_cache(api_request: Any, ann: str) -> None:
-    session = {"Cookie": f"{authentication.SESSION_COOKIE}={ann}"}
-
-    for response in (api_request("GET", f"/users/{ANN}", ann), api_request("GET", f"/users/{ANN}", **session)):
-        assert (response.status_code, response["Cache-Control"]) == (200, "private")
-
-
 @pytest.mark.parametrize("language", ["de", "fr", "es"])
-def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, browser: Browser, settings: Any) -> None:
+def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, settings: Any) -> None:
     settings.OIDC_CLIENT_ID = "w2meet"
 
     def get_texts(client: Client, path: str, language: str) -> set[str]:
@@ -414,7 +161,7 @@ def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, brows
         texts = re.findall(r">([^<>]*[a-z]{2}[^<>]*)<", response.content.decode().partition("<body>")[2])
         return {html.unescape(text).strip(" .…") for text in texts}
 
-    stranger, logged_in = Client(), browser(ann)
+    stranger, logged_in = Client(), log_in(ann)
     stranger.cookies[services.PROMPT_COOKIE] = "1"
     pages = [(stranger, "/login"), (stranger, "/login/provider"), (stranger, "/login/callback")]
     with closed_port() as settings.OIDC_ISSUER:

@@ -13,7 +13,7 @@ from user_service.access.models import Caller, Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope, validate_grant
 from user_service.access.services.tokens import issue_token
-from user_service.contrib.pages.forms.auth import TokenCreateForm
+from user_service.contrib.pages.forms.tokens import TokenCreateForm
 from user_service.store import tokens as token_store
 
 

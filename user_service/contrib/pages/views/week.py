@@ -9,9 +9,8 @@ from django.utils.translation import gettext
 
 from common.api.exceptions import PreconditionFailed
 from common.contrib.pages.cookies import delete_visitor_email, get_visitor_email, set_visitor_email
-from common.contrib.pages.views import render_cross_service_form
 from common.web.links import get_next_url
-from common.web.views import PageView
+from common.web.views import PageView, render_cross_service_form
 from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
