@@ -29,6 +29,7 @@ EVENT_ID_PATTERN = "[0-9A-Za-z]{16}"  # case-insensitive
 
 _INTEGER_PATTERN = re.compile(r"[+-]?[0-9]{1,18}")
 _CONTROL_CHARACTERS = re.compile(r"[\x00-\x1f\x7f-\x9f]")
+_LINE_BREAK = re.compile("\r\n?|[\u2028\u2029]")
 # Explicit directional formatting (Unicode, UAX #9). Windows adds it to copied names.
 _BIDI_CONTROLS = re.compile("[\u202a-\u202e\u2066-\u2069]")
 _BLANK_CHARACTERS = re.compile(r"[\u115f\u1160\u2800\u3164\uffa0]")  # letters and symbols by category, but invisible
@@ -91,6 +92,20 @@ class TextField(serializers.CharField):
         return value
 
 
+class MultilineTextField(serializers.CharField):
+    """Text whose only control characters are tabs and line breaks. Each line break becomes a line feed."""
+
+    default_error_messages = {"unprintable": "Remove the control characters. Only line breaks and tabs are allowed."}
+
+    def to_internal_value(self, data: Any) -> str:
+        if not isinstance(data, str):
+            self.fail("invalid")
+        value = super().to_internal_value(_BIDI_CONTROLS.sub("", _LINE_BREAK.sub("\n", data)))
+        if set(_CONTROL_CHARACTERS.findall(value)) - {"\n", "\t"}:
+            self.fail("unprintable")
+        return value
+
+
 class ListField(serializers.ListField):
     """A list whose length is validated before its items. Validation stops after MAX_ERRORS errors."""
 
@@ -134,7 +149,8 @@ class TimeZoneField(serializers.CharField):
     """
 
     def __init__(self, *, allow_legacy_names: bool = False, **kwargs: Any) -> None:
-        super().__init__(help_text="An IANA time zone, such as Europe/Berlin.", **kwargs)
+        kwargs.setdefault("help_text", "An IANA time zone, such as Europe/Berlin.")
+        super().__init__(**kwargs)
         self.allow_legacy_names = allow_legacy_names
 
     def to_internal_value(self, data: Any) -> str:

@@ -35,7 +35,7 @@ def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer
 
 
 def build_bookings_feed(aggregates: Sequence[EventAggregate]) -> Calendar:
-    """Return a calendar to subscribe to. It has titles, places and times, but no attendees or links."""
+    """Return a calendar to subscribe to. It names no attendees, and links to no event."""
     meetings = [build_meeting(aggregate, description="") for aggregate in aggregates]
     components: list[Component] = []
     if timezone_names := {meeting.recurrence.timezone for meeting in meetings if meeting.recurrence}:

@@ -17,7 +17,8 @@ class BookingInput:
     """The validated fields of a booking.
 
     Attributes:
-        timezone: The time zone in which a series keeps its local time. Defaults to that of the attendees.
+        timezone: The time zone in which invitees who are not users read the time, and in which a series keeps its
+            local time. Defaults to that of the attendees.
         buffer: Minutes that the attendees need free before and after each meeting.
         invitees: The emails that get invitations and updates.
         if_free: Whether to reject the booking if an attendee is not free.
@@ -28,6 +29,8 @@ class BookingInput:
     attendees: Sequence[str]
     slot: Slot
     place: str | None = None
+    description: str | None = None
+    reply_to: str | None = None
     series: Series | None = None
     timezone: str | None = None
     buffer: int = 0

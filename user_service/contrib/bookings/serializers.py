@@ -16,8 +16,10 @@ from common.api.fields import (
     DateOrDateTimeField,
     EmailField,
     EmailListField,
+    MultilineTextField,
     QueryTimeZoneField,
     RFC3339Field,
+    TimeZoneField,
 )
 from common.api.schema import with_examples
 from common.api.serializers import Errors, IgnoredField, ImmutableField, ServiceSerializer, StrictSerializer
@@ -39,6 +41,8 @@ from user_service.contrib.events.serializers.schedule import (
 )
 from user_service.pagination import PageQuerySerializer
 from user_service.serializers.availability import BatchQuerySerializer
+
+DESCRIPTION_MAX_LENGTH = 2000
 
 _EXAMPLE_SLOT = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
 _EXAMPLE_BOOKING = {
@@ -65,9 +69,21 @@ def validate_invitees(emails: list[str]) -> None:
 class BookingFieldsSerializer(MeetingDetailsSerializer, SeriesFieldsSerializer):
     """The fields that requests and responses share, so that a response can be sent again."""
 
+    description = MultilineTextField(
+        required=False,
+        allow_null=True,
+        allow_blank=True,
+        max_length=DESCRIPTION_MAX_LENGTH,
+        style={"base_template": "textarea.html"},
+        help_text="Plain text for the invitation and the calendar file.",
+    )
     start = RFC3339Field()
     end = RFC3339Field()
-    timezone = QueryTimeZoneField(required=False)
+    timezone = TimeZoneField(
+        required=False,
+        help_text="An IANA name, such as Europe/Berlin. Invitees who are not users read the time in it, and a series "
+        "keeps its local time in it. Default: that of the attendees.",
+    )
     attendees = EmailListField(
         allow_empty=False,
         max_length=MAX_PARTICIPANTS,
@@ -80,6 +96,7 @@ class BookingFieldsSerializer(MeetingDetailsSerializer, SeriesFieldsSerializer):
         validators=[validate_invitees],
         help_text="Who gets an invitation and updates by email: attendees, or anyone else.",
     )
+    reply_to = EmailField(required=False, allow_null=True, help_text="The address for replies to the invitation.")
 
 
 @extend_schema_serializer(component_name="NewBooking")
@@ -112,6 +129,8 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
         return BookingInput(
             title=validated_data["title"],
             place=validated_data["place"],
+            description=validated_data.get("description") or None,
+            reply_to=validated_data.get("reply_to"),
             attendees=validated_data["attendees"],
             slot=to_slot(validated_data),
             series=to_series(validated_data),
@@ -127,18 +146,26 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
 class BookingSerializer(BookingFieldsSerializer):
     """A booking. It can be sent again as the body of a PUT request."""
 
+    id = serializers.CharField(help_text="The id in the path.")
+
     def to_representation(self, instance: EventAggregate) -> dict[str, Any]:
         """Render a single meeting in UTC, and a series in its own time zone."""
         event = instance.event
         assert event.slot, "a booking is always scheduled"
         data: dict[str, Any] = {
+            "id": self.context.get("booking_id", event.booking_id),  # earlier releases did not store it
             "title": event.title,
             "place": event.place,
             "attendees": list(instance.participants),
             "buffer": event.buffer,
         }
-        if event.subscribers:
-            data["invite"] = list(event.subscribers)
+        optional_fields = {
+            "description": event.description,
+            "invite": list(event.subscribers),
+            "reply_to": event.reply_to,
+            "timezone": event.invitation_timezone,
+        }
+        data.update({name: value for name, value in optional_fields.items() if value})
         if event.series is None:
             data.update(_serialize_utc_slot(event.slot))
             return data
@@ -158,7 +185,6 @@ class ListedBookingSerializer(BookingSerializer):
 
     def to_representation(self, instance: ListedBooking) -> dict[str, Any]:  # type: ignore[override]
         return {
-            "id": instance.aggregate.event.booking_id,
             **super().to_representation(instance.aggregate),
             "meetings": [_serialize_utc_slot(slot) for slot in instance.meetings],
         }

@@ -24,4 +24,5 @@ class ResponseFormSerializer(StrictSerializer):
 class PageBookingSerializer(BookingInputSerializer):
     """A booking in which every attendee is invited and has to be free."""
 
-    invite = if_free = booking = id = meetings = None  # type: ignore[assignment]  # removes the inherited fields
+    # None removes an inherited field.
+    invite = description = reply_to = if_free = booking = id = meetings = None  # type: ignore[assignment]

@@ -32,6 +32,7 @@ def test_put_creates_repeats_moves_and_updates_a_booking(api_request: Any, book:
     assert (first.status_code, again.status_code) == (201, 200)
     assert first["ETag"] == again["ETag"]
     assert again.json() == {
+        "id": "4711",
         "title": "Interview",
         "place": None,
         "attendees": [ANN, BEN],
@@ -372,7 +373,7 @@ def test_bookings_are_listed_in_chronological_order(api_request: Any, book: Any,
     [page] = list_bookings(api_request, f"attendees={ANN},{BEN}")
 
     assert [booking["id"] for booking in page] == ["early", "middle", "late"]
-    assert page[1] == {"id": "middle", **api_request("GET", "/bookings/middle").json(), "meetings": [hour(10)]}
+    assert page[1] == {**api_request("GET", "/bookings/middle").json(), "meetings": [hour(10)]}
     pages = list_bookings(
         api_request, f"attendees={ANN}&attendees={BEN}&limit=2&start=2030-01-07&timezone=Europe/Berlin"
     )
@@ -427,6 +428,7 @@ def test_booking_of_an_earlier_release_gets_its_id_without_a_new_version(api_req
     del stored["uid"], stored["booking"], stored["members"]
     redis.hset(key, "event", orjson.dumps(stored))
     assert list_bookings(api_request, f"attendees={ANN}")[0][0]["id"] is None
+    assert api_request("GET", "/bookings/one").json()["id"] == "one"
 
     assert book("one", hour(10), ANN)["ETag"] == tag
     assert list_bookings(api_request, f"attendees={ANN}")[0][0]["id"] == "one"

@@ -108,6 +108,9 @@ _EVENT_KEYS = {
     "earlier": "past_schedules",
     "deleted": "deleted_attendee_count",
     "declined": "declined_participants",
+    "description": "description",
+    "reply_to": "reply_to",
+    "shown_in": "invitation_timezone",
 }
 
 
@@ -147,6 +150,10 @@ class Event(EventFields):
         uid: The iCalendar UID of an API booking.
         booking_id: The id that the client chose for an API booking. Earlier releases stored neither this nor `uid`.
             `==` ignores both, so that adding them to such a booking does not create a new revision.
+        description: Plain text for the invitations and calendar files of an API booking.
+        reply_to: The address for replies to the invitations of an API booking.
+        invitation_timezone: The time zone that the client chose for a single API booking, which is stored in UTC.
+            Invitees who are not users read the time in it. For a series, they read it in `timezone`.
         subscribers: Maps the email addresses of organizers, or of the invitees of a booking, to the language in which
             they get notifications.
         response_thresholds: Maps email addresses to the number of responses at which they are notified.
@@ -169,6 +176,9 @@ class Event(EventFields):
     buffer: int | None = None
     uid: str | None = field(default=None, compare=False)
     booking_id: str | None = field(default=None, compare=False)
+    description: str | None = None
+    reply_to: str | None = None
+    invitation_timezone: str | None = None
     subscribers: Mapping[str, str] = field(default_factory=dict)
     response_thresholds: Mapping[str, int] = field(default_factory=dict)
     creator_id: str | None = None

@@ -52,6 +52,7 @@ from user_service.contrib.events.services.events import EventWithKey, get_hours_
 from user_service.fields import DateField, EndTimeField
 
 TITLE_MAX_LENGTH = 200
+PLACE_MAX_LENGTH = 2000  # the link to a video call can have several hundred characters
 MAX_DATES = 60
 MAX_EVENT_DAYS = 92  # from the first date to the last
 
@@ -92,7 +93,7 @@ class MeetingDetailsSerializer(ServiceSerializer):
 
     title = TextField(min_length=1, max_length=TITLE_MAX_LENGTH)
     place = TextField(
-        default=None, allow_null=True, max_length=TITLE_MAX_LENGTH, help_text="An address, a room, or a link."
+        default=None, allow_null=True, max_length=PLACE_MAX_LENGTH, help_text="An address, a room, or a link."
     )
 
 

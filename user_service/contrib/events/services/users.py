@@ -219,6 +219,7 @@ def _apply_change(
     new_event = replace(
         event,
         title=title,
+        reply_to=change.emails.get(event.reply_to, event.reply_to) if event.reply_to else None,
         required_names=tuple(sorted(new_names[name] for name in event.required_names if name in new_names)),
         subscribers=_replace_keys(event.subscribers, change.emails),
         response_thresholds=_replace_keys(event.response_thresholds, change.emails),

@@ -29,6 +29,7 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.serializers.events import (
     MAX_DATES,
+    PLACE_MAX_LENGTH,
     TITLE_MAX_LENGTH,
     EventCreateSerializer,
     EventUpdateSerializer,
@@ -70,7 +71,7 @@ class EventForm(SerializerForm):
     place = forms.CharField(
         label=gettext_lazy("Where?"),
         required=False,
-        max_length=TITLE_MAX_LENGTH,
+        max_length=PLACE_MAX_LENGTH,
         empty_value=None,
         widget=forms.TextInput({"dir": "auto", "placeholder": gettext_lazy("A room, an address or a link")}),
     )

@@ -24,6 +24,7 @@ from user_service.contrib.events.formatting import format_schedule
 from user_service.contrib.events.identifiers import generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
+from user_service.contrib.events.serializers.events import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.paths import event_path
@@ -99,6 +100,8 @@ class BookingCreateView(PageView):
             "meeting_time": format_schedule(event, tz, timezone.now(), get_page_language(self.request)),
             "participant_names": join_words([participant.name for participant in participants]),
             "form_data": self.request.POST or self.request.GET,
+            "title_max_length": TITLE_MAX_LENGTH,
+            "place_max_length": PLACE_MAX_LENGTH,
             "key": key,
             "sends_invitations": any(participant.notification_email for participant in participants),
             "conflict": conflict,

@@ -61,7 +61,7 @@ def test_weekday_event_expires_90_days_after_its_last_response(
         ({"title": ""}, ("title", "blank")),
         ({"title": "x" * 201}, ("title", "max_length")),
         ({"title": "lunch\n2"}, ("title", "unprintable")),
-        ({"place": "x" * 201}, ("place", "max_length")),
+        ({"place": "x" * 2001}, ("place", "max_length")),
         ({"timezone": "Berlin"}, ("timezone", "unknown_timezone")),
         ({"dates": None}, ("dates", "required")),
         ({"dates": []}, ("dates", "min_length")),
