@@ -20,6 +20,8 @@ from django.utils.html import format_html_join
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext, override
 
+from common.web.i18n import get_catalog_language
+
 PREFIX = "/static/"
 ROOT = Path(__file__).parents[1]
 
@@ -35,7 +37,7 @@ def iter_static_files(pattern: str = "*") -> Iterator[Path]:
 
 # A digest of the project's static files. Those of third-party packages get the default cache lifetime.
 _CONTENTS = (f"{file.relative_to(ROOT)}\n".encode() + file.read_bytes() for file in iter_static_files())
-VERSION = sha256(b"".join(_CONTENTS)).hexdigest()[:12]
+VERSION: str = sha256(b"".join(_CONTENTS)).hexdigest()[:12]
 
 
 @register.simple_tag
@@ -53,9 +55,13 @@ def inline(*names: str) -> SafeString:
 
 
 @register.simple_tag
-@cache
-def inline_texts(language: str) -> SafeString:
+def inline_texts() -> SafeString:
     """Inline the translations that our scripts use, except those that equal the English text."""
+    return _render_texts(get_catalog_language())
+
+
+@cache
+def _render_texts(language: str) -> SafeString:
     messages: set[str] = set()
     for script in iter_static_files("*.js"):
         messages.update(re.findall(r'gettext\("([^"]+)"', script.read_text(encoding="utf-8")))

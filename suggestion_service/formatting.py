@@ -11,7 +11,6 @@ from common.domain.group import Segment
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY, weekday_ordinal
 from common.scheduling.formatting import MAX_NAMES_IN_HEADING, format_attendees, join_names, to_datetime
 from common.web.formatting import format_date, format_time_of_day, format_weekday
-from common.web.i18n import BRITISH
 from suggestion_service.models import SeriesSummary, Suggestions
 
 MAX_DATES_SHOWN = 6
@@ -55,14 +54,14 @@ def format_alternative(alternative: Segment, suggestions: Suggestions, names: Ma
     return gettext("Without %(people)s") % {"people": format_attendees(missing, names)}
 
 
-def format_series_schedule(series: SeriesSummary, repeat: str, tz: ZoneInfo, language: str = BRITISH) -> str:
+def format_series_schedule(series: SeriesSummary, repeat: str, tz: ZoneInfo) -> str:
     """Return the days and times of a series, such as `Every second Tuesday, 15:00 to 16:00`."""
     start = to_datetime(series.first_meeting.start, tz)
     end = to_datetime(series.first_meeting.end, tz)
     return gettext(_SCHEDULES[repeat]) % {
         "day": format_weekday(f"{start:%A}"),
-        "start": format_time_of_day(start, language),
-        "end": format_time_of_day(end, language),
+        "start": format_time_of_day(start),
+        "end": format_time_of_day(end),
         "number": gettext(_ORDINALS[weekday_ordinal(start) - 1]),
     }
 
@@ -76,7 +75,7 @@ def format_series_attendance(series: SeriesSummary) -> str:
     return gettext("Everyone can come %(complete)s of %(count)s times.") % counts
 
 
-def format_local_times(series: SeriesSummary, query_tz: ZoneInfo, language: str = BRITISH) -> list[str]:
+def format_local_times(series: SeriesSummary, query_tz: ZoneInfo) -> list[str]:
     """Return the times of a series in each other time zone, such as `New York 09:00, from 12 Mar 10:00`."""
     lines = []
     for tz, starts in series.local_times.items():
@@ -84,9 +83,9 @@ def format_local_times(series: SeriesSummary, query_tz: ZoneInfo, language: str 
             continue
         first, *changes = (to_datetime(start, tz) for start in starts)
         city = tz.key.rpartition("/")[2].replace("_", " ")
-        parts = [f"{city} {format_time_of_day(first, language)}"]
+        parts = [f"{city} {format_time_of_day(first)}"]
         for change in changes:
-            values = {"day": format_date(change, language), "time": format_time_of_day(change, language)}
+            values = {"day": format_date(change), "time": format_time_of_day(change)}
             parts.append(gettext("from %(day)s %(time)s") % values)
         lines.append(", ".join(parts))
     return lines

@@ -13,7 +13,6 @@ from common.domain.sync_status import ANONYMOUS_PARTICIPANT, GroupSyncStatus
 from common.domain.timezones import format_rfc3339
 from common.scheduling.models import CommonTime
 from common.web.formatting import format_day, format_time_of_day, join_words
-from common.web.i18n import BRITISH
 
 MAX_NAMES_IN_HEADING = 4
 MAX_NAMES_IN_NOTES = 5
@@ -109,7 +108,7 @@ def list_partially_synced(calendars: GroupSyncStatus) -> list[str]:
     return ["someone" if email == ANONYMOUS_PARTICIPANT else email for email in calendars.partial]
 
 
-def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> list[str]:
+def format_calendar_notes(common_time: CommonTime) -> list[str]:
     """Return warnings about calendars whose busy time may be missing from the result."""
     calendars = common_time.calendars
     if calendars is None:
@@ -129,8 +128,8 @@ def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> l
             as_of, until = calendars.coverage.get(email, (None, None))
             values = {
                 "name": name,
-                "as_of": _format_time(as_of, tz, language),
-                "until": _format_time(until, tz, language),
+                "as_of": _format_time(as_of, tz),
+                "until": _format_time(until, tz),
             }
             sentences.append(gettext(note.named) % values)
         if len(emails) > max_names:
@@ -138,8 +137,8 @@ def format_calendar_notes(common_time: CommonTime, language: str = BRITISH) -> l
     return sentences
 
 
-def _format_time(minute: int | None, tz: ZoneInfo, language: str) -> str:
+def _format_time(minute: int | None, tz: ZoneInfo) -> str:
     if minute is None:
         return ""
     time = to_datetime(minute, tz)
-    return f"{format_day(time, language)} {time.year}, {format_time_of_day(time, language)}"
+    return f"{format_day(time)} {time.year}, {format_time_of_day(time)}"

@@ -7,7 +7,7 @@ from django.http import HttpRequest
 from django.templatetags.static import static
 
 from common.web import links
-from common.web.i18n import get_page_language
+from common.web.i18n import get_language_tag
 
 
 def site_context(request: HttpRequest) -> dict[str, Any]:
@@ -15,12 +15,12 @@ def site_context(request: HttpRequest) -> dict[str, Any]:
 
     - `pages`: the URL of each page by name, or "" if the page is not available.
     - `preview_image_url`: the Open Graph image that chat apps show next to a link.
-    - `language`: selects the formats of dates and times. Scripts read it from the `lang` attribute of the page.
+    - `language`: the `lang` attribute of the page, by which scripts format dates and times.
     """
     pages = {name: links.get_page_url(request, name) for name in settings.PAGES}
     pages["login"] = "" if settings.IS_OPEN else links.LOGIN_PATH
     return {
         "pages": pages,
         "preview_image_url": request.build_absolute_uri(static("common/preview.png")),
-        "language": get_page_language(request),
+        "language": get_language_tag(),
     }

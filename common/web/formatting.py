@@ -1,4 +1,4 @@
-"""Dates, times and lists in the conventions of a page's language: 13:00 or 1:00 PM, 7 Jan or Jan 7."""
+"""Dates, times and lists in the conventions of the active language: 13:00 or 1:00 PM, 7 Jan or Jan 7."""
 
 import re
 from collections.abc import Sequence
@@ -9,41 +9,41 @@ from django.utils.formats import date_format, time_format
 from django.utils.translation import gettext
 
 from common.domain.timezones import get_day_bounds, to_local
-from common.web.i18n import AMERICAN, AUSTRALIAN, BRITISH
+from common.web.i18n import AMERICAN, AUSTRALIAN, BRITISH, get_language_tag
 
 # strftime formats for the variants of English. Other languages use Django's formats.
 DAY_FORMATS = {BRITISH: "%a %-d %b", AMERICAN: "%a, %b %-d", AUSTRALIAN: "%a %-d %b"}
 TIME_FORMATS = {BRITISH: "%H:%M", AMERICAN: "%-I:%M %p", AUSTRALIAN: "%-I:%M %p"}
 
 
-def format_day(value: date, language: str = BRITISH) -> str:
+def format_day(value: date) -> str:
     """Format a date with its weekday, such as `Mon 7 Jan`."""
-    if language in DAY_FORMATS:
-        return value.strftime(DAY_FORMATS[language])
+    if english_format := DAY_FORMATS.get(get_language_tag()):
+        return value.strftime(english_format)
     return date_format(value, gettext("D j M"))
 
 
-def format_date(value: date, language: str = BRITISH) -> str:
+def format_date(value: date) -> str:
     """Format a date without its weekday, such as `7 Jan`."""
-    _weekday, _, day_and_month = format_day(value, language).partition(" ")
+    _weekday, _, day_and_month = format_day(value).partition(" ")
     return day_and_month
 
 
-def format_time_of_day(value: datetime, language: str = BRITISH) -> str:
+def format_time_of_day(value: datetime) -> str:
     """Format a time of day, such as `13:00`."""
-    if language in TIME_FORMATS:
-        return value.strftime(TIME_FORMATS[language])
+    if english_format := TIME_FORMATS.get(get_language_tag()):
+        return value.strftime(english_format)
     return time_format(value)
 
 
-def format_day_and_time(value: datetime, language: str = BRITISH) -> str:
+def format_day_and_time(value: datetime) -> str:
     """Format a date and a time, such as `Mon 7 Jan, 13:00`."""
-    return f"{format_day(value, language)}, {format_time_of_day(value, language)}"
+    return f"{format_day(value)}, {format_time_of_day(value)}"
 
 
-def format_hour(hour: int, language: str = BRITISH, minutes: int = 0) -> str:
+def format_hour(hour: int, minutes: int = 0) -> str:
     """Format the label of a table row, such as `13:00` or `1 PM`."""
-    if language not in (AMERICAN, AUSTRALIAN):
+    if get_language_tag() not in (AMERICAN, AUSTRALIAN):
         return f"{hour:02}:{minutes:02}"
     minutes_suffix = f":{minutes}" if minutes else ""
     period = "PM" if hour >= 12 else "AM"
@@ -55,13 +55,13 @@ def format_weekday(day: str) -> str:
     return gettext(day.capitalize())
 
 
-def format_slot(slot: tuple[int, int], tz: ZoneInfo, language: str = BRITISH) -> str:
+def format_slot(slot: tuple[int, int], tz: ZoneInfo) -> str:
     """Format a slot, such as `Tue 8 Jan, 12:00 to 13:00`, or `Tue 8 Jan` if it covers exactly one day."""
     start, end = (to_local(minute, tz) for minute in slot)
     if slot == get_day_bounds(start.date(), tz):
-        return format_day(start, language)
+        return format_day(start)
     format_end = format_time_of_day if end.date() == start.date() else format_day_and_time
-    labels = {"start": format_day_and_time(start, language), "end": format_end(end, language)}
+    labels = {"start": format_day_and_time(start), "end": format_end(end)}
     return gettext("%(start)s to %(end)s") % labels
 
 

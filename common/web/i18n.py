@@ -1,12 +1,22 @@
 """Language selection for pages, and translation of the API's English messages."""
 
 import re
+from collections.abc import Sequence
 from functools import cache
 
 import orjson
 from django.conf import settings
 from django.http import HttpRequest
-from django.utils.translation import get_language, get_language_from_request, gettext, override
+from django.utils.formats import get_format
+from django.utils.functional import lazy
+from django.utils.translation import (
+    get_language,
+    get_language_from_request,
+    get_supported_language_variant,
+    gettext,
+    override,
+    to_locale,
+)
 from django.views.i18n import JSONCatalog
 
 # The variants of English share one catalog, and differ only in the formats of dates and times.
@@ -34,17 +44,41 @@ _SUNDAY_LANGUAGE_TAG = re.compile(rf"({_SUNDAY_LANGUAGES}|[\w-]+-({_SUNDAY_REGIO
 
 
 def activate_language(request: HttpRequest) -> override:
-    """Return a context manager that activates the browser's language, if there is a catalog for it."""
-    return override(get_language_from_request(request))
+    """Return a context manager that activates the browser's language, or else its variant of English."""
+    language = get_language_from_request(request)
+    return activate_english(request) if language == settings.LANGUAGE_CODE else override(language)
 
 
-def get_page_language(request: HttpRequest) -> str:
-    """Return the active language. For English, return the variant that matches the browser's preferred language."""
-    language = get_language()
-    if language and language != settings.LANGUAGE_CODE:
-        return language
+def activate_english(request: HttpRequest) -> override:
+    """Return a context manager that activates the variant of English that matches the browser's preferred language."""
     preferred = request.headers.get("Accept-Language", "").partition(",")[0].partition(";")[0]
-    return _ENGLISH_VARIANTS.get(preferred.strip().lower(), BRITISH)
+    return override(_ENGLISH_VARIANTS.get(preferred.strip().lower(), BRITISH))
+
+
+def get_language_tag() -> str:
+    """Return the active language as it is stored and shown, such as `de` or `en-US`. Plain English is `en-GB`."""
+    language = get_language()
+    if not language or language == settings.LANGUAGE_CODE:
+        return BRITISH
+    return to_locale(language).replace("_", "-")
+
+
+def get_catalog_language() -> str:
+    """Return the entry of `settings.LANGUAGES` for the active language: `en` for every variant of English."""
+    return get_supported_language_variant(get_language() or settings.LANGUAGE_CODE)
+
+
+def get_input_formats_lazy(*names: str) -> Sequence[str]:
+    """Return `input_formats` for a form field, given the names of Django's format settings.
+
+    All variants of English get the same formats. Otherwise `01/02/2030` in a link would be 1 February for some
+    visitors and 2 January for others.
+    """
+
+    def get_formats() -> list[str]:
+        return [pattern for name in names for pattern in get_format(name, get_catalog_language())]
+
+    return lazy(get_formats, list)()
 
 
 def week_starts_on_sunday(request: HttpRequest) -> bool:
@@ -62,7 +96,7 @@ def translate_message(message: str) -> str:
 
 
 def _translate_sentence(sentence: str) -> str:
-    for msgid, pattern in _compile_message_patterns(get_language()).items():
+    for msgid, pattern in _compile_message_patterns(get_catalog_language()).items():
         if match := pattern.fullmatch(sentence):
             placeholders = re.findall(r"{(\w+)}", msgid)
             values = dict(zip(placeholders, match.groups(), strict=True))
@@ -71,7 +105,7 @@ def _translate_sentence(sentence: str) -> str:
 
 
 @cache
-def _compile_message_patterns(language: str | None) -> dict[str, re.Pattern[str]]:
+def _compile_message_patterns(language: str) -> dict[str, re.Pattern[str]]:
     """Return a pattern for each msgid with {placeholders}, the longest and thus most specific first.
 
     `language` must be the active language. It only serves as the cache key.

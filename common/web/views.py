@@ -1,6 +1,5 @@
 """The base view of the HTML pages, and their error pages."""
 
-from contextlib import nullcontext
 from http import HTTPStatus
 from typing import Any, ClassVar
 from urllib.parse import urlencode
@@ -20,7 +19,7 @@ from rest_framework.exceptions import APIException, PermissionDenied
 
 from common.api.exceptions import DeniedForEveryAccount, ServiceUnavailable, flatten_errors, get_retry_after
 from common.middleware import CSP_SELF, set_security_headers
-from common.web.i18n import activate_language, translate_message
+from common.web.i18n import activate_english, activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM, get_public_origins
 
 CSRF_FAILURE_MESSAGE = gettext_lazy(
@@ -46,7 +45,7 @@ class PageView(TemplateView):
 
     @method_decorator(gzip_page)
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        with activate_language(request) if self.is_translated else nullcontext():
+        with activate_language(request) if self.is_translated else activate_english(request):
             response = self._dispatch_with_error_page(request, *args, **kwargs)
             if isinstance(response, SimpleTemplateResponse):
                 response.render()  # while the language is still active

@@ -31,10 +31,10 @@ class Table(NamedTuple):
     rows: list[Row]
 
 
-def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
+def build_page_context(heatmap: Heatmap) -> dict[str, Any]:
     common_time = heatmap.common_time
     query, window, reason = common_time.query, common_time.query.window, common_time.empty_reason
-    days = grid.build_cells(heatmap, language)
+    days = grid.build_cells(heatmap)
     cells = list(chain.from_iterable(days))
     visible_hours = grid.compute_visible_hours(days)
     return {
@@ -45,7 +45,7 @@ def build_page_context(heatmap: Heatmap, language: str) -> dict[str, Any]:
         "last_day": to_local(window.end - 1, window.tz),
         "reason": formatting.format_empty_reason(reason) if reason else "",
         "blockers": formatting.format_blockers(common_time, common_time.names),
-        "calendar_notes": formatting.format_calendar_notes(common_time, language),
+        "calendar_notes": formatting.format_calendar_notes(common_time),
         "tables": [_build_table(week, visible_hours) for week in yield_often(grid.split_into_weeks(days))],
         # The map hides the early and late hours in which nobody is free. 0 means that it hides none on that side.
         "hidden_before": visible_hours.start,

@@ -14,7 +14,6 @@ from common.domain.yielding import yield_often
 from common.scheduling.formatting import get_display_names, to_datetime
 from common.scheduling.models import CommonTime
 from common.web.formatting import format_day, format_time_of_day
-from common.web.i18n import BRITISH
 
 MAX_LEVEL = 9
 WORKING_HOURS = frozenset(range(8, 18))  # displayed if nobody is ever available
@@ -75,8 +74,8 @@ class NameList(NamedTuple):
     omitted_count: int
 
 
-def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
-    """Return the cells of each day, with labels in `language`."""
+def build_cells(heatmap: Heatmap) -> Days:
+    """Return the cells of each day, with labels in the active language."""
     query = heatmap.common_time.query
     tz, attendee_count = query.window.tz, len(heatmap.common_time.attendee_index.emails)
     best_minutes, best_count = max((hour.quorum_minutes, hour.throughout.bit_count()) for hour in heatmap.hours)
@@ -86,17 +85,18 @@ def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
 
     anchors: dict[Hashable, str] = {}
     days = []
-    for _, hours_of_day in yield_often(groupby(heatmap.hours, key=lambda hour: to_local(hour.start, tz).date())):
+    for day, hours_of_day in yield_often(groupby(heatmap.hours, key=lambda hour: to_local(hour.start, tz).date())):
         hours = [(hour, to_datetime(hour.start, tz), to_datetime(hour.end, tz)) for hour in hours_of_day]
         # On the day of a DST change, an hour could otherwise be labeled "02:00 to 02:00".
         show_offset = len({time.utcoffset() for _, start, end in hours for time in (start, end)}) > 1
+        day_label = format_day(day)
         cells = []
         for hour, start, end in hours:
             free_count, partly_count = hour.throughout.bit_count(), hour.partly.bit_count()
             label_values = {
-                "day": format_day(start, language),
-                "start": _format_time(start, language, show_offset=show_offset),
-                "end": _format_time(end, language, show_offset=show_offset),
+                "day": day_label,
+                "start": _format_time(start, show_offset=show_offset),
+                "end": _format_time(end, show_offset=show_offset),
                 "free": free_count,
                 "people": attendee_count,
                 "partly": partly_count,
@@ -117,9 +117,9 @@ def build_cells(heatmap: Heatmap, language: str = BRITISH) -> Days:
     return days
 
 
-def _format_time(time: datetime, language: str, *, show_offset: bool) -> str:
+def _format_time(time: datetime, *, show_offset: bool) -> str:
     """`time` comes from `to_datetime`, so `%Z` formats its UTC offset, such as `UTC+01:00`."""
-    text = format_time_of_day(time, language)
+    text = format_time_of_day(time)
     return f"{text} ({time:%Z})" if show_offset else text
 
 

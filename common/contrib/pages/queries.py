@@ -16,6 +16,7 @@ from common.domain import timezones
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS, MAX_WINDOW_DAYS
 from common.scheduling.models import AvailabilityQuery
 from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer
+from common.web.i18n import get_input_formats_lazy
 
 MAX_QUERY_STRING_LENGTH = 32_000  # servers accept request lines of up to 64 kB
 INVALID_WINDOW_MESSAGE = gettext_noop(
@@ -60,6 +61,7 @@ class AvailabilityQueryForm(SerializerForm):
         label=gettext_lazy("Last day"),
         help_text=gettext_lazy("A week later if empty."),
         required=False,
+        input_formats=get_input_formats_lazy("DATE_INPUT_FORMATS"),
         widget=LastDayInput,
         validators=[MaxValueValidator(date(LAST_YEAR, 12, 31), f"No later than the year {LAST_YEAR}.")],
     )

@@ -1,4 +1,4 @@
-"""Filters that format dates, times and messages in the page's language, such as `{{ start|day:language }}`."""
+"""Filters that format dates, times and messages in the active language, such as `{{ start|day }}`."""
 
 import re
 

@@ -39,7 +39,6 @@ class Visitor(NamedTuple):
 
     email: str
     timezone: str
-    language: str
 
 
 class StartOption(NamedTuple):
@@ -73,20 +72,18 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "end": to_local(window.end, window.tz),
         "last_day": to_local(window.end - 1, window.tz),
         "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
-        "series_list": [
-            _build_series(form, suggestions, series, title, visitor.language) for series in suggestions.series
-        ],
+        "series_list": [_build_series(form, suggestions, series, title) for series in suggestions.series],
         "reason": format_empty_reason(reason, criteria.align) if reason else "",
         "blockers": format_blockers(common_time, names),
         "alternatives": [
             {
                 "difference": formatting.format_alternative(alternative, suggestions, names),
-                "start": format_day_and_time(to_local(alternative.start, window.tz), visitor.language),
+                "start": format_day_and_time(to_local(alternative.start, window.tz)),
                 "query_string": links.build_alternative_query_string(form, common_time, alternative),
             }
             for alternative in alternatives
         ],
-        "calendar_notes": format_calendar_notes(common_time, visitor.language),
+        "calendar_notes": format_calendar_notes(common_time),
     }
 
 
@@ -103,7 +100,7 @@ def _build_range(
 
     The links are for the selected start. A script updates them when the visitor picks another of the `starts`.
     """
-    common_time, criteria, language = suggestions.common_time, suggestions.criteria, visitor.language
+    common_time, criteria = suggestions.common_time, suggestions.criteria
     query, tz = common_time.query, common_time.query.window.tz
     start, end, present = time_range
     nearby = (start - DST_MARGIN_MINUTES, start, end, end + DST_MARGIN_MINUTES)
@@ -111,10 +108,10 @@ def _build_range(
 
     def format_minute(minute: int) -> str:
         time = to_datetime(minute, tz)
-        text = format_time_of_day(time, language)
+        text = format_time_of_day(time)
         return f"{text} ({time:%Z})" if show_offset else text  # a range could otherwise go "from 02:00 to 02:00"
 
-    first_day, last_day = format_day(to_local(start, tz), language), format_day(to_local(end, tz), language)
+    first_day, last_day = format_day(to_local(start, tz)), format_day(to_local(end, tz))
     all_starts = range(start, end - criteria.duration + 1, _compute_step(criteria))
     starts, selected_start = _choose_starts(form, all_starts, criteria.duration, best=start)
     selected_end = selected_start + criteria.duration
@@ -168,8 +165,8 @@ def _format_visitor_time(time_range: Segment, query: ResolvedQuery, visitor: Vis
     if not visitor.timezone:
         return ""
     interval = time_range.start, time_range.end
-    visitor_time = format_slot(interval, timezones.get_timezone(visitor.timezone), visitor.language)
-    return "" if visitor_time == format_slot(interval, query.window.tz, visitor.language) else visitor_time
+    visitor_time = format_slot(interval, timezones.get_timezone(visitor.timezone))
+    return "" if visitor_time == format_slot(interval, query.window.tz) else visitor_time
 
 
 def _list_missing(common_time: CommonTime, present: int) -> list[str]:
@@ -181,9 +178,7 @@ def _list_missing(common_time: CommonTime, present: int) -> list[str]:
     ]
 
 
-def _build_series(
-    form: FindForm, suggestions: Suggestions, best: SeriesSuggestion, title: str, language: str
-) -> dict[str, Any]:
+def _build_series(form: FindForm, suggestions: Suggestions, best: SeriesSuggestion, title: str) -> dict[str, Any]:
     """Return the context for the best series of a day, with the other starts that suit the same attendees."""
     common_time, criteria = suggestions.common_time, suggestions.criteria
     query, repeat = common_time.query, criteria.repeat
@@ -196,8 +191,8 @@ def _build_series(
 
     def build_option(minute: int) -> StartOption:
         shifted = replace(series, first_meeting=series_by_start[minute].meetings[0])
-        heading = formatting.format_series_schedule(shifted, repeat, tz, language)
-        label = format_time_of_day(to_datetime(minute, tz), language)
+        heading = formatting.format_series_schedule(shifted, repeat, tz)
+        label = format_time_of_day(to_datetime(minute, tz))
         return StartOption(format_rfc3339(minute, tz), label, minute == selected_start, heading)
 
     start = format_rfc3339(series.first_meeting.start, tz)
@@ -213,13 +208,13 @@ def _build_series(
     includes_required = set(query.attendees) <= set(attendees)
     absentees = list(get_display_names(series.absences, common_time.names).items())[:MAX_ABSENTEES_SHOWN]
     return {
-        "schedule": formatting.format_series_schedule(series, repeat, tz, language),
+        "schedule": formatting.format_series_schedule(series, repeat, tz),
         "starts": [build_option(minute) for minute in starts],
         "attendance": formatting.format_series_attendance(series),
         "is_complete": series.complete_count == series.meetings_count,
-        "absences": [_build_absence(form, query, series, absentee, language) for absentee in absentees],
-        "skipped": _build_date_links(form, query, series.skipped, language),
-        "local_times": formatting.format_local_times(series, tz, language),
+        "absences": [_build_absence(form, query, series, absentee) for absentee in absentees],
+        "skipped": _build_date_links(form, query, series.skipped),
+        "local_times": formatting.format_local_times(series, tz),
         # `first_meeting` keeps identifying this series even if its rank changes.
         "calendar_url": links.build_calendar_url(
             form, query, window.start, window.end, title=title, first_meeting=start
@@ -230,7 +225,7 @@ def _build_series(
 
 
 def _build_absence(
-    form: FindForm, query: ResolvedQuery, series: SeriesSummary, absentee: tuple[str, str], language: str
+    form: FindForm, query: ResolvedQuery, series: SeriesSummary, absentee: tuple[str, str]
 ) -> dict[str, Any]:
     """Return the dates that an attendee misses. For a required one who misses all, link to a second series instead."""
     email, name = absentee
@@ -238,14 +233,12 @@ def _build_absence(
     if len(days) == series.meetings_count and email in query.attendees:
         return {"name": name, "second_series_query_string": links.build_second_series_query_string(form, query, email)}
     omitted_count = max(len(days) - formatting.MAX_DATES_SHOWN, 0)
-    return {"name": name, "dates": _build_date_links(form, query, days, language), "omitted_count": omitted_count}
+    return {"name": name, "dates": _build_date_links(form, query, days), "omitted_count": omitted_count}
 
 
-def _build_date_links(
-    form: FindForm, query: ResolvedQuery, days: Sequence[date], language: str
-) -> list[tuple[str, str]]:
+def _build_date_links(form: FindForm, query: ResolvedQuery, days: Sequence[date]) -> list[tuple[str, str]]:
     """Return the first few dates as text, each with the query string of a search in its week."""
     return [
-        (format_date(day, language), links.build_week_query_string(form, query, day))
+        (format_date(day), links.build_week_query_string(form, query, day))
         for day in days[: formatting.MAX_DATES_SHOWN]
     ]

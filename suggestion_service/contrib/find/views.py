@@ -12,7 +12,6 @@ from common.contrib.pages.fields import split_addresses
 from common.contrib.pages.views import AvailabilityQueryView
 from common.middleware import set_security_headers
 from common.scheduling.models import AvailabilityQuery
-from common.web.i18n import get_page_language
 from common.web.links import get_page_url, get_public_origins
 from suggestion_service.contrib.find.context import Visitor, build_result_context
 from suggestion_service.contrib.find.forms import FindForm
@@ -64,9 +63,7 @@ class FindView(AvailabilityQueryView):
 
     def get_result_context(self, form: FindForm, query: AvailabilityQuery) -> dict[str, Any]:
         suggestions = suggest_meetings(replace(query, include_names=True), form.criteria)
-        visitor = Visitor(
-            self._get_visitor_email(), get_visitor_timezone(self.request), get_page_language(self.request)
-        )
+        visitor = Visitor(self._get_visitor_email(), get_visitor_timezone(self.request))
         return build_result_context(form, suggestions, visitor)
 
     def _get_visitor_email(self) -> str:

@@ -13,7 +13,6 @@ from common.domain import timezones, week
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.domain.timezones import DAY_MINUTES, format_rfc3339, to_local
 from common.web.formatting import format_day, format_slot, format_weekday, join_words
-from common.web.i18n import BRITISH
 from user_service.contrib.events.models import Event, EventAggregate, Slot, from_epoch_minutes
 
 MAX_ITEMS_SHOWN = 4  # dates or names in a list
@@ -33,16 +32,16 @@ class SeriesDate(NamedTuple):
     value: str
 
 
-def format_days(event: Event, language: str = BRITISH) -> str:
+def format_days(event: Event) -> str:
     """Return the dates or weekdays, such as `Tue 8 Jan or Wed 9 Jan`."""
     if not event.dates:
         return join_words([format_weekday(week.DAYS[weekday]) for weekday in event.weekdays], gettext("or"))
     if len(event.dates) <= MAX_ITEMS_SHOWN:
-        return join_words([format_day(day, language).replace(",", "") for day in event.dates], gettext("or"))
+        return join_words([format_day(day).replace(",", "") for day in event.dates], gettext("or"))
     return gettext("%(count)s days from %(first)s to %(last)s") % {
         "count": len(event.dates),
-        "first": format_day(event.dates[0], language),
-        "last": format_day(event.dates[-1], language),
+        "first": format_day(event.dates[0]),
+        "last": format_day(event.dates[-1]),
     }
 
 
@@ -54,41 +53,41 @@ def format_truncated_list(items: Sequence[str]) -> str:
     return join_words([*items[:MAX_ITEMS_SHOWN], gettext("%(count)s more") % {"count": hidden_count}])
 
 
-def format_schedule(event: Event, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> str:
+def format_schedule(event: Event, tz: ZoneInfo, now: datetime) -> str:
     """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00, then every week until Tue 26 Mar`, or ""."""
     meeting = event.next_meeting(now)
-    time = format_slot(meeting, tz, language) if meeting else ""
+    time = format_slot(meeting, tz) if meeting else ""
     if event.series is None:
         return time
     last_start, _ = event.meetings[-1]
-    last_day = format_day(to_local(last_start, tz), language)
+    last_day = format_day(to_local(last_start, tz))
     return gettext(_SERIES_FORMATS[event.series.repeat]) % {"time": time, "day": last_day}
 
 
-def get_upcoming_dates(event: Event, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> list[SeriesDate]:
+def get_upcoming_dates(event: Event, tz: ZoneInfo, now: datetime) -> list[SeriesDate]:
     """Return the upcoming dates of a scheduled event, including skipped ones."""
     meetings = set(event.meetings)
     return [
-        SeriesDate(format_day(to_local(start, tz), language), (start, end) in meetings, day.isoformat())
+        SeriesDate(format_day(to_local(start, tz)), (start, end) in meetings, day.isoformat())
         for day, (start, end) in event.all_occurrences.items()
         if from_epoch_minutes(end) > now
     ]
 
 
-def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> list[str]:
+def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime) -> list[str]:
     """Return a line for the skipped dates, and one for each date on which the local time in `tz` changes."""
     lines = []
-    skipped = [day.label for day in get_upcoming_dates(event, tz, now, language) if not day.has_meeting]
+    skipped = [day.label for day in get_upcoming_dates(event, tz, now) if not day.has_meeting]
     if skipped:
         lines.append(gettext("No meeting on %(days)s") % {"days": format_truncated_list(skipped)})
     for previous, meeting in pairwise(event.upcoming_meetings(now)):
         is_same_time = to_local(previous[0], tz).time() == to_local(meeting[0], tz).time()
         if not is_same_time and not event.all_day_date(meeting):
-            lines.append(gettext("From %(time)s") % {"time": format_slot(meeting, tz, language)})
+            lines.append(gettext("From %(time)s") % {"time": format_slot(meeting, tz)})
     return lines
 
 
-def format_absences(aggregate: EventAggregate, tz: ZoneInfo, now: datetime, language: str = BRITISH) -> list[str]:
+def format_absences(aggregate: EventAggregate, tz: ZoneInfo, now: datetime) -> list[str]:
     """Return a line for each upcoming meeting that someone declined, such as `Without Ben and Cleo: Tue 15 Jan`."""
     absences = {
         participant.name: {day.isoformat() for day in participant.absences}
@@ -98,7 +97,7 @@ def format_absences(aggregate: EventAggregate, tz: ZoneInfo, now: datetime, lang
     if not absences:
         return []
     lines = []
-    for day in get_upcoming_dates(aggregate.event, tz, now, language):
+    for day in get_upcoming_dates(aggregate.event, tz, now):
         names = [name for name, declined_dates in absences.items() if day.value in declined_dates]
         if names and day.has_meeting:
             lines.append(gettext("Without %(names)s: %(dates)s") % {"names": join_words(names), "dates": day.label})

@@ -10,7 +10,7 @@ A day is an ISO date or the name of a weekday. A span is a start and an end, in 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time
-from functools import lru_cache
+from functools import cache
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -135,10 +135,13 @@ def find_typical_week(tzs: Collection[ZoneInfo], today: date) -> date:
     return next_monday.date()
 
 
-def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now: datetime, language: str) -> Grid:
+def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now: datetime) -> Grid:
     """Lay out the hours of the event that have not passed yet."""
     offered = _to_local_hours(event, _get_remaining_intervals(event, span, tz, now), tz)
     first_hour = _compute_first_hour(offered)
+
+    # Many cells share a label. These caches last for one grid, because the labels depend on the active language.
+    build_column, format_start = cache(_build_column), cache(_format_start)
 
     cells: dict[tuple[int, str], Cell] = {}
     row_hours = get_row_hours(event)
@@ -146,17 +149,18 @@ def build_grid(event: Event, span: Span, tz: ZoneInfo, selection: Selection, now
         for hour in row_hours:
             if quarters := get_hour_quarters(day_quarters, hour):
                 column_day = day if hour >= first_hour else _previous_day(day)
-                cells[hour, column_day] = _build_cell(day, hour, quarters, selection, language)
+                time_label = "" if hour == ALL_DAY_ROW else format_start(hour, quarters)
+                cells[hour, column_day] = _build_cell(build_column(day), time_label, hour, quarters, selection)
 
     days = sorted({day for _, day in cells}, key=week.DAYS.index if event.weekdays else None)
     shown_hours = _encode_shown_hours(event, tz, days, first_hour)
-    columns = [_build_column(day, language)._replace(shown_hours=shown_hours[day]) for day in days]
+    columns = [build_column(day)._replace(shown_hours=shown_hours[day]) for day in days]
 
     rows: list[Row] = YieldingList()
     for hour in sorted({hour for hour, _ in cells}, key=lambda hour: (hour - first_hour) % week.HOURS_PER_DAY):
         row_cells = [cells.get((hour, day)) for day in days]
         earliest_quarters = max(cell.quarters for cell in row_cells if cell)  # the first quarter is the highest bit
-        rows.append(Row(_format_start(hour, earliest_quarters, language), row_cells))
+        rows.append(Row(format_start(hour, earliest_quarters), row_cells))
 
     return Grid(columns, rows, first_hour, hidden_values=encode_selection(event, selection, exclude=offered))
 
@@ -281,28 +285,26 @@ def _compute_first_hour(offered: Hours) -> int:
     return 0
 
 
-@lru_cache(maxsize=4096)
-def _build_column(day: str, language: str) -> Column:
+def _build_column(day: str) -> Column:
     if day in week.DAYS:
         return Column(day, format_weekday(day), "")
     parsed = date.fromisoformat(day)
-    return Column(day, format_weekday(week.DAYS[parsed.weekday()]), format_date(parsed, language))
+    return Column(day, format_weekday(week.DAYS[parsed.weekday()]), format_date(parsed))
 
 
-def _build_cell(day: str, hour: int, quarters: int, selection: Selection, language: str) -> Cell:
-    column = _build_column(day, language)
-    time_label = "" if hour == ALL_DAY_ROW else _format_start(hour, quarters, language)
+def _build_cell(column: Column, time_label: str, hour: int, quarters: int, selection: Selection) -> Cell:
+    day = column.day
     label = " ".join(filter(None, [column.weekday_label, column.date_label, time_label]))
     is_selected = bool(get_hour_quarters(selection.hours.get(day, 0), hour) & quarters)
     return Cell(encode_cell(day, hour, quarters, selection), label, quarters, is_selected)
 
 
-def _format_start(hour: int, quarters: int, language: str) -> str:
+def _format_start(hour: int, quarters: int) -> str:
     """Return when the first of these quarters begins, such as `18:30`."""
     if hour == ALL_DAY_ROW:
         return gettext("All day")
     skipped_quarters = QUARTERS_PER_HOUR - quarters.bit_length()
-    return format_hour(hour, language, skipped_quarters * week.QUARTER_MINUTES)
+    return format_hour(hour, skipped_quarters * week.QUARTER_MINUTES)
 
 
 def _to_day_key(event: Event, day: date) -> str:

@@ -14,6 +14,7 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.audit import add_request_object
 from common.domain.timezones import DEFAULT_TIMEZONE
+from common.web.i18n import get_language_tag
 from user_service import exceptions
 from user_service.access.models import Caller
 from user_service.contrib.bookings.models import BookingInput
@@ -36,9 +37,7 @@ from user_service.contrib.notifications.services import subscriptions
 from user_service.store import users
 
 
-def build_booking(
-    booking: BookingInput, *, caller: Caller, visitor_email: str, key: str, language: str
-) -> EventAggregate:
+def build_booking(booking: BookingInput, *, caller: Caller, visitor_email: str, key: str) -> EventAggregate:
     """Return the booking without saving it. Its id derives from the organizer's `key`, so a retry gets the same id.
 
     A logged-in caller always takes part. Without logins, `visitor_email` identifies the organizer among the attendees.
@@ -51,7 +50,7 @@ def build_booking(
     """
     now = timezone.now()
     emails = {*booking.attendees, caller.email} if caller.email else set(booking.attendees)
-    participants = _build_participants(caller, emails, language, now)
+    participants = _build_participants(caller, emails, now)
     organizer_email = caller.email or visitor_email
     for name, participant in participants.items():
         if participant.email == organizer_email:
@@ -94,7 +93,7 @@ def save_booking(booking: EventAggregate) -> None:
     update_if_free(event.id, edit, buffer=event.buffer or 0, default=EventAggregate(event))
 
 
-def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -> None:
+def invite(event_id: str, email: str, *, caller: Caller | None) -> None:
     """Add a user to a booking. Does nothing for a poll, to which participants respond themselves.
 
     Raises:
@@ -109,14 +108,14 @@ def invite(event_id: str, email: str, *, caller: Caller | None, language: str) -
         if not aggregate.event.is_booking or any(participant.email == email for participant in participants.values()):
             return aggregate
         declined_names = [name for name, declined in aggregate.declined_participants.items() if declined.email != email]
-        added = _build_participants(caller, [email], language, now, taken_names=[*participants, *declined_names])
+        added = _build_participants(caller, [email], now, taken_names=[*participants, *declined_names])
         return replace(aggregate, participants={**participants, **added})
 
     update_if_free(event_id, add_participant, buffer=event_store.get(event_id).event.buffer or 0)
 
 
 def _build_participants(
-    caller: Caller | None, emails: Collection[str], language: str, now: datetime, taken_names: Collection[str] = ()
+    caller: Caller | None, emails: Collection[str], now: datetime, taken_names: Collection[str] = ()
 ) -> dict[str, Participant]:
     """Return a participant for each user, by a unique normalized name."""
     bookable_users, unknown_emails = get_bookable_users(caller, emails)
@@ -134,7 +133,7 @@ def _build_participants(
             email=user.email,
             user_id=user_id,
             notification_email=user.email if subscriptions.is_available() else "",
-            language=language,
+            language=get_language_tag(),
         )
     return participants
 

@@ -9,9 +9,10 @@ from pathlib import Path
 import pytest
 from django.utils.translation import override
 
+from common.contrib.pages.queries import AvailabilityQueryForm
 from common.web import messages
 from common.web.formatting import format_day
-from common.web.i18n import translate_message
+from common.web.i18n import get_language_tag, translate_message
 from tests import texts
 
 LANGUAGES = sorted(folder.name for folder in texts.LOCALE_DIR.iterdir())
@@ -90,4 +91,24 @@ def test_api_messages_are_translated_sentence_by_sentence() -> None:
 def test_french_months_are_abbreviated_as_in_browsers() -> None:
     """Scripts format other dates on the same page."""
     with override("fr"):
-        assert [format_day(date(2030, month, 4), "fr") for month in (1, 2)] == ["ven. 4 janv.", "lun. 4 févr."]
+        assert [format_day(date(2030, month, 4)) for month in (1, 2)] == ["ven. 4 janv.", "lun. 4 févr."]
+
+
+@pytest.mark.parametrize(
+    ("language", "tag", "day"),
+    [
+        (None, "en-GB", "Mon 7 Jan"),
+        ("en", "en-GB", "Mon 7 Jan"),
+        ("en-US", "en-US", "Mon, Jan 7"),
+        ("de", "de", "Mo., 7. Jan."),
+    ],
+)
+def test_dates_follow_the_active_language(language: str | None, tag: str, day: str) -> None:
+    with override(language):
+        assert (get_language_tag(), format_day(date(2030, 1, 7))) == (tag, day)
+
+
+@pytest.mark.parametrize("language", ["en-GB", "en-US", "en-AU"])
+def test_all_variants_of_english_parse_a_date_alike(language: str) -> None:
+    with override(language):
+        assert AvailabilityQueryForm.base_fields["last_day"].clean("01/02/2030") == date(2030, 1, 2)

@@ -11,6 +11,7 @@ from django.utils.translation import gettext, ngettext, override
 
 from common.domain import timezones
 from common.web.formatting import format_day
+from common.web.i18n import get_language_tag
 from user_service.contrib.events.formatting import format_absences, get_upcoming_dates
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
@@ -59,9 +60,9 @@ class ActivityBuilder:
         if self.event.slot:
             for email, language in get_organizer_languages(self.aggregate).items():
                 with override(language):
-                    notifications.update(self._build_withdrawals(email, language))
-                    notifications.update(self._build_absences(email, language))
-                    notifications.update(self._build_deletions(email, language))
+                    notifications.update(self._build_withdrawals(email))
+                    notifications.update(self._build_absences(email))
+                    notifications.update(self._build_deletions(email))
         if self.event.state(self.now) is EventState.OPEN:
             notifications.update(self._build_new_dates())
         return notifications
@@ -73,12 +74,12 @@ class ActivityBuilder:
             if key in self.log:  # keep it even if the count has dropped, so that it is not repeated when it rises again
                 yield key, self.log[key]
             elif len(self.aggregate.participants) >= count:
-                language = self.aggregate.recipients[email]
-                with override(language):
+                with override(self.aggregate.recipients[email]):
                     text = ngettext("%(count)s person has answered", "%(count)s people have answered", count)
-                yield key, self._build_notification(language, [text % {"count": count}])
+                    notification = self._build_notification([text % {"count": count}])
+                yield key, notification
 
-    def _build_withdrawals(self, email: str, language: str) -> Iterator[_Entry]:
+    def _build_withdrawals(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each participant who has declined the meeting, or has undone that."""
         declined_names = {participant.name for participant in self.event.declined_participants}
         for name in self.event.withdrawn_names:
@@ -93,19 +94,19 @@ class ActivityBuilder:
             if logged and logged.is_attending == is_attending:
                 yield key, logged
             elif not is_attending:
-                yield key, self._build_notification(language, [gettext("Can’t come any more:") + f" {name}"])
+                yield key, self._build_notification([gettext("Can’t come any more:") + f" {name}"])
             elif logged:  # an undo is only reported if the decline was
                 text = gettext("Can come after all: %(name)s") % {"name": name}
-                yield key, self._build_notification(language, [text], is_attending=True)
+                yield key, self._build_notification([text], is_attending=True)
 
-    def _build_deletions(self, email: str, language: str) -> Iterator[_Entry]:
+    def _build_deletions(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
         if count := self.event.deleted_attendee_count:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
             text = gettext("An attendee or a room was deleted, and is no longer part of this meeting.")
-            yield key, self.log.get(key) or self._build_notification(language, [text])
+            yield key, self.log.get(key) or self._build_notification([text])
 
-    def _build_absences(self, email: str, language: str) -> Iterator[_Entry]:
+    def _build_absences(self, email: str) -> Iterator[_Entry]:
         """Send an organizer all absences from a series whenever one is added or undone.
 
         The organizer's own absences are omitted, because they update their invitation instead.
@@ -118,7 +119,7 @@ class ActivityBuilder:
             for name, participant in self.aggregate.participants.items()
             if participant.notification_email != email
         }
-        absences, undo_lines = self._compare_absences(others, reported, language)
+        absences, undo_lines = self._compare_absences(others, reported)
         new_absences = absences - reported
 
         if not new_absences and not undo_lines:
@@ -128,20 +129,20 @@ class ActivityBuilder:
             return
 
         tz = timezones.get_timezone(self.event.timezone)
-        lines = [*undo_lines, *format_absences(replace(self.aggregate, participants=others), tz, self.now, language)]
+        lines = [*undo_lines, *format_absences(replace(self.aggregate, participants=others), tz, self.now)]
         # An entry from an earlier release has no `absences`, so compare its text. That is only a fallback, because the
         # text also changes with the language.
         if logged and logged.absences is None and _contains_lines(logged, lines):
             yield key, logged
         else:
-            yield key, self._build_notification(language, lines, absences=absences)
+            yield key, self._build_notification(lines, absences=absences)
 
     def _compare_absences(
-        self, participants: Mapping[str, Participant], reported: Absences, language: str
+        self, participants: Mapping[str, Participant], reported: Absences
     ) -> tuple[Absences, list[str]]:
         """Return the upcoming absences of these participants, and a line for each reported one that was undone."""
         tz = timezones.get_timezone(self.event.timezone)
-        upcoming_dates = get_upcoming_dates(self.event, tz, self.now, language)
+        upcoming_dates = get_upcoming_dates(self.event, tz, self.now)
         labels_by_date = {upcoming.value: upcoming.label for upcoming in upcoming_dates if upcoming.has_meeting}
         starts_by_date = {day.isoformat(): start for day, (start, _) in self.event.all_occurrences.items()}
 
@@ -165,28 +166,28 @@ class ActivityBuilder:
             participant = self.aggregate.participants[name]
             if not participant.notification_email:
                 continue
-            language = participant.language
             seen_hours, _ = participant.resolve_seen_hours(self.event)
-            with override(language):
+            with override(participant.language):
                 text = gettext("There are new days or hours. Until you answer for them, you count as not free then.")
-                new_days = [format_day(day, language) for day in self.event.dates if str(day) not in seen_hours]
-            lines = [text, *new_days]
+                new_days = [format_day(day) for day in self.event.dates if str(day) not in seen_hours]
+                lines = [text, *new_days]
+                notification = self._build_notification(lines)
             key = NotificationKey(NotificationKind.NEW_DATES, participant.notification_email, participant.name)
             logged = self.log.get(key)
             if logged and _contains_lines(logged, lines):
                 yield key, logged
             else:
-                yield key, self._build_notification(language, lines)
+                yield key, notification
 
     def _build_notification(
-        self, language: str, lines: Sequence[str], *, is_attending: bool = False, absences: Absences | None = None
+        self, lines: Sequence[str], *, is_attending: bool = False, absences: Absences | None = None
     ) -> Notification:
         return Notification(
             uid=self.event.id,
             end=self.expiry_minute,
             title=self.event.title,
             sequence=self.aggregate.sequence,
-            language=language,
+            language=get_language_tag(),
             text="\n".join(lines),
             link=self.event_url,
             is_attending=is_attending,

@@ -4,11 +4,13 @@ import time
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import date
-from functools import cache, cached_property, partial
+from functools import cached_property
 
 from django.utils import timezone
+from django.utils.translation import override
 
 from common.domain import timezones
+from common.web.i18n import get_language_tag
 from user_service.contrib.events.ical import build_meeting, get_uid
 from user_service.contrib.events.models import (
     Event,
@@ -121,15 +123,17 @@ class _InvitationBuilder:
         self.aggregate = aggregate
         self.event = aggregate.event
         self.user_timezones = _get_user_timezones(aggregate)
-        self.format_time = cache(partial(format_meeting_time, aggregate.event))
+        self.time_texts: dict[tuple[str, str], str] = {}  # by time zone and language, which many recipients share
 
     def build_all(self) -> Iterator[tuple[NotificationKey, Notification]]:
         for email, language in self.aggregate.recipients.items():
             key = NotificationKey(NotificationKind.INVITATION, email)
-            if invitation := self._build(email, language, self.log.get(key)):
+            with override(language):
+                invitation = self._build(email, self.log.get(key))
+            if invitation:
                 yield key, invitation
 
-    def _build(self, email: str, language: str, previous: Notification | None) -> Notification | None:
+    def _build(self, email: str, previous: Notification | None) -> Notification | None:
         participants = self._get_participants(email)
         recipient_event = self.event.without_dates(_get_shared_absences(participants))
         if not recipient_event.slot:  # the recipient has declined every date
@@ -145,22 +149,28 @@ class _InvitationBuilder:
             return replace(invitation, is_sent=True)
 
         timezone_name = self._get_timezone(email, participants)
-        text = self.format_time(timezone_name, language)
+        text = self._format_time(timezone_name)
         change_summary = ""
         if delivered:
             summary_timezone = invitation.all_day_timezone or timezone_name
-            change_summary = format_changes(delivered, invitation.details, text, summary_timezone, language)
+            change_summary = format_changes(delivered, invitation.details, text, summary_timezone)
         return replace(
             invitation,
             # SEQUENCE is derived from the time, and the previous one may be from a server whose clock is ahead.
             sequence=max(invitation.sequence, previous.sequence + 1) if previous else invitation.sequence,
-            language=language,
+            language=get_language_tag(),
             text=text,
             previous_details=delivered,
             change_summary=change_summary,
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
             is_attending=self._is_attending(participants, recipient_event),
         )
+
+    def _format_time(self, timezone_name: str) -> str:
+        key = (timezone_name, get_language_tag())
+        if key not in self.time_texts:
+            self.time_texts[key] = format_meeting_time(self.event, timezone_name)
+        return self.time_texts[key]
 
     def _get_participants(self, email: str) -> dict[str, Participant]:
         """Return the participants whose notifications go to this address. Several may share one.

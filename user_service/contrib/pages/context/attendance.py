@@ -30,9 +30,7 @@ class AttendeeRow(NamedTuple):
     later_dates: list[DateRow]
 
 
-def build_attendance_context(
-    aggregate: EventAggregate, email: str, language: str, accepted_date: str = ""
-) -> dict[str, Any]:
+def build_attendance_context(aggregate: EventAggregate, email: str, accepted_date: str = "") -> dict[str, Any]:
     """Return the meeting as the recipient `email` sees it. Organizers cannot decline: they cancel or reschedule.
 
     `accepted_date` is the ISO date of a series that the recipient has just accepted again. Its row stays visible.
@@ -47,7 +45,7 @@ def build_attendance_context(
     if event.upcoming_meetings(timezone.now()):
         for participant in participants:
             if participant in declined or not event.is_organized_by(participant):
-                dates = _build_date_rows(event, participant, timezone_name, language)
+                dates = _build_date_rows(event, participant, timezone_name)
                 attendees.append(
                     AttendeeRow(
                         participant.name, participant in declined, dates[:EXPANDED_DATES], dates[EXPANDED_DATES:]
@@ -57,7 +55,7 @@ def build_attendance_context(
     return {
         "title": event.title,
         "event": event,
-        "meeting_time": format_meeting_time(event, timezone_name, language) if event.slot else "",
+        "meeting_time": format_meeting_time(event, timezone_name) if event.slot else "",
         "attendees": attendees,
         "has_declined": bool(attendees) and all(attendee.has_declined for attendee in attendees),
         "show_later_dates": any(row.is_declined or row.value == accepted_date for row in later_dates),
@@ -65,13 +63,13 @@ def build_attendance_context(
     }
 
 
-def _build_date_rows(event: Event, participant: Participant, timezone_name: str, language: str) -> list[DateRow]:
+def _build_date_rows(event: Event, participant: Participant, timezone_name: str) -> list[DateRow]:
     if not (event.slot and event.series):
         return []
     tz = timezones.get_timezone(event.timezone if event.all_day_date(event.slot) else timezone_name)
     declined_dates = {day.isoformat() for day in participant.absences}
     return [
         DateRow(day.label, day.value, day.value in declined_dates)
-        for day in get_upcoming_dates(event, tz, timezone.now(), language)
+        for day in get_upcoming_dates(event, tz, timezone.now())
         if day.has_meeting
     ]

@@ -9,7 +9,7 @@ from urllib.parse import urlencode, urljoin
 
 from django.http import HttpRequest
 from django.utils import timezone
-from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext
 
 from common import ical
 from common.contrib.pages import links
@@ -20,7 +20,7 @@ from common.domain.recurrence import WEEKLY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, format_rfc3339, from_local, to_local
 from common.domain.window import MAX_SERIES_DAYS
 from common.web.formatting import format_day_and_time
-from common.web.i18n import get_page_language
+from common.web.i18n import get_catalog_language
 from common.web.links import get_public_url
 from user_service.contrib.events.formatting import (
     SeriesDate,
@@ -86,14 +86,13 @@ class EventPageContext:
         self.tz = form_state.tz
         self.participant = form_state.participant
         self.now = timezone.now()
-        self.language = get_page_language(request)
         self.is_organizer = credentials.is_organizer(self.event)
         self.is_editing_other = self.is_organizer and "person" in request.GET
         self.is_logged_in = bool(credentials.caller and credentials.caller.email)
         self.logged_in_participant = Credentials(caller=credentials.caller).get_own_participant(aggregate)
         self.event_url = build_event_url(self.event, request)
         self.span = grid.compute_span(aggregate, self.tz, self.now)
-        self.grid = grid.build_grid(self.event, self.span, self.tz, form_state.selection, self.now, self.language)
+        self.grid = grid.build_grid(self.event, self.span, self.tz, form_state.selection, self.now)
 
     def build(self) -> dict[str, Any]:
         event = self.event
@@ -136,9 +135,9 @@ class EventPageContext:
         deadline = ""
         if event.closes_at:
             deadline_tz = timezones.get_timezone(visitor_timezone) if event.is_all_day else self.tz
-            deadline = format_day_and_time(to_local(event.closes_at, deadline_tz), self.language)
+            deadline = format_day_and_time(to_local(event.closes_at, deadline_tz))
         return {
-            "days": format_days(event, self.language),
+            "days": format_days(event),
             "duration": format_duration(event.duration),
             "deadline": deadline,
             "other_timezone": "" if is_same_time else other_timezone,
@@ -176,7 +175,7 @@ class EventPageContext:
     def _build_participants_context(self) -> dict[str, Any]:
         """Who has responded, who has to respond again, and who cannot attend."""
         aggregate = self.aggregate
-        rows = build_participant_rows(aggregate, self.credentials, self.tz, self.now, self.language)
+        rows = build_participant_rows(aggregate, self.credentials, self.tz, self.now)
         outdated_names = [row.name for row in rows if row.is_outdated and not row.is_visitor]
         shown_name = self.participant.name if self.participant else None
         declined_visitor = None if self.participant else self.credentials.get_own_declined_participant(aggregate)
@@ -193,7 +192,7 @@ class EventPageContext:
             "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
             "declined_visitor": declined_visitor,
             "withdrawn_names": withdrawn_names if self.is_organizer else [],
-            "absences": format_absences(aggregate, self.tz, self.now, self.language) if self.is_organizer else [],
+            "absences": format_absences(aggregate, self.tz, self.now) if self.is_organizer else [],
         }
 
     def _build_personal_link_context(self) -> dict[str, Any]:
@@ -219,7 +218,7 @@ class EventPageContext:
         takes_part = bool(self.participant) or self.is_organizer or may_be_attendee
         others = [other for other in self.aggregate.participants.values() if other != self.participant]
         is_everyone_emailed = is_email_enabled and bool(others) and all(other.notification_email for other in others)
-        feed_query = urlencode({"format": ical.FORMAT, "language": get_language()})
+        feed_query = urlencode({"format": ical.FORMAT, "language": get_catalog_language()})
         feed_url = urljoin(self.event_url, f"/events/{self.event.id}?{feed_query}")
         return {
             "is_email_enabled": is_email_enabled,
@@ -229,7 +228,7 @@ class EventPageContext:
         }
 
     def _build_schedule_summary(self) -> ScheduleSummary | None:
-        event, now, language = self.event, self.now, self.language
+        event, now = self.event, self.now
         if event.slot is None:
             return None
         event_tz = timezones.get_timezone(event.timezone)
@@ -244,9 +243,9 @@ class EventPageContext:
             start, end = (EPOCH + minute * MINUTE for minute in event.slot)
             headline = gettext("%(title)s: %(time)s (%(zone)s time)")
 
-        event_time = format_schedule(event, event_tz, now, language)
+        event_time = format_schedule(event, event_tz, now)
         share_lines = [headline % {"title": event.title, "time": event_time, "zone": event.timezone}]
-        share_lines += format_series_exceptions(event, event_tz, now, language)
+        share_lines += format_series_exceptions(event, event_tz, now)
         if event.place:
             share_lines.append(event.place)
 
@@ -254,10 +253,10 @@ class EventPageContext:
         if not event.series:  # such a link cannot skip dates
             google_url = links.build_google_calendar_url(event.title, start, end, self.event_url, event.place or "")
         return ScheduleSummary(
-            time=format_schedule(event, tz, now, language),
+            time=format_schedule(event, tz, now),
             is_all_day=all_day_date is not None,
-            exceptions=format_series_exceptions(event, tz, now, language),
-            upcoming_dates=get_upcoming_dates(event, tz, now, language),
+            exceptions=format_series_exceptions(event, tz, now),
+            upcoming_dates=get_upcoming_dates(event, tz, now),
             share_text="\n".join(share_lines),
             google_calendar_url=google_url,
         )

@@ -23,7 +23,7 @@ class OverrideRange:
     availability_label: str
 
 
-def build_override_ranges(overrides: Overrides, language: str) -> list[OverrideRange]:
+def build_override_ranges(overrides: Overrides) -> list[OverrideRange]:
     """Group the overrides into as few ranges as possible, in chronological order."""
     ranges = []
     for consecutive_dates in group_consecutive_dates(overrides):
@@ -39,7 +39,7 @@ def build_override_ranges(overrides: Overrides, language: str) -> list[OverrideR
                     first=first,
                     last=last,
                     day_count=len(days),
-                    date_labels=[f"{format_day(day, language)} {day.year}" for day in sorted({first, last})],
+                    date_labels=[f"{format_day(day)} {day.year}" for day in sorted({first, last})],
                     availability_label=label,
                 )
             )

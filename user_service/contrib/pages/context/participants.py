@@ -28,7 +28,7 @@ class ParticipantRow:
 
 
 def build_participant_rows(
-    aggregate: EventAggregate, credentials: Credentials, tz: ZoneInfo, now: datetime, language: str
+    aggregate: EventAggregate, credentials: Credentials, tz: ZoneInfo, now: datetime
 ) -> list[ParticipantRow]:
     """Return a row for each participant.
 
@@ -39,7 +39,7 @@ def build_participant_rows(
     visitor = credentials.get_own_participant(aggregate)
     organizer = get_organizer(aggregate)
     is_organizer = credentials.is_organizer(event)
-    dates = [day for day in get_upcoming_dates(event, tz, now, language) if day.has_meeting] if event.series else []
+    dates = [day for day in get_upcoming_dates(event, tz, now) if day.has_meeting] if event.series else []
 
     rows = []
     for normalized_name, participant in aggregate.participants.items():

@@ -11,24 +11,24 @@ from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import Event, Slot
 
 
-def format_conflicts(event: Event, conflicts: Mapping[str, Sequence[Slot]], language: str) -> list[str]:
+def format_conflicts(event: Event, conflicts: Mapping[str, Sequence[Slot]]) -> list[str]:
     """Return a sentence for each group of participants who are not free on the same dates."""
     names_by_dates: dict[str, list[str]] = {}
     for name, meetings in conflicts.items():
-        names_by_dates.setdefault(_format_dates(event, meetings, language), []).append(name)
+        names_by_dates.setdefault(_format_dates(event, meetings), []).append(name)
     return [
         gettext("Not free on %(dates)s: %(names)s.") % {"dates": dates, "names": format_truncated_list(names)}
         for dates, names in names_by_dates.items()
     ]
 
 
-def format_dropped_meetings(event: Event, meetings: Sequence[Slot], language: str) -> list[str]:
+def format_dropped_meetings(event: Event, meetings: Sequence[Slot]) -> list[str]:
     """Return a sentence that names the dates, or nothing if there are none."""
     if not meetings:
         return []
-    return [gettext("The series loses %(dates)s.") % {"dates": _format_dates(event, meetings, language)}]
+    return [gettext("The series loses %(dates)s.") % {"dates": _format_dates(event, meetings)}]
 
 
-def _format_dates(event: Event, meetings: Sequence[Slot], language: str) -> str:
+def _format_dates(event: Event, meetings: Sequence[Slot]) -> str:
     tz = timezones.get_timezone(event.timezone)
-    return join_words([format_day(to_local(start, tz), language) for start, _ in meetings])
+    return join_words([format_day(to_local(start, tz)) for start, _ in meetings])

@@ -12,7 +12,6 @@ from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.web.formatting import format_slot
-from common.web.i18n import get_page_language
 from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_days
@@ -57,7 +56,6 @@ def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str
 
 
 def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list[EventRow]:
-    language = get_page_language(request)
     rows = []
     for aggregate, slots in get_user_meetings(user, to_epoch_minutes(now), limit=MAX_UPCOMING_MEETINGS + 1):
         event = aggregate.event
@@ -67,7 +65,7 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
         rows.append(
             EventRow(
                 title=event.title,
-                when=format_slot(slots[0], timezones.get_timezone(timezone_name), language),
+                when=format_slot(slots[0], timezones.get_timezone(timezone_name)),
                 path="" if event.id.startswith(BOOKING_ID_PREFIX) else event_path(event.id),
                 repeat_label=str(_REPEAT_LABELS[event.series.repeat]) if event.series else "",
             )
@@ -77,10 +75,9 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
 
 def _build_recent_row(request: HttpRequest, event: Event, now: datetime) -> EventRow:
     """Return the row of an event, with its next meeting or else its candidate days."""
-    language = get_page_language(request)
     if slot := event.next_meeting(now):
         timezone_name = event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
-        when = format_slot(slot, timezones.get_timezone(timezone_name), language)
+        when = format_slot(slot, timezones.get_timezone(timezone_name))
     else:
-        when = format_days(event, language)
+        when = format_days(event)
     return EventRow(title=event.title, when=when, path=event_path(event.id))

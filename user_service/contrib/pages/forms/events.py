@@ -19,6 +19,7 @@ from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.domain.timezones import to_aware, to_local
 from common.domain.window import LAST_YEAR
+from common.web.i18n import get_input_formats_lazy
 from user_service.contrib.events.formatting import format_duration
 from user_service.contrib.events.models import (
     DEFAULT_DURATION,
@@ -99,7 +100,12 @@ class EventForm(SerializerForm):
         initial=timezones.DEFAULT_TIMEZONE,
         widget=TimeZoneSelect({"data-own-zone": True}),
     )
-    closes_at = forms.DateTimeField(label=gettext_lazy("Answer until"), required=False, widget=_DATETIME_INPUT)
+    closes_at = forms.DateTimeField(
+        label=gettext_lazy("Answer until"),
+        required=False,
+        input_formats=get_input_formats_lazy("DATETIME_INPUT_FORMATS", "DATE_INPUT_FORMATS"),
+        widget=_DATETIME_INPUT,
+    )
     duration = forms.ChoiceField(label=gettext_lazy("How long?"), initial=DEFAULT_DURATION, required=False)
     min_attendees = forms.IntegerField(
         label=gettext_lazy("How many must come?"),

@@ -9,7 +9,6 @@ from django.shortcuts import render
 from django.utils.translation import gettext
 
 from common.api.exceptions import Conflict
-from common.web.i18n import get_page_language
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, UnknownParticipant
 from user_service.contrib.events.permissions import Credentials
@@ -25,8 +24,7 @@ ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
 def render_attendance(
     request: HttpRequest, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
 ) -> HttpResponse:
-    language = get_page_language(request)
-    context = build_attendance_context(event_store.get(event_id), email, language, request.POST.get("come", ""))
+    context = build_attendance_context(event_store.get(event_id), email, request.POST.get("come", ""))
     context.update(back_url=event_path(event_id), unsubscribe_text=format_unsubscribe_text(email), **extra_context)
     return render(request, "user_service/event_attendance.html", context, status=status)
 

@@ -13,7 +13,6 @@ from common.api.exceptions import InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
 from common.domain import timezones
 from common.web.formatting import join_words
-from common.web.i18n import get_page_language
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView
 from user_service.access.permissions import get_caller
@@ -80,7 +79,6 @@ class BookingCreateView(PageView):
             caller=caller,
             visitor_email=get_visitor_email(request),
             key=key,
-            language=get_page_language(request),
         )
 
     def _render(
@@ -97,7 +95,7 @@ class BookingCreateView(PageView):
         tz = timezones.get_timezone(event.timezone)
         context = {
             "event": event,
-            "meeting_time": format_schedule(event, tz, timezone.now(), get_page_language(self.request)),
+            "meeting_time": format_schedule(event, tz, timezone.now()),
             "participant_names": join_words([participant.name for participant in participants]),
             "form_data": self.request.POST or self.request.GET,
             "title_max_length": TITLE_MAX_LENGTH,
@@ -118,5 +116,5 @@ class InviteView(EventPageView):
         credentials = get_credentials(request)
         credentials.check_rate_limit(RateLimit.EMAIL)
         email = parse_email(request.POST.get("email", ""))
-        services.invite(event_id, email, caller=credentials.caller, language=get_page_language(request))
+        services.invite(event_id, email, caller=credentials.caller)
         return HttpResponseRedirect(f"{event_path(event_id)}#people")

@@ -11,7 +11,7 @@ from rest_framework.exceptions import NotAuthenticated, PermissionDenied
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.web.formatting import format_slot
-from common.web.i18n import get_page_language, week_starts_on_sunday
+from common.web.i18n import week_starts_on_sunday
 from common.web.links import START_PATH
 from common.web.views import PageView
 from user_service.access.models import Caller
@@ -182,7 +182,7 @@ class EventUpdateView(ConfirmView):
     def _get_time_confirmation(self, event: Event, changes: EventChanges) -> Confirmation | None:
         """Confirm that the scheduled time stays, although it may no longer fit the event."""
         if event.slot and changes.keys() & _TIME_FIELDS and not self.is_confirmed("keep"):
-            time = format_slot(event.slot, timezones.get_timezone(event.timezone), get_page_language(self.request))
+            time = format_slot(event.slot, timezones.get_timezone(event.timezone))
             text = gettext(
                 "You have agreed on %(time)s. This change doesn’t move it: for that, choose another time on the page."
             ) % {"time": time}

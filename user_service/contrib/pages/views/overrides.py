@@ -7,7 +7,6 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
 
 from common.domain import timezones
-from common.web.i18n import get_page_language
 from common.web.views import PageView
 from user_service.contrib.pages.context.overrides import build_override_ranges
 from user_service.contrib.pages.context.week import build_navigation_context
@@ -48,7 +47,7 @@ class OverridesPageView(PageView):
             today = timezone.localdate(timezone=timezones.get_timezone(user.timezone))
             for name in ("first", "last"):
                 form.fields[name].widget.attrs["min"] = today.isoformat()
-            ranges = build_override_ranges(user.overrides, get_page_language(self.request))
+            ranges = build_override_ranges(user.overrides)
             context.update(
                 timezone=user.timezone,
                 version=overrides_etag(user),

@@ -12,7 +12,6 @@ from common.api.fields import MAX_DURATION_MINUTES
 from common.contrib.pages.queries import encode_params, pack_emails
 from common.domain import timezones
 from common.web.formatting import join_words
-from common.web.i18n import get_page_language
 from common.web.links import get_page_url
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions
@@ -114,22 +113,22 @@ def _render(
     preview: SchedulePreview | None = None,
     status: int = HTTPStatus.OK,
 ) -> HttpResponse:
-    event, language, now = aggregate.event, get_page_language(request), timezone.now()
+    event, now = aggregate.event, timezone.now()
     tz = timezones.get_timezone(form.cleaned_data["timezone"] if preview else event.timezone)
     context = {
         "event": event,
         "form": form,
         "timezone_name": tz.key,
-        "current_time": format_schedule(event, tz, now, language),
+        "current_time": format_schedule(event, tz, now),
     }
     if preview:
         context.update(
-            new_time=format_schedule(preview.event, tz, now, language),
-            exceptions=format_series_exceptions(preview.event, tz, now, language),
+            new_time=format_schedule(preview.event, tz, now),
+            exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
             warnings=[
-                *format_conflicts(event, preview.conflicts, language),
-                *format_dropped_meetings(event, preview.dropped, language),
+                *format_conflicts(event, preview.conflicts),
+                *format_dropped_meetings(event, preview.dropped),
             ],
             fingerprint=_fingerprint(preview),
         )

@@ -9,7 +9,6 @@ from common.api.exceptions import InvalidRequest, flatten_errors
 from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day
-from common.web.i18n import get_page_language
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
 from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
@@ -131,7 +130,6 @@ class ScheduleView(ConfirmView):
         participants = {participant.name: participant for participant in aggregate.participants.values()}
         conflicts = get_conflicts(aggregate, participants, new_event.meetings)
         tz = timezones.get_timezone(new_event.timezone)
-        language = get_page_language(self.request)
 
         possible_meetings: list[Slot] = []
         days_by_blocking_names: dict[str, list[str]] = {}
@@ -143,7 +141,7 @@ class ScheduleView(ConfirmView):
             )
             if blocking_names:
                 start, _ = meeting
-                day = format_day(to_local(start, tz), language)
+                day = format_day(to_local(start, tz))
                 days_by_blocking_names.setdefault(format_truncated_list(blocking_names), []).append(day)
             else:
                 possible_meetings.append(meeting)
@@ -163,7 +161,7 @@ class ScheduleView(ConfirmView):
         return Confirmation(
             action=_RESTORE_ANYWAY,
             title=gettext("Not everyone can come then"),
-            text=" ".join(format_conflicts(event, conflicts, get_page_language(self.request))),
+            text=" ".join(format_conflicts(event, conflicts)),
             confirm_label=gettext("Restore the date anyway"),
             cancel_label=gettext("Go back"),
         )
@@ -177,7 +175,7 @@ class ScheduleView(ConfirmView):
             text = gettext("Calendars that follow this event lose %(agreed)s, and people can answer again.")
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
-        text = " ".join([text, *format_dropped_meetings(event, dropped, get_page_language(self.request))])
+        text = " ".join([text, *format_dropped_meetings(event, dropped)])
         return Confirmation(
             action=action, title=title, text=text, confirm_label=confirm_label, cancel_label=gettext("Keep it")
         )
@@ -185,9 +183,7 @@ class ScheduleView(ConfirmView):
     def _format_schedule(self, event: Event) -> str:
         if not event.slot:
             return ""
-        return format_schedule(
-            event, timezones.get_timezone(event.timezone), timezone.now(), get_page_language(self.request)
-        )
+        return format_schedule(event, timezones.get_timezone(event.timezone), timezone.now())
 
 
 def _build_conflict_confirmation(event: Event, title: str, text: str, alternative_slot: str = "") -> Confirmation:

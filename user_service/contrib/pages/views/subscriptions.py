@@ -11,7 +11,7 @@ from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
-from common.web.i18n import get_page_language
+from common.web.i18n import get_language_tag
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants
 from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate
@@ -85,7 +85,7 @@ class SubscriptionView(ConfirmView):
         if not subscriptions.is_available():
             raise InvalidRequest(gettext("This site sends no mail."))
 
-        language = get_page_language(self.request)
+        language = get_language_tag()
         if is_organizer:
             response_count = _parse_response_count(self.request.POST.get("count") or "0")
             subscription = tokens.Subscription(
