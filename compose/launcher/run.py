@@ -75,7 +75,7 @@ def _build_service(service: str, port: int, hosts: Sequence[str]) -> Program:
 
 
 def _build_worker() -> Program:
-    return Program(WORKER, WORKER, [sys.executable, str(ROOT / "user_service" / "manage.py"), "read_calendars"])
+    return Program(WORKER, WORKER, [sys.executable, str(ROOT / "user_service" / "manage.py"), "run_worker"])
 
 
 def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> None:

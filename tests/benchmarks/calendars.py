@@ -93,7 +93,7 @@ class SyncBenchmark:
         }
         env |= {f"{provider}_{name}".upper(): CLIENT[name] for provider in ("google", "microsoft") for name in CLIENT}
         self.user_service_url = stack.enter_context(Service("user-service", **env)).url
-        self.worker = stack.enter_context(Worker(command("user_service", "read_calendars"), env))
+        self.worker = stack.enter_context(Worker(command("user_service", "run_worker"), env))
         self.calendar_urls: list[str] = []
 
     def replace_calendars(self, name: str, source: Mapping[str, str]) -> None:

@@ -31,7 +31,7 @@ def measure() -> Iterator[str]:
         for count in USER_COUNTS:
             copy_users(client, count)
             mgets_before = count_mgets(client)
-            with Worker(command("user_service", "read_calendars"), os.environ | env) as worker:
+            with Worker(command("user_service", "run_worker"), os.environ | env) as worker:
                 eventually(
                     lambda mgets_before=mgets_before: count_mgets(client) > mgets_before,
                     "the first MGET of the worker",

@@ -14,7 +14,7 @@ _TOTAL_CPU_FIELDS = slice(11, 15)  # also cutime and cstime, which count childre
 
 
 class Worker(Server):
-    """The worker, `read_calendars`."""
+    """The worker, `run_worker`."""
 
     def ready(self) -> bool:
         """Return whether the process is running. It has no port to check."""

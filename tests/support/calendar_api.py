@@ -61,7 +61,7 @@ def busy(client: APIClient) -> list[dict[str, str]]:
 
 def sync_due() -> None:
     """Sync all calendars that are due."""
-    assert call("read_calendars", "--once").code == 0
+    assert call("run_worker", "--once").code == 0
 
 
 HOUR = timedelta(hours=1)

@@ -23,11 +23,11 @@ END:VCALENDAR
 
 
 class Worker(Server):
-    """The worker, `read_calendars`."""
+    """The worker, `run_worker`."""
 
     def __init__(self, redis_url: str, **env: str) -> None:
         settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings", "REDIS_URL": redis_url}
-        command = [sys.executable, str(ROOT / "user_service" / "manage.py"), "read_calendars"]
+        command = [sys.executable, str(ROOT / "user_service" / "manage.py"), "run_worker"]
         super().__init__(command, settings | {"CALENDAR_LEASE_SECONDS": str(LEASE_SECONDS)} | env)
 
     def ready(self) -> bool:

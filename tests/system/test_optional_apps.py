@@ -75,7 +75,7 @@ def test_openid_alone(serve, tmp_path):
 def test_calendars_alone(serve, tmp_path):
     with serve("calendars") as url:
         send("PUT", f"{url}/users/{ANN}/calendars/work", {"kind": "busy", "intervals": [MEETING]}, status=201)
-        run_command(tmp_path, "read_calendars", "--once")
+        run_command(tmp_path, "run_worker", "--once")
         send("POST", f"{url}/events", EVENT, status=404)
 
 

@@ -185,6 +185,7 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
         ("delete_event", event, "--yes"),
         ("allow_account", ANN, f"{'1' * 8}-{'1' * 24}"),
         ("read_calendars", "--once"),
+        ("run_worker", "--once"),
         ("migrate_store",),
         ("check_health",),
         ("change_email", "zoe@example.org", "zoe@example.com"),

@@ -1,6 +1,6 @@
 """The background worker: a thread pool that runs queued jobs and the periodic tasks of optional apps.
 
-The `read_calendars` command starts it. Apps connect their tasks to its signals in `AppConfig.ready()`.
+The `run_worker` command starts it. Apps connect their tasks to its signals in `AppConfig.ready()`.
 """
 
 import logging

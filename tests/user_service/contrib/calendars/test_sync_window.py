@@ -75,7 +75,7 @@ def test_window_advances_on_forty_days_without_a_change(client: APIClient) -> No
         for day in range(DAYS + 1):
             clock.move_to(FIRST + timedelta(day))
 
-            assert call("read_calendars", "--once").code == 0
+            assert call("run_worker", "--once").code == 0
 
             work = client.get(WORK).json()
             start = (FIRST + timedelta(day) - BACK).replace(hour=0, minute=0)

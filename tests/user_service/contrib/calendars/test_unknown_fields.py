@@ -22,7 +22,7 @@ def test_changing_a_calendar_keeps_unknown_fields(client: APIClient, ann: dict[s
         for name, text in redis.hgetall(key).items():
             redis.hset(key, name, json.dumps(json.loads(text) | {f"{key}'s": "s3cret"}))
 
-    assert call("read_calendars", "--once").code == 0
+    assert call("run_worker", "--once").code == 0
     assert client.post(f"{WORK}/refresh").status_code == 202
     client.put(f"{ANN_PATH}/calendars/pushed", BUSY | {"intervals": []}, format="json")
 

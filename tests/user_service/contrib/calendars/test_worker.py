@@ -42,7 +42,7 @@ def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list
 
 def test_all_users_are_repaired_at_startup_and_once_more(steps: list[str]) -> None:
     """The first repair hits a Redis outage and is retried. Old containers may write until the second."""
-    assert call("read_calendars").code == 0
+    assert call("run_worker").code == 0
 
     assert steps.count("repair") == 3
     assert steps[-3:] == ["periodic"] * 3

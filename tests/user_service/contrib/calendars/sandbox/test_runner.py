@@ -55,7 +55,7 @@ def test_worker_exits_whenever_a_signal_arrives(tmp_path: Path) -> None:
         "    sender.start()\n"
         "    while sender.is_alive():\n        stop.wait(0.00001)\n"
         "worker.worker_started.connect(wait_often)\n"
-        "call_command('read_calendars')\nprint('ended')\n"
+        "call_command('run_worker')\nprint('ended')\n"
     )
     environment = os.environ | {"DJANGO_SETTINGS_MODULE": "user_service.settings", "PYTHONPATH": str(ROOT)}
     ended = subprocess.run([sys.executable, program], env=environment, stdout=subprocess.PIPE, check=True, timeout=60)
@@ -124,9 +124,7 @@ def test_processes_load_neither_settings_nor_store(
         env = {f"GOOGLE_{name.upper()}": value for name, value in CLIENT.items()} | {"GOOGLE_URL": google.url}
         env |= {"CALENDAR_KEYS": settings.CALENDAR_KEYS[0], "CALENDAR_PRIVATE_NETWORKS": "127.0.0.0/8"}
 
-        read = commands.run(
-            "user_service", "read_calendars", "--once", PYTHONPATH=str(tmp_path), MODULES=str(log), **env
-        )
+        read = commands.run("user_service", "run_worker", "--once", PYTHONPATH=str(tmp_path), MODULES=str(log), **env)
 
     assert read.code == 0, read.err
     assert {item["state"] for item in client.get(CALENDARS).json()["calendars"]} == {"ok"}
