@@ -16,7 +16,7 @@ from rest_framework.response import Response
 from common.api.renderers import PassthroughRenderer
 from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, iter_series_dates, weekday_ordinal
-from common.domain.timezones import EPOCH, MINUTE, to_local
+from common.domain.timezones import from_epoch_minutes, to_local
 
 MEDIA_TYPE = "text/calendar"
 FORMAT = "ics"
@@ -104,7 +104,7 @@ def add_recurrence(event: icalendar.Event, starts: Sequence[int], frequency: str
         rule = {"FREQ": "MONTHLY", "BYDAY": f"{weekday_ordinal(first.date())}{WEEKDAYS[first.weekday()]}"}
     else:
         rule = {"FREQ": "WEEKLY", "INTERVAL": 2 if frequency == FORTNIGHTLY else 1}
-    rule["UNTIL"] = last.date() if is_all_day else EPOCH + starts[-1] * MINUTE
+    rule["UNTIL"] = last.date() if is_all_day else from_epoch_minutes(starts[-1])
     event.add("RRULE", rule)
     meeting_dates = {start.date() for start in local_starts}
     for day in iter_series_dates(first.date(), last.date(), frequency):

@@ -18,7 +18,7 @@ import icalendar
 from common.domain import timezones
 from common.domain.intervals import Interval, UtcOffset, get_utc_offsets
 from common.domain.recurrence import weekday_ordinal
-from common.domain.timezones import DAY, EPOCH, MINUTE, to_local
+from common.domain.timezones import DAY, from_epoch_minutes, to_epoch_minutes, to_local
 from common.ical import WEEKDAYS
 
 # How many years of transitions after the window are used to infer a yearly rule. This is enough to distinguish the
@@ -78,7 +78,7 @@ def build_vtimezones(tz: ZoneInfo, start: int, end: int) -> tuple[icalendar.Time
 
 
 def _get_year_start(year: int) -> int:
-    return (datetime(year, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
+    return to_epoch_minutes(datetime(year, 1, 1, tzinfo=UTC))
 
 
 def _build_vtimezone(
@@ -86,7 +86,7 @@ def _build_vtimezone(
 ) -> icalendar.Timezone:
     """Describe the transitions between consecutive offsets, so that the result is correct within the window."""
     start, end = window
-    naive_start, naive_end = ((EPOCH + minute * MINUTE).replace(tzinfo=None) for minute in (start, end))
+    naive_start, naive_end = (from_epoch_minutes(minute).replace(tzinfo=None) for minute in (start, end))
     observances = _group_transitions(tz, offsets, dst_offsets)
     has_transition_before_start = len(offsets) > 1 and offsets[1].since <= start
     if not has_transition_before_start or all(observance.is_daylight for observance in observances):
@@ -106,7 +106,7 @@ def _build_vtimezone(
 def _group_transitions(tz: ZoneInfo, offsets: Sequence[UtcOffset], dst_offsets: set[int]) -> list[_Observance]:
     onsets_by_transition: dict[_Transition, list[datetime]] = defaultdict(list)
     for before, after in pairwise(offsets):
-        instant = EPOCH + after.since * MINUTE
+        instant = from_epoch_minutes(after.since)
         transition = _Transition(before.seconds, after.seconds, str(instant.astimezone(tz).tzname()))
         onsets_by_transition[transition].append((instant + timedelta(seconds=before.seconds)).replace(tzinfo=None))
     observances = []
@@ -118,7 +118,7 @@ def _group_transitions(tz: ZoneInfo, offsets: Sequence[UtcOffset], dst_offsets: 
 
 def _build_initial_observance(tz: ZoneInfo, offset: UtcOffset) -> _Observance:
     """Return a STANDARD observance for the time before the first transition."""
-    instant = EPOCH + offset.since * MINUTE
+    instant = from_epoch_minutes(offset.since)
     transition = _Transition(offset.seconds, offset.seconds, str(instant.astimezone(tz).tzname()))
     return _Observance(transition, [datetime(instant.year, 1, 1)], is_daylight=False)  # noqa: DTZ001  local time
 

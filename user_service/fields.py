@@ -13,14 +13,14 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.serializers import Errors
 from common.domain import week
-from common.domain.timezones import DAY, EPOCH, MINUTE
+from common.domain.timezones import DAY, MINUTE, to_epoch_minutes
 from common.domain.window import FIRST_YEAR, LAST_YEAR, parse_date_or_datetime
 from user_service.models import MAX_OVERRIDES
 from user_service.timeparse import MIDNIGHT, normalize_time
 
 # These minutes since the Unix epoch enclose all valid years, in every time zone.
 FIRST_MINUTE = -2 * DAY // MINUTE
-LAST_MINUTE = (datetime(LAST_YEAR + 2, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
+LAST_MINUTE = to_epoch_minutes(datetime(LAST_YEAR + 2, 1, 1, tzinfo=UTC))
 
 OVERNIGHT_HINT = f"For a night, send two intervals: until {MIDNIGHT}, and from 00:00 on the next day."
 GRID_HELP = (

@@ -210,16 +210,6 @@ class BooleanField(serializers.BooleanField):
         return data
 
 
-class OffsetDateTimeField(serializers.DateTimeField):
-    """A datetime that is rendered in its own time zone, with `+00:00` for UTC.
-
-    REST framework's field converts to the current time zone and writes `Z`.
-    """
-
-    def to_representation(self, value: datetime) -> str:
-        return value.isoformat()
-
-
 @extend_schema_field({"type": "string", "format": "idn-email", "maxLength": EMAIL_MAX_LENGTH})
 class EmailField(serializers.EmailField):
     """An email address, normalized by `parse_email`."""

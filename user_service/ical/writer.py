@@ -14,7 +14,7 @@ from icalendar import Availability, Available, Calendar, vCalAddress, vRecur
 
 from common import ical
 from common.domain import timezones, week
-from common.domain.timezones import DAY, EPOCH, MINUTE
+from common.domain.timezones import DAY, to_epoch_minutes
 from common.domain.window import LAST_YEAR
 from common.vtimezone import build_vtimezones
 from user_service.exceptions import TooManyIntervals
@@ -26,8 +26,8 @@ MAX_OVERRIDE_INTERVALS = 1500
 # Starts a week in which no time zone changes its offset. A test checks this against the tz database.
 FIRST_MONDAY = datetime(2024, 1, 1)  # noqa: DTZ001
 
-_FIRST_MINUTE = (FIRST_MONDAY.replace(tzinfo=UTC) - DAY - EPOCH) // MINUTE
-_LAST_MINUTE = (datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
+_FIRST_MINUTE = to_epoch_minutes(FIRST_MONDAY.replace(tzinfo=UTC) - DAY)
+_LAST_MINUTE = to_epoch_minutes(datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC))
 _QUARTER = timedelta(minutes=week.QUARTER_MINUTES)
 
 

@@ -1,10 +1,8 @@
 """The base serializers keep REST framework's hooks working, and add `validate_partial`."""
 
 from collections.abc import Mapping
-from datetime import UTC, datetime
 from types import SimpleNamespace
 from typing import Any
-from zoneinfo import ZoneInfo
 
 import pytest
 from django.http import QueryDict
@@ -13,7 +11,7 @@ from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.exceptions import flatten_errors
-from common.api.fields import IntegerField, ListField, OffsetDateTimeField, TextField
+from common.api.fields import IntegerField, ListField, TextField
 from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 
 
@@ -154,8 +152,3 @@ def test_none_is_omitted_unless_the_field_is_nullable() -> None:
     note = SimpleNamespace(optional=None, nullable=None, body="a")
 
     assert NoteSerializer(note).data == {"nullable": None, "text": "a"}
-
-
-@pytest.mark.parametrize(("tz", "offset"), [(UTC, "+00:00"), (ZoneInfo("Europe/Berlin"), "+01:00")])
-def test_datetime_keeps_its_offset(tz: Any, offset: str) -> None:
-    assert OffsetDateTimeField().to_representation(datetime(2030, 1, 7, 9, tzinfo=tz)) == f"2030-01-07T09:00:00{offset}"

@@ -23,13 +23,12 @@ from common.api.fields import (
 )
 from common.api.schema import with_examples
 from common.api.serializers import Errors, IgnoredField, ImmutableField, ServiceSerializer, StrictSerializer
-from common.domain import timezones
-from common.domain.timezones import format_rfc3339
+from common.domain.timezones import format_rfc3339, from_epoch_minutes
 from common.optional_apps import is_enabled
 from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, get_local_time_errors, localize_times
 from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking
 from user_service.contrib.events.formatting import format_utc
-from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, Slot, from_epoch_minutes
+from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, Slot
 from user_service.contrib.events.serializers.events import MeetingDetailsSerializer
 from user_service.contrib.events.serializers.schedule import (
     SeriesFieldsSerializer,
@@ -170,8 +169,7 @@ class BookingSerializer(BookingFieldsSerializer):
             data.update(_serialize_utc_slot(event.slot))
             return data
         start, end = event.slot
-        tz = timezones.get_timezone(event.timezone)
-        data.update(start=format_rfc3339(start, tz), end=format_rfc3339(end, tz), timezone=event.timezone)
+        data.update(start=format_rfc3339(start, event.tz), end=format_rfc3339(end, event.tz), timezone=event.timezone)
         data.update(SeriesSerializer().to_representation(event.series))
         return data
 

@@ -16,6 +16,7 @@ from common.api.fields import EVENT_ID_PATTERN, BookingIdField
 from common.api.validators import get_order_errors, validate_path_param
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER
+from common.domain.timezones import from_epoch_minutes, to_epoch_minutes
 from common.domain.window import Window, to_minute
 from common.domain.yielding import yield_often
 from common.scheduling.exceptions import TIMEZONE_REQUIRED_MESSAGE
@@ -34,8 +35,6 @@ from user_service.contrib.events.models import (
     EventAggregate,
     Participant,
     Slot,
-    from_epoch_minutes,
-    to_epoch_minutes,
 )
 from user_service.contrib.events.permissions import Precondition, no_precondition
 from user_service.contrib.events.services.availability import exclude_reservations

@@ -11,7 +11,7 @@ from common.api.emails import parse_email
 from common.api.fields import DateOrDateTimeField, TextField
 from common.api.limits import MAX_ERRORS
 from common.domain.intervals import Intervals, merge
-from common.domain.timezones import EPOCH, MINUTE
+from common.domain.timezones import EPOCH, MINUTE, from_epoch_minutes
 from user_service.fields import LAST_MINUTE
 
 MAX_PUSHED_INTERVALS = 5000
@@ -40,7 +40,7 @@ class EpochMinuteField(serializers.DateTimeField):
     """Renders minutes since the epoch as a time in UTC."""
 
     def to_representation(self, value: int) -> str:  # type: ignore[override]
-        return (EPOCH + value * MINUTE).isoformat().replace("+00:00", "Z")
+        return from_epoch_minutes(value).isoformat().replace("+00:00", "Z")
 
 
 class OwnerEmailsField(TextField):

@@ -3,7 +3,7 @@
 from icalendar import Calendar, FreeBusy, vCalAddress, vPeriod
 
 from common import ical
-from common.domain.timezones import EPOCH, MINUTE
+from common.domain.timezones import from_epoch_minutes
 from user_service.contrib.calendars.services import BusyTimes
 
 
@@ -12,12 +12,12 @@ def build_free_busy(busy_times: BusyTimes) -> Calendar:
     window_start, window_end = busy_times.window
     component = FreeBusy.new(
         uid=ical.build_uid(busy_times.email, "busy"),
-        start=EPOCH + window_start * MINUTE,
-        end=EPOCH + window_end * MINUTE,
+        start=from_epoch_minutes(window_start),
+        end=from_epoch_minutes(window_end),
         organizer=vCalAddress(ical.mailto(busy_times.email)),
     )
     for start, end in busy_times.busy:
-        period = vPeriod((EPOCH + start * MINUTE, EPOCH + end * MINUTE))
+        period = vPeriod((from_epoch_minutes(start), from_epoch_minutes(end)))
         # BUSY is the default type, but Thunderbird requires it.
         component.add("FREEBUSY", period, parameters={"FBTYPE": "BUSY"})
     return ical.build_calendar(component)

@@ -15,6 +15,7 @@ from itertools import islice
 
 from django.conf import settings
 
+from common.clock import current_minute
 from common.domain.intervals import FOREVER, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES
 from user_service.contrib.calendars.connect.providers import get_oauth_app
@@ -42,7 +43,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 )
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
 from user_service.contrib.calendars.sandbox.runner import SandboxTask, run_in_sandbox
-from user_service.contrib.calendars.services import current_minute, get_sync_window
+from user_service.contrib.calendars.services import get_sync_window
 from user_service.models import User
 
 MAX_BACKOFF_MINUTES = 6 * 60

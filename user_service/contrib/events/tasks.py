@@ -1,11 +1,11 @@
 """Background tasks that repair reservations. They are receivers of the worker's signals."""
 
-import time
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import cache
 from typing import Any
 
+from common.clock import current_minute
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.events import store
 from user_service.contrib.events.models import ReservationState, decode_reservations
@@ -32,7 +32,7 @@ def release_orphaned_reservations(page: Sequence[User], **kwargs: Any) -> None:
 
     For example, W2Meet 1.2 and earlier leave the later meetings of a series behind.
     """
-    now = int(time.time()) // 60
+    now = current_minute()
     get_aggregate = cache(store.get_or_none)
     users_by_email = {user.email: user for user in page if user.sync_status}  # the others have no calendars
     emails_by_event: dict[str, set[str]] = defaultdict(set)

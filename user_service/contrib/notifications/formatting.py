@@ -3,11 +3,12 @@
 from django.utils import timezone
 from django.utils.translation import gettext
 
+from common.clock import current_minute
 from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, format_slot, join_words
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
-from user_service.contrib.events.models import Event, move_slot, to_epoch_minutes
+from user_service.contrib.events.models import Event, move_slot
 from user_service.contrib.notifications.models import MeetingDetails, Roster
 
 MAX_ATTENDEES_SHOWN = 20
@@ -16,7 +17,7 @@ MAX_ATTENDEES_SHOWN = 20
 def format_meeting_time(event: Event, timezone_name: str) -> str:
     """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)`, then one line per exception."""
     if event.slot and event.all_day_date(event.slot):  # an all-day meeting has the same date everywhere
-        tz, suffix = timezones.get_timezone(event.timezone), ""
+        tz, suffix = event.tz, ""
     else:
         tz, suffix = timezones.get_timezone(timezone_name), f" ({timezone_name})"
     now = timezone.now()
@@ -28,7 +29,7 @@ def format_meeting_time(event: Event, timezone_name: str) -> str:
 def format_changes(old: MeetingDetails, new: MeetingDetails, new_time: str, timezone_name: str) -> str:
     """Return one line for each change. `new_time` is the result of `format_meeting_time`."""
     tz = timezones.get_timezone(timezone_name)
-    now = to_epoch_minutes(timezone.now())
+    now = current_minute()
     upcoming_old = [start for start in old.starts if start > now]
     upcoming_new = [start for start in new.starts if start > now]
 

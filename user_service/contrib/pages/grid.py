@@ -108,7 +108,7 @@ def compute_span(aggregate: EventAggregate, visitor_tz: ZoneInfo, now: datetime)
     event = aggregate.event
     if event.dates:
         return event.span()
-    event_tz = timezones.get_timezone(event.timezone)
+    event_tz = event.tz
     participant_tzs = {timezones.get_timezone(participant.timezone) for participant in aggregate.participants.values()}
     monday = find_typical_week({event_tz, visitor_tz, *participant_tzs}, now.astimezone(event_tz).date())
     start = datetime.combine(monday, time())
@@ -254,14 +254,13 @@ def _encode_shown_hours(event: Event, tz: ZoneInfo, days: Sequence[str], first_h
     """Return `Column.shown_hours` for each of these days. Weekdays and past dates belong to the first column."""
     if not days:
         return {}
-    event_tz = timezones.get_timezone(event.timezone)
     values: dict[str, list[str]] = {day: [] for day in days}
     for event_day, quarters in event.hours.items():
         column_day = days[0]
         if event.dates:
             first_quarter, _ = week.day_to_ranges(quarters)[0]
             event_start = datetime.fromisoformat(event_day) + first_quarter * week.QUARTER_MINUTES * MINUTE
-            local_start = to_local(from_local(event_start, event_tz), tz)
+            local_start = to_local(from_local(event_start, event.tz), tz)
             local_date = local_start.date() - DAY if local_start.hour < first_hour else local_start.date()
             if local_date.isoformat() in values:
                 column_day = local_date.isoformat()

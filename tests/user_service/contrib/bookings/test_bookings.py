@@ -14,6 +14,7 @@ import time_machine
 from icalendar import Calendar
 from rest_framework.test import APIClient
 
+from common.domain.timezones import to_epoch_minutes
 from common.metrics import render_metrics
 from tests.support import commands
 from tests.support.events import ALWAYS, ANN, BEN, FIRST, MONDAY, RED, SEMINAR, hour
@@ -21,7 +22,6 @@ from tests.support.problems import assert_problem
 from tests.support.threads import call_concurrently
 from user_service.contrib.bookings.services import booking_event_id
 from user_service.contrib.events.formatting import format_utc
-from user_service.contrib.events.models import to_epoch_minutes
 from user_service.contrib.events.services.reservations import hold_reservations
 from user_service.contrib.events.tasks import sync_stalled_reservations
 

@@ -15,7 +15,6 @@ from user_service.contrib.events.models import (
     Event,
     EventKind,
     Participant,
-    ParticipantKind,
     Reservation,
     ReservationState,
     decode_reservations,
@@ -106,9 +105,5 @@ def test_seen_hours_depend_on_the_kind_of_participant() -> None:
     user = Participant.decode(STORED_PARTICIPANT)
     guest = replace(user, email="", user_id="")
 
-    assert (user.kind, user.seen_hours, user.seen_timezone) == (ParticipantKind.USER, user.hours, "UTC")
-    assert (guest.kind, guest.seen_hours, guest.seen_timezone) == (
-        ParticipantKind.GUEST,
-        guest.shown_hours,
-        "Asia/Tokyo",
-    )
+    assert (user.is_user, user.seen_hours, user.seen_timezone) == (True, user.hours, "UTC")
+    assert (guest.is_user, guest.seen_hours, guest.seen_timezone) == (False, guest.shown_hours, "Asia/Tokyo")

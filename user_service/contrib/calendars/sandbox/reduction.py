@@ -10,7 +10,7 @@ from urllib.parse import unquote
 
 import idna
 
-from common.domain.timezones import EPOCH, MINUTE
+from common.domain.timezones import from_epoch_minutes
 from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
 from user_service.contrib.calendars.sandbox.vevents import TRAVEL_DURATION
 from user_service.ical import components as ical
@@ -110,7 +110,7 @@ def extract_calendars(
         CalendarError: The file is not a calendar, or has too many events.
     """
     owner_emails = {spelling for email in emails for spelling in _get_spellings(email)}
-    reducer = _EventReducer(owner_emails, (EPOCH + start * MINUTE).date(), transparent_is_busy=transparent_is_busy)
+    reducer = _EventReducer(owner_emails, from_epoch_minutes(start).date(), transparent_is_busy=transparent_is_busy)
     top_level = parse_lines(_iter_relevant_lines(content, owner_emails), reducer.accept).components
 
     calendars = [component for component in top_level if component.name == "VCALENDAR"]

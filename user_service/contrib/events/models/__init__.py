@@ -4,6 +4,7 @@ Integer times are minutes since the Unix epoch, unless they are documented as se
 number of quarter hours since midnight.
 """
 
+from common.domain.timezones import from_epoch_minutes, to_epoch_minutes
 from user_service.contrib.events.models.aggregate import CanceledMeeting, EventAggregate
 from user_service.contrib.events.models.event import (
     DEFAULT_DURATION,
@@ -26,7 +27,7 @@ from user_service.contrib.events.models.inputs import (
     apply_changes,
 )
 from user_service.contrib.events.models.meeting import Meeting, Recurrence, compute_sequence
-from user_service.contrib.events.models.participant import MAX_PARTICIPANTS, Participant, ParticipantKind
+from user_service.contrib.events.models.participant import MAX_PARTICIPANTS, Participant
 from user_service.contrib.events.models.reservation import (
     Reservation,
     ReservationState,
@@ -36,10 +37,8 @@ from user_service.contrib.events.models.reservation import (
 from user_service.contrib.events.models.times import (
     Hours,
     Slot,
-    from_epoch_minutes,
     hours_to_intervals,
     move_slot,
-    to_epoch_minutes,
 )
 
 __all__ = [
@@ -59,7 +58,6 @@ __all__ = [
     "Hours",
     "Meeting",
     "Participant",
-    "ParticipantKind",
     "PastSchedule",
     "Recurrence",
     "Reservation",

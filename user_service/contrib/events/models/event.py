@@ -6,6 +6,7 @@ from datetime import date, datetime, timedelta
 from enum import Enum, StrEnum, auto
 from functools import lru_cache
 from typing import Any, NamedTuple, Self
+from zoneinfo import ZoneInfo
 
 import orjson
 
@@ -15,12 +16,14 @@ from common.domain.timezones import (
     DAY,
     DAY_MINUTES,
     MINUTE,
+    from_epoch_minutes,
     from_local,
     get_day_bounds,
+    to_epoch_minutes,
     to_local,
 )
 from user_service.contrib.events.models.participant import Participant
-from user_service.contrib.events.models.times import Hours, Slot, from_epoch_minutes, move_slot, to_epoch_minutes
+from user_service.contrib.events.models.times import Hours, Slot, move_slot
 
 MAX_PAST_SCHEDULES = 10
 DEFAULT_DURATION = 60  # minutes
@@ -262,6 +265,10 @@ class Event(EventFields):
         return hours
 
     @property
+    def tz(self) -> ZoneInfo:
+        return timezones.get_timezone(self.timezone)
+
+    @property
     def skipped_dates(self) -> tuple[date, ...]:
         return self.series.skipped if self.series else ()
 
@@ -279,16 +286,15 @@ class Event(EventFields):
         Such dates exist because skipping the first date of a series moves `slot` to the next meeting.
         """
         occurrences = self.occurrences
-        tz = timezones.get_timezone(self.timezone)
         first_date = min(occurrences)
         first_slot = occurrences[first_date]
-        start_time = to_local(first_slot[0], tz).time()
+        start_time = to_local(first_slot[0], self.tz).time()
         # Start the series on the earliest skipped date from which it still reaches the first meeting.
         for day in sorted(self.skipped_dates):
             if day >= first_date:
                 break
-            start = from_local(datetime.combine(day, start_time), tz)
-            extended = replace(self, slot=move_slot(first_slot, start, tz)).occurrences
+            start = from_local(datetime.combine(day, start_time), self.tz)
+            extended = replace(self, slot=move_slot(first_slot, start, self.tz)).occurrences
             if first_date in extended:
                 return extended
         return occurrences
@@ -341,15 +347,14 @@ class Event(EventFields):
 
     def _to_minute(self, day: str, quarter: int) -> int:
         local_time = datetime.fromisoformat(day) + quarter * week.QUARTER_MINUTES * MINUTE
-        return from_local(local_time, timezones.get_timezone(self.timezone))
+        return from_local(local_time, self.tz)
 
     def all_day_date(self, slot: Slot) -> date | None:
         """Return the date if `slot` is a whole day in the event's time zone. Bookings always have exact times."""
         if self.is_booking:
             return None
-        tz = timezones.get_timezone(self.timezone)
-        day = to_local(slot[0], tz).date()
-        return day if slot == get_day_bounds(day, tz) else None
+        day = to_local(slot[0], self.tz).date()
+        return day if slot == get_day_bounds(day, self.tz) else None
 
     def localize_slot(self, slot: Slot, timezone: str) -> Slot:
         """Return the slot for a participant in `timezone`. A whole day becomes the same date there."""

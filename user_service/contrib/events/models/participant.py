@@ -3,7 +3,6 @@
 import hashlib
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
-from enum import Enum, auto
 from typing import TYPE_CHECKING, Any, Self
 
 import orjson
@@ -15,14 +14,6 @@ if TYPE_CHECKING:
     from user_service.contrib.events.models.event import Event
 
 MAX_PARTICIPANTS = 250
-
-
-class ParticipantKind(Enum):
-    """Where the availability of a participant comes from. This is derived, and never stored."""
-
-    GUEST = auto()  # the hours that the participant entered
-    USER = auto()  # the current weekly availability, overrides and calendars of a user
-
 
 # Stored JSON keys, in stored order, and the attribute that each one holds. Other releases read them: never rename one.
 _PARTICIPANT_KEYS = {
@@ -102,12 +93,9 @@ class Participant:
         return cls(unknown_fields=data, **values)
 
     @property
-    def kind(self) -> ParticipantKind:
-        return ParticipantKind.USER if self.email else ParticipantKind.GUEST
-
-    @property
     def is_user(self) -> bool:
-        return self.kind is ParticipantKind.USER
+        """Whether the availability comes from a user's week, overrides and calendars. A guest enters hours instead."""
+        return bool(self.email)
 
     @property
     def seen_hours(self) -> Hours:

@@ -1,7 +1,7 @@
 """Slots and hours, in minutes since the Unix epoch."""
 
 from collections.abc import Mapping
-from datetime import date, datetime
+from datetime import date
 from functools import lru_cache
 from zoneinfo import ZoneInfo
 
@@ -10,7 +10,6 @@ from common.domain.intervals import Intervals, UtcOffset, get_utc_offsets, to_ut
 from common.domain.timezones import (
     DAY_MINUTES,
     EPOCH,
-    MINUTE,
     compute_meeting_end,
 )
 
@@ -18,15 +17,6 @@ from common.domain.timezones import (
 Hours = Mapping[str, int]
 # The start of a meeting and its exclusive end.
 Slot = tuple[int, int]
-
-
-def to_epoch_minutes(value: datetime) -> int:
-    """Return the minutes since the epoch, rounded down."""
-    return (value - EPOCH) // MINUTE
-
-
-def from_epoch_minutes(minutes: int) -> datetime:
-    return EPOCH + minutes * MINUTE
 
 
 def hours_to_intervals(hours: Hours, timezone: str, start: int, end: int) -> Intervals:

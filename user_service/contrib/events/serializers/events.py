@@ -29,8 +29,8 @@ from common.api.serializers import (
     StrictSerializer,
     make_optional,
 )
-from common.domain import timezones, week
-from common.domain.timezones import format_rfc3339
+from common.domain import week
+from common.domain.timezones import format_rfc3339, from_epoch_minutes, to_epoch_minutes
 from user_service.contrib.events.fields import DayStartField, NameField, RevisionsField
 from user_service.contrib.events.formatting import format_next_meeting, format_utc
 from user_service.contrib.events.links import build_event_url
@@ -42,8 +42,6 @@ from user_service.contrib.events.models import (
     EventChanges,
     EventInput,
     compute_expiry,
-    from_epoch_minutes,
-    to_epoch_minutes,
 )
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.schedule import SeriesSerializer, SlotSerializer
@@ -318,7 +316,7 @@ class EventSerializer(BaseEventSerializer):
         data["min_attendees"] = event.min_attendees
         data["closes_at"] = None
         if event.closes_at is not None:
-            data["closes_at"] = format_rfc3339(event.closes_at, timezones.get_timezone(event.timezone))
+            data["closes_at"] = format_rfc3339(event.closes_at, event.tz)
         data["state"] = event.state(now).value
         data["slot"] = format_next_meeting(event, now)
         if event.series:

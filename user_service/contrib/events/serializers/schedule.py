@@ -13,10 +13,10 @@ from rest_framework.exceptions import ValidationError
 from common.api.fields import BufferField, ChoiceField, ListField, RFC3339Field
 from common.api.serializers import ServiceSerializer, StrictSerializer
 from common.domain.recurrence import FREQUENCIES
-from common.domain.timezones import EPOCH, MINUTE
+from common.domain.timezones import to_epoch_minutes
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.fields import ParticipantSelectionField
-from user_service.contrib.events.models import MAX_PARTICIPANTS, Series, Slot, to_epoch_minutes
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Series, Slot
 from user_service.contrib.events.services.conflicts import SERIES_NOT_CHECKED_MESSAGE
 from user_service.fields import DateField
 
@@ -112,7 +112,7 @@ def validate_series_fields(attrs: Mapping[str, Any]) -> None:
 
 def to_slot(attrs: Mapping[str, Any]) -> Slot:
     """Return the validated values of a SlotSerializer as a slot, widened to whole minutes."""
-    end_rounded_up = -((EPOCH - attrs["end"]) // MINUTE)
+    end_rounded_up = to_epoch_minutes(attrs["end"], round_up=True)
     return to_epoch_minutes(attrs["start"]), end_rounded_up
 
 

@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 
 from common.api.exceptions import Conflict
+from common.clock import current_minute
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import (
     LeaseLost,
@@ -19,7 +20,7 @@ from user_service.contrib.events.exceptions import (
     UnknownParticipant,
 )
 from user_service.contrib.events.identifiers import normalize_name
-from user_service.contrib.events.models import EventAggregate, Participant, PastSchedule, Slot, to_epoch_minutes
+from user_service.contrib.events.models import EventAggregate, Participant, PastSchedule, Slot
 from user_service.contrib.events.permissions import Credentials, RateLimit, owns_email
 from user_service.contrib.events.services.availability import get_conflicts, get_seen_intervals
 from user_service.contrib.events.services.conflicts import MAX_ATTEMPTS, MAX_BACKOFF_SECONDS
@@ -90,7 +91,7 @@ def record_vacated_slots(aggregate: EventAggregate, participant: Participant, sl
     """Record meetings that a user has declined, so that the invitation in their calendar does not block an undo."""
     if not (participant.is_user and slots):
         return aggregate
-    now = to_epoch_minutes(timezone.now())
+    now = current_minute()
     return aggregate.with_vacated_slots(PastSchedule(now, (participant.user_id,), tuple(slots)))
 
 

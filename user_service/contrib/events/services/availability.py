@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER, Intervals, clip, compact, iter_whole_days, merge, subtract, widen
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds, to_epoch_minutes
 from common.domain.yielding import yield_often
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
@@ -23,7 +23,6 @@ from user_service.contrib.events.models import (
     Participant,
     Slot,
     hours_to_intervals,
-    to_epoch_minutes,
 )
 from user_service.contrib.events.services.reservations import get_other_busy_intervals
 from user_service.models import Availability
@@ -240,7 +239,7 @@ def _get_free_days(
     """
     local_days = dict(iter_whole_days(participant_tz, *lookup_range))
     free_days = []
-    for day, (start, end) in iter_whole_days(timezones.get_timezone(event.timezone), *lookup_range):
+    for day, (start, end) in iter_whole_days(event.tz, *lookup_range):
         if day not in local_days:  # the first or last date, which is outside the window
             continue
         local_start, local_end = local_days[day]

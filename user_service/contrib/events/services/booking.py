@@ -6,7 +6,7 @@ from math import ceil
 
 from common.api.authentication import acts_on_other_user
 from common.api.exceptions import Conflict
-from common.domain import timezones, week
+from common.domain import week
 from common.domain.timezones import to_local
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import require_any_scope
@@ -26,8 +26,7 @@ def with_booking_time(event: Event, slot: Slot, series: Series | None) -> Event:
     The event's hours become those of the meeting, because its link reveals the participants' availability in them.
     """
     start, end = slot
-    tz = timezones.get_timezone(event.timezone)
-    local_start, local_end = to_local(start, tz), to_local(end, tz)
+    local_start, local_end = to_local(start, event.tz), to_local(end, event.tz)
     start_quarter = (local_start.hour * 60 + local_start.minute) // week.QUARTER_MINUTES
     end_quarter = ceil((local_end.hour * 60 + local_end.minute) / week.QUARTER_MINUTES)
     event = replace(

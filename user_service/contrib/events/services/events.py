@@ -130,7 +130,7 @@ def validate_event(event: Event, changed_fields: Collection[str]) -> None:
     if unknown_days := [day for day in event.other_hours if day not in event.days]:
         message = gettext("The event does not ask about %(days)s.") % {"days": ", ".join(unknown_days)}
         errors["other_hours"] = [ErrorDetail(message, code="unknown")]
-    today = timezone.now().astimezone(timezones.get_timezone(event.timezone)).date()
+    today = timezone.now().astimezone(event.tz).date()
     if event.dates and "dates" in changed_fields and event.dates[-1] < today:
         errors["dates"] = [ErrorDetail(gettext("All of these dates are in the past."), code="past")]
     if errors:
@@ -158,7 +158,7 @@ def _move_series_dates(aggregate: EventAggregate, old_timezone: str) -> EventAgg
     start, _ = event.slot
     repeat, until, skipped = event.series
     old_first = timezones.to_local(start, timezones.get_timezone(old_timezone)).date()
-    new_first = timezones.to_local(start, timezones.get_timezone(event.timezone)).date()
+    new_first = timezones.to_local(start, event.tz).date()
     if new_first == old_first:
         return aggregate
 

@@ -5,10 +5,12 @@ from typing import NamedTuple
 
 from django.utils import timezone
 
+from common.clock import current_minute
 from common.domain.intervals import FOREVER
+from common.domain.timezones import to_epoch_minutes
 from user_service.access.models import Caller, Scope
 from user_service.contrib.events import store
-from user_service.contrib.events.models import RETENTION, EventAggregate, EventKind, Slot, to_epoch_minutes
+from user_service.contrib.events.models import RETENTION, EventAggregate, EventKind, Slot
 from user_service.contrib.events.services.reservations import get_reserved_events
 from user_service.exceptions import UnknownUser
 from user_service.models import Availability, User
@@ -66,7 +68,7 @@ def get_contacts(caller: Caller) -> list[Availability]:
     user = get_logged_in_user(caller)
     if user is None or not caller.has_scope(Scope.FREEBUSY):
         return []
-    now = to_epoch_minutes(timezone.now())
+    now = current_minute()
     first_starts = get_reserved_events([user.email], to_epoch_minutes(timezone.now() - RETENTION), FOREVER)
     nearest_ids = sorted(first_starts, key=lambda event_id: abs(first_starts[event_id] - now))
 

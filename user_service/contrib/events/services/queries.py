@@ -11,7 +11,7 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from common.concurrency import acquire_heavy_request_permit
 from common.domain import timezones
 from common.domain.intervals import Intervals
-from common.domain.timezones import DAY, MINUTE
+from common.domain.timezones import DAY, MINUTE, from_epoch_minutes, to_epoch_minutes
 from common.domain.window import Window, WindowError, resolve
 from common.domain.yielding import yield_often
 from user_service.contrib.events import store
@@ -20,9 +20,7 @@ from user_service.contrib.events.models import (
     Event,
     EventAggregate,
     Participant,
-    from_epoch_minutes,
     hours_to_intervals,
-    to_epoch_minutes,
 )
 from user_service.contrib.events.services.availability import (
     compute_earliest_start,
@@ -186,7 +184,7 @@ def _resolve_window(event: Event, query: EventAvailabilityQuery, now: datetime) 
 
 def _compute_default_start(event: Event, now: datetime) -> datetime:
     """Return the default start for an event on weekdays: today, or tomorrow if today's hours have already begun."""
-    local_now = now.astimezone(timezones.get_timezone(event.timezone))
+    local_now = now.astimezone(event.tz)
     midnight = local_now.replace(hour=0, minute=0, second=0, microsecond=0, fold=0)
     past_hours = hours_to_intervals(event.hours, event.timezone, to_epoch_minutes(midnight), to_epoch_minutes(now))
     return midnight + DAY if past_hours else midnight

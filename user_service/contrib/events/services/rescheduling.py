@@ -3,7 +3,6 @@
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY
 from common.domain.timezones import DAY, to_local
 from common.domain.window import MAX_SERIES_DAYS
@@ -102,9 +101,8 @@ def compute_search_dates(event: Event, now: datetime) -> tuple[date, date]:
     The search begins in the week of the next meeting. For a series, it covers the weeks or months that remain, so that
     every suggestion has as many meetings as the series has left.
     """
-    tz = timezones.get_timezone(event.timezone)
-    today = now.astimezone(tz).date()
-    dates = [to_local(start, tz).date() for start, _ in event.upcoming_meetings(now)] or [today]
+    today = now.astimezone(event.tz).date()
+    dates = [to_local(start, event.tz).date() for start, _ in event.upcoming_meetings(now)] or [today]
     start = _get_monday(dates[0])
     if event.series is None:
         end = start + _SEARCH_WEEKS * _WEEK

@@ -3,7 +3,6 @@
 from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.domain import timezones
 from common.domain.recurrence import MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
 from common.domain.timezones import to_local
 from user_service.contrib.events.exceptions import OutsideHours
@@ -27,7 +26,7 @@ def validate_series(event: Event) -> None:
         message = gettext("This event asks about single dates. Only an event on weekdays can repeat.")
         raise build_field_error("repeat", message, "single_dates")
     start, _ = event.slot
-    first_date = to_local(start, timezones.get_timezone(event.timezone)).date()
+    first_date = to_local(start, event.tz).date()
     if event.series.repeat == MONTHLY and weekday_ordinal(first_date) > MAX_WEEKDAY_ORDINAL:
         message = gettext("Not every month has a fifth one. Choose a start in the first four weeks of a month.")
         raise build_field_error("start", message, "fifth_week")

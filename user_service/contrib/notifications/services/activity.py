@@ -9,7 +9,6 @@ from dataclasses import replace
 from django.utils import timezone
 from django.utils.translation import gettext, ngettext, override
 
-from common.domain import timezones
 from common.web.formatting import format_day
 from common.web.i18n import get_language_tag
 from user_service.contrib.events.formatting import format_absences, get_upcoming_dates
@@ -128,8 +127,7 @@ class ActivityBuilder:
                 yield key, logged
             return
 
-        tz = timezones.get_timezone(self.event.timezone)
-        lines = [*undo_lines, *format_absences(replace(self.aggregate, participants=others), tz, self.now)]
+        lines = [*undo_lines, *format_absences(replace(self.aggregate, participants=others), self.event.tz, self.now)]
         # An entry from an earlier release has no `absences`, so compare its text. That is only a fallback, because the
         # text also changes with the language.
         if logged and logged.absences is None and _contains_lines(logged, lines):
@@ -141,8 +139,7 @@ class ActivityBuilder:
         self, participants: Mapping[str, Participant], reported: Absences
     ) -> tuple[Absences, list[str]]:
         """Return the upcoming absences of these participants, and a line for each reported one that was undone."""
-        tz = timezones.get_timezone(self.event.timezone)
-        upcoming_dates = get_upcoming_dates(self.event, tz, self.now)
+        upcoming_dates = get_upcoming_dates(self.event, self.event.tz, self.now)
         labels_by_date = {upcoming.value: upcoming.label for upcoming in upcoming_dates if upcoming.has_meeting}
         starts_by_date = {day.isoformat(): start for day, (start, _) in self.event.all_occurrences.items()}
 

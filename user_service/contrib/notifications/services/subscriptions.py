@@ -4,12 +4,12 @@ Anyone can enter a stranger's address. So the first email only asks for consent,
 written. The subscription is encrypted in its link, so Redis holds no readable address until the owner confirms.
 """
 
-import time
 from dataclasses import replace
 
 from django.conf import settings
 from django.utils.translation import gettext
 
+from common.clock import current_minute
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
 from user_service.contrib.events.identifiers import hash_key
@@ -118,6 +118,6 @@ def _subscribe_organizer(aggregate: EventAggregate, subscription: Subscription) 
 
 def _build_opt_in(event: Event, subject: str, text: str) -> Notification:
     """Return a notification of the kind `OPT_IN`: an email that a visitor has requested, and that is sent once."""
-    expiry_minute = int(time.time()) // 60 + OPT_IN_EXPIRY_MINUTES
+    expiry_minute = current_minute() + OPT_IN_EXPIRY_MINUTES
     # `is_canceled` makes the store delete it once it is sent.
     return Notification(uid=event.id, end=expiry_minute, title=subject, text=text, is_canceled=True)

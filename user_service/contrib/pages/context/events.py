@@ -17,7 +17,15 @@ from common.contrib.pages.cookies import get_visitor_email, get_visitor_timezone
 from common.domain import timezones, week
 from common.domain.intervals import get_utc_offsets
 from common.domain.recurrence import WEEKLY
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, format_rfc3339, from_local, to_local
+from common.domain.timezones import (
+    DAY,
+    DAY_MINUTES,
+    format_rfc3339,
+    from_epoch_minutes,
+    from_local,
+    to_epoch_minutes,
+    to_local,
+)
 from common.domain.window import MAX_SERIES_DAYS
 from common.web.formatting import format_day_and_time
 from common.web.i18n import get_catalog_language
@@ -231,21 +239,20 @@ class EventPageContext:
         event, now = self.event, self.now
         if event.slot is None:
             return None
-        event_tz = timezones.get_timezone(event.timezone)
         start: date
         end: date
         if all_day_date := event.all_day_date(event.slot):
-            tz = event_tz
+            tz = event.tz
             start, end = all_day_date, all_day_date + DAY
             headline = "%(title)s: %(time)s"
         else:
             tz = self.tz
-            start, end = (EPOCH + minute * MINUTE for minute in event.slot)
+            start, end = (from_epoch_minutes(minute) for minute in event.slot)
             headline = gettext("%(title)s: %(time)s (%(zone)s time)")
 
-        event_time = format_schedule(event, event_tz, now)
+        event_time = format_schedule(event, event.tz, now)
         share_lines = [headline % {"title": event.title, "time": event_time, "zone": event.timezone}]
-        share_lines += format_series_exceptions(event, event_tz, now)
+        share_lines += format_series_exceptions(event, event.tz, now)
         if event.place:
             share_lines.append(event.place)
 
@@ -284,7 +291,7 @@ class EventPageContext:
         query = {"event": self.event.id, "timezone": self.tz.key}
         if self.event.weekdays:  # show the same week as the grid
             span_start, _ = self.span
-            monday = to_local(span_start, timezones.get_timezone(self.event.timezone)).date()
+            monday = to_local(span_start, self.event.tz).date()
             start = datetime.combine(monday, time(self.grid.first_hour))
             query["start"] = format_rfc3339(from_local(start, self.tz), self.tz)
             query["end"] = format_rfc3339(from_local(start + len(week.DAYS) * DAY, self.tz), self.tz)
@@ -316,11 +323,11 @@ def _get_utc_offsets(event: Event, timezone_name: str, now: datetime) -> list[Ut
     if event.dates:
         start, end = event.span()
     else:
-        start = (now - DAY - EPOCH) // MINUTE
+        start = to_epoch_minutes(now - DAY)
         end = start + (MAX_SERIES_DAYS + len(week.DAYS)) * DAY_MINUTES
     tz = timezones.get_timezone(timezone_name)
     return [
-        UtcOffset(since, seconds // 60, f"{(EPOCH + since * MINUTE).astimezone(tz):%Z}")
+        UtcOffset(since, seconds // 60, f"{from_epoch_minutes(since).astimezone(tz):%Z}")
         for since, _, seconds in get_utc_offsets(tz, start, end)
     ]
 

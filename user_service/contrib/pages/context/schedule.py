@@ -4,7 +4,6 @@ from collections.abc import Mapping, Sequence
 
 from django.utils.translation import gettext
 
-from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
 from user_service.contrib.events.formatting import format_truncated_list
@@ -30,5 +29,4 @@ def format_dropped_meetings(event: Event, meetings: Sequence[Slot]) -> list[str]
 
 
 def _format_dates(event: Event, meetings: Sequence[Slot]) -> str:
-    tz = timezones.get_timezone(event.timezone)
-    return join_words([format_day(to_local(start, tz)) for start, _ in meetings])
+    return join_words([format_day(to_local(start, event.tz)) for start, _ in meetings])

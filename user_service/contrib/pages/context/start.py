@@ -11,12 +11,13 @@ from django.utils.translation import gettext_lazy
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
+from common.domain.timezones import to_epoch_minutes
 from common.web.formatting import format_slot
 from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_days
 from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX
-from user_service.contrib.events.models import Event, to_epoch_minutes
+from user_service.contrib.events.models import Event
 from user_service.contrib.events.services.meetings import get_logged_in_user, get_user_meetings
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages.paths import event_path

@@ -17,7 +17,7 @@ from django.utils.translation import gettext, gettext_lazy
 from common.contrib.pages.forms import SerializerForm
 from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
-from common.domain.timezones import to_aware, to_local
+from common.domain.timezones import to_aware, to_epoch_minutes, to_local
 from common.domain.window import LAST_YEAR
 from common.web.i18n import get_input_formats_lazy
 from user_service.contrib.events.formatting import format_duration
@@ -26,7 +26,6 @@ from user_service.contrib.events.models import (
     MAX_PARTICIPANTS,
     Event,
     apply_changes,
-    to_epoch_minutes,
 )
 from user_service.contrib.events.serializers.events import (
     MAX_DATES,
@@ -220,14 +219,13 @@ class EventForm(SerializerForm):
         deadline = self.cleaned_data["closes_at"]
         if not deadline or {"closes_at", "timezone"}.isdisjoint(changed_fields):
             return None
-        tz = timezones.get_timezone(event.timezone)
         local_deadline = deadline.replace(tzinfo=None)
-        local_now = timezone.now().astimezone(tz).replace(tzinfo=None)
+        local_now = timezone.now().astimezone(event.tz).replace(tzinfo=None)
         last_date = max(event.dates, default=date(LAST_YEAR, 12, 31))
         if "closes_at" in changed_fields and (local_deadline <= local_now or local_deadline.date() > last_date):
             self.add_error("closes_at", gettext("Choose a time between now and the last day of the event."))
             return None
-        return to_epoch_minutes(to_aware(local_deadline, tz))
+        return to_epoch_minutes(to_aware(local_deadline, event.tz))
 
 
 class EventCreateForm(EventForm):
@@ -253,13 +251,12 @@ class EventUpdateForm(EventForm):
 
     def __init__(self, *args: Any, event: Event, starts_on_sunday: bool) -> None:
         self.event = event
-        tz = timezones.get_timezone(event.timezone)
-        today = timezone.localdate(timezone=tz)
+        today = timezone.localdate(timezone=event.tz)
         initial = {
             **build_initial_data(event),
             "dates": [day.isoformat() for day in event.dates if day >= today],
             "past_dates": [day.isoformat() for day in event.dates if day < today],
-            "closes_at": to_local(event.closes_at, tz) if event.closes_at else None,
+            "closes_at": to_local(event.closes_at, event.tz) if event.closes_at else None,
         }
         super().__init__(*args, today=today, starts_on_sunday=starts_on_sunday, initial=initial)
         for field in self.fields.values():

@@ -82,11 +82,13 @@ class RescheduleForm(SerializerForm):
             if values["suggested"] == str(later) and to_local(later, tz) == to_local(start, tz):
                 start = later
 
-        event_tz = timezones.get_timezone(self.event.timezone)
         end = compute_meeting_end(start, values["duration"], tz)
-        data: dict[str, Any] = {"start": format_rfc3339(start, event_tz), "end": format_rfc3339(end, event_tz)}
+        data: dict[str, Any] = {
+            "start": format_rfc3339(start, self.event.tz),
+            "end": format_rfc3339(end, self.event.tz),
+        }
         if self.event.series:
-            first_date = to_local(start, event_tz).date().isoformat()  # choosing a skipped date restores it
+            first_date = to_local(start, self.event.tz).date().isoformat()  # choosing a skipped date restores it
             skipped = [day for day in values["skipped"].split() if day != first_date]
             data.update(repeat=self.event.series.repeat, until=values["until"], skipped=skipped)
         if validated := self.validate_with(ScheduleSerializer, data):
@@ -96,7 +98,7 @@ class RescheduleForm(SerializerForm):
 def _to_form_data(event: Event) -> dict[str, str]:
     assert event.slot
     start, end = event.slot
-    local_start = to_local(start, timezones.get_timezone(event.timezone))
+    local_start = to_local(start, event.tz)
     data = {
         "begin": local_start.isoformat(timespec="minutes"),
         "suggested": str(start),

@@ -11,7 +11,6 @@ from django.utils import timezone
 from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
-from common.domain import timezones
 from common.web.formatting import join_words
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView
@@ -92,10 +91,9 @@ class BookingCreateView(PageView):
         }
         if event.series:
             find_query["repeat"] = event.series.repeat
-        tz = timezones.get_timezone(event.timezone)
         context = {
             "event": event,
-            "meeting_time": format_schedule(event, tz, timezone.now()),
+            "meeting_time": format_schedule(event, event.tz, timezone.now()),
             "participant_names": join_words([participant.name for participant in participants]),
             "form_data": self.request.POST or self.request.GET,
             "title_max_length": TITLE_MAX_LENGTH,

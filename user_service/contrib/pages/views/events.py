@@ -182,7 +182,7 @@ class EventUpdateView(ConfirmView):
     def _get_time_confirmation(self, event: Event, changes: EventChanges) -> Confirmation | None:
         """Confirm that the scheduled time stays, although it may no longer fit the event."""
         if event.slot and changes.keys() & _TIME_FIELDS and not self.is_confirmed("keep"):
-            time = format_slot(event.slot, timezones.get_timezone(event.timezone))
+            time = format_slot(event.slot, event.tz)
             text = gettext(
                 "You have agreed on %(time)s. This change doesn’t move it: for that, choose another time on the page."
             ) % {"time": time}

@@ -166,7 +166,7 @@ class EventDetailView(EventPageView):
             visitor_timezone = get_visitor_timezone(self.request)
             if visitor_timezone and not cookies.prefers_event_timezone(self.request):
                 return timezones.get_timezone(visitor_timezone)
-        return timezones.get_timezone(event.timezone)
+        return event.tz
 
     def _render(
         self, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState

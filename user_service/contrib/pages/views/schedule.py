@@ -6,7 +6,6 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
 
 from common.api.exceptions import InvalidRequest, flatten_errors
-from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day
 from user_service.contrib.events import store as event_store
@@ -129,7 +128,6 @@ class ScheduleView(ConfirmView):
             ]
         participants = {participant.name: participant for participant in aggregate.participants.values()}
         conflicts = get_conflicts(aggregate, participants, new_event.meetings)
-        tz = timezones.get_timezone(new_event.timezone)
 
         possible_meetings: list[Slot] = []
         days_by_blocking_names: dict[str, list[str]] = {}
@@ -141,7 +139,7 @@ class ScheduleView(ConfirmView):
             )
             if blocking_names:
                 start, _ = meeting
-                day = format_day(to_local(start, tz))
+                day = format_day(to_local(start, new_event.tz))
                 days_by_blocking_names.setdefault(format_truncated_list(blocking_names), []).append(day)
             else:
                 possible_meetings.append(meeting)
@@ -183,7 +181,7 @@ class ScheduleView(ConfirmView):
     def _format_schedule(self, event: Event) -> str:
         if not event.slot:
             return ""
-        return format_schedule(event, timezones.get_timezone(event.timezone), timezone.now())
+        return format_schedule(event, event.tz, timezone.now())
 
 
 def _build_conflict_confirmation(event: Event, title: str, text: str, alternative_slot: str = "") -> Confirmation:

@@ -9,7 +9,7 @@ from urllib.parse import quote
 from zoneinfo import ZoneInfo
 
 from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
-from common.domain.timezones import DAY_MINUTES, EPOCH, MINUTE, from_local
+from common.domain.timezones import DAY_MINUTES, from_epoch_minutes, from_local, to_epoch_minutes
 from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
 from user_service.contrib.calendars.sandbox.clients.error_mapping import API_ERROR_CODES, DEFAULT_CODE, error_for_code
 from user_service.contrib.calendars.sandbox.clients.oauth import (
@@ -219,9 +219,9 @@ def _parse_microsoft_interval(event: dict[str, Any], options: FetchOptions) -> I
 
 
 def _format_minute(minute: int) -> str:
-    return f"{EPOCH + minute * MINUTE:%Y-%m-%dT%H:%M:%SZ}"
+    return f"{from_epoch_minutes(minute):%Y-%m-%dT%H:%M:%SZ}"
 
 
 def _to_interval(start: datetime, end: datetime) -> Interval:
     """Convert to minutes since the epoch, rounding the start down and the end up."""
-    return (start - EPOCH) // MINUTE, -((EPOCH - end) // MINUTE)
+    return to_epoch_minutes(start), to_epoch_minutes(end, round_up=True)

@@ -7,7 +7,6 @@ from typing import Any
 from django.core.management.base import CommandParser
 from django.utils import timezone
 
-from common.domain.timezones import get_timezone
 from common.management.base import ServiceCommand
 from common.management.options import validate_options
 from user_service.contrib.events import store
@@ -81,20 +80,19 @@ def _serialize(event: Event, now: datetime) -> dict[str, Any]:
     return {
         **summarize_event(event),
         "state": event.state(now).value,
-        "slot": serialize_interval(slot, get_timezone(event.timezone)) if slot else None,
+        "slot": serialize_interval(slot, event.tz) if slot else None,
         "created_at": event.created_at.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ"),
     }
 
 
 def _build_row(event: Event, now: datetime) -> list[str]:
-    tz = get_timezone(event.timezone)
     summary = summarize_event(event)
     slot = event.next_meeting(now)
     return [
-        event.created_at.astimezone(tz).date().isoformat(),
+        event.created_at.astimezone(event.tz).date().isoformat(),
         summary["kind"],
         event.state(now).value,
-        f"{format_interval(slot, tz)} {event.timezone}" if slot else EMPTY_CELL,
+        f"{format_interval(slot, event.tz)} {event.timezone}" if slot else EMPTY_CELL,
         event.title,
         summary["url"] or summary["id"],
     ]

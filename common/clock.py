@@ -1,0 +1,8 @@
+"""The current time, which the pure functions of `common.domain` receive as an argument."""
+
+import time
+
+
+def current_minute() -> int:
+    """Return the current time in minutes since the epoch, rounded down."""
+    return int(time.time()) // 60
