@@ -11,11 +11,11 @@ from heapq import heappop, heappush, heapreplace
 from itertools import groupby, islice
 from zoneinfo import ZoneInfo
 
+from common.domain.attendance import SlidingAttendance, attendance_by_start
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import get_utc_offsets, iter_whole_days
 from common.domain.timezones import DAY_MINUTES, to_local
 from common.domain.window import Window
-from suggestion_service.domain.attendance import SlidingAttendance, attendance_by_start
 from suggestion_service.models import Criteria
 
 

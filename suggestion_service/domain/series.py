@@ -6,6 +6,7 @@ from math import isqrt
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
+from common.domain.attendance import attendance_by_start
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
 from common.domain.recurrence import FORTNIGHTLY, WEEKLY
@@ -13,7 +14,6 @@ from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end
 from common.domain.window import Window
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
-from suggestion_service.domain.attendance import attendance_by_start
 from suggestion_service.models import Criteria, SeriesSuggestion
 
 _CYCLE_DAYS = {WEEKLY: 7, FORTNIGHTLY: 14}

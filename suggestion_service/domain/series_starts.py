@@ -1,8 +1,8 @@
 """The other times of day at which a suggested series could start."""
 
+from common.domain.attendance import attendance_by_start
 from common.domain.timezones import DAY_MINUTES, MINUTE, compute_meeting_end, from_local, to_local
 from common.scheduling.models import CommonTime
-from suggestion_service.domain.attendance import attendance_by_start
 from suggestion_service.models import SeriesSuggestion
 
 
