@@ -6,14 +6,16 @@ weekly availability covers every minute whose local time is in it, so a DST chan
 
 from bisect import bisect_right
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from functools import lru_cache
+from functools import lru_cache, reduce
 from itertools import chain, cycle, pairwise
+from operator import and_, or_
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from availability_service.models import NO_OVERRIDES, Attendee, Timeline
+from common.domain.attendance import attendance_by_start
 from common.domain.group import (
     CALENDAR,
     DATE,
@@ -26,9 +28,10 @@ from common.domain.group import (
     Quorum,
     Segment,
 )
-from common.domain.intervals import Interval, Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
+from common.domain.intervals import Interval, Intervals, UtcOffset, get_utc_offsets, iter_whole_days, to_utc_intervals
 from common.domain.timezones import EPOCH
 from common.domain.week import ALL_DAY, DAYS, HOURS_PER_WEEK
+from common.domain.window import Window, build_aligner
 
 _WEEK_SECONDS = 7 * 24 * 3600
 _EPOCH_WEEKDAY = DAYS.index("thursday")
@@ -189,37 +192,77 @@ def limit_to_hours(segments: Iterable[Segment], hours: Sequence[Interval]) -> li
     return limited
 
 
+def cut_off(segments: Iterable[Segment], end: int) -> list[Segment]:
+    """Return the part of a timeline before the minute `end`."""
+    return [segment._replace(end=min(segment.end, end)) for segment in segments if segment.start < end]
+
+
 def filter_by_quorum(
-    segments: Sequence[Segment], quorums: Iterable[Quorum]
+    segments: Sequence[Segment], quorums: Sequence[Quorum]
 ) -> tuple[list[Segment], EmptyReason | None]:
     """Return the segments that meet every quorum or, if there are none, the reason.
 
-    The reason is about the first quorum that is never met in the segments that meet the earlier ones.
+    The code of the reason is about the first quorum that is never met in the segments that meet the earlier ones. With
+    `no_availability`, the blockers are its members who are never available in those segments.
     """
     remaining = list(segments)
     for members, minimum in quorums:
         matching = [segment for segment in remaining if (segment.present & members).bit_count() >= minimum]
         if not matching:
-            return [], _find_blockers(remaining, members, minimum)
+            ever_available = members & _union(remaining)
+            if ever_available.bit_count() >= minimum:
+                return [], find_blockers(remaining, quorums)
+            within = remaining[0].start, remaining[-1].end
+            return [], EmptyReason(NO_AVAILABILITY, members & ~ever_available, within=within)
         remaining = matching
     return remaining, None
 
 
-def _find_blockers(segments: Sequence[Segment], members: int, minimum: int) -> EmptyReason:
-    """Return why no segment has `minimum` of the `members`.
+def find_blockers(meetings: Sequence[Segment], quorums: Sequence[Quorum]) -> EmptyReason:
+    """Return the fewest attendees without whom one of the meetings would meet every quorum.
 
-    With `no_availability`, the blockers are the members who are never available. With `no_overlap`, they are the
-    fewest members whose removal would leave common time; a tie goes to the earliest common time.
+    Removing an attendee lowers each quorum that they belong to. Earlier quorums take precedence, and a tie goes to
+    the earliest meeting.
     """
-    ever_available = members & _union(segments)
-    if ever_available.bit_count() < minimum:
-        return EmptyReason(NO_AVAILABILITY, members & ~ever_available, within=(segments[0].start, segments[-1].end))
-    best = max(segments, key=lambda segment: (segment.present & members).bit_count())
-    shortfall = minimum - (best.present & members).bit_count()
-    blockers = members & ~best.present
-    while blockers.bit_count() > shortfall:
-        blockers &= blockers - 1  # clears the lowest bit
+
+    def count_shortfalls(meeting: Segment) -> list[int]:
+        return [max(0, minimum - (meeting.present & members).bit_count()) for members, minimum in quorums]
+
+    best = min(meetings, key=count_shortfalls)
+    blockers = 0
+    for members, minimum in quorums:
+        counted = members & (best.present | blockers)
+        shortfall = max(0, minimum - counted.bit_count())
+        missing = members & ~counted
+        while missing.bit_count() > shortfall:
+            missing &= missing - 1  # clears the lowest bit
+        blockers |= missing
     return EmptyReason(NO_OVERLAP, blockers, within=(best.start, best.end))
+
+
+def list_earliest_meetings(
+    timeline: Sequence[Segment], window: Window, duration: int, align: int | None
+) -> list[Segment]:
+    """Return the first meeting from the start of each segment on, with those who are available throughout.
+
+    If some attendees can meet at all, one of these meetings has all of them. A meeting starts within the window, at a
+    multiple of `align` minutes, and ends within the timeline. If none fits, the result is the window, with nobody.
+    """
+    round_up = build_aligner(align, window)
+    starts = {round_up(segment.start) for segment in timeline if segment.present}
+    last_start = min(window.end - 1, timeline[-1].end - duration)
+    intervals = [(start, start + duration) for start in starts if start <= last_start]
+    return _list_meetings(timeline, window, intervals)
+
+
+def list_all_day_meetings(timeline: Sequence[Segment], window: Window) -> list[Segment]:
+    """Return each whole date of the window, with those who are available throughout."""
+    days = [bounds for _, bounds in iter_whole_days(window.tz, window.start, window.end)]
+    return _list_meetings(timeline, window, days)
+
+
+def _list_meetings(timeline: Sequence[Segment], window: Window, intervals: Iterable[Interval]) -> list[Segment]:
+    return list(attendance_by_start(timeline, intervals).values()) or [Segment(window.start, window.end, 0)]
 
 
 def _union(segments: Iterable[Segment]) -> int:
@@ -231,9 +274,14 @@ def _union(segments: Iterable[Segment]) -> int:
 
 
 def explain_blockers(
-    attendees: Sequence[Attendee], blockers: Iterable[str], unset: Collection[str], within: Interval
+    attendees: Sequence[Attendee],
+    blockers: Iterable[str],
+    unset: Collection[str],
+    within: Interval,
+    *,
+    throughout: bool,
 ) -> dict[str, str]:
-    """Return why each blocker is not available within an interval, by email.
+    """Return why each blocker is not available at any time within an interval, or `throughout` it, by email.
 
     The reason is CALENDAR if they would be available without their busy time, or else DATE if they would be without
     their overrides too. Otherwise it is WEEK, or UNSET if they have never stored their weekly availability.
@@ -245,12 +293,13 @@ def explain_blockers(
         if attendee.email in blocker_reasons and (attendee.overrides or attendee.busy)
     ]
     if without_busy:
+        combine = and_ if throughout else or_
         weekly_only = [attendee._replace(overrides=NO_OVERRIDES) for attendee in without_busy]
-        blocker_reasons.update(dict.fromkeys(_find_ever_available(weekly_only, within), DATE))
-        blocker_reasons.update(dict.fromkeys(_find_ever_available(without_busy, within), CALENDAR))
+        blocker_reasons.update(dict.fromkeys(_find_available(weekly_only, within, combine), DATE))
+        blocker_reasons.update(dict.fromkeys(_find_available(without_busy, within, combine), CALENDAR))
     return blocker_reasons
 
 
-def _find_ever_available(attendees: Sequence[Attendee], within: Interval) -> list[str]:
+def _find_available(attendees: Sequence[Attendee], within: Interval, combine: Callable[[int, int], int]) -> list[str]:
     timeline = build_timeline(attendees, *within)
-    return timeline.attendee_index.to_emails(_union(timeline.segments))
+    return timeline.attendee_index.to_emails(reduce(combine, (segment.present for segment in timeline.segments)))

@@ -10,7 +10,6 @@ from typing import Literal, NamedTuple
 from zoneinfo import ZoneInfo
 
 from common.domain.group import EmptyReason, Segment
-from common.domain.timezones import DAY_MINUTES
 from common.scheduling.models import CommonTime, EventDetails
 
 Preference = Literal["first", "last", "random", "best"]
@@ -56,7 +55,7 @@ class RequestedCriteria:
         """Return the criteria with the defaults of the query's event, if it has one."""
         default_duration = event.duration if event else DEFAULT_DURATION
         duration = default_duration if self.duration is None else self.duration
-        is_all_day = event is not None and event.duration == duration == DAY_MINUTES
+        is_all_day = event is not None and event.is_all_day(duration)
         return Criteria(**{**vars(self), "duration": duration, "is_all_day": is_all_day})
 
 

@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 from common.domain.group import AttendeeIndex, EmptyReason, Quorum, Segment
 from common.domain.intervals import Interval
 from common.domain.sync_status import GroupSyncStatus
+from common.domain.timezones import DAY_MINUTES
 from common.domain.window import Window, WindowRequest
 
 # Results for larger groups only count the attendees, unless the query has `names=true`.
@@ -77,6 +78,22 @@ class EventDetails(NamedTuple):
 
     title: str
     duration: int
+
+    def is_all_day(self, duration: int) -> bool:
+        """Return whether a meeting of this length is a whole date, even one that has 23 or 25 hours."""
+        return self.duration == duration == DAY_MINUTES
+
+
+class MeetingRequest(NamedTuple):
+    """The meeting that common time is needed for. It affects only the blockers.
+
+    Attributes:
+        duration: The length in minutes. None means that the event decides.
+        align: Start times are multiples of this many minutes in the window's time zone.
+    """
+
+    duration: int | None = None
+    align: int | None = None
 
 
 @dataclass(frozen=True)

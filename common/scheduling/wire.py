@@ -11,7 +11,7 @@ from common.domain import timezones
 from common.domain.group import AttendeeIndex, EmptyReason, Segment
 from common.domain.sync_status import GroupSyncStatus
 from common.domain.window import Window
-from common.scheduling.models import AvailabilityQuery, CommonTime, EventDetails, ResolvedQuery
+from common.scheduling.models import AvailabilityQuery, CommonTime, EventDetails, MeetingRequest, ResolvedQuery
 
 # What the `decode_` functions raise for a document of the wrong shape.
 DECODE_ERRORS = (AttributeError, KeyError, TypeError, ValueError)
@@ -20,7 +20,7 @@ EncodedSegment = tuple[int, int, str]  # start, end, and the set of attendees as
 EncodedWindow = tuple[int, int, str]  # start, end, and the name of the time zone
 
 
-def encode_query(query: AvailabilityQuery, run_over: int) -> dict[str, Any]:
+def encode_query(query: AvailabilityQuery, run_over: int, meeting: MeetingRequest | None = None) -> dict[str, Any]:
     """Return the request body that forwards a query to the next service. Unset parameters are omitted.
 
     `run_over` is the number of minutes by which that service extends the end of the window.
@@ -42,6 +42,8 @@ def encode_query(query: AvailabilityQuery, run_over: int) -> dict[str, Any]:
     }
     body.update((name, value) for name, value in parameters.items() if value)
     body["run_over"] = run_over
+    if meeting is not None:
+        body["meeting"] = {name: value for name, value in meeting._asdict().items() if value}
     return body
 
 

@@ -4,7 +4,7 @@ import math
 import random
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from heapq import heappop, heappush, heapreplace
@@ -13,9 +13,9 @@ from zoneinfo import ZoneInfo
 
 from common.domain.attendance import SlidingAttendance, attendance_by_start
 from common.domain.group import Quorum, Segment, meets_quorums
-from common.domain.intervals import get_utc_offsets, iter_whole_days
+from common.domain.intervals import iter_whole_days
 from common.domain.timezones import DAY_MINUTES, to_local
-from common.domain.window import Window
+from common.domain.window import Window, build_aligner
 from suggestion_service.models import Criteria
 
 
@@ -51,7 +51,7 @@ def _iter_starts(segments: Sequence[Segment], criteria: Criteria, window: Window
     it continues at the next aligned minute.
     """
     step = math.lcm(criteria.step, criteria.align or 1)
-    align = _build_aligner(criteria, window)
+    align = build_aligner(criteria.align, window)
     previous_end, previous_present = -1, 0
     next_starts: list[int] = []  # a heap with the next start of each sequence
     for index, (segment_start, segment_end, present) in enumerate(segments):
@@ -66,25 +66,6 @@ def _iter_starts(segments: Sequence[Segment], criteria: Criteria, window: Window
             while next_starts[0] == start:  # sequences that coincide are merged
                 heappop(next_starts)
         previous_end, previous_present = segment_end, present
-
-
-def _build_aligner(criteria: Criteria, window: Window) -> Callable[[int], int]:
-    """Return a function that rounds a minute up to the next multiple of `criteria.align` in local time."""
-    if criteria.align is None:
-        return lambda minute: minute
-    divisor = criteria.align
-    utc_offsets = get_utc_offsets(window.tz, window.start, window.end)
-
-    def align(minute: int) -> int:
-        aligned = minute
-        for since, until, offset_seconds in utc_offsets:
-            earliest = max(minute, since)
-            aligned = earliest + -(earliest + offset_seconds // 60) % divisor
-            if aligned < until:
-                break
-        return aligned
-
-    return align
 
 
 def select_meetings(
@@ -125,7 +106,7 @@ def find_longest_duration(
     segments: Sequence[Segment], criteria: Criteria, window: Window, quorums: Sequence[Quorum]
 ) -> int:
     """Return the minutes of the longest possible meeting that starts within the window, or 0 if there is none."""
-    align = _build_aligner(criteria, window)
+    align = build_aligner(criteria.align, window)
     attendance = SlidingAttendance(segments)
     last = longest = 0
     for first, segment in enumerate(segments):

@@ -50,6 +50,7 @@ def test_common_time_takes_one_request(service: Service, stub_server: StubServer
         "end": "2026-11-24T00:00:00+00:00",
         "timezone": "UTC",
         "run_over": 0,
+        "meeting": {"duration": 60},
     }
 
 

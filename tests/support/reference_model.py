@@ -142,6 +142,25 @@ def meetings(
     return feasible
 
 
+def can_meet_without(
+    blockers: frozenset[str],
+    free: Sequence[frozenset[str]],
+    quorums: Sequence[tuple[frozenset[str], int]],
+    duration: int,
+    starts: Iterable[int],
+) -> bool:
+    """Return whether a meeting is possible at one of the starts, if each blocker lowers their quorums by one.
+
+    `free` has the free attendees of each minute from 0 on.
+    """
+    for start in starts:
+        minutes = free[start : start + duration]
+        present = frozenset.intersection(*minutes) if len(minutes) == duration else frozenset()
+        if all(len((present - blockers) & members) >= size - len(blockers & members) for members, size in quorums):
+            return True
+    return False
+
+
 @cache
 def offset_transitions(name: str) -> tuple[int, ...]:
     """Return the minutes at which the UTC offset of a zone changes, in all supported years."""

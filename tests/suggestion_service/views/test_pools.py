@@ -57,6 +57,12 @@ def test_members_of_a_pool_that_lacks_its_quorum_are_blockers(send_query: Any) -
     assert send_query(pool("rob", "red", min_attendees=2))["blockers"] == [email("red")]
 
 
+def test_blockers_include_a_pool_that_would_still_prevent_the_meeting(send_query: Any) -> None:
+    actual = send_query(pool("blue"), attendees=[email("rob"), email("ray")])
+
+    assert (actual["empty_reason"], actual["blockers"]) == ("no_overlap", [email("blue"), email("ray")])
+
+
 def test_an_attendee_cannot_fill_two_roles(send_query: Any) -> None:
     [error] = send_query(pool("eve", "rob"), status=400)["errors"]
 

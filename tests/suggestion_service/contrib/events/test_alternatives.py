@@ -1,5 +1,6 @@
 """Alternatives for the participants of an event."""
 
+import pytest
 import requests
 from rest_framework.test import APIClient
 
@@ -17,3 +18,18 @@ def test_an_event_has_alternatives(client: APIClient, users: Service, availabili
     assert summarize_alternatives(client.get("/suggestions", {"event": event}).json()) == [
         ("monday 12:00-13:00", ["Cleo"])
     ]
+
+
+@pytest.mark.parametrize(("duration", "blocker"), [(60, "Ben"), (1440, "Cleo")])
+def test_blockers_depend_on_the_duration_of_the_event(
+    client: APIClient, users: Service, availability: Service, duration: int, blocker: str
+) -> None:
+    """DST begins on the second date, so a whole day has only 23 hours."""
+    dates = ["2030-03-30", "2030-03-31"]
+    hike = {"title": "Hike", "dates": dates, "start": "00:00", "end": "24:00", "timezone": "Europe/Berlin"}
+    event = requests.post(f"{users.url}/events", json=hike | {"duration": duration}, timeout=30).json()["id"]
+    for name, days, end in (("Ann", dates, "24:00"), ("Ben", dates[1:], "24:00"), ("Cleo", dates[:1], "12:00")):
+        hours = {"intervals": [{"date": day, "start": "00:00", "end": end} for day in days]}
+        assert requests.put(f"{users.url}/events/{event}/people/{name}", json=hours, timeout=30).status_code == 201
+
+    assert client.get("/suggestions", {"event": event}).json()["blockers"] == [blocker]
