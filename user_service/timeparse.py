@@ -1,7 +1,7 @@
 """Parse times and ranges as users type them, such as `9am` and `Mon-Fri 9-17`."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from common.domain import week
@@ -19,8 +19,10 @@ _PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})
 _DASH = re.compile(r"\s*(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
 _SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
 _UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
-# Without am or pm, a range that starts before this time, such as 1-5, probably means the afternoon.
-_EARLIEST_UNAMBIGUOUS_START = "06:00"
+# Without am or pm, a range that starts before the first of these times and ends before the second, such as 1-5 or 5-9,
+# probably means the afternoon. One that ends later, such as 4-12, is probably an early shift.
+_EARLIEST_USUAL_START = "06:00"
+_EARLIEST_SHIFT_END = "10:00"
 _NO_DAY = ""  # the `day` of a range in a text without days
 
 
@@ -57,11 +59,13 @@ def normalize_time(text: str) -> str:
     return _format_time(hour, minute, meridiem) or text
 
 
-def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
+def parse_ranges(
+    text: str, days: Sequence[str] = (), warn: Callable[[str], None] | None = None
+) -> list[dict[str, str]]:
     """Parse a text such as `Mon-Fri 9-12, 13:00-17:00; sat 9am-12pm` into input for `IntervalSerializer`.
 
     `days` applies to the ranges before the first day in the text. The serializer checks that the times are quarters of
-    an hour.
+    an hour. `warn` receives a message for each range that is taken for an early shift, such as `4-12`.
 
     Raises:
         ValueError: With a message for the user.
@@ -92,7 +96,7 @@ def parse_ranges(text: str, days: Sequence[str] = ()) -> list[dict[str, str]]:
     if is_awaiting_times:
         raise ValueError(f"{part!r} has no times.")
     for day_ranges in range_groups:
-        _reject_ambiguous_ranges(day_ranges)
+        _check_half_of_day(day_ranges, warn)
     return ranges
 
 
@@ -127,22 +131,26 @@ def _parse_range(match: re.Match[str]) -> _Range:
     return _Range(part, start, end, is_explicit, has_24_hour_time)
 
 
-def _reject_ambiguous_ranges(ranges: Sequence[_Range]) -> None:
-    """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`.
+def _check_half_of_day(ranges: Sequence[_Range], warn: Callable[[str], None] | None) -> None:
+    """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`. Warn of an early shift.
 
     `ranges` are those of the same days, as typed. If one of them has an hour above 12, all use a 24-hour clock.
     """
     if any(time_range.has_24_hour_time for time_range in ranges):
         return
-    earliest_start = _EARLIEST_UNAMBIGUOUS_START
+    latest_start = "00:00"
     for time_range in ranges:
-        if not time_range.is_explicit and time_range.start < earliest_start:
-            raise AmbiguousRangeError(
-                f"{time_range.text!r} could be before or after noon. Write 13:00-17:00 or 1pm-5pm for the afternoon, "
-                "and 01:00-05:00 for the night."
-            )
-        # Ranges are usually typed in chronological order, so a step back in time also suggests the afternoon.
-        earliest_start = max(earliest_start, time_range.start)
+        if not time_range.is_explicit:
+            starts_early = time_range.start < _EARLIEST_USUAL_START
+            # Ranges are usually typed in chronological order, so a step back in time also suggests the afternoon.
+            if time_range.start < latest_start or (starts_early and time_range.end < _EARLIEST_SHIFT_END):
+                raise AmbiguousRangeError(
+                    f"{time_range.text!r} could be before or after noon. "
+                    "Write 13:00-17:00 or 1pm-5pm for the afternoon, and 01:00-05:00 for the night."
+                )
+            if starts_early and warn:
+                warn(f"{time_range.text!r} is read as {time_range.start}-{time_range.end}. For the afternoon, add pm.")
+        latest_start = max(latest_start, time_range.start)
 
 
 def _syntax_error(part: str) -> ValueError:

@@ -94,6 +94,8 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
         ("Mon 9-12, 7-9", "'7-9' could be before or after noon."),
         ("Mon 9am-1pm, 2:30-5", "'2:30-5' could be before or after noon."),
         ("Mon 5:45-8", "'mon 5:45-8' could be before or after noon."),
+        ("Mon 5-9:45", "'mon 5-9:45' could be before or after noon."),
+        ("Mon 9-12, 5-11", "'5-11' could be before or after noon."),
         ("Mon 13-17; Tue 1-5", "'tue 1-5' could be before or after noon."),
         ("Mon 9 a", "Cannot read 'mon 9 a'."),
         ("Mon 8-10pm", "Cannot read 'mon 8-10pm'."),
@@ -107,3 +109,21 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
 def test_ambiguous_times_are_errors(text: str, message: str) -> None:
     with pytest.raises(ValueError, match=re.escape(message)):
         parse_ranges(text)
+
+
+@pytest.mark.parametrize(
+    ("times", "start", "end", "has_warning"),
+    [
+        ("5:30-11:30", "05:30", "11:30", True),
+        ("4-12", "04:00", "12:00", True),
+        ("5-10", "05:00", "10:00", True),
+        ("04-12", "04:00", "12:00", False),
+        ("5-13", "05:00", "13:00", False),
+        ("6-12", "06:00", "12:00", False),
+    ],
+)
+def test_early_shift_is_read_as_written(times, start, end, has_warning):
+    warnings = []
+
+    assert parse_ranges(f"Mon {times}", warn=warnings.append) == [{"day": "monday", "start": start, "end": end}]
+    assert warnings == [f"'mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
