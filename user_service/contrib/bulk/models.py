@@ -16,16 +16,27 @@ CalendarsByName = dict[str, PushedCalendar | None]
 class ImportRow:
     """One user in a file: either the validated `values` or the validation `errors`.
 
-    A contact without an email has neither, and is skipped. `line` is the number of the row's first line.
+    A contact without an email has neither, and is skipped.
+
+    Attributes:
+        line: The number of the row's first line.
+        other_emails: Further addresses of the same person, best first.
+        warnings: Messages about a row that is imported nevertheless.
     """
 
     line: int
     values: dict[str, Any] = field(default_factory=dict)
     errors: list[dict[str, str]] = field(default_factory=list)
+    other_emails: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
 
     @property
     def email(self) -> str:
         return str(self.values["email"])
+
+    @property
+    def emails(self) -> list[str]:
+        return [self.email, *self.other_emails]
 
     @property
     def calendars(self) -> dict[str, PushedCalendar]:
@@ -36,12 +47,14 @@ class ImportRow:
 class ImportFile:
     """A file that is being imported. `rows` reads it lazily.
 
-    Only CSV files have `used_columns`, which are headers by field, and `ignored_columns`.
+    Only CSV files have `used_columns`, which are headers by field, and `ignored_columns`. JSON `is_exact`: it names
+    each field and each user's email, so nothing is detected, and a later row may update the user of an earlier one.
     """
 
     rows: Iterator[ImportRow]
     used_columns: dict[str, list[str]] = field(default_factory=dict)
     ignored_columns: list[str] = field(default_factory=list)
+    is_exact: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,11 +1,12 @@
 """Import and export users in batches."""
 
+import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
 from user_service.contrib.bulk.models import CalendarsByName, DryRunState, ImportResult, ImportRow, UserExport
+from user_service.contrib.bulk.serializers import UserImportSerializer
 from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, CalendarKind, PushedCalendar
@@ -16,7 +17,12 @@ from user_service.store import users
 
 BATCH_SIZE = 1000  # users per round trip to Redis
 _INTERVALS_PER_USER = 100  # storing this many busy intervals takes as long as storing a user
-_REPORTED_FIELDS = ("name", "timezone", "week", "overrides", "sharing")
+# What an import can set on a user, without the bookkeeping that changes along with it.
+_REPORTED_FIELDS = (UserImportSerializer().fields.keys() & {field.name for field in dataclasses.fields(User)}) - {
+    "has_week",
+    "created_at",
+    "updated_at",
+}
 
 
 def iter_exports() -> Iterator[UserExport]:
@@ -34,7 +40,7 @@ def iter_exports() -> Iterator[UserExport]:
                 continue
             calendars.pop(RESERVATIONS_CALENDAR, None)  # derived from events, which are not exported
             pushed = {name: content for name, content in _get_contents(calendars).items() if content is not None}
-            yield UserExport(replace(current_user, sharing=user.sharing), pushed)
+            yield UserExport(dataclasses.replace(current_user, sharing=user.sharing), pushed)
 
 
 def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
@@ -75,7 +81,7 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
         result.outcomes.update(users.upsert_many(upserts))
 
     for email, upsert in upserts.items():
-        result.changed_fields.update(upsert.changed_fields)
+        result.changed_fields.update(sorted(upsert.changed_fields))
         if sharing := upsert.fields.get("sharing"):
             result.has_unknown_sharing_emails |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides

@@ -381,3 +381,11 @@ def test_import_writes_an_audit_line_unless_it_changes_nothing(import_lines: Imp
     [line] = [record.getMessage() for record in caplog.records if record.name == "audit"]
     assert "import_users" in line
     assert "created 1, updated 0" in line
+
+
+def test_early_shift_is_imported_with_a_warning(import_lines, client):
+    result = import_lines("Name,Email,Intervals", "Bob,bob@example.org,Mon 5:30-11:30")
+
+    assert result.code == 0
+    assert "line 2: warning: 'mon 5:30-11:30' is read as 05:30-11:30." in result.err
+    assert get_intervals(client, "bob@example.org") == [{"day": "monday", "start": "05:30", "end": "11:30"}]

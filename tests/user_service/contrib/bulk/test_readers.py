@@ -442,28 +442,6 @@ def test_contacts_without_an_email_are_skipped() -> None:
     assert [error["field"] for error in missing.errors] == ["email"], "in a list of members, it is a mistake"
 
 
-@pytest.mark.parametrize(
-    "file",
-    [
-        "name,email\n{0},{2}\n{1},{2}\n",
-        "BEGIN:VCARD\nFN:{0}\nEMAIL:{2}\nEND:VCARD\nBEGIN:VCARD\nFN:{1}\nEMAIL:{2}\nEND:VCARD\n",
-    ],
-)
-def test_another_person_with_the_same_email_is_an_error(file: str) -> None:
-    mia, noah = read_rows(file.format("Mia Albers", "Noah Albers", "eva@example.org"))
-
-    assert mia.values["name"] == "Mia Albers"
-    assert noah.errors[0]["message"].startswith(f"line {mia.line} has the same email, but another name.")
-    for name in ("Mia Albers", "MIA  ALBERS", "Albers Mia"):
-        assert len(read_users(file.format("Mia Albers", name, "eva@example.org"))) == 2
-
-
-def test_siblings_are_distinguished_below_a_line_without_a_name() -> None:
-    file = "Email,Nickname\neva@example.org,\neva@example.org,Mia\nx@example.org,\nEva@example.org,Noah\n"
-
-    assert [bool(row.errors) for row in read_rows(file)] == [False, False, False, True]
-
-
 def test_the_first_email_of_a_contact_counts() -> None:
     card = "BEGIN:VCARD\nFN:Ann Albers\nEMAIL:\nEMAIL:ann@example.org\nEMAIL:a@example.org\nEND:VCARD\n"
 

@@ -11,9 +11,9 @@ from common.api.validators import validate_new_timezone
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile, ImportRow
 from user_service.contrib.bulk.readers.columns import NAME_KINDS, REAL_NAME_KINDS, Layout
 from user_service.contrib.bulk.readers.headers import is_private_label
-from user_service.contrib.bulk.readers.rows import reject_shared_emails, skip_rows_without_email, validate_row
+from user_service.contrib.bulk.readers.rows import ParsedRow, skip_if_without_email, validate_row
 from user_service.contrib.bulk.readers.table import read_table
-from user_service.contrib.bulk.readers.values import extract_email, is_identifier, normalize_name, validate_decoded
+from user_service.contrib.bulk.readers.values import extract_emails, is_identifier, normalize_name, validate_decoded
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer, UserImportSerializer
 from user_service.ical.tzid import resolve_timezone
 from user_service.timeparse import parse_ranges
@@ -26,16 +26,16 @@ def read_csv(lines: Iterator[str], first_line_number: int, choices: ColumnChoice
     layout, csv_rows = read_table(lines, first_line_number, choices)
     # A display name or nickname is often left empty.
     requires_name = any(kind in layout.selected for kind in REAL_NAME_KINDS)
-    serializer_class = UserImportSerializer if requires_name else OptionalNameImportSerializer
+    serializer = UserImportSerializer() if requires_name else OptionalNameImportSerializer()
     rows: Iterator[ImportRow] = (
-        validate_row(row.line, serializer_class, partial(_parse_row, layout, row.cells)) for row in csv_rows
+        validate_row(row.line, serializer, partial(_parse_row, layout, row.cells)) for row in csv_rows
     )
     if layout.is_address_book:
-        rows = skip_rows_without_email(rows)
-    return ImportFile(reject_shared_emails(rows), layout.used_columns, layout.ignored_columns)
+        rows = map(skip_if_without_email, rows)
+    return ImportFile(rows, layout.used_columns, layout.ignored_columns)
 
 
-def _parse_row(layout: Layout, cells: Sequence[str] | None) -> dict[str, Any]:
+def _parse_row(layout: Layout, cells: Sequence[str] | None) -> ParsedRow:
     """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
     if cells is None:
         raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
@@ -45,7 +45,7 @@ def _parse_row(layout: Layout, cells: Sequence[str] | None) -> dict[str, Any]:
             "Put quotes around cells that contain the separator."
         )
     values = _pick_values(layout, cells)
-    validate_decoded("".join(values.values()))
+    validate_decoded("".join(value for kind, value in values.items() if kind != "email"))
 
     data: dict[str, Any] = {kind: value for kind, value in values.items() if kind not in NAME_KINDS}
     if len(words := data.get("timezone", "").split()) > 1:  # a Windows time zone name
@@ -54,12 +54,15 @@ def _parse_row(layout: Layout, cells: Sequence[str] | None) -> dict[str, Any]:
     validate_new_timezone(data)  # rejects legacy names such as EST, which the serializer accepts for JSON exports
     if name := _build_name(values, layout.selected):
         data["name"] = normalize_name(name)
+    if emails := extract_emails([data.pop("email", "")]):
+        data["email"] = emails[0]
+    warnings: list[str] = []
     if intervals := data.pop("intervals", ""):
         try:
-            data["availability"] = {"intervals": parse_ranges(intervals)}
+            data["availability"] = {"intervals": parse_ranges(intervals, warn=warnings.append)}
         except ValueError as exc:
             raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
-    return data
+    return ParsedRow(data, emails[1:], warnings)
 
 
 def _pick_values(layout: Layout, cells: Sequence[str]) -> dict[str, str]:
@@ -69,7 +72,7 @@ def _pick_values(layout: Layout, cells: Sequence[str]) -> dict[str, str]:
         indexes = [column.index for column in columns if column.index < len(cells) and cells[column.index]]
         if kind == "email":
             indexes.sort(key=partial(_is_labeled_private, layout, cells))  # private emails last
-            value = extract_email(cells[index] for index in indexes)
+            value = ",".join(cells[index] for index in indexes)
         elif kind in NAME_KINDS:
             value = next((cells[index] for index in indexes if not is_identifier(cells[index])), "")
         else:

@@ -5,7 +5,6 @@ import json
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial
-from typing import Any
 
 from rest_framework.exceptions import ParseError
 
@@ -13,7 +12,7 @@ from common.api.parsers import JSONParser
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ImportFile, ImportRow
 from user_service.contrib.bulk.readers.encoding import iter_lines
-from user_service.contrib.bulk.readers.rows import build_error_row, validate_row
+from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, validate_row
 from user_service.contrib.bulk.serializers import UserImportSerializer
 
 # JSON Lines is streamed and has no limit. Other JSON is read into memory.
@@ -32,22 +31,24 @@ def read_json(file: io.TextIOWrapper, first_line: str, first_line_number: int) -
     """
     is_json_lines = first_line.lstrip().startswith("{") and not first_line.rstrip().endswith(("{", "[", ","))
     if is_json_lines:
-        return ImportFile(_read_json_lines(iter_lines(file, first_line), first_line_number))
+        return ImportFile(_read_json_lines(iter_lines(file, first_line), first_line_number), is_exact=True)
     document = first_line + file.read(MAX_DOCUMENT_LENGTH)
     if len(document) > MAX_DOCUMENT_LENGTH:
         raise FileFormatError(
             f"A JSON array may have at most {MAX_DOCUMENT_LENGTH} characters. Write one object on each line instead."
         )
-    return ImportFile(_read_document(document, first_line_number))
+    return ImportFile(_read_document(document, first_line_number), is_exact=True)
 
 
 def _read_json_lines(lines: Iterable[str], first_line_number: int) -> Iterator[ImportRow]:
+    serializer = UserImportSerializer()
     for line_number, line in enumerate(lines, first_line_number):
         if line.strip():
-            yield _validate_object(line_number, line)
+            yield validate_row(line_number, serializer, partial(_parse_object, line))
 
 
 def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]:
+    serializer = UserImportSerializer()
     position, line_number = 0, first_line_number
     while match := _VALUE_START.search(document, position):
         start = match.start()
@@ -62,14 +63,10 @@ def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]
             message = "Invalid JSON: It is nested too deeply. The rest of the file is skipped."
             yield build_error_row(line_number, ParseError(message))
             return
-        yield _validate_object(line_number, document[start:position])
+        yield validate_row(line_number, serializer, partial(_parse_object, document[start:position]))
         line_number += document.count("\n", start, position)
 
 
-def _validate_object(line_number: int, text: str) -> ImportRow:
-    return validate_row(line_number, UserImportSerializer, partial(_parse_object, text))
-
-
-def _parse_object(text: str) -> Any:
+def _parse_object(text: str) -> ParsedRow:
     """Parse with the API's parser, so that a file has the same limits as a request body."""
-    return JSONParser().parse(io.BytesIO(text.strip().encode()))
+    return ParsedRow(JSONParser().parse(io.BytesIO(text.strip().encode())))

@@ -13,25 +13,23 @@ _ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
 _IDENTIFIER = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}", re.IGNORECASE)
 
 
-def extract_email(values: Iterable[str]) -> str:
-    """Return the first email address in `values`, each of which may list several.
+def extract_emails(values: Iterable[str]) -> list[str]:
+    """Return the email addresses in `values`, each of which may list several.
 
     If there is no address, return the first value, so that validation reports it as invalid.
     """
     parts = (part.strip() for value in values for part in _EMAIL_SEPARATOR.split(INVISIBLE_CHARACTERS.sub("", value)))
     candidates = [part for part in parts if part]
-    if not candidates:
-        return ""
-    mailbox = _MAILBOX.fullmatch(next((part for part in candidates if "@" in part), candidates[0]))
-    if not mailbox:
-        return ""
-    return _ENTRA_GUEST.sub(r"\1@\2", mailbox[1].strip())
+    mailboxes = map(_MAILBOX.fullmatch, [part for part in candidates if "@" in part] or candidates[:1])
+    return [_ENTRA_GUEST.sub(r"\1@\2", mailbox[1].strip()) for mailbox in mailboxes if mailbox]
 
 
 def is_email_list(value: str) -> bool:
     """Return whether a value consists of one or more email addresses and nothing else."""
-    parts = [part.strip() for part in _EMAIL_SEPARATOR.split(value) if part.strip()]
-    return bool(parts) and all(_ADDRESS.fullmatch(extract_email([part])) for part in parts)
+    if "@" not in value:
+        return False
+    parts = [part for part in _EMAIL_SEPARATOR.split(value) if part.strip()]
+    return all(any(map(_ADDRESS.fullmatch, extract_emails([part]))) for part in parts)
 
 
 def is_identifier(value: str) -> bool:

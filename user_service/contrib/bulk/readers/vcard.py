@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from common.domain import timezones
 from user_service.contrib.bulk.models import ImportFile
-from user_service.contrib.bulk.readers.rows import reject_shared_emails, skip_rows_without_email, validate_row
-from user_service.contrib.bulk.readers.values import extract_email, normalize_name
+from user_service.contrib.bulk.readers.rows import ParsedRow, skip_if_without_email, validate_row
+from user_service.contrib.bulk.readers.values import extract_emails, normalize_name
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.components import unfold
 
@@ -56,11 +56,12 @@ class Property(NamedTuple):
 
 
 def read_vcards(lines: Iterator[str], first_line_number: int) -> ImportFile:
+    serializer = OptionalNameImportSerializer()
     rows = (
-        validate_row(line_number, OptionalNameImportSerializer, partial(_parse_card, properties))
+        validate_row(line_number, serializer, partial(_parse_card, properties))
         for line_number, properties in _iter_cards(lines, first_line_number)
     )
-    return ImportFile(reject_shared_emails(skip_rows_without_email(rows)))
+    return ImportFile(map(skip_if_without_email, rows))
 
 
 def _iter_cards(lines: Iterator[str], first_line_number: int) -> Iterator[tuple[int, list[Property]]]:
@@ -85,19 +86,15 @@ def _parse_properties(card: str) -> list[Property]:
     return [Property(name.upper(), parameters, value) for name, parameters, value in _PROPERTY.findall(unfolded)]
 
 
-def _parse_card(properties: list[Property]) -> dict[str, str]:
-    """Return the card's name, time zone and best email as serializer data."""
+def _parse_card(properties: list[Property]) -> ParsedRow:
     first_values = {prop.name: prop.value for prop in reversed(properties)}
-    emails = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.rank)
+    email_properties = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.rank)
+    email, *other_emails = extract_emails(prop.value for prop in email_properties) or [""]
     timezone = first_values.get("TZ", "").strip()
     if timezone not in timezones.get_timezone_names():  # many cards have a UTC offset instead
         timezone = ""
-    data = {
-        "name": _parse_name(first_values),
-        "email": extract_email(prop.value for prop in emails),
-        "timezone": timezone,
-    }
-    return {field: value for field, value in data.items() if value}
+    data = {"name": _parse_name(first_values), "email": email, "timezone": timezone}
+    return ParsedRow({field: value for field, value in data.items() if value}, other_emails)
 
 
 def _parse_name(values: dict[str, str]) -> str:

@@ -19,6 +19,7 @@ from common.api.exceptions import format_error
 from common.management.base import ServiceCommand
 from user_service.contrib.bulk import services
 from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.matching import match_users
 from user_service.contrib.bulk.models import ColumnChoices, DryRunState, ImportRow
 from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
@@ -99,6 +100,7 @@ class Command(ServiceCommand):
         if self.ignored_columns and not self.as_json:
             self.warn(f"Columns left out: {', '.join(self.ignored_columns)}.")
 
+        rows = import_file.rows if import_file.is_exact else match_users(import_file.rows)
         now = timezone.now()
         dry_run_state = DryRunState() if self.dry_run else None
         file_status = os.fstat(file.fileno())
@@ -106,7 +108,7 @@ class Command(ServiceCommand):
         has_unknown_sharing_emails = False
         with self.progress() as progress:
             task = progress.add_task("Users", total=file_size)
-            for batch in services.iter_batches(self._filter_valid_rows(import_file.rows)):
+            for batch in services.iter_batches(self._filter_valid_rows(rows)):
                 with _defer_interrupts():
                     result = services.import_batch(batch, now=now, dry_run_state=dry_run_state)
                     self.counts.update(result.outcomes.values())
@@ -127,6 +129,8 @@ class Command(ServiceCommand):
     def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
         """Yield the rows to import. Report or count the others."""
         for row in rows:
+            for warning in row.warnings:
+                self.warn(f"line {row.line}: warning: {warning}")
             if row.errors:
                 self._report_errors(row.line, row.errors)
             elif row.values:
