@@ -89,7 +89,8 @@ def week_starts_on_sunday(request: HttpRequest) -> bool:
 def translate_message(message: str) -> str:
     """Translate an English message whose values are already filled in, sentence by sentence.
 
-    The module `messages` lists the sentences. Any other sentence stays in English.
+    API errors, stored sync errors and the errors of other services are English text. Each sentence is looked up in the
+    catalog, where a placeholder such as {a} matches any text. A sentence that the catalog lacks stays in English.
     """
     sentences = re.split(r"(?<=\.) ", message)
     return " ".join(_translate_sentence(sentence) for sentence in sentences)

@@ -10,7 +10,6 @@ import pytest
 from django.utils.translation import override
 
 from common.contrib.pages.queries import AvailabilityQueryForm
-from common.web import messages
 from common.web.formatting import format_day
 from common.web.i18n import get_language_tag, translate_message
 from tests import texts
@@ -34,17 +33,20 @@ def test_catalogs_are_up_to_date(tmp_path: Path) -> None:
         assert is_unchanged, f"run `make texts`: {file.name}"  # pytest takes a minute to diff files of this size
 
 
-def test_every_listed_message_occurs_in_the_source() -> None:
-    """If this fails, a sentence was reworded or removed in the code: update the module `messages` to match."""
-    listed = {sentence for name, group in vars(messages).items() if name.isupper() for sentence in group}
-    in_source = {
-        sentence
-        for file in texts.list_source_files(".py")
-        for sentence in texts.find_unmarked_sentences(file.read_text(encoding="utf-8"))
-    }
+def test_sources_of_english_messages_exist() -> None:
+    """A module that has moved would silently lose its translations."""
+    assert [source for source in texts.ENGLISH_MESSAGE_SOURCES if not (texts.ROOT / source).exists()] == []
 
-    assert len(listed) > 100
-    assert listed - in_source == set()
+
+def test_sentences_are_extracted_from_messages_only() -> None:
+    source = """
+def check(name, limit):
+    "A docstring is skipped."
+    field = Field(help_text="A help text is skipped.")
+    raise ValueError(f"{name} has more than {limit + 1} items. Delete some first.")
+"""
+
+    assert list(texts.find_unmarked_sentences(source)) == ["{a} has more than {b} items.", "Delete some first."]
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
