@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple
 
-from user_service.contrib.events.models import EventAggregate, Series, Slot
+from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,6 +66,21 @@ class ListedBooking(NamedTuple):
 
     aggregate: EventAggregate
     meetings: list[Slot]
+
+
+class ListedMeeting(NamedTuple):
+    """A scheduled poll or a booking in the list of one user, and what the caller may see of it.
+
+    Attributes:
+        event: The event without the dates that the user has declined.
+        meetings: Those of its meetings that are in the requested window.
+        shows_details: Whether the caller may see the title, the place and the id of an API booking.
+    """
+
+    event: Event
+    meetings: list[Slot]
+    shows_details: bool
+    shows_link: bool
 
 
 class ETags(NamedTuple):

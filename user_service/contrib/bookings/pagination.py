@@ -1,25 +1,24 @@
-"""Pagination of bookings."""
+"""Pagination of bookings and meetings."""
+
+from collections.abc import Sequence
 
 from django.http import QueryDict
+from rest_framework.response import Response
 
 from common.domain.timezones import format_rfc3339
 from common.domain.window import Window
-from user_service.contrib.bookings.models import BookingPosition
-from user_service.contrib.bookings.serializers import BookingPageSerializer
-from user_service.pagination import KeysetPagination
+from user_service.contrib.bookings.models import BookingPosition, ListedMeeting
+from user_service.contrib.bookings.serializers import BookingPageSerializer, MeetingPageSerializer
+from user_service.contrib.events.services.meetings import PositionedMeeting
+from user_service.pagination import KeysetPagination, T
 
 
-class BookingPagination(KeysetPagination[BookingPosition]):
-    """Bookings, ordered by their first meeting in a window."""
-
-    serializer_class = BookingPageSerializer
+class WindowPagination(KeysetPagination[T]):
+    """Items that are ordered by their first meeting in a window."""
 
     def __init__(self, window: Window, limit: int, cursor: str) -> None:
         super().__init__(limit, cursor)
         self.window = window
-
-    def get_key(self, item: BookingPosition) -> str:
-        return item.key
 
     def get_link_params(self) -> QueryDict:
         """Repeat the query with an explicit start: the default is now, which would move the window between pages."""
@@ -27,3 +26,25 @@ class BookingPagination(KeysetPagination[BookingPosition]):
         params = self.request.query_params.copy()
         params["start"] = format_rfc3339(self.window.start, self.window.tz)
         return params
+
+
+class BookingPagination(WindowPagination[BookingPosition]):
+    """The API bookings of some users."""
+
+    serializer_class = BookingPageSerializer
+
+    def get_key(self, item: BookingPosition) -> str:
+        return item.key
+
+
+class MeetingPagination(WindowPagination[PositionedMeeting]):
+    """All meetings of one user."""
+
+    serializer_class = MeetingPageSerializer
+
+    def get_key(self, item: PositionedMeeting) -> str:
+        return item.key
+
+    def get_paginated_response(self, data: Sequence[ListedMeeting]) -> Response:
+        page = {"results": data, "next": self.get_next_link()}
+        return Response(self.serializer_class(page, context={"request": self.request, "tz": self.window.tz}).data)

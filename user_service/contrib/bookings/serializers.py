@@ -26,8 +26,9 @@ from common.api.serializers import Errors, IgnoredField, ImmutableField, Service
 from common.domain.timezones import format_rfc3339, from_epoch_minutes
 from common.optional_apps import is_enabled
 from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, get_local_time_errors, localize_times
-from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking
+from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking, ListedMeeting
 from user_service.contrib.events.formatting import format_utc
+from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, Slot
 from user_service.contrib.events.serializers.events import MeetingDetailsSerializer
 from user_service.contrib.events.serializers.schedule import (
@@ -52,6 +53,15 @@ _EXAMPLE_BOOKING = {
     "buffer": 15,
 }
 _EXAMPLE_PAGE = {"results": [{"id": "interview-4711", **_EXAMPLE_BOOKING, "meetings": [_EXAMPLE_SLOT]}], "next": None}
+
+_EXAMPLE_MEETING = {
+    "title": "Interview",
+    "place": None,
+    **_EXAMPLE_SLOT,
+    "booking": "interview-4711",
+    "url": None,
+    "meetings": [_EXAMPLE_SLOT],
+}
 
 
 def validate_invitees(emails: list[str]) -> None:
@@ -197,6 +207,48 @@ class BookingPageSerializer(ServiceSerializer):
     next = serializers.URLField(allow_null=True, help_text="The URL of the next page, if there is one.")
 
 
+@extend_schema_serializer(component_name="Meeting")
+class MeetingSerializer(SeriesFieldsSerializer):
+    """A scheduled poll or a booking that a user attends. The context needs `request`, and `tz` for the times."""
+
+    title = serializers.CharField(allow_null=True, help_text="Null if the caller may not see it.")
+    place = serializers.CharField(allow_null=True, help_text="Null if there is none, or the caller may not see it.")
+    start = RFC3339Field(help_text="Of the first meeting in the window.")
+    end = RFC3339Field()
+    timezone = serializers.CharField(
+        required=False, help_text="With `repeat`: the time zone of its dates, in which it keeps its local time."
+    )
+    meetings = SlotSerializer(many=True, help_text="The meetings in the window. A series may have several.")
+    booking = serializers.CharField(allow_null=True, help_text="The id for /bookings/{booking_id}, if there is one.")
+    url = serializers.URLField(
+        allow_null=True, help_text="The link to the event's page. Only the user gets it. An API booking has none."
+    )
+
+    def to_representation(self, instance: ListedMeeting) -> dict[str, Any]:
+        event, tz = instance.event, self.context["tz"]
+        meetings = [
+            {"start": format_rfc3339(start, tz), "end": format_rfc3339(end, tz)} for start, end in instance.meetings
+        ]
+        data: dict[str, Any] = {"title": None, "place": None, **meetings[0], "booking": None, "url": None}
+        if instance.shows_details:
+            data.update(title=event.title, place=event.place, booking=event.booking_id)
+        if instance.shows_link:
+            data["url"] = build_event_url(event, self.context["request"])
+        if event.series:
+            data.update(SeriesSerializer().to_representation(event.series), timezone=event.timezone)
+        data["meetings"] = meetings
+        return data
+
+
+@with_examples({"An interview": {"results": [_EXAMPLE_MEETING], "next": None}})
+@extend_schema_serializer(component_name="MeetingPage")
+class MeetingPageSerializer(ServiceSerializer):
+    """A page of a user's meetings, in chronological order."""
+
+    results = MeetingSerializer(many=True)
+    next = serializers.URLField(allow_null=True, help_text="The URL of the next page, if there is one.")
+
+
 class BookingQuerySerializer(StrictSerializer):
     """The query string for reading a booking."""
 
@@ -206,12 +258,9 @@ class BookingQuerySerializer(StrictSerializer):
     )
 
 
-class BookingListQuerySerializer(PageQuerySerializer):
-    """The attendees whose bookings to list, and a window."""
+class WindowQuerySerializer(PageQuerySerializer):
+    """A window, and a page of the meetings in it."""
 
-    attendees = EmailListField(
-        allow_empty=False, max_length=MAX_ATTENDEES_IN_URL, help_text="Users or rooms: the bookings of any of them."
-    )
     start = DateOrDateTimeField(
         allow_naive=True, required=False, help_text="A time, or a date in `timezone`. Default: now."
     )
@@ -231,6 +280,14 @@ class BookingListQuerySerializer(PageQuerySerializer):
             end=validated_data.get("end"),
             timezone=validated_data.get("timezone"),
         )
+
+
+class BookingListQuerySerializer(WindowQuerySerializer):
+    """The attendees whose bookings to list, and a window."""
+
+    attendees = EmailListField(
+        allow_empty=False, max_length=MAX_ATTENDEES_IN_URL, help_text="Users or rooms: the bookings of any of them."
+    )
 
 
 @extend_schema_serializer(component_name="BookingBatchQuery")

@@ -8,8 +8,10 @@ from django.utils import timezone
 from common.clock import current_minute
 from common.domain.intervals import FOREVER
 from common.domain.timezones import to_epoch_minutes
+from common.domain.yielding import yield_often
 from user_service.access.models import Caller, Scope
 from user_service.contrib.events import store
+from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.models import RETENTION, EventAggregate, EventKind, Slot
 from user_service.contrib.events.services.reservations import get_reserved_events
 from user_service.exceptions import UnknownUser
@@ -28,25 +30,42 @@ class UserMeeting(NamedTuple):
     slots: list[Slot]
 
 
+class PositionedMeeting(NamedTuple):
+    """A meeting and its place in the user's list. `key` has the order of that list, and can serve as a cursor."""
+
+    key: str
+    meeting: UserMeeting
+
+
 def get_user_meetings(user: User, start: int, end: int = FOREVER, limit: int | None = None) -> list[UserMeeting]:
     """Return the meetings that a user attends in a window of epoch minutes, the earliest first.
 
     A series is one item, without the dates that the user has declined. Past meetings are available for `RETENTION`.
     """
-    first_starts = get_reserved_events([user.email], start, end)
-    meetings: list[UserMeeting] = []
-    for event_id in sorted(first_starts, key=lambda event_id: (first_starts[event_id], event_id)):
-        if len(meetings) == limit:
+    meetings = [meeting for _, meeting in get_meeting_page(user, start, end, "", limit)]
+    return sorted(meetings, key=lambda meeting: meeting.slots[0])
+
+
+def get_meeting_page(user: User, start: int, end: int, after: str, limit: int | None) -> list[PositionedMeeting]:
+    """Like `get_user_meetings`, but only the meetings whose key is greater than `after`. Only these are loaded."""
+    # Keys have a digest, because the id of an event is a credential, and a cursor is readable.
+    event_ids = {
+        f"{first_start:010} {hash_key(event_id)}": event_id
+        for event_id, first_start in get_reserved_events([user.email], start, end).items()
+    }
+    page: list[PositionedMeeting] = []
+    for key in yield_often(sorted(key for key in event_ids if key > after)):
+        if len(page) == limit:
             break
         # A reservation can be a hold, or briefly outlive a change of its event.
-        if aggregate := store.get_or_none(event_id):
+        if aggregate := store.get_or_none(event_ids[key]):
             all_slots = aggregate.slots_for_user(user.email, user.id, user.timezone)
             slots = [
                 (slot_start, slot_end) for slot_start, slot_end in all_slots if slot_start < end and slot_end > start
             ]
             if slots:
-                meetings.append(UserMeeting(aggregate, slots))
-    return sorted(meetings, key=lambda meeting: meeting.slots[0])
+                page.append(PositionedMeeting(key, UserMeeting(aggregate, slots)))
+    return page
 
 
 def get_logged_in_user(caller: Caller | None) -> User | None:
