@@ -53,7 +53,6 @@ _EXAMPLE_BOOKING = {
     "buffer": 15,
 }
 _EXAMPLE_PAGE = {"results": [{"id": "interview-4711", **_EXAMPLE_BOOKING, "meetings": [_EXAMPLE_SLOT]}], "next": None}
-
 _EXAMPLE_MEETING = {
     "title": "Interview",
     "place": None,
@@ -151,6 +150,7 @@ class BookingInputSerializer(SlotSerializer, BookingFieldsSerializer):
         )
 
 
+@with_examples({"An interview": {"id": "interview-4711", **_EXAMPLE_BOOKING}})
 @extend_schema_serializer(component_name="Booking")
 class BookingSerializer(BookingFieldsSerializer):
     """A booking. It can be sent again as the body of a PUT request."""

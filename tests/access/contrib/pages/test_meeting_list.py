@@ -44,7 +44,10 @@ def test_user_gets_every_kind_of_meeting_in_order(links: list[str], bob: str, ap
     assert weekly.items() >= {**get_slot(7), "repeat": "weekly", "until": "2030-01-28", "timezone": "UTC"}.items()
     assert weekly["meetings"] == [get_slot(day) for day in (7, 14, 21, 28)]
     assert interview == {
-        "title": "Interview", "place": "Room 1", "booking": "interview", "url": None,
+        "title": "Interview",
+        "place": "Room 1",
+        "booking": "interview",
+        "url": None,
         **get_slot(7, 10),
         "meetings": [get_slot(7, 10)],
     }
