@@ -230,7 +230,12 @@ class TextFieldExtension(OpenApiSerializerFieldExtension):  # type: ignore[no-un
     match_subclasses = True
 
     def map_serializer_field(self, auto_schema: AutoSchema, direction: Direction) -> dict[str, Any]:
-        return {"type": "string", "minLength": 1, "maxLength": self.target.max_length}
+        schema: dict[str, Any] = {"type": "string"}
+        if not self.target.allow_blank:
+            schema["minLength"] = self.target.min_length or 1
+        if self.target.max_length is not None:
+            schema["maxLength"] = self.target.max_length
+        return schema
 
 
 def describe_tags(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:

@@ -5,13 +5,16 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from django.core.validators import MaxLengthValidator
 from django.http import QueryDict
 from django.utils import translation
+from drf_spectacular.openapi import AutoSchema
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.exceptions import flatten_errors
 from common.api.fields import IntegerField, ListField, TextField
+from common.api.schema import TextFieldExtension
 from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 
 
@@ -111,9 +114,23 @@ def test_each_instance_passes_its_own_context_to_nested_fields() -> None:
 
 
 def test_changing_a_field_does_not_affect_other_instances() -> None:
-    RangeSerializer().fields["name"].required = True
+    changed = RangeSerializer().fields["name"]
+    changed.required = True
+    changed.validators.append(MaxLengthValidator(1))
+    changed.error_messages["invalid"] = "Changed."
+    changed.style["rows"] = 3
 
     assert RangeSerializer(data={}).is_valid()
+    assert RangeSerializer(data={"name": "long"}).is_valid()
+    other = RangeSerializer().fields["name"]
+    assert (other.error_messages["invalid"], other.style) == ("Not a valid string.", {})
+
+
+@pytest.mark.parametrize(("options", "limits"), [({}, {}), ({"max_length": 5}, {"maxLength": 5})])
+def test_schema_of_text_has_only_the_limits_that_are_set(options: dict[str, int], limits: dict[str, int]) -> None:
+    schema = TextFieldExtension(TextField(**options)).map_serializer_field(AutoSchema(), "request")
+
+    assert schema == {"type": "string", "minLength": 1, **limits}
 
 
 def test_empty_parameter_is_an_error_and_gets_no_default() -> None:
