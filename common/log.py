@@ -45,7 +45,7 @@ def _add_request_id(record: logging.LogRecord) -> bool:
     return True
 
 
-def build_logging_config(service: str, level: str, log_format: str) -> dict[str, Any]:
+def build_logging_config(service: str, level: str, log_format: str, *, debug: bool) -> dict[str, Any]:
     """Return the LOGGING setting of a service. `log_format` is TEXT or JSON."""
     text_format = f"{service:<20} | %(asctime)s.%(msecs)03d %(levelname)s [%(request_id)s] %(name)s: %(message)s"
     return {
@@ -61,8 +61,8 @@ def build_logging_config(service: str, level: str, log_format: str) -> dict[str,
         "root": {"handlers": ["stderr"], "level": level},
         "loggers": {
             # The access log has a line for every response. Django's own would repeat it with the path, which may
-            # contain an email. `handler500` logs the traceback of a bug.
-            "django.request": {"level": "CRITICAL"},
+            # contain an email. `handler500` logs the traceback of a bug, but Django does not call it with DEBUG.
+            "django.request": {"level": "ERROR" if debug else "CRITICAL", "handlers": ["stderr"], "propagate": False},
             "django.security": {"level": "CRITICAL"},
             # gunicorn has its own handler until this setting takes effect.
             "gunicorn.error": {"handlers": [], "propagate": True},

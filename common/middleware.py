@@ -259,6 +259,8 @@ class SecurityHeadersMiddleware(MiddlewareMixin):
     """Adds security headers to HTML and SVG responses, unless the view has set them. JSON needs none."""
 
     def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
+        if settings.DEBUG and response.status_code == HTTPStatus.INTERNAL_SERVER_ERROR:
+            return response  # Django's error page has inline styles and scripts
         is_document = response.get("Content-Type", "").startswith(_DOCUMENT_MEDIA_TYPES)
         if is_document and "Content-Security-Policy" not in response:
             set_security_headers(response)

@@ -1,8 +1,6 @@
-"""Settings that all services share. Each service's settings start with `from common.settings import *`.
+"""Settings that all services share. Each service's settings start with `from common.settings import *`."""
 
-There is no SECRET_KEY: nothing here signs anything.
-"""
-
+import secrets
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +12,9 @@ from common.optional_apps import is_enabled
 # In production, a service refuses to start with development settings (see checks.py).
 PRODUCTION = env.boolean("PRODUCTION", default=False)
 DEBUG = env.boolean("DEBUG", default=False)
+if DEBUG:
+    # W2Meet signs nothing, so it needs no key. But Django's error pages read every setting, and fail on an empty one.
+    SECRET_KEY = secrets.token_urlsafe()
 ALLOWED_HOSTS = env.string_list(
     "ALLOWED_HOSTS", "localhost,127.0.0.1,[::1],user-service,availability-service,suggestion-service"
 )

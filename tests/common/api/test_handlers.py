@@ -4,6 +4,7 @@ import json
 from collections.abc import Callable
 
 import pytest
+import requests
 from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.test import APIClient
 
@@ -12,6 +13,7 @@ from common.api.exceptions import flatten_errors
 from common.api.limits import MAX_ERRORS
 from tests.support.pages import BROWSER
 from tests.support.problems import REQUIRED_MEMBERS
+from tests.support.servers import TIMEOUT_SECONDS, Service
 
 
 def test_unknown_path_returns_404(client: APIClient) -> None:
@@ -195,3 +197,14 @@ def test_browser_gets_an_error_page_with_the_same_status(client: APIClient) -> N
         assert response.status_code == status
         assert response["Content-Type"] == "text/html; charset=utf-8"
         assert text in response.text
+
+
+def test_debug_shows_the_error_page_of_django() -> None:
+    with Service("availability-service", DEBUG="true", DJANGO_SETTINGS_MODULE="tests.common.settings") as service:
+        response = requests.get(f"{service.url}/broken", headers={"Accept": BROWSER}, timeout=TIMEOUT_SECONDS)
+        log = service.log
+
+    assert response.status_code == 500
+    assert "the secret of the bug" in response.text
+    assert "Content-Security-Policy" not in response.headers  # it would block the styles and scripts of the page
+    assert log.count("ZeroDivisionError: the secret of the bug") == 1
