@@ -3,17 +3,19 @@
 import re
 from collections.abc import Sequence
 from datetime import date, datetime
+from math import ceil
 from zoneinfo import ZoneInfo
 
 from django.utils.formats import date_format, time_format
-from django.utils.translation import gettext
+from django.utils.translation import gettext, ngettext
 
-from common.domain.timezones import get_day_bounds, to_local
+from common.domain.timezones import DAY_MINUTES, get_day_bounds, to_local
 from common.web.i18n import AMERICAN, AUSTRALIAN, BRITISH, get_language_tag
 
 # strftime formats for the variants of English. Other languages use Django's formats.
 DAY_FORMATS = {BRITISH: "%a %-d %b", AMERICAN: "%a, %b %-d", AUSTRALIAN: "%a %-d %b"}
 TIME_FORMATS = {BRITISH: "%H:%M", AMERICAN: "%-I:%M %p", AUSTRALIAN: "%-I:%M %p"}
+_HOUR_FRACTIONS = {0: "", 15: "¼", 30: "½", 45: "¾"}
 
 
 def format_day(value: date) -> str:
@@ -63,6 +65,17 @@ def format_slot(slot: tuple[int, int], tz: ZoneInfo) -> str:
     format_end = format_time_of_day if end.date() == start.date() else format_day_and_time
     labels = {"start": format_day_and_time(start), "end": format_end(end)}
     return gettext("%(start)s to %(end)s") % labels
+
+
+def format_duration(minutes: int) -> str:
+    """Return a duration, such as `1½ hours`."""
+    if minutes == DAY_MINUTES:
+        return gettext("a whole day")
+    hours, remainder = divmod(minutes, 60)
+    if not hours or remainder not in _HOUR_FRACTIONS:
+        return gettext("%(count)s minutes") % {"count": minutes}
+    count = f"{hours}{_HOUR_FRACTIONS[remainder]}"
+    return ngettext("%(count)s hour", "%(count)s hours", ceil(minutes / 60)) % {"count": count}
 
 
 def join_words(words: Sequence[str], conjunction: str = "") -> str:

@@ -67,7 +67,7 @@ def test_url_contains_the_query_and_the_form_keeps_it(find_url: str, open_page: 
     page = open_page(f"{find_url}?attendees={ANN}&attendees={BOB}&duration=90&{WEEK}")
     expect(first_suggestion(page)).to_have_text(BOTH)
 
-    page.get_by_label("How many minutes?").fill("60")
+    page.get_by_label("1 hour").check()
     page.get_by_text("More options").click()
     page.get_by_label("At least how many").fill("1")
     page.get_by_role("button", name="Find a time").click()
@@ -77,7 +77,7 @@ def test_url_contains_the_query_and_the_form_keeps_it(find_url: str, open_page: 
     assert (query["attendees"], query["min_attendees"], query["duration"]) == ([ANN, BOB], ["1"], ["60"])
     expect(page.get_by_role("textbox", name="Who must come?")).to_have_value(f"{ANN}\n{BOB}")
     page.go_back()
-    expect(page.get_by_label("How many minutes?")).to_have_value("90")
+    expect(page.get_by_label("1½ hours")).to_be_checked()
 
 
 def test_page_works_with_the_keyboard(find_url: str, open_page: OpenPage) -> None:

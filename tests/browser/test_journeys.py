@@ -47,7 +47,6 @@ def test_invited_user_gets_back_to_the_suggestions(system: System, open_page: Op
     own_page.get_by_role("button", name="Mon", exact=True).click()
     own_page.get_by_role("button", name="Save").click()
     own_page.get_by_role("link", name="Find a time with others").click()
-    expect(own_page.get_by_role("heading", name="Who else is coming?")).to_be_visible()
     expect(own_page.get_by_role("textbox", name="Who must come?")).to_be_focused()
     own_page.keyboard.type(DAN)  # the cursor is after the visitor's own email
     own_page.get_by_role("button", name="Find a time").click()

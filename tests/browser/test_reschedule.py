@@ -37,9 +37,9 @@ def test_meeting_moves_to_a_free_time_in_three_taps(
 
     # A longer meeting only fits because its own time does not count as busy.
     page.goto(f"{event_url}/reschedule")
-    page.get_by_label("How many minutes?").fill("90")
+    page.get_by_label("1½ hours").check()
     page.get_by_role("button", name="Find a time").tap()
-    expect(page.get_by_text("90 minutes")).to_be_visible()
+    expect(page.get_by_text("1½ hours ·")).to_be_visible()
     page.locator(".meetings select").first.select_option("10:15")
     if series:
         expect(page.get_by_role("heading", name="Mondays, 10:15 to 11:45")).to_be_visible()

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from django.utils.translation import gettext
 
+from common.contrib.pages.summary import MeetingSummary
 from common.domain import timezones
 from common.domain.group import Segment
 from common.domain.timezones import format_rfc3339, to_local
@@ -20,7 +21,14 @@ from common.scheduling.formatting import (
     to_datetime,
 )
 from common.scheduling.models import CommonTime, ResolvedQuery
-from common.web.formatting import format_date, format_day, format_day_and_time, format_slot, format_time_of_day
+from common.web.formatting import (
+    format_date,
+    format_day,
+    format_day_and_time,
+    format_duration,
+    format_slot,
+    format_time_of_day,
+)
 from suggestion_service import formatting
 from suggestion_service.contrib.find import links
 from suggestion_service.contrib.find.forms import FindForm
@@ -39,6 +47,11 @@ class Visitor(NamedTuple):
 
     email: str
     timezone: str
+    is_logged_in: bool
+
+    def can_book(self, attendees: Sequence[str]) -> bool:
+        """A logged-in visitor attends every meeting that they book, so they have to be among its free attendees."""
+        return not self.is_logged_in or self.email in attendees
 
 
 class StartOption(NamedTuple):
@@ -65,6 +78,9 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "has_custom_quorum": has_custom_quorum,
         "criteria": criteria,
         "people": format_attendees(query.attendees, names),
+        "attendee_names": list(get_display_names(query.attendees, names).values()),
+        "duration": format_duration(criteria.duration),
+        "summary": _build_summary(form, query),
         "optional": format_attendees(query.optional_attendees, names),
         "timezone_name": window.tz.key,
         "visitor_timezone": visitor.timezone,
@@ -72,7 +88,7 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "end": to_local(window.end, window.tz),
         "last_day": to_local(window.end - 1, window.tz),
         "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
-        "series_list": [_build_series(form, suggestions, series, title) for series in suggestions.series],
+        "series_list": [_build_series(form, suggestions, series, title, visitor) for series in suggestions.series],
         "reason": format_empty_reason(reason, criteria.align) if reason else "",
         "blockers": format_blockers(common_time, names),
         "alternatives": [
@@ -85,6 +101,19 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         ],
         "calendar_notes": format_calendar_notes(common_time),
     }
+
+
+def _build_summary(form: FindForm, query: ResolvedQuery) -> MeetingSummary | None:
+    """Return the booking that is being rescheduled, as the URL describes it."""
+    if form.current_slot is None:
+        return None
+    start, _ = form.current_slot
+    tz = query.window.tz
+    return MeetingSummary(
+        title=form.validated_data.get("title", ""),
+        day=to_local(start, tz).date(),
+        time=gettext("Currently: %(time)s") % {"time": format_slot(form.current_slot, tz)},
+    )
 
 
 def _build_default_title(common_time: CommonTime, visitor: Visitor) -> str:
@@ -132,8 +161,9 @@ def _build_range(
         "missing": _list_missing(common_time, present),
         # The link repeats the search. Its window is exactly this meeting, so it can never return a different time.
         "calendar_url": links.build_calendar_url(form, query, selected_start, selected_end, title=title),
+        "can_book": visitor.can_book(attendees),
         "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
-        "reschedule_query_string": links.build_reschedule_query_string(schedule),
+        "reschedule_query_string": links.build_reschedule_query_string(form, schedule),
     }
 
 
@@ -178,7 +208,9 @@ def _list_missing(common_time: CommonTime, present: int) -> list[str]:
     ]
 
 
-def _build_series(form: FindForm, suggestions: Suggestions, best: SeriesSuggestion, title: str) -> dict[str, Any]:
+def _build_series(
+    form: FindForm, suggestions: Suggestions, best: SeriesSuggestion, title: str, visitor: Visitor
+) -> dict[str, Any]:
     """Return the context for the best series of a day, with the other starts that suit the same attendees."""
     common_time, criteria = suggestions.common_time, suggestions.criteria
     query, repeat = common_time.query, criteria.repeat
@@ -219,8 +251,9 @@ def _build_series(form: FindForm, suggestions: Suggestions, best: SeriesSuggesti
         "calendar_url": links.build_calendar_url(
             form, query, window.start, window.end, title=title, first_meeting=start
         ),
+        "can_book": visitor.can_book(attendees),
         "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
-        "reschedule_query_string": links.build_reschedule_query_string(schedule) if includes_required else "",
+        "reschedule_query_string": links.build_reschedule_query_string(form, schedule) if includes_required else "",
     }
 
 

@@ -1,6 +1,8 @@
 """The form of the page "Find a time"."""
 
+from contextlib import suppress
 from dataclasses import replace
+from datetime import UTC, datetime
 from typing import Any
 
 from django import forms
@@ -10,8 +12,10 @@ from django.utils.translation import gettext, gettext_lazy
 
 from common.api.fields import EVENT_ID_PATTERN, MAX_DURATION_MINUTES
 from common.contrib.pages.queries import AvailabilityQueryForm
-from common.domain.timezones import next_full_hour
+from common.domain.timezones import EPOCH, MINUTE, next_full_hour
+from common.domain.window import LAST_YEAR
 from common.scheduling.models import AvailabilityQuery
+from common.web.formatting import format_duration
 from suggestion_service.models import RequestedCriteria
 from suggestion_service.serializers import DEFAULT_RANGE_STEP, SuggestionRequestSerializer, build_criteria
 
@@ -35,8 +39,10 @@ REPEAT_CHOICES = [
     ("fortnightly", gettext_lazy("Every second week")),
     ("monthly", gettext_lazy("Every month")),
 ]
+_LAST_MINUTE = (datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
+COMMON_DURATIONS = (15, 30, 45, 60, 90, 120)
 # Fields of the page that are not parameters of the API.
-RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end")
+RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end", "current_date")
 
 
 class FindForm(AvailabilityQueryForm):
@@ -45,11 +51,18 @@ class FindForm(AvailabilityQueryForm):
     serializer_class = SuggestionRequestSerializer
 
     duration = forms.IntegerField(
-        label=gettext_lazy("How many minutes?"),
+        label=gettext_lazy("How long?"),
         min_value=1,
         max_value=MAX_DURATION_MINUTES,
         required=False,
-        widget=forms.NumberInput(attrs={"inputmode": "numeric", "list": "durations", "autocomplete": "off"}),
+        widget=forms.RadioSelect(attrs={"autocomplete": "off"}),
+    )
+    other_duration = forms.IntegerField(
+        label=gettext_lazy("Another length, in minutes"),
+        min_value=1,
+        max_value=MAX_DURATION_MINUTES,
+        required=False,
+        widget=forms.NumberInput(attrs={"inputmode": "numeric", "autocomplete": "off"}),
     )
     repeat = forms.CharField(
         label=gettext_lazy("How often?"),
@@ -67,17 +80,28 @@ class FindForm(AvailabilityQueryForm):
     title = forms.CharField(required=False, widget=forms.HiddenInput)
     # The event id of a booking that is being moved, and its next meeting in minutes since the epoch.
     reschedule = forms.RegexField(rf"^{EVENT_ID_PATTERN}\Z", required=False, widget=forms.HiddenInput)
-    current_start = forms.IntegerField(required=False, widget=forms.HiddenInput)
-    current_end = forms.IntegerField(required=False, widget=forms.HiddenInput)
+    current_start = forms.IntegerField(min_value=0, max_value=_LAST_MINUTE, required=False, widget=forms.HiddenInput)
+    current_end = forms.IntegerField(min_value=0, max_value=_LAST_MINUTE, required=False, widget=forms.HiddenInput)
+    # If only one meeting of a series is being moved, its ISO date.
+    current_date = forms.RegexField(r"^\d{4}-\d\d-\d\d\Z", required=False, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self._reschedule_params: dict[str, Any] = {}
+        durations = set(COMMON_DURATIONS)
+        with suppress(forms.ValidationError):  # the field reports it
+            durations.add(self.fields["duration"].clean(self["duration"].value()) or COMMON_DURATIONS[0])
+        self.fields["duration"].widget.choices = [(minutes, format_duration(minutes)) for minutes in sorted(durations)]
 
     @property
     def rescheduled_event_id(self) -> str | None:
         """The event id of the booking that is being rescheduled. Only set on a valid form."""
         return self._reschedule_params.get("reschedule")
+
+    @property
+    def moved_date(self) -> str:
+        """The one date of a series that is being moved, or "" if the whole booking is."""
+        return str(self._reschedule_params.get("current_date", ""))
 
     @property
     def current_slot(self) -> tuple[int, int] | None:
@@ -114,6 +138,8 @@ class FindForm(AvailabilityQueryForm):
         for name in RESCHEDULE_FIELDS:
             if value := self.cleaned_data.pop(name, None):
                 self._reschedule_params[name] = value
+        if other_duration := self.cleaned_data.pop("other_duration", None):
+            self.cleaned_data["duration"] = other_duration
         if self.cleaned_data.get("repeat"):
             self.cleaned_data["prefer"] = "best"  # series have no other order
         super().clean()

@@ -29,9 +29,12 @@ def build_booking_query_string(
     return _omit_if_too_long(urlencode(params, doseq=True, safe="@:/"))
 
 
-def build_reschedule_query_string(schedule: dict[str, Any]) -> str:
+def build_reschedule_query_string(form: FindForm, schedule: dict[str, Any]) -> str:
     """Return the query string for the page that moves a booking. The booking keeps its `repeat`."""
-    return urlencode({name: value for name, value in schedule.items() if name != "repeat"}, doseq=True, safe=":")
+    params = {name: value for name, value in schedule.items() if name != "repeat"}
+    if form.moved_date:
+        params["date"] = form.moved_date
+    return urlencode(params, doseq=True, safe=":")
 
 
 def build_calendar_url(form: FindForm, query: ResolvedQuery, start: int, end: int, **overrides: str) -> str:

@@ -3,15 +3,14 @@
 from collections.abc import Collection, Mapping, Sequence
 from datetime import UTC, date, datetime
 from itertools import pairwise
-from math import ceil
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
-from django.utils.translation import gettext, gettext_noop, ngettext
+from django.utils.translation import gettext, gettext_noop
 
 from common.domain import timezones, week
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
-from common.domain.timezones import DAY_MINUTES, format_rfc3339, to_local
+from common.domain.timezones import format_rfc3339, to_local
 from common.web.formatting import format_day, format_slot, format_weekday, join_words
 from user_service.contrib.events.models import Event, EventAggregate, Slot, from_epoch_minutes
 
@@ -21,7 +20,6 @@ _SERIES_FORMATS = {
     FORTNIGHTLY: gettext_noop("%(time)s, then every two weeks until %(day)s"),
     MONTHLY: gettext_noop("%(time)s, then every month until %(day)s"),
 }
-_HOUR_FRACTIONS = {0: "", 15: "¼", 30: "½", 45: "¾"}
 
 
 class SeriesDate(NamedTuple):
@@ -102,17 +100,6 @@ def format_absences(aggregate: EventAggregate, tz: ZoneInfo, now: datetime) -> l
         if names and day.has_meeting:
             lines.append(gettext("Without %(names)s: %(dates)s") % {"names": join_words(names), "dates": day.label})
     return lines
-
-
-def format_duration(minutes: int) -> str:
-    """Return a duration, such as `1½ hours`."""
-    if minutes == DAY_MINUTES:
-        return gettext("a whole day")
-    hours, remainder = divmod(minutes, 60)
-    if not hours or remainder not in _HOUR_FRACTIONS:
-        return gettext("%(count)s minutes") % {"count": minutes}
-    count = f"{hours}{_HOUR_FRACTIONS[remainder]}"
-    return ngettext("%(count)s hour", "%(count)s hours", ceil(minutes / 60)) % {"count": count}
 
 
 def format_day_hours(quarters: int) -> str:

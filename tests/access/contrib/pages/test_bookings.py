@@ -233,6 +233,24 @@ def test_find_a_time_identifies_the_logged_in_user(ann: str, suggestions: Servic
     assert f"{ANN}\n</textarea>" in http_get(suggestions, "/find", ann).text
 
 
+@pytest.mark.long
+def test_find_a_time_searches_with_the_user_who_would_book(
+    ann: str, bob: str, create_user: Any, suggestions: Service
+) -> None:
+    create_user(EVE, name="Eve")
+    book(browse(ann), ANN)  # from 9 to 10
+    search = f"/find?attendees={BOB},{EVE}&start=2030-01-07&end=2030-01-08&timezone=UTC"
+
+    def get_bookable_starts(query: str) -> list[str]:
+        page = http_get(suggestions, search + query, ann).text
+        return re.findall(r"/event/book\?[^>]*start=2030-01-07T(\d\d:\d\d)", page)
+
+    assert get_bookable_starts("") == ["10:00"]
+    assert get_bookable_starts("&min_attendees=1") == ["10:00"]
+    assert get_bookable_starts(f"&optional_attendees={ANN}") == ["10:00"]
+    assert "You can’t come then." in http_get(suggestions, f"{search}&optional_attendees={ANN}", ann).text
+
+
 def test_page_names_the_organizer_who_cannot_decline(ann: str, bob: str) -> None:
     organizer = browse(ann)
     path = book(organizer, BOB)

@@ -67,7 +67,10 @@ def rows(response: Any) -> list[list[str]]:
 
 def links(response: Any, text: str) -> list[str]:
     """Return the targets of the links with this text."""
-    return [unescape(link) for link in re.findall(rf'href="([^"]*)"[^>]*>{re.escape(text)}<', response.text)]
+    return [
+        unescape(link)
+        for link in re.findall(rf'href="([^"]*)"[^>]*>(?:<svg.*?</svg>)?{re.escape(text)}<', response.text)
+    ]
 
 
 def test_a_first_visit_shows_the_form_without_errors() -> None:
@@ -85,7 +88,7 @@ def test_the_best_times_are_shown_in_the_chosen_time_zone(two_attendees: list[st
 
     assert rows(page) == [["Mon 7 Jan, 10:00 to 12:00", "Both can come"]]
     assert re.findall(r"<option value=.2030.*?>(.*?)<", page.text) == ["10:00", "10:15", "10:30", "10:45", "11:00"]
-    assert "60 minutes · Mon 7 Jan 2030 – Sun 13 Jan 2030 · Europe/Berlin" in page_text(page)
+    assert "1 hour · Mon 7 Jan 2030 – Sun 13 Jan 2030 · Europe/Berlin" in page_text(page)
 
 
 def test_times_near_a_dst_change_include_their_offset(store_user: StoreUser, availability: Service, find: Find) -> None:
@@ -180,7 +183,7 @@ def test_meetings_with_the_most_attendees_come_first(
         ["Mon 7 Jan, 09:00 to 10:00", "2 of 3 can come. Missing: Cyd (optional)"],
         ["Mon 7 Jan, 11:00 to 12:00", "2 of 3 can come. Missing: Bob"],
     ]
-    assert "60 minutes, with at least 1 of them, optional: Cyd" in page_text(page)
+    assert "1 hour, with at least 1 of them, optional: Cyd" in page_text(page)
 
 
 def test_each_suggestion_has_a_calendar_file_of_its_own(two_attendees: list[str], find: Find) -> None:
@@ -350,7 +353,7 @@ def test_times_in_the_past_are_omitted(two_attendees: list[str], find: Find) -> 
 def test_errors_are_shown_at_their_fields_and_input_is_kept() -> None:
     typed = {
         "attendees": f"{ANN}, bobexample.org",
-        "duration": "1441",
+        "other_duration": "1441",
         "last_day": "2030-01-13",
         "step": "7",
         "align": "7",
@@ -411,10 +414,18 @@ def test_the_page_loads_only_own_files() -> None:
     assert all(address.startswith("/static/") for address in find_loaded_urls(Client().get("/find").text))
 
 
+@pytest.mark.parametrize(("other", "checked"), [("", "30"), ("50", "50")])
+def test_a_typed_length_replaces_the_chosen_one(two_attendees: list[str], find: Find, other: str, checked: str) -> None:
+    page = find(attendees=two_attendees, duration=30, other_duration=other, **WEEK)
+
+    assert re.findall(r'name="duration" value="(\d+)"[^>]* checked', page.text) == [checked]
+    assert f"{checked} minutes · Mon 7 Jan" in page_text(page)
+
+
 def test_one_attendee_only_fills_in_the_form(two_attendees: list[str]) -> None:
     page = Client().get("/find", {"attendees": ANN})
 
-    assert "Who else is coming?" in page_text(page)
+    assert not rows(page)
     assert f"{ANN}\n</textarea>" in page.text
     assert rows(page) == []
 

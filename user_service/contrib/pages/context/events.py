@@ -27,14 +27,13 @@ from common.domain.timezones import (
     to_local,
 )
 from common.domain.window import MAX_SERIES_DAYS
-from common.web.formatting import format_day_and_time
+from common.web.formatting import format_day_and_time, format_duration
 from common.web.i18n import get_catalog_language
 from common.web.links import get_public_url
 from user_service.contrib.events.formatting import (
     SeriesDate,
     format_absences,
     format_days,
-    format_duration,
     format_schedule,
     format_series_exceptions,
     format_truncated_list,

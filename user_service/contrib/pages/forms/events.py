@@ -19,8 +19,8 @@ from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.domain.timezones import to_aware, to_epoch_minutes, to_local
 from common.domain.window import LAST_YEAR
+from common.web.formatting import format_duration
 from common.web.i18n import get_input_formats_lazy
-from user_service.contrib.events.formatting import format_duration
 from user_service.contrib.events.models import (
     DEFAULT_DURATION,
     MAX_PARTICIPANTS,

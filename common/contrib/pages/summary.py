@@ -1,0 +1,22 @@
+"""The card that names a meeting and its time on each step of a change: `common/meeting_summary.html`."""
+
+from dataclasses import dataclass
+from datetime import date
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class MeetingSummary:
+    """The content of the card. It omits what is empty.
+
+    Attributes:
+        day: The date on the card's calendar sheet.
+        time: The formatted time, with the rule of a series.
+        timezone: The time zone of `time`. A whole day has none.
+    """
+
+    title: str = ""
+    day: date | None = None
+    time: str = ""
+    timezone: str = ""
+    place: str = ""
+    organizer: str = ""
