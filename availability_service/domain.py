@@ -153,7 +153,10 @@ def _expand_overrides(utc_offsets: UtcOffsets, overrides: tuple[tuple[date, int]
 
 
 def _apply_toggles(weekly: BitToggles, dated: _DatedToggles, start: int, end: int) -> list[Segment]:
-    """Return the segments of a timeline. An override replaces the weekly availability, and busy time wins over both."""
+    """Return the segments of a timeline. An override replaces the weekly availability, and busy time wins over both.
+
+    This is the rule of `intervals.compute_available` for all attendees at once, one bit each.
+    """
     has_dated_toggles = bool(dated.has_override or dated.busy)
     segments: list[Segment] = []
     segment_start, segment_present = start, 0

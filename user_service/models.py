@@ -9,14 +9,15 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, timedelta
 from enum import StrEnum
+from functools import lru_cache
 from typing import Any, NamedTuple, Self
 
 import orjson
 
 from common.domain import timezones, week
-from common.domain.intervals import CompactIntervals, Intervals
+from common.domain.intervals import CompactIntervals, Intervals, compute_available, subtract, unpack_between
 from common.domain.sync_status import CalendarSyncStatus
-from common.domain.timezones import DAY, EPOCH
+from common.domain.timezones import DAY, EPOCH, from_epoch_minutes
 from common.domain.week import NEVER
 
 MAX_WEEK_INTERVALS = 1000  # in one request
@@ -141,6 +142,10 @@ class User:
         data.update(self.unknown_fields)
         return orjson.dumps(data)
 
+    def to_availability(self, start: int, end: int) -> "Availability":
+        """Return the effective availability that a query would load for this window, without the sync status."""
+        return build_availability(self.email, parse_user_record(self.encode()), start, end)
+
 
 def generate_user_id() -> str:
     return secrets.token_urlsafe(6)
@@ -163,7 +168,6 @@ def apply_changes(user: User, now: datetime, **changes: Any) -> User:
 def decode_user(email: str, record: bytes) -> User:
     """Return the user of a stored record."""
     data = parse_user_record(record)
-    overrides = {date.fromisoformat(day): week.day_from_hex(free) for day, free in data.pop("overrides").items()}
     return User(
         email=email,
         name=data.pop("name"),
@@ -174,7 +178,7 @@ def decode_user(email: str, record: bytes) -> User:
         has_week=data.pop("has_week"),
         id=data.pop("id", ""),
         sharing=data.pop("sharing"),
-        overrides=overrides,
+        overrides=_decode_overrides(data.pop("overrides")),
         packed_busy=data.pop("busy", ""),
         sync_status=data.pop("calendars", {}),
         accounts=tuple(data.pop("accounts", ())),
@@ -183,6 +187,10 @@ def decode_user(email: str, record: bytes) -> User:
         old_email=data.pop("old_email", ""),
         unknown_fields=data,
     )
+
+
+def _decode_overrides(stored: Mapping[str, str]) -> dict[date, int]:
+    return {date.fromisoformat(day): week.day_from_hex(free) for day, free in stored.items()}
 
 
 def parse_user_record(record: bytes) -> dict[str, Any]:
@@ -232,11 +240,13 @@ def _format_time(value: datetime) -> str:
 
 
 class Availability(NamedTuple):
-    """The parts of a user's record that an availability query needs. It is much cheaper to build than a `User`.
+    """A user's effective availability within a window. It is much cheaper to build than a `User`.
+
+    Queries, bookings, events, `show_user` and the iCalendar export all get it from `build_availability`.
 
     Attributes:
         week: The weekly availability in `timezone`, in hexadecimal.
-        overrides: Those within the window of the query, in hexadecimal, by ISO date.
+        overrides: Those within the window, in hexadecimal, by ISO date.
         busy: The busy times within the window, in minutes since the Unix epoch.
         sync_status: The combined sync status of the user's calendars, or None if there are none.
     """
@@ -251,6 +261,54 @@ class Availability(NamedTuple):
     busy: CompactIntervals | Intervals
     sync_status: CalendarSyncStatus | None
     id: str
+
+    def decode_overrides(self) -> dict[date, int]:
+        return _decode_overrides(self.overrides)
+
+    def compute_available(self, start: int, end: int) -> Intervals:
+        """Return when the weekly availability or an override makes the user available, in a part of the window."""
+        weekdays = week.to_days(week.from_hex(self.week))
+        return compute_available(timezones.get_timezone(self.timezone), start, end, weekdays, self.decode_overrides())
+
+    def compute_free(self, start: int, end: int) -> Intervals:
+        """Return when the user is available and not busy, in a part of the window."""
+        return subtract(self.compute_available(start, end), tuple(self.busy))
+
+
+def build_availability(
+    email: str, data: Mapping[str, Any], start: int, end: int, sync_status: CalendarSyncStatus | None = None
+) -> Availability:
+    """Return a user's effective availability from `start` to `end`, given the result of `parse_user_record`.
+
+    An empty window has neither overrides nor busy times.
+    """
+    overrides: Mapping[str, str] = _EMPTY
+    busy: CompactIntervals | Intervals = ()
+    if start < end:
+        if data["overrides"]:
+            first_date, last_date = _get_date_range(start, end)
+            overrides = {day: free for day, free in data["overrides"].items() if first_date <= day <= last_date}
+        if data.get("busy"):
+            busy = unpack_between(data["busy"], start, end)
+    # Keyword arguments would make large queries measurably slower.
+    return Availability(
+        email,
+        data["timezone"],
+        data["week"],
+        data["has_week"],
+        data["sharing"],
+        data["name"],
+        overrides,
+        busy,
+        sync_status,
+        data.get("id", ""),
+    )
+
+
+@lru_cache(maxsize=16)  # a query has the same window for all users
+def _get_date_range(start: int, end: int) -> tuple[str, str]:
+    """Return the first and the last ISO date that a window touches in any time zone."""
+    return (from_epoch_minutes(start) - DAY).date().isoformat(), (from_epoch_minutes(end) + DAY).date().isoformat()
 
 
 class AvailabilityBatch(NamedTuple):

@@ -39,23 +39,26 @@ def validate_size(overrides: Overrides) -> None:
 
 def build_calendar(user: User) -> Calendar:
     """Return the weekly availability, the overrides and the time zone of a user, or raise TooManyIntervals."""
-    validate_size(user.overrides)
+    availability = user.to_availability(0, _LAST_MINUTE)  # minute 0 is the start of 1970, the first valid year
+    overrides = availability.decode_overrides()
+    validate_size(overrides)
     tz = timezones.get_timezone(user.timezone)
-    has_early_overrides = any(day < FIRST_MONDAY.date() for day in user.overrides)
-    first_minute = 0 if has_early_overrides else _FIRST_MINUTE  # minute 0 is the start of 1970, the first valid year
+    has_early_overrides = any(day < FIRST_MONDAY.date() for day in overrides)
+    first_minute = 0 if has_early_overrides else _FIRST_MINUTE
     vtimezones = build_vtimezones(tz, first_minute, _LAST_MINUTE)
-    overrides = [_build_overrides(user, tz, dates) for dates in group_consecutive_dates(user.overrides)]
-    calendar = ical.build_calendar(*vtimezones, _build_week(user, tz), *overrides)
+    weekly = _build_week(user, tz, week.from_hex(availability.week))
+    dated = [_build_overrides(user, tz, overrides, dates) for dates in group_consecutive_dates(overrides)]
+    calendar = ical.build_calendar(*vtimezones, weekly, *dated)
     # Times in UTC alone would not show that the user's time zone is UTC.
     calendar.add(DEFAULT_TIMEZONE_PROPERTY, tz.key)
     return calendar
 
 
-def _build_week(user: User, tz: ZoneInfo) -> Availability:
+def _build_week(user: User, tz: ZoneInfo, bitmask: int) -> Availability:
     vavailability = _build_vavailability(user, tz, FIRST_MONDAY)
     vavailability.add("ORGANIZER", vCalAddress(ical.mailto(user.email)), parameters={"CN": user.name})
     weekdays_by_times: dict[tuple[int, int], list[int]] = defaultdict(list)
-    for weekday, start, end in week.to_intervals(user.week):
+    for weekday, start, end in week.to_intervals(bitmask):
         weekdays_by_times[start, end].append(weekday)
     for (start, end), weekdays in weekdays_by_times.items():
         available = _build_available(user, tz, FIRST_MONDAY.date() + weekdays[0] * DAY, start, end)
@@ -64,7 +67,7 @@ def _build_week(user: User, tz: ZoneInfo) -> Availability:
     return vavailability
 
 
-def _build_overrides(user: User, tz: ZoneInfo, dates: list[date]) -> Availability:
+def _build_overrides(user: User, tz: ZoneInfo, overrides: Overrides, dates: list[date]) -> Availability:
     """Return the VAVAILABILITY for the overrides on consecutive dates."""
     vavailability = _build_vavailability(user, tz, datetime.combine(dates[0], time()), str(dates[0]))
     vavailability.add("DTEND", ical.to_ical_datetime(datetime.combine(dates[-1] + DAY, time()), tz))
@@ -72,7 +75,7 @@ def _build_overrides(user: User, tz: ZoneInfo, dates: list[date]) -> Availabilit
     vavailability.add("PRIORITY", 1)
     vavailability.add("BUSYTYPE", "BUSY-UNAVAILABLE")
     for day in dates:
-        for start, end in week.day_to_ranges(user.overrides[day]):
+        for start, end in week.day_to_ranges(overrides[day]):
             vavailability.add_component(_build_available(user, tz, day, start, end, str(day)))
     return vavailability
 

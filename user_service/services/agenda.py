@@ -1,10 +1,10 @@
-"""A user's actual availability by date: the weekly availability, with overrides and busy times applied."""
+"""A user's effective availability by date: the weekly availability, with overrides and busy times applied."""
 
 from datetime import date, datetime, time
 from typing import NamedTuple
 
 from common.domain import timezones, week
-from common.domain.intervals import Intervals, get_utc_offsets, intersect, subtract, to_utc_intervals, unpack
+from common.domain.intervals import Intervals, get_utc_offsets, intersect, to_utc_intervals
 from common.domain.timezones import DAY, EPOCH, from_local
 from user_service.models import User
 
@@ -32,12 +32,13 @@ class AgendaDay(NamedTuple):
 def build_agenda(user: User, first: date, count: int) -> list[AgendaDay]:
     """Return `count` consecutive days, starting at `first`."""
     tz = timezones.get_timezone(user.timezone)
-    weekdays = week.to_days(user.week)
-    all_busy = unpack(user.packed_busy)
     # Add a day on either side: a DST change at midnight can return to the previous date.
     start = from_local(datetime.combine(first - DAY, time()), tz)
     end = from_local(datetime.combine(first + (count + 1) * DAY, time()), tz)
     utc_offsets = get_utc_offsets(tz, start, end)
+    availability = user.to_availability(start, end)
+    available, free = availability.compute_available(start, end), availability.compute_free(start, end)
+    busy = tuple(availability.busy)
 
     def to_intervals(day: date, bitmask: int) -> Intervals:
         return to_utc_intervals(utc_offsets, {(day - EPOCH.date()).days: bitmask})
@@ -45,16 +46,14 @@ def build_agenda(user: User, first: date, count: int) -> list[AgendaDay]:
     agenda = []
     for day in (first + offset * DAY for offset in range(count)):
         whole_day = to_intervals(day, week.ALL_DAY)
-        busy = intersect(whole_day, all_busy)
-        available = to_intervals(day, user.overrides.get(day, weekdays[day.weekday()]))
         agenda.append(
             AgendaDay(
                 date=day,
-                is_override=day in user.overrides,
+                is_override=day.isoformat() in availability.overrides,
                 hours=[to_intervals(day, bitmask) for bitmask in _HOUR_BITMASKS],
-                available=available,
-                busy=busy,
-                free=subtract(available, busy),
+                available=intersect(whole_day, available),
+                busy=intersect(whole_day, busy),
+                free=intersect(whole_day, free),
             )
         )
     return agenda

@@ -53,8 +53,9 @@ def test_agenda_matches_the_reference_model(transition: tuple[ZoneInfo, int], fr
         data.draw(overrides(midnight, (COUNT + 1) * DAY)),
         data.draw(busy(midnight, (COUNT + 1) * DAY)),
     )
+    stored = user(tz, free, overrides=person.overrides, packed_busy=pack(person.busy), sync_status={"until": None})
 
-    days = build_agenda(user(tz, free, overrides=person.overrides, packed_busy=pack(person.busy)), first, COUNT)
+    days = build_agenda(stored, first, COUNT)
 
     end = from_local(datetime.combine(first + timedelta(days=COUNT + 1), time()), tz)
     dates = {minute: local_time(minute, tz).date() for minute in range(midnight, end)}

@@ -2,14 +2,12 @@
 
 from collections.abc import Mapping
 from datetime import date
-from functools import lru_cache
 from zoneinfo import ZoneInfo
 
 from common.domain import timezones, week
-from common.domain.intervals import Intervals, UtcOffset, get_utc_offsets, to_utc_intervals
+from common.domain.intervals import Intervals, compute_available
 from common.domain.timezones import (
     DAY_MINUTES,
-    EPOCH,
     compute_meeting_end,
 )
 
@@ -21,21 +19,9 @@ Slot = tuple[int, int]
 
 def hours_to_intervals(hours: Hours, timezone: str, start: int, end: int) -> Intervals:
     """Convert local hours to sorted UTC intervals between `start` and `end`. A date overrides its weekday."""
-    epoch_ordinal = EPOCH.toordinal()
-    dates = frozenset(
-        (date.fromisoformat(day).toordinal() - epoch_ordinal, quarters)
-        for day, quarters in hours.items()
-        if day not in week.DAYS
-    )
-    weekdays = tuple(hours.get(day, week.NEVER) for day in week.DAYS)
-    return _cached_intervals(get_utc_offsets(timezones.get_timezone(timezone), start, end), dates, weekdays)
-
-
-@lru_cache(maxsize=256)  # many users have the same weekly availability, and a booking checks each user twice
-def _cached_intervals(
-    utc_offsets: tuple[UtcOffset, ...], dates: frozenset[tuple[int, int]], weekdays: tuple[int, ...]
-) -> Intervals:
-    return to_utc_intervals(utc_offsets, dict(dates), weekdays)
+    weekdays = [hours.get(day, week.NEVER) for day in week.DAYS]
+    dates = {date.fromisoformat(day): quarters for day, quarters in hours.items() if day not in week.DAYS}
+    return compute_available(timezones.get_timezone(timezone), start, end, weekdays, dates)
 
 
 def move_slot(slot: Slot, new_start: int, tz: ZoneInfo) -> Slot:
