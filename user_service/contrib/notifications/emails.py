@@ -1,5 +1,6 @@
 """Build email messages. Invitations include a calendar object (iMIP, RFC 6047)."""
 
+from dataclasses import replace
 from email.header import Header
 from email.message import EmailMessage
 from email.policy import EmailPolicy
@@ -171,7 +172,7 @@ def _attach_calendar(message: EmailMessage, notification: Notification, *, descr
     status = "ACCEPTED" if notification.is_attending else "NEEDS-ACTION"
     sender_name, sender = parseaddr(settings.MAIL_FROM)
 
-    calendar = build_meeting_calendar(notification.to_meeting(description))
+    calendar = build_meeting_calendar(replace(notification, description=description))
     calendar.add("METHOD", method)
     [vevent] = calendar.events
     vevent.add("ORGANIZER", vCalAddress(ical.mailto(sender)), {"CN": sender_name} if sender_name else {})

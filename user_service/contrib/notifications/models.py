@@ -131,18 +131,17 @@ _STORED_KEYS = {
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Notification:
+class Notification(Meeting):
     """One email to one recipient, with its delivery state.
 
-    An invitation describes a `Meeting`. Any other notification has no `start`, and expires at `end`.
+    An invitation is the meeting as its recipient should see it. Any other notification has no `start`, and expires at
+    `end`.
 
     Attributes:
         is_canceled: For an invitation, the meeting is canceled. For every kind, the notification is deleted from the
             delivery log once it `is_sent`. Opt-in emails set it for that purpose.
-        changed_at: When the meeting changed, in seconds since the epoch.
         text: The body of the email. For an invitation, the formatted time.
         link: The URL of the event's page, if it has one.
-        all_day_timezone: For an all-day meeting, the time zone that defines the day.
         retry_at: The earliest time for the next attempt, in seconds since the epoch.
         is_sent: No email is left to send: the SMTP server has accepted it, or it is no longer needed.
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
@@ -153,19 +152,10 @@ class Notification:
         absences: For `ABSENCES`, what the email reports. It is None if an earlier release sent the email.
     """
 
-    uid: str
     start: int = 0
-    end: int
-    title: str
-    place: str | None = None
-    recurrence: Recurrence | None = None
-    is_canceled: bool = False
-    sequence: int = 0
-    changed_at: int = 0
     language: str = ""
     text: str = ""
     link: str = ""
-    all_day_timezone: str = ""
     failed_attempts: int = 0
     retry_at: int = 0
     is_sent: bool = False
@@ -197,38 +187,7 @@ class Notification:
     @property
     def expires_at(self) -> int:
         """When the notification stops being relevant, in seconds since the epoch: the end of the last occurrence."""
-        details = self.details
-        return (details.starts[-1] + details.duration) * 60
-
-    @classmethod
-    def from_meeting(cls, meeting: Meeting) -> Self:
-        return cls(
-            uid=meeting.uid,
-            start=meeting.start,
-            end=meeting.end,
-            title=meeting.title,
-            place=meeting.place,
-            recurrence=meeting.recurrence,
-            sequence=meeting.sequence,
-            changed_at=meeting.changed_at,
-            link=meeting.description,
-            all_day_timezone=meeting.all_day_timezone,
-        )
-
-    def to_meeting(self, description: str) -> Meeting:
-        return Meeting(
-            uid=self.uid,
-            start=self.start,
-            end=self.end,
-            title=self.title,
-            place=self.place,
-            recurrence=self.recurrence,
-            is_canceled=self.is_canceled,
-            sequence=self.sequence,
-            changed_at=self.changed_at,
-            description=description,
-            all_day_timezone=self.all_day_timezone,
-        )
+        return self.last_end * 60
 
     def encode(self) -> bytes:
         """Return the stored JSON."""

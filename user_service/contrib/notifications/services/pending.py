@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from dataclasses import asdict, replace
 from datetime import date
 from functools import cached_property
 
@@ -12,6 +12,7 @@ from django.utils.translation import override
 from common.domain import timezones
 from common.web.i18n import get_language_tag
 from user_service.contrib.events.ical import build_meeting, get_uid
+from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import (
     Event,
     EventAggregate,
@@ -122,6 +123,7 @@ class _InvitationBuilder:
         self.log = log
         self.aggregate = aggregate
         self.event = aggregate.event
+        self.link = "" if self.event.kind is EventKind.API_BOOKING else build_event_url(self.event)
         self.user_timezones = _get_user_timezones(aggregate)
         self.time_texts: dict[tuple[str, str], str] = {}  # by time zone and language, which many recipients share
 
@@ -138,7 +140,8 @@ class _InvitationBuilder:
         recipient_event = self.event.without_dates(_get_shared_absences(participants))
         if not recipient_event.slot:  # the recipient has declined every date
             return None
-        invitation = Notification.from_meeting(build_meeting(self.aggregate.with_event(recipient_event)))
+        meeting = build_meeting(self.aggregate.with_event(recipient_event), description="")
+        invitation = Notification(**asdict(meeting), link=self.link)
 
         delivered = None
         if previous:
