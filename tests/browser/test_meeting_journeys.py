@@ -92,12 +92,14 @@ def receive(mail_server: MailServer, *recipients: str) -> dict[Delivery, EmailMe
     expected = sorted(Delivery(recipient, title) for recipient in recipients for title in TITLES)
     eventually(lambda: len(mail_server.mails) >= len(expected), f"{len(expected)} emails")
     messages = mail_server.take()
-    deliveries = [
-        Delivery(message["To"].addresses[0].addr_spec, str(message["Subject"]).rpartition(": ")[2])
-        for message in messages
-    ]
+    deliveries = [Delivery(message["To"].addresses[0].addr_spec, get_title(message)) for message in messages]
     assert sorted(deliveries) == expected, [f"{message['To']}: {get_text(message)}" for message in messages]
     return dict(zip(deliveries, messages, strict=True))
+
+
+def get_title(message: EmailMessage) -> str:
+    """Return the title in a subject such as `Bob declined: Roadmap, Tue 29 Dec`."""
+    return str(message["Subject"]).rpartition(": ")[2].partition(", ")[0]
 
 
 def get_text(message: EmailMessage) -> str:

@@ -1,7 +1,9 @@
 """The text of invitations, in the active language and the recipient's time zone."""
 
+from zoneinfo import ZoneInfo
+
 from django.utils import timezone
-from django.utils.translation import gettext
+from django.utils.translation import gettext, ngettext, pgettext
 
 from common.clock import current_minute
 from common.domain import timezones
@@ -26,32 +28,35 @@ def format_meeting_time(event: Event, timezone_name: str) -> str:
     return "\n".join([f"{schedule}{suffix}", *exceptions])
 
 
-def format_changes(old: MeetingDetails, new: MeetingDetails, new_time: str, timezone_name: str) -> str:
-    """Return one line for each change. `new_time` is the result of `format_meeting_time`."""
-    tz = timezones.get_timezone(timezone_name)
-    now = current_minute()
-    upcoming_old = [start for start in old.starts if start > now]
-    upcoming_new = [start for start in new.starts if start > now]
-
-    def format_days(starts: list[int]) -> str:
-        return format_truncated_list([format_day(to_local(start, tz)) for start in starts])
-
+def format_changes(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:
+    """Return which details have changed, and which dates of a series. The email shows the new values below that."""
+    is_rescheduled = new.is_rescheduled_from(old)
+    changes = [
+        (pgettext("what changed", "time"), is_rescheduled),
+        (pgettext("what changed", "title"), old.title != new.title),
+        (pgettext("what changed", "location"), old.place != new.place),
+        (pgettext("what changed", "description"), old.description != new.description),
+    ]
     lines = []
-    is_rescheduled = set(old.starts).isdisjoint(new.starts) or old.duration != new.duration
-    if is_rescheduled:
-        old_slot = move_slot((old.start, old.end), upcoming_old[0] if upcoming_old else old.start, tz)
-        lines.append(gettext("New time: %(time)s") % {"time": new_time.splitlines()[0]})
-        lines.append(gettext("Until now: %(time)s") % {"time": format_slot(old_slot, tz)})
-    else:
-        if removed := [start for start in upcoming_old if start not in new.starts]:
-            lines.append(gettext("Not on %(days)s") % {"days": format_days(removed)})
-        if added := [start for start in upcoming_new if start not in old.starts]:
-            lines.append(gettext("Also on %(days)s") % {"days": format_days(added)})
-    if old.place != new.place:
-        lines.append(gettext("New place: %(place)s") % {"place": new.place or "–"})
-    if old.title != new.title:
-        lines.append(gettext("New title: %(title)s") % {"title": new.title})
+    if names := [name for name, is_changed in changes if is_changed]:
+        lines.append(gettext("What changed: %(details)s") % {"details": join_words(names)})
+    if not is_rescheduled:
+        if removed := _format_missing_days(old, new, tz):
+            line = ngettext("Date removed: %(days)s", "Dates removed: %(days)s", len(removed))
+            lines.append(line % {"days": format_truncated_list(removed)})
+        if added := _format_missing_days(new, old, tz):
+            line = ngettext("Date added: %(days)s", "Dates added: %(days)s", len(added))
+            lines.append(line % {"days": format_truncated_list(added)})
     return "\n".join(lines)
+
+
+def format_previous_time(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:
+    """Return when the next meeting would have been, or "" unless it was rescheduled."""
+    if not new.is_rescheduled_from(old):
+        return ""
+    now = current_minute()
+    next_start = next((start for start in old.starts if start > now), old.start)
+    return format_slot(move_slot((old.start, old.end), next_start, tz), tz)
 
 
 def format_attendees(roster: Roster) -> str:
@@ -62,3 +67,9 @@ def format_attendees(roster: Roster) -> str:
     if hidden_count := len(roster.attendee_names) - len(names) + roster.unnamed_count:
         names.append(gettext("%(count)s more") % {"count": hidden_count})
     return join_words(names)
+
+
+def _format_missing_days(details: MeetingDetails, other: MeetingDetails, tz: ZoneInfo) -> list[str]:
+    """Return the upcoming dates of `details` that `other` does not have."""
+    now = current_minute()
+    return [format_day(to_local(start, tz)) for start in details.starts if start > now and start not in other.starts]

@@ -94,6 +94,7 @@ class MeetingDetails:
     title: str
     place: str | None
     recurrence: Recurrence | None
+    description: str = ""
 
     @property
     def starts(self) -> tuple[int, ...]:
@@ -103,6 +104,10 @@ class MeetingDetails:
     @property
     def duration(self) -> int:
         return self.end - self.start
+
+    def is_rescheduled_from(self, old: Self) -> bool:
+        """Return whether the meeting has another time, as opposed to a series that has gained or lost some dates."""
+        return set(old.starts).isdisjoint(self.starts) or old.duration != self.duration
 
 
 # Attribute -> key in the stored JSON, in the stored order.
@@ -128,6 +133,15 @@ _STORED_KEYS = {
     "change_summary": "news",
     "is_attending": "is_coming",
 }
+# Like _STORED_KEYS, but empty values are omitted. Earlier releases drop these keys when they rewrite a notification.
+_OPTIONAL_KEYS = {
+    "description": "description",
+    "reply_to": "reply_to",
+    "subject": "subject",
+    "meeting_time": "time",
+    "previous_time": "known_time",
+    "button_label": "button",
+}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -142,11 +156,16 @@ class Notification(Meeting):
             delivery log once it `is_sent`. Opt-in emails set it for that purpose.
         text: The body of the email. For an invitation, the formatted time.
         link: The URL of the event's page, if it has one.
+        reply_to: The `reply_to` of an API booking. It is stored, because a cancellation outlives the booking.
+        subject: Replaces the title as the subject of an email that is not an invitation.
+        meeting_time: For a `WITHDRAWAL`, the formatted time of the meeting.
+        button_label: For `OPT_IN`, the label of its link, which is a paragraph of `text`.
         retry_at: The earliest time for the next attempt, in seconds since the epoch.
         is_sent: No email is left to send: the SMTP server has accepted it, or it is no longer needed.
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
-        change_summary: What has changed since `previous_details`, one change per line.
+        change_summary: What has changed since `previous_details`, in one or more lines.
+        previous_time: If the meeting was rescheduled since then, the formatted time that it had.
         is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
             For a `WITHDRAWAL`, the participant has undone their decline.
         absences: For `ABSENCES`, what the email reports. It is None if an earlier release sent the email.
@@ -156,12 +175,17 @@ class Notification(Meeting):
     language: str = ""
     text: str = ""
     link: str = ""
+    reply_to: str = ""
+    subject: str = ""
+    meeting_time: str = ""
+    button_label: str = ""
     failed_attempts: int = 0
     retry_at: int = 0
     is_sent: bool = False
     may_be_in_calendar: bool = False
     previous_details: MeetingDetails | None = None
     change_summary: str = ""
+    previous_time: str = ""
     is_attending: bool = False
     cancellation_reason: CancellationReason = CancellationReason.CANCELED
     absences: Absences | None = None
@@ -177,7 +201,7 @@ class Notification(Meeting):
 
     @property
     def details(self) -> MeetingDetails:
-        return MeetingDetails(self.start, self.end, self.title, self.place, self.recurrence)
+        return MeetingDetails(self.start, self.end, self.title, self.place, self.recurrence, self.description)
 
     @property
     def delivered_details(self) -> MeetingDetails | None:
@@ -194,6 +218,9 @@ class Notification(Meeting):
         stored = {key: getattr(self, attribute) for attribute, key in _STORED_KEYS.items()}
         stored["series"] = _encode_recurrence(self.recurrence)
         stored["known"] = _encode_details(self.previous_details)
+        stored.update({key: value for attribute, key in _OPTIONAL_KEYS.items() if (value := getattr(self, attribute))})
+        if self.previous_details and self.previous_details.description:  # earlier releases need five items in "known"
+            stored["known_description"] = self.previous_details.description
         if self.cancellation_reason:
             stored["reason"] = self.cancellation_reason
         if self.absences is not None:
@@ -204,9 +231,9 @@ class Notification(Meeting):
     def decode(cls, data: bytes) -> Self:
         """Parse stored JSON. Keys that a later release has added are ignored."""
         stored = orjson.loads(data)
-        values = {attribute: stored[key] for attribute, key in _STORED_KEYS.items() if key in stored}
+        values = {attribute: stored[key] for attribute, key in (_STORED_KEYS | _OPTIONAL_KEYS).items() if key in stored}
         values["recurrence"] = _decode_recurrence(stored.get("series"))
-        values["previous_details"] = _decode_details(stored.get("known"))
+        values["previous_details"] = _decode_details(stored.get("known"), stored.get("known_description", ""))
         with suppress(ValueError):
             values["cancellation_reason"] = CancellationReason(stored.get("reason", ""))
         if "absences" in stored:
@@ -273,8 +300,8 @@ def _encode_details(details: MeetingDetails | None) -> list[Any] | None:
     return [details.start, details.end, details.title, details.place, _encode_recurrence(details.recurrence)]
 
 
-def _decode_details(stored: list[Any] | None) -> MeetingDetails | None:
+def _decode_details(stored: list[Any] | None, description: str) -> MeetingDetails | None:
     if stored is None:
         return None
     start, end, title, place, recurrence = stored
-    return MeetingDetails(start, end, title, place, _decode_recurrence(recurrence))
+    return MeetingDetails(start, end, title, place, _decode_recurrence(recurrence), description)

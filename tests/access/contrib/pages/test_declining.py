@@ -111,14 +111,16 @@ def test_invitation_names_the_organizer_and_the_attendees(organizer: Client, rec
     emails = receive()
 
     invitation = emails[BOB]
-    assert invitation.text.splitlines()[:6] == [
+    assert invitation.text.splitlines() == [
         "Ann invites you to this meeting.",
         "",
         "Mon 7 Jan, 09:00 to 10:00 (UTC)",
         "Organizer: Ann",
         "Attendees: Ann and Bob",
-        f"http://localhost:8001{path}",
+        "",
+        f"View meeting / Decline / Unsubscribe: http://localhost:8001{invitation.link}",
     ]
+    assert f"View meeting: http://localhost:8001{path}" in emails[ANN].text.splitlines()
     assert (invitation.message["Reply-To"], emails[ANN].message["Reply-To"]) == (ANN, None)
     assert f'{invitation.link}"' in invitation.message.get_body(("html",)).get_content()
     assert "Decline" not in emails[ANN].message.get_body(("html",)).get_content()
@@ -143,7 +145,7 @@ def test_each_decline_and_undo_is_reported_once(organizer: Client, receive: Any)
         assert get_buttons(Client().post(last.link, {"remove": "Bob"})) == ["I can come after all", "Stop the mail"]
         declined = receive()
         assert summarize(declined) == {
-            ANN: ("Planning", "Can’t come any more: Bob"),
+            ANN: ("Bob declined: Planning, Mon 7 Jan", "Bob declined this meeting."),
             BOB: ("Declined: Planning", "You declined this meeting."),
         }
         assert declined[BOB].message.get_body(("calendar",)).get_param("method") == "CANCEL"
@@ -153,7 +155,7 @@ def test_each_decline_and_undo_is_reported_once(organizer: Client, receive: Any)
             assert "You are attending again." in Client().post(declined[BOB].link, {"rejoin": "Bob"}).text
         returned = receive()
         assert summarize(returned) == {
-            ANN: ("Planning", "Can come after all: Bob"),
+            ANN: ("Bob is attending again: Planning, Mon 7 Jan", "Bob is attending again."),
             BOB: ("Planning", "Ann invites you to this meeting."),
         }
         assert is_reserved(path, 7)
@@ -198,15 +200,15 @@ def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, 
         assert get_buttons(page)[:3] == ["Decline", "Undo", "Decline"]
         assert [is_reserved(path, day) for day in (7, 14, 21)] == [True, False, True]
         assert summarize(receive()) == {
-            ANN: ("Planning", "Without Bob: Mon 14 Jan"),
-            BOB: ("Changed: Planning", "Not on Mon 14 Jan"),
+            ANN: ("Bob declined: Planning, Mon 14 Jan", "Without Bob: Mon 14 Jan"),
+            BOB: ("Changed: Planning", "Date removed: Mon 14 Jan"),
         }
 
         Client().post(link, {"person": "Bob", "come": "2030-01-14"})
         assert is_reserved(path, 14)
         assert summarize(receive()) == {
-            ANN: ("Planning", "Can come after all: Bob, Mon 14 Jan"),
-            BOB: ("Changed: Planning", "Also on Mon 14 Jan"),
+            ANN: ("Bob is attending again: Planning, Mon 14 Jan", "Bob is attending again on Mon 14 Jan."),
+            BOB: ("Changed: Planning", "Date added: Mon 14 Jan"),
         }
 
 
@@ -342,7 +344,7 @@ def test_form_of_release_1_6_declines_for_a_namesake(booking_of_namesakes: str, 
     Client().post(receive()[BOB].link, {"remove": BOB})
 
     assert summarize(receive()) == {
-        ANN: ("Ann and Ann (2)", "Can’t come any more: Ann (2)"),
+        ANN: ("Ann (2) declined: Ann and Ann (2), Mon 7 Jan", "Ann (2) declined this meeting."),
         BOB: ("Declined: Ann and Ann (2)", "You declined this meeting."),
     }
     assert not is_reserved(booking_of_namesakes, 7)

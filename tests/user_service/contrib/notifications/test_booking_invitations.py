@@ -1,5 +1,6 @@
 """Invitations to bookings: who gets which, and what happens when the SMTP server rejects them or fails."""
 
+import re
 import threading
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -8,6 +9,7 @@ from typing import Any
 import pytest
 from icalendar import Calendar
 
+from tests.support import commands
 from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
 from user_service.contrib.events import store as event_store
 from user_service.contrib.notifications import store, tasks
@@ -39,7 +41,7 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
 
         [message] = mail_server.take()
         text = message.get_body(("plain",)).get_content()
-        assert text.startswith("Not on Mon 18 Mar" if skipped else "Mon 4 Mar")
+        assert text.startswith("Date removed: Mon 18 Mar" if skipped else "Mon 4 Mar")
         assert "Mon 4 Mar, 10:00 to 11:00, then every week until Mon 15 Apr (Europe/Berlin)" in text
         assert ("No meeting on Mon 18 Mar" in text) == bool(skipped)
         calendar = Calendar.from_ical(message.get_body(("calendar",)).get_content())
@@ -179,3 +181,68 @@ def test_meeting_moved_into_the_past_is_sent_only_to_earlier_invitees(
     book("one", hour(10), invite=[ANN, BEN], if_free=False)
 
     assert send_emails() == [(ANN, "REQUEST")]
+
+
+def test_description_is_text_in_every_part(book: Any, receive_emails: Any) -> None:
+    description = "Bring <b>ID</b>.\n\n.\nFrom {{ the }} door: https://example.org/map"
+    book("one", hour(10), description=description, invite=[EVE])
+
+    [(message, text)] = receive_emails()
+
+    assert text.splitlines() == ["Mon 7 Jan, 10:00 to 11:00 (UTC)", "", *description.splitlines()]
+    html = message.get_body(("html",)).get_content()
+    assert "Bring &lt;b&gt;ID&lt;/b&gt;.<br><br>.<br>From {{ the }} door: https://example.org/map" in html
+    [vevent] = Calendar.from_ical(message.get_body(("calendar",)).get_content()).events
+    assert vevent["DESCRIPTION"].endswith(description)
+
+
+def test_new_description_is_sent_to_all_invitees(book: Any, receive_emails: Any) -> None:
+    book("one", hour(10), description="Floor 2", invite=[ANN, EVE])
+    receive_emails()
+
+    for description in ("Floor 3", None):
+        book("one", hour(10), description=description, invite=[ANN, EVE])
+        assert [text.splitlines()[0] for _, text in receive_emails()] == ["What changed: description"] * 2
+
+    book("one", hour(10), reply_to=RED, timezone="Asia/Tokyo", invite=[ANN, EVE])
+    assert receive_emails() == []
+
+
+def test_invitation_and_cancellation_have_the_reply_address(api_request: Any, book: Any, receive_emails: Any) -> None:
+    book("one", hour(10), reply_to="Jobs@Bücher.example", invite=[EVE])
+    [(invitation, _)] = receive_emails()
+    api_request("DELETE", "/bookings/one")
+    [(cancellation, _)] = receive_emails()
+
+    assert invitation["Reply-To"] == cancellation["Reply-To"] == "jobs@xn--bcher-kva.example"
+
+
+@pytest.mark.parametrize(
+    ("command", "reply_to"),
+    [(("change_email", RED, "new@example.org"), "new@example.org"), (("delete_user", RED, "--yes"), None)],
+)
+def test_reply_address_follows_its_user(
+    api_request: Any, book: Any, receive_emails: Any, command: tuple[str, ...], reply_to: str | None
+) -> None:
+    book("one", hour(10), reply_to=RED, invite=[EVE])
+    receive_emails()
+
+    assert commands.call(*command).code == 0
+
+    assert api_request("GET", "/bookings/one").json().get("reply_to") == reply_to
+    api_request("DELETE", "/bookings/one")
+    assert [message["Reply-To"] for message, _ in receive_emails()] == [reply_to]
+
+
+@pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-01-14"}], ids=["single", "series"])
+@pytest.mark.parametrize(("timezone", "start"), [("Asia/Tokyo", "19:00"), ("UTC", "10:00")])
+def test_only_invitees_who_are_not_users_read_the_time_zone_of_the_booking(
+    api_request: Any, book: Any, receive_emails: Any, series: Any, timezone: str, start: str
+) -> None:
+    api_request("PATCH", f"/users/{BEN}", {"timezone": "Europe/Berlin"})
+    book("one", hour(10), timezone=timezone, invite=[BEN, EVE], **series)
+
+    (_, bens_text), (_, eves_text) = receive_emails()
+
+    assert re.match(r"Mon 7 Jan, 11:00 .* \(Europe/Berlin\)", bens_text)
+    assert re.match(rf"Mon 7 Jan, {start} .* \({timezone}\)", eves_text)

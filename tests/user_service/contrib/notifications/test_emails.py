@@ -77,3 +77,27 @@ def test_unsubscribe_header_is_neither_encoded_nor_folded() -> None:
     message = emails.build_message("id", NotificationKey(NotificationKind.INVITATION, ANN), invitation, Roster())
 
     assert re.search(rb"\nList-Unsubscribe: <https://example.org/event/id/mail\?stop=[\w-]+>\r\n", message.as_bytes())
+
+
+@pytest.mark.parametrize(
+    ("place", "html"),
+    [
+        ("Room <1>", "Room &lt;1&gt;"),
+        ("javascript:alert(1)", "javascript:alert(1)"),
+        (
+            "Call (https://a.example/?id=1&region=eu).",
+            'Call (<a href="https://a.example/?id=1&amp;region=eu" rel="nofollow">a.example/?id=1&amp;region=eu</a>).',
+        ),
+        ('http://a.example/"><b>', '<a href="http://a.example/" rel="nofollow">a.example/</a>&quot;&gt;&lt;b&gt;'),
+        pytest.param(
+            f"https://{'a' * 1992}", f'<a href="https://{"a" * 1992}" rel="nofollow">{"a" * 39}…</a>', id="long"
+        ),
+    ],
+)
+def test_only_web_addresses_in_the_place_are_links(book: Any, receive_emails: Any, place: str, html: str) -> None:
+    book("one", hour(10), place=place, invite=[ANN])
+
+    [(message, text)] = receive_emails()
+
+    assert f"<bdi>{html}</bdi>" in message.get_body(("html",)).get_content()
+    assert place in text.splitlines()

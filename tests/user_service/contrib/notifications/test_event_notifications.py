@@ -80,9 +80,11 @@ def test_consecutively_skipped_dates_are_debounced_into_one_email(
         schedule(choir, SERIES | {"skipped": skipped})
         assert receive_emails(1) == []
 
-    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Not on Tue 19 Mar and Tue 2 Apr")]
+    assert summarize(receive_emails()) == [
+        ("ben@example.org", "Changed: Choir", "Dates removed: Tue 19 Mar and Tue 2 Apr")
+    ]
     schedule(choir, SERIES | {"skipped": ["2030-03-26", "2030-04-02"]})
-    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Also on Tue 19 Mar")]
+    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Date added: Tue 19 Mar")]
 
 
 def test_debounce_ends_after_a_minute_of_continuous_changes(
@@ -137,15 +139,20 @@ def test_update_starts_with_a_summary_of_the_changes(
     [(message, text)] = receive_emails()
 
     assert message["Subject"] == "Changed: Dinner"
-    assert text.splitlines()[:7] == [
-        "New time: Tue 8 Jan, 13:00 to 14:00 (Europe/Berlin)",
-        "Until now: Tue 8 Jan, 12:00 to 13:00",
-        "New place: Room 2",
-        "New title: Dinner",
+    assert text.splitlines()[:5] == [
+        "What changed: time, title and location",
         "",
         "Tue 8 Jan, 13:00 to 14:00 (Europe/Berlin)",
+        "Previously: Tue 8 Jan, 12:00 to 13:00",
         "Room 2",
     ]
+    html = message.get_body(("html",)).get_content()
+    assert html.count("13:00 to 14:00") == 1
+    assert re.findall("<s>(.*?)</s>", html) == ["Tue 8 Jan, 12:00 to 13:00"]
+
+    api_request("DELETE", f"{lunch.path}/slot", key=lunch.key)
+    [(_, text)] = receive_emails()
+    assert "Previously" not in text
 
 
 def test_invitation_has_the_participation_status_and_no_rsvp(
@@ -171,7 +178,7 @@ def test_invitation_has_the_participation_status_and_no_rsvp(
     assert get_vevent(messages["ben@example.org"])["ORGANIZER"].params["CN"] == "W2Meet"
 
 
-def test_description_has_the_body_without_the_unsubscribe_link(
+def test_calendar_entry_has_the_body_and_the_link_to_decline(
     lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
@@ -179,9 +186,11 @@ def test_description_has_the_body_without_the_unsubscribe_link(
 
     [(message, text)] = receive_emails()
 
-    shown, personal = text.split("\r\n\r\n") if "\r" in text else text.split("\n\n")
-    assert get_vevent(message)["DESCRIPTION"].splitlines() == shown.splitlines()
-    assert "/mail?stop=" in personal
+    description = get_vevent(message)["DESCRIPTION"]
+    assert description.splitlines()[:-1] == text.splitlines()[:-1]
+    [button_link] = re.findall(r'href="([^"]+)"[^>]*>View meeting<', message.get_body(("html",)).get_content())
+    assert description.splitlines()[-1] == f"View meeting / Decline: {button_link}"
+    assert 'name="remove" value="Ben"' in Client().get(extract_link_path(button_link)).text
 
 
 def test_time_is_shown_in_the_time_zone_of_the_response(
@@ -224,7 +233,7 @@ def test_link_in_the_email_declines_only_after_confirmation(
         assert "The organizer sees that you can’t come." in Client().post(link, {"remove": "Ben"}).content.decode()
     messages = receive_emails()
     assert summarize(messages) == [
-        ("ann@example.org", "Team lunch", "Can’t come any more: Ben"),
+        ("ann@example.org", "Ben declined: Team lunch, Tue 8 Jan", "Ben declined this meeting."),
         ("ben@example.org", "Declined: Team lunch", "You declined this meeting."),
     ]
     assert get_vevent(messages[1][0])["STATUS"] == "CANCELLED"
@@ -244,7 +253,7 @@ def test_organizer_is_notified_of_each_withdrawal(
     for name in ("Ben", "Cleo"):
         api_request("DELETE", f"{lunch.path}/people/{name}", key=keys[name])
     assert [line for _, _, line in summarize(receive_emails())] == [
-        f"Can’t come any more: {name}" for name in ("Ben", "Cleo")
+        f"{name} declined this meeting." for name in ("Ben", "Cleo")
     ]
     api_request("DELETE", f"{lunch.path}/people/Dee", key=lunch.key)
     assert receive_emails() == [], "organizers know whom they remove"
@@ -266,8 +275,9 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
     messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
         ("ann@example.org", ["Without Ben: Tue 19 Mar", "Without Ben: Tue 2 Apr"]),
-        ("ben@example.org", ["Not on Tue 19 Mar and Tue 2 Apr", ""]),
+        ("ben@example.org", ["Dates removed: Tue 19 Mar and Tue 2 Apr", ""]),
     ]
+    assert messages[0][0]["Subject"] == "Ben declined: Choir, Tue 19 Mar and Tue 2 Apr"
     assert len(get_vevent(messages[1][0])["EXDATE"]) == 3
 
 
@@ -291,6 +301,21 @@ def test_participants_are_notified_once_of_new_dates(
     assert second["Message-ID"] != message["Message-ID"], "mailboxes drop duplicates"
     api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}, key)
     api_request("PATCH", lunch.path, {"dates": days}, lunch.key)
+    assert receive_emails() == []
+
+
+def test_new_dates_that_another_release_worded_differently_are_not_repeated(
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+) -> None:
+    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    api_request("PATCH", lunch.path, {"dates": ["2030-01-08", "2030-01-09", "2030-01-10"]}, lunch.key)
+    [(_, text)] = receive_emails()
+    log_key, field = keys.delivery_log(lunch.path.removeprefix("/events/")), "ben@example.org +Ben"
+    logged = run(command("HGET", log_key, field))
+    run(command("HSET", log_key, field, logged.replace(text.splitlines()[0].encode(), b"There are new days.")))
+
+    respond(lunch, "Cleo")
+
     assert receive_emails() == []
 
 
@@ -320,7 +345,7 @@ def test_latest_response_count_applies(lunch: Any, respond: Any, subscribe: Any,
     assert receive_emails() == []
     respond(lunch, "Dee")
 
-    assert summarize(receive_emails()) == [("ann@example.org", "Team lunch", "3 people have answered")]
+    assert summarize(receive_emails()) == [("ann@example.org", "New responses: Team lunch", "3 people have responded.")]
 
 
 def test_unsubscribing_during_delivery_sends_no_cancellation(

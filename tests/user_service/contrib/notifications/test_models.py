@@ -1,5 +1,7 @@
 """The stored form of notifications, which other releases read and write too."""
 
+from dataclasses import replace
+
 import pytest
 
 from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
@@ -41,3 +43,12 @@ def test_decode_ignores_unknown_keys_and_fills_in_missing_ones() -> None:
     stored = b'{"uid":"u","start":60,"end":120,"title":"Choir","added_later":1}'
 
     assert Notification.decode(stored) == Notification(uid="u", start=60, end=120, title="Choir")
+
+
+def test_previous_description_is_stored_beside_the_five_details_that_release_1_7_expects() -> None:
+    notification = Notification.decode(STORED)
+    previous = replace(notification.previous_details, description="Floor 2")
+    notification = replace(notification, description="Floor 3", previous_details=previous)
+
+    assert Notification.decode(notification.encode()) == notification
+    assert notification.encode().startswith(STORED.removesuffix(b"}"))

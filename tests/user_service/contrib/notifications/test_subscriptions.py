@@ -54,7 +54,7 @@ def test_subscription_is_confirmed_in_another_browser(
 
     [(opt_in, text)] = receive_emails()
 
-    assert (opt_in["To"], opt_in["Subject"]) == (EVE, "E-Mails von W2Meet?")
+    assert (opt_in["To"], opt_in["Subject"]) == (EVE, "Bestätige dein Abo")
     assert not re.search("pills|Charly", opt_in.as_string())
     before = api_request("GET", path.replace("event", "events"))["ETag"]
     assert EVE in Client().get(extract_link_path(text)).content.decode()
@@ -98,7 +98,7 @@ def test_email_uses_the_page_language_and_has_an_unsubscribe_link(
     weekday = ["Mo", "Di", "Mi", "Do", "Fr", "Sa", "So"][DAY.weekday()]
     assert text.startswith(f"{weekday}"), text
     assert "09:00 bis 10:00 (Europe/Berlin)" in text
-    assert "E-Mails abbestellen?" in text
+    assert "Treffen ansehen / Absagen / Abbestellen: " in text
     [event] = Calendar.from_ical(message.get_body(("calendar",)).get_content()).events
     assert "mail?stop" not in str(event["DESCRIPTION"]), "anyone who sees the calendar could unsubscribe"
     unsubscribe_path = extract_link_path(text)
@@ -148,7 +148,7 @@ def test_organizer_is_notified_once_at_the_response_count(
 
     [(message, text)] = receive_emails()
 
-    assert (message["Subject"], text.splitlines()[0]) == ("Lunch", "2 Personen haben geantwortet")
+    assert (message["Subject"], text.splitlines()[0]) == ("Neue Antworten: Lunch", "2 Personen haben geantwortet.")
     save(Client(), path, "Cleo", f"{DAY} 9")
     assert receive_emails() == []
 

@@ -12,3 +12,13 @@ def test_deleting_a_user_keeps_the_absences_of_longer_names():
     _, changed = users._apply(change, key, notification)  # noqa: SLF001
 
     assert changed.text == "Mon 11 Mar: Anna"
+
+
+def test_deleting_a_user_removes_their_name_from_a_subject():
+    key = NotificationKey(NotificationKind.ABSENCES, "bob@example.org")
+    notification = Notification(uid="1", end=0, title="Choir", subject="Ann declined: Choir, Mon 4 Mar")
+    change = users.UserChange(emails={"ann@example.org": None}, names={"Ann": None})
+
+    _, changed = users._apply(change, key, notification)  # noqa: SLF001
+
+    assert b"Ann" not in changed.encode()

@@ -368,7 +368,7 @@ def test_attendees_get_an_invitation_with_a_link_to_decline(
         (message["To"], "METHOD:CANCEL" in message.as_string()): text for message, text in receive_emails()
     }
     assert notifications.keys() == {(BEN, True), (ANN, False)}
-    assert "Can’t come any more: Ben" in notifications[ANN, False]
+    assert "Ben declined this meeting." in notifications[ANN, False]
     assert re.search(r"Ben</bdi> <span[^>]*>Declined<", organizer.get(path).text)
 
 

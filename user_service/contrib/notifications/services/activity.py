@@ -5,17 +5,20 @@ Unlike invitations, they have no calendar entry, and each is sent once.
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from django.utils import timezone
 from django.utils.translation import gettext, ngettext, override
 
+from common.domain.timezones import to_local
 from common.web.formatting import format_day
 from common.web.i18n import get_language_tag
-from user_service.contrib.events.formatting import format_absences, get_upcoming_dates
+from user_service.contrib.events.formatting import format_absences, format_truncated_list, get_upcoming_dates
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, EventKind, EventState, Participant, compute_expiry
 from user_service.contrib.events.services.availability import get_outdated_names
+from user_service.contrib.notifications.formatting import format_meeting_time
 from user_service.contrib.notifications.models import (
     Absences,
     Notification,
@@ -25,6 +28,13 @@ from user_service.contrib.notifications.models import (
 )
 
 _Entry = tuple[NotificationKey, Notification]
+
+
+class _Change(NamedTuple):
+    """A participant has declined a formatted date, or has undone that."""
+
+    name: str
+    day: str
 
 
 def get_organizer_languages(aggregate: EventAggregate) -> dict[str, str]:
@@ -74,8 +84,10 @@ class ActivityBuilder:
                 yield key, self.log[key]
             elif len(self.aggregate.participants) >= count:
                 with override(self.aggregate.recipients[email]):
-                    text = ngettext("%(count)s person has answered", "%(count)s people have answered", count)
-                    notification = self._build_notification([text % {"count": count}])
+                    text = ngettext("%(count)s person has responded.", "%(count)s people have responded.", count)
+                    subject = gettext("New responses: %(title)s") % {"title": self.event.title}
+                    lines = [text % {"count": count}, gettext("See which times work, and schedule the meeting.")]
+                    notification = self._build_notification(subject, lines[:1] if self.event.slot else lines)
                 yield key, notification
 
     def _build_withdrawals(self, email: str) -> Iterator[_Entry]:
@@ -92,18 +104,28 @@ class ActivityBuilder:
                 continue
             if logged and logged.is_attending == is_attending:
                 yield key, logged
-            elif not is_attending:
-                yield key, self._build_notification([gettext("Can’t come any more:") + f" {name}"])
-            elif logged:  # an undo is only reported if the decline was
-                text = gettext("Can come after all: %(name)s") % {"name": name}
-                yield key, self._build_notification([text], is_attending=True)
+            elif logged or not is_attending:  # an undo is only reported if the decline was
+                yield key, self._build_withdrawal(name, is_attending=is_attending)
+
+    def _build_withdrawal(self, name: str, *, is_attending: bool) -> Notification:
+        assert self.event.slot, "only a scheduled meeting can be declined"
+        start, _ = self.event.slot
+        day = gettext("all dates") if self.event.series else format_day(to_local(start, self.event.tz))
+        subject = self._format_subject([_Change(name, day)], is_attending=is_attending)
+        text = gettext("%(name)s is attending again.") if is_attending else gettext("%(name)s declined this meeting.")
+        notification = self._build_notification(subject, [text % {"name": name}])
+        meeting_time = format_meeting_time(self.event, self.event.timezone)
+        return replace(notification, is_attending=is_attending, meeting_time=meeting_time)
 
     def _build_deletions(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
         if count := self.event.deleted_attendee_count:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
             text = gettext("An attendee or a room was deleted, and is no longer part of this meeting.")
-            yield key, self.log.get(key) or self._build_notification([text])
+            subject = gettext("Attendee removed: %(title)s") % {"title": self.event.title}
+            notification = self._build_notification(subject, [text])
+            meeting_time = format_meeting_time(self.event, self.event.timezone)
+            yield key, self.log.get(key) or replace(notification, meeting_time=meeting_time)
 
     def _build_absences(self, email: str) -> Iterator[_Entry]:
         """Send an organizer all absences from a series whenever one is added or undone.
@@ -118,33 +140,35 @@ class ActivityBuilder:
             for name, participant in self.aggregate.participants.items()
             if participant.notification_email != email
         }
-        absences, undo_lines = self._compare_absences(others, reported)
-        new_absences = absences - reported
+        absences, declines, undos = self._compare_absences(others, reported)
 
-        if not new_absences and not undo_lines:
+        if not declines and not undos:
             # The log needs the notification while one of its absences is upcoming, and until it has been sent.
             if logged and (absences or not logged.is_sent):
                 yield key, logged
             return
 
-        lines = [*undo_lines, *format_absences(replace(self.aggregate, participants=others), self.event.tz, self.now)]
+        lines = [gettext("%(name)s is attending again on %(day)s.") % undo._asdict() for undo in undos]
+        lines += format_absences(replace(self.aggregate, participants=others), self.event.tz, self.now)
         # An entry from an earlier release has no `absences`, so compare its text. That is only a fallback, because the
         # text also changes with the language.
         if logged and logged.absences is None and _contains_lines(logged, lines):
             yield key, logged
         else:
-            yield key, self._build_notification(lines, absences=absences)
+            subject = self._format_subject(declines or undos, is_attending=not declines)
+            yield key, replace(self._build_notification(subject, lines), absences=absences)
 
     def _compare_absences(
         self, participants: Mapping[str, Participant], reported: Absences
-    ) -> tuple[Absences, list[str]]:
-        """Return the upcoming absences of these participants, and a line for each reported one that was undone."""
+    ) -> tuple[Absences, list[_Change], list[_Change]]:
+        """Return the upcoming absences of these participants, the new ones, and the reported ones that were undone."""
         upcoming_dates = get_upcoming_dates(self.event, self.event.tz, self.now)
         labels_by_date = {upcoming.value: upcoming.label for upcoming in upcoming_dates if upcoming.has_meeting}
         starts_by_date = {day.isoformat(): start for day, (start, _) in self.event.all_occurrences.items()}
 
         absences = set()
-        undo_lines = []
+        declines = []
+        undos = []
         for name, participant in participants.items():
             declined_dates = {day.isoformat() for day in participant.absences}
             for iso_date, label in labels_by_date.items():
@@ -152,10 +176,31 @@ class ActivityBuilder:
                 absence = (iso_date, hash_key(f"{name} {starts_by_date[iso_date]}"))
                 if iso_date in declined_dates:
                     absences.add(absence)
+                    if absence not in reported:
+                        declines.append(_Change(participant.name, label))
                 elif absence in reported:
-                    name_and_date = f"{participant.name}, {label}"
-                    undo_lines.append(gettext("Can come after all: %(name)s") % {"name": name_and_date})
-        return frozenset(absences), undo_lines
+                    undos.append(_Change(participant.name, label))
+        return frozenset(absences), declines, undos
+
+    def _format_subject(self, changes: Sequence[_Change], *, is_attending: bool) -> str:
+        """Return a subject such as `Ben declined: Roadmap, Tue 29 Dec`."""
+        names = list(dict.fromkeys(change.name for change in changes))
+        days = list(dict.fromkeys(change.day for change in changes))
+        if is_attending:
+            subject = ngettext(
+                "%(names)s is attending again: %(title)s, %(days)s",
+                "%(names)s are attending again: %(title)s, %(days)s",
+                len(names),
+            )
+        else:
+            subject = ngettext(
+                "%(names)s declined: %(title)s, %(days)s", "%(names)s declined: %(title)s, %(days)s", len(names)
+            )
+        return subject % {
+            "names": format_truncated_list(names),
+            "title": self.event.title,
+            "days": format_truncated_list(days),
+        }
 
     def _build_new_dates(self) -> Iterator[_Entry]:
         """Notify participants of dates and hours that were added after they responded."""
@@ -165,20 +210,18 @@ class ActivityBuilder:
                 continue
             seen_hours, _ = participant.resolve_seen_hours(self.event)
             with override(participant.language):
-                text = gettext("There are new days or hours. Until you answer for them, you count as not free then.")
+                text = gettext("The organizer has added times. Until you respond, you count as not free for them.")
+                subject = gettext("New times: %(title)s") % {"title": self.event.title}
                 new_days = [format_day(day) for day in self.event.dates if str(day) not in seen_hours]
-                lines = [text, *new_days]
-                notification = self._build_notification(lines)
+                notification = self._build_notification(subject, [text, *new_days])
             key = NotificationKey(NotificationKind.NEW_DATES, participant.notification_email, participant.name)
             logged = self.log.get(key)
-            if logged and _contains_lines(logged, lines):
+            if logged and _contains_lines(logged, new_days):  # not `text`, which another release may word differently
                 yield key, logged
             else:
                 yield key, notification
 
-    def _build_notification(
-        self, lines: Sequence[str], *, is_attending: bool = False, absences: Absences | None = None
-    ) -> Notification:
+    def _build_notification(self, subject: str, lines: Sequence[str]) -> Notification:
         return Notification(
             uid=self.event.id,
             end=self.expiry_minute,
@@ -187,8 +230,7 @@ class ActivityBuilder:
             language=get_language_tag(),
             text="\n".join(lines),
             link=self.event_url,
-            is_attending=is_attending,
-            absences=absences,
+            subject=subject,
         )
 
 

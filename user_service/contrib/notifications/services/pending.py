@@ -22,7 +22,7 @@ from user_service.contrib.events.models import (
     compute_sequence,
 )
 from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.notifications.formatting import format_changes, format_meeting_time
+from user_service.contrib.notifications.formatting import format_changes, format_meeting_time, format_previous_time
 from user_service.contrib.notifications.models import (
     CancellationReason,
     Notification,
@@ -99,6 +99,7 @@ def _build_cancellation(
             changed_at=now,
             previous_details=previous.delivered_details,
             change_summary="",
+            previous_time="",
             failed_attempts=0,
             retry_at=0,
         )
@@ -141,7 +142,7 @@ class _InvitationBuilder:
         if not recipient_event.slot:  # the recipient has declined every date
             return None
         meeting = build_meeting(self.aggregate.with_event(recipient_event), description="")
-        invitation = Notification(**asdict(meeting), link=self.link)
+        invitation = Notification(**asdict(meeting), link=self.link, reply_to=self.event.reply_to or "")
 
         delivered = None
         if previous:
@@ -152,19 +153,20 @@ class _InvitationBuilder:
             return replace(invitation, is_sent=True)
 
         timezone_name = self._get_timezone(email, participants)
-        text = self._format_time(timezone_name)
-        change_summary = ""
         if delivered:
-            summary_timezone = invitation.all_day_timezone or timezone_name
-            change_summary = format_changes(delivered, invitation.details, text, summary_timezone)
+            tz = timezones.get_timezone(invitation.all_day_timezone or timezone_name)
+            invitation = replace(
+                invitation,
+                previous_details=delivered,
+                change_summary=format_changes(delivered, invitation.details, tz),
+                previous_time=format_previous_time(delivered, invitation.details, tz),
+            )
         return replace(
             invitation,
             # SEQUENCE is derived from the time, and the previous one may be from a server whose clock is ahead.
             sequence=max(invitation.sequence, previous.sequence + 1) if previous else invitation.sequence,
             language=get_language_tag(),
-            text=text,
-            previous_details=delivered,
-            change_summary=change_summary,
+            text=self._format_time(timezone_name),
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
             is_attending=self._is_attending(participants, recipient_event),
         )
@@ -195,11 +197,11 @@ class _InvitationBuilder:
             return self.user_timezones.get(participant.email, participant.timezone)
         if email in self.user_timezones:
             return self.user_timezones[email]
-        candidates = [self.event.timezone]
-        # An API booking is stored in UTC unless it is a series. Prefer the first of its users who is not in UTC.
-        if self.event.kind is EventKind.API_BOOKING:
-            candidates += self.user_timezones.values()
-        return next((name for name in candidates if name != timezones.DEFAULT_TIMEZONE), timezones.DEFAULT_TIMEZONE)
+        if self.event.kind is not EventKind.API_BOOKING or self.event.series:
+            return self.event.timezone
+        # A single API booking is stored in UTC. Unless its client chose a time zone, prefer that of one of its users.
+        local_timezones = (name for name in self.user_timezones.values() if name != timezones.DEFAULT_TIMEZONE)
+        return self.event.invitation_timezone or next(local_timezones, timezones.DEFAULT_TIMEZONE)
 
     def _is_attending(self, participants: Mapping[str, Participant], recipient_event: Event) -> bool:
         if self.event.is_booking:  # only the person who made the booking has accepted it

@@ -10,6 +10,7 @@ from django.conf import settings
 from django.utils.translation import gettext
 
 from common.clock import current_minute
+from common.web.i18n import get_language_tag
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants, UnknownParticipant
 from user_service.contrib.events.identifiers import hash_key
@@ -30,11 +31,13 @@ def is_available() -> bool:
 def request_subscription(event: Event, subscription: Subscription) -> None:
     """Queue the opt-in email, in the active language."""
     token = tokens.make_opt_in_token(event.id, subscription)
-    text = gettext(
-        "Would you like to get the time of an event by mail? Open this page, and press the button:\n\n"
-        "%(link)s\n\nIf you didn’t ask for this, ignore this mail."
-    ) % {"link": f"{build_event_url(event)}/mail?token={tokens.strip_padding(token)}"}
-    notification = _build_opt_in(event, gettext("Mail from W2Meet?"), text)
+    notification = _build_opt_in(
+        event,
+        title=gettext("Confirm your subscription"),
+        text=gettext("Confirm your address, and W2Meet will email you the time of the meeting and any changes."),
+        button_label=gettext("Confirm subscription"),
+        url=f"{build_event_url(event)}/mail?token={tokens.strip_padding(token)}",
+    )
     # Participants who share an address each get their own email.
     request_id = f"{subscription.participant_digest} {subscription.response_count}"
     store.enqueue_opt_in(event.id, subscription.email, token, notification, request_id)
@@ -48,9 +51,13 @@ def resend_unsubscribe_link(aggregate: EventAggregate, email: str) -> None:
     if email not in aggregate.recipients:
         return
     event = aggregate.event
-    url = emails.build_unsubscribe_url(event.id, build_event_url(event), email)
-    prompt = gettext("Can’t come, or no more mail?")
-    notification = _build_opt_in(event, event.title, f"{prompt} {url}")
+    notification = _build_opt_in(
+        event,
+        title=event.title,
+        text=gettext("Here is your personal link to view the meeting, decline it or unsubscribe."),
+        button_label=gettext("View meeting"),
+        url=emails.build_personal_url(event.id, build_event_url(event), email),
+    )
     store.enqueue_opt_in(event.id, email, tokens.make_recipient_token(event.id, email), notification)
 
 
@@ -116,8 +123,15 @@ def _subscribe_organizer(aggregate: EventAggregate, subscription: Subscription) 
     return aggregate.with_event(event)
 
 
-def _build_opt_in(event: Event, subject: str, text: str) -> Notification:
+def _build_opt_in(event: Event, *, title: str, text: str, button_label: str, url: str) -> Notification:
     """Return a notification of the kind `OPT_IN`: an email that a visitor has requested, and that is sent once."""
     expiry_minute = current_minute() + OPT_IN_EXPIRY_MINUTES
-    # `is_canceled` makes the store delete it once it is sent.
-    return Notification(uid=event.id, end=expiry_minute, title=subject, text=text, is_canceled=True)
+    return Notification(
+        uid=event.id,
+        end=expiry_minute,
+        title=title,
+        language=get_language_tag(),
+        text="\n\n".join([text, url, gettext("If you didn’t ask for this email, you can ignore it.")]),
+        button_label=button_label,
+        is_canceled=True,  # makes the store delete it once it is sent
+    )

@@ -42,6 +42,10 @@ def _apply(change: UserChange, key: NotificationKey, notification: Notification)
 
     if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES):
         notification = replace(notification, text=_replace_names(notification.text, key.kind, change.names))
+    if change.names or change.titles:  # the subject may contain either, and an email without one uses the title
+        notification = replace(notification, subject="")
+    if notification.reply_to in change.emails:
+        notification = replace(notification, reply_to=change.emails[notification.reply_to] or "")
     if change.titles:
         notification = _replace_titles(notification, change.titles)
     return replace(key, recipient=recipient, detail=detail), notification

@@ -1,0 +1,161 @@
+"""What an email says, in the active language. Its plain text, its HTML and its calendar entry show the same content."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from django.utils.translation import gettext
+
+from user_service.contrib.notifications.formatting import format_attendees
+from user_service.contrib.notifications.models import (
+    CancellationReason,
+    Notification,
+    NotificationKey,
+    NotificationKind,
+    Roster,
+)
+
+
+class Link(NamedTuple):
+    """A URL, and the words that introduce it."""
+
+    label: str
+    url: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Content:
+    """The parts of an email, in the order in which it shows them. Empty parts are omitted.
+
+    Attributes:
+        summary: Why the recipient gets the email.
+        time: The time of the meeting, followed by one line for each exception of a series.
+        is_time_void: Whether the recipient no longer has a meeting at that time.
+        people: Pairs of a label and names.
+        buttons: The main action, then the others.
+        unsubscribe_url: The recipient's personal link. A button may have it too.
+    """
+
+    subject: str
+    title: str
+    summary: str = ""
+    time: str = ""
+    is_time_void: bool = False
+    previous_time: str = ""
+    place: str | None = None
+    people: Sequence[tuple[str, str]] = ()
+    description: str = ""
+    buttons: Sequence[Link] = ()
+    footnote: str = ""
+    unsubscribe_url: str = ""
+
+    def format_text(self) -> str:
+        """Return the plain text of the email."""
+        links = list(self.buttons)
+        if self.unsubscribe_url:
+            links.append(Link(gettext("Unsubscribe"), self.unsubscribe_url))
+        return _join("\n\n", self._format_body(), _format_links(links), self.footnote)
+
+    def format_calendar_description(self) -> str:
+        """Return the description of the calendar entry. Outlook shows it instead of the email's body.
+
+        It has the link to decline, because a "No" in the recipient's calendar reaches nobody.
+        """
+        return _join("\n\n", self._format_body(), _format_links(self.buttons))
+
+    def _format_body(self) -> str:
+        previous_time = self.previous_time and gettext("Previously: %(time)s") % {"time": self.previous_time}
+        people = [f"{label}: {names}" for label, names in self.people]
+        details = _join("\n", self.time, previous_time, self.place, *people)
+        return _join("\n\n", self.summary, details, self.description)
+
+
+def build_content(key: NotificationKey, notification: Notification, roster: Roster, personal_url: str) -> Content:
+    """Return the content for one recipient. `personal_url` is empty if the event has no page."""
+    if notification.is_invitation:
+        return _build_invitation(key.recipient, notification, roster, personal_url)
+
+    content = Content(
+        subject=notification.subject or notification.title,
+        title=notification.title,
+        summary=notification.text,
+        time=notification.meeting_time,
+        unsubscribe_url=personal_url,
+    )
+    if notification.button_label:
+        summary, url, footnote = notification.text.split("\n\n")
+        return replace(content, summary=summary, buttons=[Link(notification.button_label, url)], footnote=footnote)
+    if not notification.link:  # an opt-in email that an earlier release has queued
+        return content
+    is_about_poll = key.kind in (NotificationKind.RESPONSE_COUNT, NotificationKind.NEW_DATES)
+    label = gettext("View event") if is_about_poll else gettext("View meeting")
+    return replace(content, buttons=[Link(label, notification.link)])
+
+
+def _build_invitation(recipient: str, invitation: Notification, roster: Roster, personal_url: str) -> Content:
+    """Return an invitation, an update or a cancellation."""
+    is_organizer = recipient in roster.organizer_emails
+    content = Content(
+        subject=_format_subject(invitation),
+        title=invitation.title,
+        summary=_format_summary(invitation, "" if is_organizer else roster.organizer_name),
+        time=invitation.text,
+        is_time_void=invitation.is_canceled,
+        previous_time=invitation.previous_time,
+        place=invitation.place,
+        buttons=_build_buttons(invitation, personal_url, is_organizer=is_organizer),
+        unsubscribe_url=personal_url,
+    )
+    if invitation.is_canceled:
+        return content
+    people = [(gettext("Organizer"), roster.organizer_name), (gettext("Attendees"), format_attendees(roster))]
+    people = [(label, names) for label, names in people if names]
+    return replace(content, people=people, description=invitation.description)
+
+
+def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer: bool) -> list[Link]:
+    if not personal_url:
+        return []
+    if invitation.cancellation_reason is CancellationReason.DECLINED:
+        return [Link(gettext("I can come after all"), personal_url)]
+    if invitation.is_canceled:
+        return []
+    if is_organizer:  # they cannot decline, and they reschedule or cancel on the event's page
+        return [Link(gettext("View meeting"), invitation.link)]
+    return [Link(gettext("View meeting"), personal_url), Link(gettext("Decline"), personal_url)]
+
+
+def _format_subject(invitation: Notification) -> str:
+    if invitation.cancellation_reason is CancellationReason.DECLINED:
+        return gettext("Declined: %(title)s") % {"title": invitation.title}
+    if invitation.is_canceled:
+        return gettext("Canceled: %(title)s") % {"title": invitation.title}
+    if invitation.change_summary:
+        return gettext("Changed: %(title)s") % {"title": invitation.title}
+    return invitation.title
+
+
+def _format_summary(invitation: Notification, organizer_name: str) -> str:
+    if invitation.cancellation_reason is CancellationReason.DECLINED:
+        return gettext("You declined this meeting.")
+    if invitation.cancellation_reason is CancellationReason.UNINVITED:
+        return gettext("You are no longer invited to this meeting.")
+    if invitation.is_canceled and organizer_name:
+        return gettext("%(name)s canceled this meeting.") % {"name": organizer_name}
+    if invitation.is_canceled:
+        return gettext("This meeting was canceled.")
+    if invitation.change_summary or not organizer_name:
+        return invitation.change_summary
+    return gettext("%(name)s invites you to this meeting.") % {"name": organizer_name}
+
+
+def _format_links(links: Sequence[Link]) -> str:
+    """Return one line for each URL, such as `View meeting / Decline: https://...`."""
+    labels_by_url: dict[str, list[str]] = {}
+    for label, url in links:
+        labels_by_url.setdefault(url, []).append(label)
+    return "\n".join(f"{' / '.join(labels)}: {url}" for url, labels in labels_by_url.items())
+
+
+def _join(separator: str, *parts: str | None) -> str:
+    return separator.join(filter(None, parts))
