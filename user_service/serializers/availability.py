@@ -251,8 +251,9 @@ class AvailabilityBatchSerializer(ServiceSerializer):
             data["unset"] = unset
         if has_window and len(users) <= MAX_NAMED_BY_DEFAULT:
             data["names"] = {user.email: user.name for user in users if user.name}
+        if has_window and (busy := {user.email: user.busy for user in users if user.sync_status or user.busy}):
+            data["busy"] = busy
         sync_statuses = {user.email: user.sync_status for user in users if user.sync_status}
         if has_window and sync_statuses:
-            data["busy"] = {user.email: user.busy for user in users if user.sync_status}
             data.update(encode_sync_statuses(sync_statuses))
         return data
