@@ -138,7 +138,9 @@ class WeekForm(SerializerForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         for name, field in PROFILE_FIELDS.items():
-            self.fields.setdefault(name, forms.CharField(help_text=field.help_text or "", required=False))
+            self.fields.setdefault(
+                name, forms.CharField(label=field.label, help_text=field.help_text or "", required=False)
+            )
         if settings.IS_OPEN:
             for name in ("rule", "people", "is_default"):
                 del self.fields[name]
