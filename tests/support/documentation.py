@@ -13,7 +13,7 @@ from tests.support.servers import ROOT
 
 PAGES = sorted(
     page.relative_to(ROOT)
-    for page in [ROOT / "README.md", *ROOT.glob(".github/*.md"), *ROOT.glob("[a-z]*/**/README.md")]
+    for page in [*ROOT.glob("*.md"), *ROOT.glob(".github/*.md"), *ROOT.glob("[a-z]*/**/README.md")]
     if "node_modules" not in page.parts
 )
 ANYTHING = "..."
