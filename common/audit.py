@@ -1,4 +1,4 @@
-"""The audit log: who was denied, who acted on another user's data, and which commands changed data.
+"""The audit log: who was denied, who acted on another user's data, and which tokens and commands changed what.
 
 An entry identifies objects by ids that are neither credentials nor personal data. It never contains an email.
 """
@@ -39,6 +39,12 @@ def log_request(action: str, status: int, token_id: str, objects: Iterable[Audit
 
 def log_command(name: str, outcome: str, objects: Iterable[AuditObject]) -> None:
     _log("%(action)s %(outcome)s", {"action": f"command {name}", "outcome": outcome}, objects)
+
+
+def log_token_change(outcome: str, token_id: str, objects: Iterable[AuditObject]) -> None:
+    """Log that the caller with `token_id` has created or revoked the token in `objects`."""
+    fields: dict[str, object] = {"action": "token", "outcome": outcome, "token": token_id}
+    _log("%(action)s %(outcome)s by token %(token)s", fields, objects)
 
 
 def _log(message: str, fields: dict[str, object], objects: Iterable[AuditObject]) -> None:

@@ -33,6 +33,8 @@ class Token:
         hint: The last characters of the secret.
         parent: For a session that was started with a token, the digest of that token. The session ends with it.
         is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
+        ancestor_ids: The id of the token that created this one, then that of its creator, and so on. Each token has its
+            own copy, so that the chain survives the revocation or expiry of a link.
     """
 
     id: str
@@ -48,10 +50,16 @@ class Token:
     is_session: bool = False
     is_provider_verified: bool = False
     account: str = ""
+    ancestor_ids: tuple[str, ...] = ()
+
+    @property
+    def created_by(self) -> str | None:
+        """The id of the token that created this one. None for a command, an OpenID login, and releases up to 1.7."""
+        return self.ancestor_ids[0] if self.ancestor_ids else None
 
     def encode(self) -> dict[str, str]:
         """Return the fields of the stored hash."""
-        return {
+        fields = {
             "id": self.id,
             "email": self.email,
             "user_id": self.user_id,
@@ -66,6 +74,9 @@ class Token:
             "is_vouched_for": str(int(self.is_provider_verified)),
             "account": self.account,
         }
+        if self.ancestor_ids:
+            fields["ancestors"] = " ".join(self.ancestor_ids)
+        return fields
 
     @classmethod
     def decode(cls, stored: Mapping[bytes, bytes]) -> Self:
@@ -86,6 +97,7 @@ class Token:
             is_session=data["is_session"] == "1",
             is_provider_verified=data["is_vouched_for"] == "1",
             account=data.get("account", ""),
+            ancestor_ids=tuple(data.get("ancestors", "").split()),
         )
 
 

@@ -1,7 +1,7 @@
-"""Issue and verify tokens, and describe their callers. A browser session is a token in a cookie."""
+"""Issue, verify and revoke tokens, and describe their callers. A browser session is a token in a cookie."""
 
 import secrets
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
@@ -11,14 +11,18 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy
 from rest_framework.exceptions import AuthenticationFailed, Throttled
 
+from common import audit
 from common.api import authentication
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
 from user_service.access.models import Caller, CallerProfile, IssuedToken, Token
-from user_service.exceptions import UnknownUser
+from user_service.audit import identify_token, identify_user
+from user_service.exceptions import UnknownToken, UnknownUser
 from user_service.models import User
 from user_service.store import tokens, users
 
 SESSION_DAYS = 7
+# Rotation makes the chain of a token's ancestors grow forever. See `_build_ancestor_ids` for what remains beyond this.
+RECENT_ANCESTORS = 100
 _HINT_LENGTH = 4
 _TIMESTAMP_PRECISION = timedelta(seconds=1)  # of stored tokens
 _INVALID_TOKEN = gettext_lazy("This token is not valid. It may be misspelled, expired or revoked.")
@@ -32,15 +36,32 @@ def get_caller_profile(caller: Caller) -> CallerProfile:
     return CallerProfile(email=caller.email, name=name, is_stored=name is not None, scopes=caller.known_scopes)
 
 
-def issue_token(email: str, *, name: str, scopes: Collection[str], days: int) -> IssuedToken:
-    """Create a token for a user.
+def issue_token(
+    email: str, *, name: str, scopes: Collection[str], days: int, creator: Caller | None = None
+) -> IssuedToken:
+    """Create a token for a user. Without a `creator`, as in a command, this writes no audit entry.
+
+    The token may outlive that of its creator, because that is how tokens are rotated.
 
     Raises:
+        AuthenticationFailed: The creator's token has just been revoked.
         UnknownUser: There is no user with this email.
         TooManyTokens: The user already has the maximum number of tokens and sessions.
     """
     user = users.get_and_ensure_id(email)
-    return _create_token(days=days, email=email, user_id=user.id, name=name, scopes=tuple(scopes))
+    ancestor_ids = _build_ancestor_ids(creator) if creator else ()
+    issued = _create_token(
+        days=days, email=email, user_id=user.id, name=name, scopes=tuple(scopes), ancestor_ids=ancestor_ids
+    )
+    if creator is None:
+        return issued
+    # Check after the write. Then either this sees a concurrent revocation, or `revoke_descendants` sees the new token.
+    if creator.token and creator.token_id not in _get_stored_ids(email):
+        with suppress(UnknownToken):
+            tokens.revoke(email, issued.token.id)
+        raise AuthenticationFailed(_INVALID_TOKEN)
+    _log_change("created", creator, user.id, issued.token.id)
+    return issued
 
 
 def start_session(caller: Caller, secret: str = "") -> IssuedToken:
@@ -50,7 +71,7 @@ def start_session(caller: Caller, secret: str = "") -> IssuedToken:
     """
     assert caller.email is not None, "a program cannot log in"
     parent = caller.token
-    return _create_token(
+    session = _create_token(
         days=SESSION_DAYS,
         max_expiry=parent.expires_at if parent else None,
         email=caller.email,
@@ -61,7 +82,30 @@ def start_session(caller: Caller, secret: str = "") -> IssuedToken:
         is_session=True,
         is_provider_verified=caller.is_provider_verified,
         account=caller.account,
+        ancestor_ids=_build_ancestor_ids(caller) if parent else (),
     )
+    _log_change("created", caller, caller.user_id, session.token.id)
+    return session
+
+
+def _build_ancestor_ids(creator: Caller) -> tuple[str, ...]:
+    """Return the ancestors of a token that this caller creates.
+
+    Beyond RECENT_ANCESTORS, only the first token of the chain and those that are still valid remain. So even a long
+    chain cannot hide a token from `revoke_descendants` of a valid one.
+    """
+    if creator.token is None:  # an access token of an OpenID provider
+        return (creator.token_id,)
+    chain = (creator.token_id, *creator.token.ancestor_ids)
+    recent, older = chain[:RECENT_ANCESTORS], chain[RECENT_ANCESTORS:]
+    if not older:
+        return recent
+    kept_ids = {chain[-1], *_get_stored_ids(creator.token.email)}
+    return (*recent, *(token_id for token_id in older if token_id in kept_ids))
+
+
+def _get_stored_ids(email: str) -> set[str]:
+    return {token.id for token in tokens.get_all(email)}
 
 
 def _create_token(*, days: int, max_expiry: datetime | None = None, **fields: Any) -> IssuedToken:
@@ -73,6 +117,42 @@ def _create_token(*, days: int, max_expiry: datetime | None = None, **fields: An
     token = Token(id=secrets.token_hex(8), hint=secret[-_HINT_LENGTH:], created_at=now, expires_at=expires_at, **fields)
     tokens.create(token, hash_secret(secret))
     return IssuedToken(secret, token)
+
+
+def revoke_own_token(caller: Caller, token_id: str) -> None:
+    """Revoke a token or a session of the caller, and write an audit entry. Raise UnknownToken."""
+    tokens.revoke(caller.email or "", token_id)
+    _log_change("revoked", caller, caller.user_id, token_id)
+
+
+def find_valid_descendants(email: str, token_id: str) -> list[Token]:
+    """Return the valid tokens and sessions that a token has created, directly or through others, oldest first."""
+    stored = tokens.get_all(email)
+    stored_ids = {token.id for token in stored}
+    return [
+        token
+        for token in stored
+        # A session ends with the token that started it, although it stays stored.
+        if token_id in token.ancestor_ids and (not token.is_session or token.created_by in stored_ids)
+    ]
+
+
+def revoke_descendants(email: str, token_id: str) -> Iterator[Token]:
+    """Revoke the descendants of a token that is no longer valid, and yield each after its revocation.
+
+    This includes the tokens that descendants create in the meantime.
+    """
+    while descendants := [token for token in tokens.get_all(email) if token_id in token.ancestor_ids]:
+        for token in descendants:
+            try:
+                tokens.revoke(email, token.id)
+            except UnknownToken:  # someone else was faster
+                continue
+            yield token
+
+
+def _log_change(outcome: str, caller: Caller, user_id: str, token_id: str) -> None:
+    audit.log_token_change(outcome, caller.token_id, [identify_user(user_id), identify_token(token_id)])
 
 
 def verify_token(secret: str) -> Caller:

@@ -12,7 +12,7 @@ from user_service.access.authentication import end_session
 from user_service.access.models import Caller, Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope, validate_grant
-from user_service.access.services.tokens import issue_token
+from user_service.access.services.tokens import issue_token, revoke_own_token
 from user_service.contrib.pages.forms.tokens import TokenCreateForm
 from user_service.store import tokens as token_store
 
@@ -33,13 +33,13 @@ class TokensPageView(PageView):
                 response = HttpResponseRedirect(LOGIN_PATH)
                 end_session(caller, response)
                 return response
-            token_store.revoke(email, token_id)
+            revoke_own_token(caller, token_id)
             return HttpResponseRedirect(request.path)
 
         form = TokenCreateForm(caller, request.POST)
         if form.is_valid():
             validate_grant(caller, form.cleaned_data["scopes"])
-        issued = form.save(lambda: issue_token(email, **form.cleaned_data))
+        issued = form.save(lambda: issue_token(email, creator=caller, **form.cleaned_data))
         if issued is None:
             return self._render(form)
         return self._render(TokenCreateForm(caller), secret=issued.secret)

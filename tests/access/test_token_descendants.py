@@ -1,0 +1,154 @@
+"""Which token created which: in the audit log, in list_tokens, and in revoke_token."""
+
+import json
+import logging
+import re
+from collections.abc import Callable
+
+import pytest
+from rest_framework.exceptions import AuthenticationFailed
+
+from tests.support.access import ANN, APIRequest
+from tests.support.commands import call, get_audit_lines
+from tests.support.login import log_in, submit_form
+from user_service.access.services.tokens import RECENT_ANCESTORS, issue_token, revoke_descendants, verify_token
+from user_service.store import tokens, users
+
+
+@pytest.fixture
+def create_child(api_request: APIRequest) -> Callable[[str], str]:
+    return lambda secret: api_request("POST", "/tokens", secret, {"name": "Child", "days": 365}).json()["token"]
+
+
+@pytest.fixture
+def are_valid(api_request: APIRequest) -> Callable[..., list[bool]]:
+    return lambda *secrets: [api_request("GET", "/me", secret).status_code == 200 for secret in secrets]
+
+
+def get_id(secret: str) -> str:
+    return verify_token(secret).token_id
+
+
+def test_rotation_works_and_both_steps_are_audited(
+    ann: str, create_child, are_valid, api_request: APIRequest, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level(logging.INFO)
+    old_id, user = get_id(ann), f"user:{users.get(ANN).id}"
+
+    new = create_child(ann)
+    assert api_request("DELETE", f"/tokens/{old_id}", new).status_code == 204
+
+    assert get_audit_lines(caplog) == [
+        f"token created by token {old_id} object {user} token:{get_id(new)}",
+        f"token revoked by token {get_id(new)} object {user} token:{old_id}",
+    ]
+    assert are_valid(ann, new) == [False, True]
+
+
+def test_chain_leads_through_a_browser_session(ann: str, are_valid, caplog: pytest.LogCaptureFixture) -> None:
+    caplog.set_level(logging.INFO)
+    first_id = get_id(ann)
+    browser = log_in(ann)
+    page = submit_form(browser, "/login/tokens", name="Backup", days=365, scopes=["self"])
+    [child] = re.findall(r'value="(w2m_\w+)"', page.text)
+    [session_id] = [token.id for token in tokens.get_all(ANN) if token.is_session]
+    submit_form(browser, "/login/tokens", revoke=session_id)
+
+    assert [re.sub(r" object user:\S+", "", line) for line in get_audit_lines(caplog)] == [
+        f"token created by token {first_id} token:{session_id}",
+        f"token created by token {session_id} token:{get_id(child)}",
+        f"token revoked by token {session_id} token:{session_id}",
+    ]
+    call("revoke_token", ANN, first_id, "--with-descendants")
+    assert are_valid(ann, child) == [False, False]
+
+
+def test_list_shows_the_creator(ann: str, create_child) -> None:
+    child = create_child(ann)
+
+    header, *rows = (line.split("\t") for line in call("list_tokens", ANN).out.splitlines())
+    listed = json.loads(call("list_tokens", "--json").out)["results"]
+
+    assert header[-1] == "created_by"
+    assert {row[0]: row[-1] for row in rows} == {get_id(ann): "-", get_id(child): get_id(ann)}
+    assert [token["created_by"] for token in listed] == [None, get_id(ann)]
+
+
+def test_revocation_names_the_valid_descendants_and_a_second_one_revokes_them(
+    ann: str, create_child, are_valid, caplog: pytest.LogCaptureFixture
+) -> None:
+    first_id, child = get_id(ann), create_child(ann)
+    grandchild = create_child(child)
+    descendant_ids = {get_id(child), get_id(grandchild)}
+    log_in(ann)  # this session ends with the token
+
+    first = call("revoke_token", ANN, first_id)
+
+    assert first.out == f"revoked {first_id}\n"
+    assert set(re.findall(r"Its descendant (\w+) ", first.err)) == descendant_ids
+    assert are_valid(ann, child, grandchild) == [False, True, True]
+    repeated = call("revoke_token", ANN, first_id)
+    assert repeated.code == 1
+    assert "add --with-descendants" in repeated.err
+
+    caplog.set_level(logging.INFO)
+    caplog.clear()
+    second = json.loads(call("revoke_token", ANN, first_id, "--with-descendants", "--json").out)
+
+    assert set(second["revoked_descendants"]) > descendant_ids
+    assert second["valid_descendants"] == []
+    prefix = f"command revoke_token revoked a descendant of token {first_id} object user:{users.get(ANN).id} token:"
+    assert get_audit_lines(caplog) == [prefix + token_id for token_id in second["revoked_descendants"]]
+    assert are_valid(child, grandchild) == [False, False]
+
+
+def test_ancestors_and_siblings_stay_valid(ann: str, create_child, are_valid) -> None:
+    child, sibling = create_child(ann), create_child(ann)
+    grandchild = create_child(child)
+
+    assert call("revoke_token", ANN, get_id(child), "--with-descendants").code == 0
+
+    assert are_valid(ann, sibling, child, grandchild) == [True, True, False, False]
+
+
+@pytest.mark.parametrize("token_id", ["0123", "", "-"])
+def test_unknown_id_revokes_nothing(ann: str, create_child, are_valid, token_id: str) -> None:
+    child = create_child(ann)
+
+    assert call("revoke_token", ANN, token_id, "--with-descendants").code == 1
+    assert are_valid(ann, child) == [True, True]
+
+
+def test_long_rotation_keeps_the_first_token_and_the_valid_ones_as_ancestors(ann: str, create_child) -> None:
+    first_id, second = get_id(ann), create_child(ann)
+    second_id, latest = get_id(second), create_child(second)
+    tokens.revoke(ANN, first_id)
+    for _ in range(RECENT_ANCESTORS + 5):
+        caller = verify_token(latest)
+        latest = issue_token(ANN, name="Next", scopes=["self"], days=1, creator=caller).secret
+        tokens.revoke(ANN, caller.token_id)
+
+    assert tokens.get(ANN, get_id(latest)).ancestor_ids[RECENT_ANCESTORS:] == (second_id, first_id)
+
+
+def test_token_that_is_created_during_the_revocation_is_revoked_too(ann: str, create_child) -> None:
+    first_id = get_id(ann)
+    children = {get_id(child): child for child in (create_child(ann), create_child(ann))}
+    tokens.revoke(ANN, first_id)
+    revocations = revoke_descendants(ANN, first_id)
+
+    del children[next(revocations).id]
+    create_child(*children.values())
+
+    assert len(list(revocations)) == 2
+    assert tokens.get_all(ANN) == []
+
+
+def test_request_that_was_authenticated_before_the_revocation_creates_no_token(ann: str) -> None:
+    caller = verify_token(ann)
+    call("revoke_token", ANN, caller.token_id, "--with-descendants")
+
+    with pytest.raises(AuthenticationFailed):
+        issue_token(ANN, name="Late", scopes=["self"], days=365, creator=caller)
+
+    assert tokens.get_all(ANN) == []
