@@ -5,3 +5,10 @@ from django.dispatch import Signal
 # Users are about to be removed from an event, or to get another email in it. Arguments: `event_id`, and `change`, a
 # UserChange. Each receiver returns a Transaction on the event's bucket, which is written atomically with the event.
 event_users_changing = Signal()
+
+# `show_event` is showing an event. Argument: `aggregate`. Each receiver returns a Section to add.
+event_sections_requested = Signal()
+
+# An operator wants an invitation to be sent again. Arguments: `aggregate` and `email`. A receiver raises an
+# APIException if that address has no invitation.
+resend_requested = Signal()

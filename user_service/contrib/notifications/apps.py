@@ -5,7 +5,7 @@ from django.conf import settings
 from django.core.checks import register
 
 from user_service import signals
-from user_service.contrib.events.signals import event_users_changing
+from user_service.contrib.events.signals import event_sections_requested, event_users_changing, resend_requested
 from user_service.contrib.notifications.checks import check_sender
 
 
@@ -16,6 +16,7 @@ class NotificationsConfig(AppConfig):
 
     def ready(self) -> None:
         from user_service.contrib.notifications import receivers  # noqa: PLC0415  needs the app registry
+        from user_service.contrib.notifications.management import inspection  # noqa: PLC0415  needs the app registry
 
         register(check_sender)
         # Connect these even without MAIL_URL. Delivery logs still exist if it was set earlier, or is only set for
@@ -23,6 +24,8 @@ class NotificationsConfig(AppConfig):
         event_users_changing.connect(receivers.build_log_transaction)
         signals.deletion_scan_requested.connect(receivers.remove_from_all_logs)
         signals.email_change_scan_requested.connect(receivers.change_email_in_all_logs)
+        event_sections_requested.connect(inspection.build_recipient_section)
+        resend_requested.connect(inspection.resend_invitation)
         if not settings.MAIL_URL:
             return
 

@@ -25,12 +25,16 @@ SEND_TIMEOUT_SECONDS = 600
 MESSAGE_ERRORS = (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError, smtplib.SMTPNotSupportedError, ValueError)
 
 # Replies that say that a mailbox does not exist or is disabled: the status codes of RFC 3463, or the words of servers
-# that send none. Other 5xx replies may report a daily limit, or a mistake in our settings.
+# that send none. Other 5xx replies may report a daily limit, or a mistake in our settings. Microsoft 365 uses 5.4.1 for
+# an unknown mailbox, but also to deny relaying.
 _NO_MAILBOX = re.compile(
-    rb"5\.1\.(?:[1-36]|10)\b|5\.2\.1\b.*(?:disabled|inactive)|"
+    rb"5\.1\.(?:[1-36]|10)\b|5\.2\.1\b.*(?:disabled|inactive)|5\.4\.1\b.*recipient address rejected|"
     rb"(?![245]\.\d).*(?:no such user|unknown user|user unknown|unrouteable address)",
     re.IGNORECASE,
 )
+
+_ADDRESS = re.compile(r"[^\s<>@]+@[^\s<>]+")
+_MAX_REPLY_LENGTH = 500
 
 _PERMANENT_FAILURE = 500
 _AUTH_SUCCEEDED = 235
@@ -129,6 +133,22 @@ def format_error(exc: Exception) -> str:
     if isinstance(exc, (OSError, ServiceUnavailable)):
         return str(exc)
     return type(exc).__name__
+
+
+def format_reply(exc: Exception) -> str:
+    """Return the reply with which the server rejected a message, on one line.
+
+    Addresses are masked, so that a stored reply needs no update when its recipient is deleted or changes their email.
+    """
+    if isinstance(exc, smtplib.SMTPRecipientsRefused):
+        code, reply = next(iter(exc.recipients.values()))
+        text = reply.decode(errors="replace")
+    elif isinstance(exc, smtplib.SMTPResponseException):
+        code = exc.smtp_code
+        text = exc.smtp_error.decode(errors="replace") if isinstance(exc.smtp_error, bytes) else exc.smtp_error
+    else:
+        return format_error(exc)
+    return _ADDRESS.sub("ADDRESS", " ".join([str(code), *text.split()])[:_MAX_REPLY_LENGTH])
 
 
 def _get_sender() -> str:

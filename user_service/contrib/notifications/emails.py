@@ -52,7 +52,7 @@ def build_message(event_id: str, key: NotificationKey, notification: Notificatio
     message["From"] = settings.MAIL_FROM
     message["To"] = address
     message["Date"] = format_datetime(timezone.now())
-    message["Message-ID"] = f"<{compute_message_id(event_id, key, notification)}@{sender_domain}>"
+    message["Message-ID"] = f"<{_compute_message_id(event_id, key, notification)}@{sender_domain}>"
     message["Auto-Submitted"] = "auto-generated"
 
     personal_url = ""
@@ -80,7 +80,7 @@ def get_address(event_id: str, key: NotificationKey) -> str:
     return to_ascii_email(tokens.parse_recipient(event_id, key.recipient) if key.is_opt_in else key.recipient)
 
 
-def compute_message_id(event_id: str, key: NotificationKey, notification: Notification) -> str:
+def _compute_message_id(event_id: str, key: NotificationKey, notification: Notification) -> str:
     """Return the local part of the Message-ID. It is deterministic, so that a repeated email can be recognized."""
     return ical.build_uid(
         event_id, key.encode(), notification.uid, str(notification.sequence), str(notification.is_canceled)

@@ -141,6 +141,10 @@ _OPTIONAL_KEYS = {
     "meeting_time": "time",
     "previous_time": "known_time",
     "button_label": "button",
+    "booking_id": "booking",
+    "attempted_at": "tried_at",
+    "rejection": "reply",
+    "is_resend_requested": "resend",
 }
 
 
@@ -157,10 +161,14 @@ class Notification(Meeting):
         text: The body of the email. For an invitation, the formatted time.
         link: The URL of the event's page, if it has one.
         reply_to: The `reply_to` of an API booking. It is stored, because a cancellation outlives the booking.
+        booking_id: The id of an API booking, which names it in the worker's log. It is stored for the same reason.
         subject: Replaces the title as the subject of an email that is not an invitation.
         meeting_time: For a `WITHDRAWAL`, the formatted time of the meeting.
         button_label: For `OPT_IN`, the label of its link, which is a paragraph of `text`.
         retry_at: The earliest time for the next attempt, in seconds since the epoch.
+        attempted_at: When the last attempt began, in seconds since the epoch. 0 if that is not known.
+        rejection: The SMTP server's reply if it rejected the last attempt, without addresses.
+        is_resend_requested: An operator has asked for the current invitation to be sent, even if nothing has changed.
         is_sent: No email is left to send: the SMTP server has accepted it, or it is no longer needed.
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
@@ -176,11 +184,15 @@ class Notification(Meeting):
     text: str = ""
     link: str = ""
     reply_to: str = ""
+    booking_id: str = ""
     subject: str = ""
     meeting_time: str = ""
     button_label: str = ""
     failed_attempts: int = 0
     retry_at: int = 0
+    attempted_at: int = 0
+    rejection: str = ""
+    is_resend_requested: bool = False
     is_sent: bool = False
     may_be_in_calendar: bool = False
     previous_details: MeetingDetails | None = None
@@ -271,6 +283,38 @@ class DeliveryLog:
 
     notifications: Notifications
     debounce_since: int | None = None
+
+
+class DeliveryStatus(StrEnum):
+    """What has become of a person's invitation, or of its latest update."""
+
+    SENT = "sent"  # the SMTP server has accepted it
+    WAITING = "waiting"  # for the worker, for the SMTP server, or for a poll to be scheduled
+    REJECTED = "rejected"  # by the SMTP server
+    EXPIRED = "expired"  # the meeting ended before it was sent
+    DECLINED = "declined"
+    UNSUBSCRIBED = "unsubscribed"
+    NOT_INVITED = "not invited"  # an attendee of a booking who gets no emails about it
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Delivery:
+    """The status of one person's invitation. Its times are seconds since the epoch, or None if they are not known.
+
+    Attributes:
+        email: None for a guest who has unsubscribed, because only a digest of their address is kept.
+        name: The participants who get their emails at this address.
+        at: Since when the invitation has this status.
+        reply: Why the SMTP server rejected the invitation.
+        retry_at: When the worker tries again.
+    """
+
+    email: str | None
+    name: str | None = None
+    status: DeliveryStatus
+    at: int | None = None
+    reply: str | None = None
+    retry_at: int | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -161,6 +161,11 @@ def enqueue_opt_in(event_id: str, email: str, token: str, notification: Notifica
         _run_script(_ENQUEUE, event_id, field, notification.encode(), _RETENTION_SECONDS, time.time())
 
 
+def enqueue(event_id: str) -> None:
+    """Make an event due, so that the send loop compares it with its delivery log."""
+    connection.write(connection.command("ZADD", keys.outbox(keys.bucket_tag(event_id)), time.time(), event_id))
+
+
 def _debounce_marker(since: int) -> Notification:
     """Return the stored form of the debounce time: other releases decode every field as a notification."""
     return Notification(uid="", end=0, title="", changed_at=since)

@@ -21,7 +21,9 @@ from typing import Any
 
 from common import downstream
 from common.api.exceptions import ServiceUnavailable
+from common.audit import AuditObject
 from user_service.contrib.events import store as event_store
+from user_service.contrib.events.audit import identify_booking_id, identify_event_id
 from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import EventAggregate, EventKind
 from user_service.contrib.notifications import clients, emails, store
@@ -124,7 +126,7 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
         with clients.connect() as smtp:
             for key, notification in unsent.items():
                 if not stop.is_set():
-                    _send(smtp, lease, key, notification, roster)
+                    _send(smtp, lease, key, notification, roster, _identify(lease, aggregate, notification))
     return now  # the same recipients may have further notifications, such as an invitation after a cancellation
 
 
@@ -143,12 +145,25 @@ def _debounce(lease: Lease, log: DeliveryLog, aggregate: EventAggregate | None, 
     return None
 
 
-def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: Notification, roster: Roster) -> None:
+def _identify(lease: Lease, aggregate: EventAggregate | None, notification: Notification) -> AuditObject:
+    """Return the name of the event in the audit log, even if the event was deleted."""
+    booking_id = aggregate.event.booking_id if aggregate else notification.booking_id
+    return identify_booking_id(booking_id) if booking_id else identify_event_id(lease.event_id)
+
+
+def _send(
+    smtp: smtplib.SMTP,
+    lease: Lease,
+    key: NotificationKey,
+    notification: Notification,
+    roster: Roster,
+    audit_name: AuditObject,
+) -> None:
     """Send one email. It is stored as a failed attempt first, so that it is retried if this process dies."""
     delay_minutes = min(2**notification.failed_attempts, MAX_RETRY_DELAY_MINUTES)
-    retry = replace(
-        notification, failed_attempts=notification.failed_attempts + 1, retry_at=int(time.time()) + 60 * delay_minutes
-    )
+    now = int(time.time())
+    attempt = replace(notification, attempted_at=now, rejection="")
+    retry = replace(attempt, failed_attempts=notification.failed_attempts + 1, retry_at=now + 60 * delay_minutes)
     # Until the server replies, the recipient may have either the previous details or the new ones.
     in_flight = replace(retry, may_be_in_calendar=notification.is_invitation, previous_details=None)
     store.save_attempt(lease, key, in_flight)
@@ -157,8 +172,9 @@ def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: 
         with _renew_lease(lease, key, in_flight):
             clients.send_message(smtp, message, emails.get_address(lease.event_id, key))
     except clients.MESSAGE_ERRORS as exc:
-        message_id = emails.compute_message_id(lease.event_id, key, notification)
-        logger.warning("The mail server rejected message %s: %s", message_id, clients.format_error(exc))
+        logger.warning("The mail server rejected an email about %s: %s", audit_name, clients.format_error(exc))
+        if not key.is_opt_in:  # the reply may reveal something about a person who has not consented
+            retry = replace(retry, rejection=clients.format_reply(exc))
         if clients.is_unknown_mailbox(exc):
             retry = replace(retry, failed_attempts=MAX_DELIVERY_ATTEMPTS)  # give up
         store.save_delivery_state(lease, key, retry)
@@ -168,7 +184,8 @@ def _send(smtp: smtplib.SMTP, lease: Lease, key: NotificationKey, notification: 
         store.save_delivery_state(lease, key, notification)
         raise
     else:
-        sent = replace(notification, is_sent=True, may_be_in_calendar=notification.is_invitation)
+        logger.info("The mail server accepted an email about %s: %s", audit_name, message["Message-ID"])
+        sent = replace(attempt, is_sent=True, may_be_in_calendar=notification.is_invitation)
         store.save_delivery_state(lease, key, sent)
 
 

@@ -132,7 +132,7 @@ def test_rejected_address_is_given_up_after_four_days(
         time_machine.shift(60 * minutes + 1)
         assert (send_emails(), store.count_queued_events()) == ([], int(attempt < 55))
 
-    assert caplog.text.count("rejected message") == 55
+    assert caplog.text.count("rejected an email") == 55
     mail_server.replies.clear()
     api_request("DELETE", "/bookings/one")
     assert send_emails() == [], "there is nothing to cancel"

@@ -119,6 +119,8 @@ def test_line_that_begins_with_from_is_not_escaped(api_request: Any, book: Any, 
     [
         ("550 5.1.1 The email account that you tried to reach does not exist", False),
         ("550 5.1.10 RESOLVER.ADR.RecipientNotFound", False),
+        ("550 5.4.1 Recipient address rejected: Access denied. AS(201806281)", False),
+        ("550 5.4.1 Relay Access Denied", True),
         ("550 Unrouteable address", False),
         ("450 4.1.1 User unknown", True),
         ("550 5.4.5 Daily user sending limit exceeded", True),

@@ -51,8 +51,7 @@ def get_pending_notifications(
     expected = {key: notification for key, notification in log.items() if key.is_opt_in}
     if aggregate:
         expected.update(ActivityBuilder(log, aggregate).build_all())
-        if aggregate.event.slot:
-            expected.update(_InvitationBuilder(log, aggregate).build_all())
+        expected.update(build_invitations(log, aggregate))
 
     pending = {}
     for key in sorted({*log, *expected}, key=NotificationKey.encode):
@@ -65,7 +64,7 @@ def get_pending_notifications(
         elif notification is None or notification.is_sent:
             continue
 
-        if notification.is_finished or not _is_expired(key, notification, previous, now):
+        if notification.is_finished or not is_expired(key, notification, previous, now):
             pending[key] = notification
         elif key.is_opt_in:
             # Marking an expired opt-in as sent makes it `is_finished`, so that it is deleted. Other expired
@@ -74,7 +73,12 @@ def get_pending_notifications(
     return pending
 
 
-def _is_expired(key: NotificationKey, notification: Notification, previous: Notification | None, now: int) -> bool:
+def build_invitations(log: Notifications, aggregate: EventAggregate) -> dict[NotificationKey, Notification]:
+    """Return the current invitation of each recipient who has a meeting. It is from the log unless that is outdated."""
+    return dict(_InvitationBuilder(log, aggregate).build_all()) if aggregate.event.slot else {}
+
+
+def is_expired(key: NotificationKey, notification: Notification, previous: Notification | None, now: int) -> bool:
     """Return whether delivery has failed too often, or the notification is no longer relevant.
 
     If a meeting is moved into the past, the update stays relevant until the `previous` meeting would have ended.
@@ -102,6 +106,7 @@ def _build_cancellation(
             previous_time="",
             failed_attempts=0,
             retry_at=0,
+            rejection="",
         )
     return replace(cancellation, is_sent=not previous.may_be_in_calendar)
 
@@ -142,10 +147,15 @@ class _InvitationBuilder:
         if not recipient_event.slot:  # the recipient has declined every date
             return None
         meeting = build_meeting(self.aggregate.with_event(recipient_event), description="")
-        invitation = Notification(**asdict(meeting), link=self.link, reply_to=self.event.reply_to or "")
+        invitation = Notification(
+            **asdict(meeting),
+            link=self.link,
+            reply_to=self.event.reply_to or "",
+            booking_id=self.event.booking_id or "",
+        )
 
         delivered = None
-        if previous:
+        if previous and not previous.is_resend_requested:
             if not previous.is_canceled and previous.uid == invitation.uid and previous.details == invitation.details:
                 return previous
             delivered = previous.delivered_details

@@ -1,15 +1,19 @@
 """Show an event or a booking, and its participants."""
 
-from typing import Any
+from typing import Any, cast
 
 from django.core.management.base import CommandError, CommandParser
 
+from common.api.emails import normalize_email
 from common.management.base import ServiceCommand
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.management.arguments import add_event_argument, find_events
 from user_service.contrib.events.management.inspection import get_organizers, is_api_booking, summarize_event
+from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.serializers.events import EventSerializer
 from user_service.contrib.events.services.events import renew_organizer_key
+from user_service.contrib.events.signals import event_sections_requested, resend_requested
+from user_service.management.inspection import Section
 
 _LABEL_WIDTH = 15
 _PARTICIPANT_COLUMNS = ["name", "required", "answered_at", "is_user"]
@@ -18,18 +22,27 @@ _PARTICIPANT_COLUMNS = ["name", "required", "answered_at", "is_user"]
 class Command(ServiceCommand):
     """The equivalent of GET /events/{id}."""
 
-    help = "Show an event or a booking, and the names of its participants, but not their responses."
+    help = (
+        "Show an event or a booking, and the names of its participants, but not their responses.\n"
+        "With the app notifications, also show what has become of each person's invitation."
+    )
 
     def add_arguments(self, parser: CommandParser) -> None:
         super().add_arguments(parser)
         add_event_argument(parser)
-        parser.add_argument(
+        actions = parser.add_mutually_exclusive_group()
+        actions.add_argument(
             "--new-key", action="store_true", help="Give the organizer a new key. The old one stops working."
         )
+        actions.add_argument("--resend", metavar="ADDRESS", help="Send the current invitation to a recipient again.")
 
     def handle(self, *args: Any, **options: Any) -> None:
         aggregate, *_ = find_events(options)
         event = aggregate.event
+        if options["resend"] is not None:
+            self._resend(aggregate, normalize_email(options["resend"]))
+        results = event_sections_requested.send(Event, aggregate=aggregate)
+        sections = [cast("Section", section) for _receiver, section in results]
         data = {**EventSerializer(aggregate).data, **summarize_event(event)}
         data["organized_by"] = get_organizers([aggregate])[event.id]
         if options["new_key"]:  # do this last, so that the old key only stops working if the new one can be shown
@@ -38,9 +51,18 @@ class Command(ServiceCommand):
             data["key"] = renew_organizer_key(event.id)
             self.log_change("replaced the organizer's key", identify_event(event))
         if options["json"]:
-            self.write_json(data)
-        else:
-            self._write_event(data)
+            self.write_json({**data, **{section.name: section.records for section in sections}})
+            return
+        self._write_event(data)
+        for section in sections:
+            if section.rows:
+                self.write("")
+                self.write_table(section.columns, section.rows)
+
+    def _resend(self, aggregate: EventAggregate, email: str) -> None:
+        if not resend_requested.send(Event, aggregate=aggregate, email=email):
+            raise CommandError("--resend needs the app notifications. Add it to ADDITIONS.")
+        self.log_change("queued an invitation again", identify_event(aggregate.event))
 
     def _write_event(self, data: dict[str, Any]) -> None:
         if "key" in data:  # first, because it cannot be shown again

@@ -1,0 +1,1 @@
+"""What this app adds to the commands of events."""

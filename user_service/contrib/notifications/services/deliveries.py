@@ -1,0 +1,115 @@
+"""Tell operators what has become of each invitation, and send one again."""
+
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+
+from django.utils import timezone
+
+from common.api.exceptions import Conflict
+from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.events.models import EventAggregate, Participant
+from user_service.contrib.notifications import log_editing, store
+from user_service.contrib.notifications.models import (
+    Delivery,
+    DeliveryStatus,
+    Notification,
+    NotificationKey,
+    NotificationKind,
+    Notifications,
+)
+from user_service.contrib.notifications.services.pending import MAX_DELIVERY_ATTEMPTS, build_invitations, is_expired
+
+_RESEND_ERRORS = {
+    DeliveryStatus.EXPIRED: "The meeting has ended, so there is no invitation to send.",
+    DeliveryStatus.DECLINED: "{email} has declined the meeting. They get an invitation if they undo that.",
+    DeliveryStatus.UNSUBSCRIBED: "{email} has unsubscribed. Only they can subscribe again, on the event's page.",
+    DeliveryStatus.NOT_INVITED: "{email} is not invited. Add the address to `invite` of an API booking, or let its "
+    "owner subscribe on the event's page.",
+}
+
+
+def get_deliveries(aggregate: EventAggregate) -> list[Delivery]:
+    """Return the status of each recipient's invitation, followed by the participants who get none.
+
+    Participants of a poll who have never subscribed are omitted.
+    """
+    log = store.get_delivery_log(aggregate.event.id).notifications
+    return [*_get_recipient_deliveries(aggregate, log), *_get_other_deliveries(aggregate)]
+
+
+def resend_invitation(aggregate: EventAggregate, email: str) -> None:
+    """Queue the current invitation. It gets a higher SEQUENCE, and with that a new Message-ID.
+
+    Raises:
+        Conflict: There is no invitation for this address.
+    """
+    event = aggregate.event
+    if event.slot is None:
+        raise Conflict("No time is scheduled, so there is no invitation to send yet.")
+    statuses = (delivery.status for delivery in get_deliveries(aggregate) if delivery.email == email)
+    status = next(statuses, DeliveryStatus.NOT_INVITED)
+    if status not in _RESEND_ERRORS and not event.upcoming_meetings(timezone.now()):
+        status = DeliveryStatus.EXPIRED
+    if status in _RESEND_ERRORS:
+        raise Conflict(_RESEND_ERRORS[status].format(email=email))
+
+    def request_resend(key: NotificationKey, notification: Notification) -> log_editing.Entry:
+        is_invitation = key == NotificationKey(NotificationKind.INVITATION, email)
+        return key, replace(notification, is_resend_requested=True) if is_invitation else notification
+
+    log_editing.edit(event.id, request_resend)
+    store.enqueue(event.id)
+
+
+def _get_recipient_deliveries(aggregate: EventAggregate, log: Notifications) -> Iterator[Delivery]:
+    invitations = build_invitations(log, aggregate)
+    for email in aggregate.recipients:
+        key = NotificationKey(NotificationKind.INVITATION, email)
+        names = [each.name for each in aggregate.participants.values() if each.notification_email == email]
+        waiting = Delivery(email=email, name=", ".join(names) or None, status=DeliveryStatus.WAITING)
+        invitation = invitations.get(key)
+        if aggregate.event.slot is None:
+            yield waiting
+        elif invitation is None:  # they have declined each date of a series
+            yield replace(waiting, status=DeliveryStatus.DECLINED)
+        else:
+            is_given_up = is_expired(key, invitation, log.get(key), int(time.time()))
+            yield _with_status(waiting, invitation, is_given_up=is_given_up)
+
+
+def _with_status(delivery: Delivery, invitation: Notification, *, is_given_up: bool) -> Delivery:
+    attempted_at = invitation.attempted_at or None
+    if invitation.is_sent:
+        return replace(delivery, status=DeliveryStatus.SENT, at=attempted_at)
+    retry_at = None if is_given_up else invitation.retry_at or None
+    if invitation.rejection or invitation.failed_attempts >= MAX_DELIVERY_ATTEMPTS:  # earlier releases stored no reply
+        reply = invitation.rejection or None
+        return replace(delivery, status=DeliveryStatus.REJECTED, at=attempted_at, reply=reply, retry_at=retry_at)
+    if is_given_up:
+        return replace(delivery, status=DeliveryStatus.EXPIRED, at=invitation.expires_at)
+    return replace(delivery, status=DeliveryStatus.WAITING, at=invitation.changed_at, retry_at=retry_at)
+
+
+def _get_other_deliveries(aggregate: EventAggregate) -> Iterator[Delivery]:
+    """Yield the participants who get no invitation, and why."""
+    recipients = aggregate.recipients
+    declined = list(aggregate.declined_participants.values())
+    for participant in [*aggregate.participants.values(), *declined]:
+        email = _get_address(participant)
+        if email in recipients:
+            continue
+        name = None if participant.name == email else participant.name
+        if participant.unsubscribed_digest:
+            yield Delivery(email=email, name=name, status=DeliveryStatus.UNSUBSCRIBED)
+        elif participant.notification_email:  # only declining ends the emails to an address that is still stored
+            yield Delivery(email=email, name=name, status=DeliveryStatus.DECLINED)
+        elif aggregate.event.is_booking:
+            yield Delivery(email=email, name=name, status=DeliveryStatus.NOT_INVITED)
+
+
+def _get_address(participant: Participant) -> str | None:
+    """Return the address at which a participant gets emails, got them, or would get them."""
+    if participant.unsubscribed_digest and participant.unsubscribed_digest != hash_key(participant.email):
+        return None
+    return participant.notification_email or participant.email or None
