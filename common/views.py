@@ -44,6 +44,10 @@ class RootView(PublicView, ServiceView):
     examples: dict[str, str] = {}
 
     @property
+    def name(self) -> str:
+        return str(settings.SERVICE_NAME)
+
+    @property
     def description(self) -> str:
         return str(spectacular_settings.DESCRIPTION).partition("\n\n")[0]
 

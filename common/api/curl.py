@@ -5,14 +5,17 @@ from contextlib import suppress
 from typing import Any
 
 import orjson
+from django.conf import settings
 from django.http import QueryDict, RawPostDataException
 from django.utils.encoding import escape_uri_path
 from rest_framework import serializers
-from rest_framework.exceptions import APIException
+from rest_framework.exceptions import APIException, ValidationError
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
+from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
 from common.api.exceptions import WrappedAPIError
+from common.api.parsers import FormTextField, get_form_serializer_class, is_form
 
 MAX_INLINE_BODY_BYTES = 10_000
 _JSON_MEDIA_TYPE = "application/json"
@@ -20,12 +23,17 @@ _METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 
 
 def build_curl_command(request: Request, view: Any) -> str:
-    """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms."""
+    """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms.
+
+    TOKEN, PASSWORD and FILE are placeholders.
+    """
     words = ["curl"]
     if request.method != "GET":
         words += ["-X", str(request.method)]
     words.append(_build_url(request))
-    serializer_class = getattr(view, "serializer_class", None)
+    if not settings.IS_OPEN and view.authentication_classes:
+        words += ["-H", f"{AUTH_HEADER}: {AUTH_SCHEME} TOKEN"]
+    serializer_class = get_form_serializer_class(view) if is_form(request) else getattr(view, "serializer_class", None)
     if serializer_class and request.method in _METHODS_WITH_BODY:
         words += _build_body_options(request, serializer_class().fields)
     return shlex.join(words)
@@ -52,13 +60,12 @@ def _build_body_options(request: Request, fields: Any) -> list[str]:
     if length <= MAX_INLINE_BODY_BYTES:
         with suppress(APIException, WrappedAPIError, RawPostDataException):
             body = request.data
-    is_form = request.content_type.startswith("multipart/form-data")
     if isinstance(body, QueryDict):  # REST framework also substitutes an empty one for a body that it could not parse
-        body = _form_to_json(body, fields) if is_form else None
+        body = _form_to_json(body, fields) if is_form(request) else None
     if not isinstance(body, (dict, list)):
         return [
             "-H",
-            f"Content-Type: {_JSON_MEDIA_TYPE if is_form else request.content_type}",
+            f"Content-Type: {_JSON_MEDIA_TYPE if is_form(request) else request.content_type}",
             "--data-binary",
             "@FILE",
         ]
@@ -76,6 +83,9 @@ def _form_to_json(form: QueryDict, fields: Any) -> dict[str, Any]:
         if isinstance(field, (serializers.IntegerField, serializers.BooleanField)):
             with suppress(orjson.JSONDecodeError):  # an invalid value stays text
                 body[name] = orjson.loads(texts[-1])
+        elif isinstance(field, FormTextField):
+            with suppress(ValidationError):
+                body[name] = field.to_json(texts[-1])
     return body
 
 

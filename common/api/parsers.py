@@ -8,6 +8,7 @@ import orjson
 from django.http import QueryDict
 from rest_framework import parsers, serializers
 from rest_framework.exceptions import ParseError, UnsupportedMediaType
+from rest_framework.request import Request
 
 from common.api.authentication import is_same_origin
 from common.api.emails import MAX_EMAILS
@@ -83,7 +84,26 @@ class FormParser(parsers.MultiPartParser):
             remedy = "Send JSON, with the header Content-Type: application/json."
             raise UnsupportedMediaType(str(media_type), f"Forms are accepted only from pages of this service. {remedy}")
         form = super().parse(stream, media_type, parser_context)
-        return parsers.DataAndFiles(clean_form_data(form.data, parser_context["view"].serializer_class), form.files)
+        serializer_class = get_form_serializer_class(parser_context["view"])
+        return parsers.DataAndFiles(clean_form_data(form.data, serializer_class), form.files)
+
+
+def is_form(request: Request) -> bool:
+    """Return whether the body is a form of the browsable API."""
+    return request.content_type.startswith(FormParser.media_type)
+
+
+def get_form_serializer_class(view: Any) -> Any:
+    """Return the serializer of a view's HTML form, or None if the view accepts no body."""
+    return getattr(view, "form_serializer_class", None) or getattr(view, "serializer_class", None)
+
+
+class FormTextField(serializers.Field[Any, Any, Any, Any]):
+    """A text in an HTML form that stands for a structured value of the JSON API. If required, it may be empty."""
+
+    def to_json(self, text: str) -> Any:
+        """Return the value that a JSON body would have instead of the text, or raise ValidationError."""
+        raise NotImplementedError
 
 
 def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
@@ -91,10 +111,13 @@ def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerialize
     fields = serializer_class().fields
     cleaned = QueryDict(mutable=True)
     for name, texts in form_data.lists():
-        if name == "csrfmiddlewaretoken":  # REST framework's template adds it to every form
+        if name == "csrfmiddlewaretoken":  # the forms of releases up to 1.7 send it
             continue
-        if isinstance(fields.get(name), serializers.ListField):
+        field = fields.get(name)
+        if isinstance(field, serializers.ListField):
             values = [item for text in texts for item in text.split()]
+        elif isinstance(field, FormTextField) and field.required:
+            values = texts
         else:
             values = [text for text in texts if text]
         if len(values) > MAX_EMAILS:

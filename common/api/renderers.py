@@ -13,12 +13,12 @@ from django.http import QueryDict, RawPostDataException
 from django.utils.encoding import escape_uri_path
 from rest_framework import renderers
 from rest_framework.exceptions import APIException
-from rest_framework.request import Request
+from rest_framework.request import Request, override_method
 from rest_framework.settings import api_settings
 
 from common.api.curl import build_curl_command
 from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
-from common.api.parsers import clean_form_data
+from common.api.parsers import clean_form_data, get_form_serializer_class
 from common.api.serializers import StrictSerializer
 
 HTML_MEDIA_TYPE = "text/html"
@@ -123,7 +123,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         """Return the form for a method. After an error, it shows the submitted values and their errors."""
         rejected_body = _get_rejected_body(view, request, method, data)
         if isinstance(rejected_body, QueryDict):
-            return self._render_form(view.serializer_class, rejected_body)
+            return self._render_form(get_form_serializer_class(view), rejected_body)
+        if getattr(view, "form_serializer_class", None) and method in ("POST", "PUT"):
+            return self._render_custom_form(data, view, method, request)
         query_class = getattr(view, "query_serializer_class", None)
         if query_class and view.serializer_class and issubclass(query_class, view.serializer_class):
             return None  # the query form has the same fields
@@ -142,6 +144,14 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             content = JSONRenderer().render(body, renderer_context={"indent": 4})
         form.initial["_content"] = content.decode()
         return form
+
+    def _render_custom_form(self, data: Any, view: Any, method: str, request: Request) -> Any:
+        """Render the view's `form_serializer_class`. For PUT, prefill it from the resource that the page shows."""
+        shows_resource = method == "PUT" and request.method in ("GET", "PUT") and not is_problem_document(data)
+        with override_method(view, request, method) as form_request:
+            if not self.show_form_for_method(view, method, form_request, None):
+                return None
+        return self.render_form_for_serializer(view.form_serializer_class(data if shows_resource else None))
 
     def _render_form(self, serializer_class: type[StrictSerializer], form_data: QueryDict) -> Any:
         serializer = serializer_class(data=form_data)

@@ -18,9 +18,11 @@ def get_page_url(request: HttpRequest, name: str) -> str:
 
     Return "" if pages are disabled, or if the public URL of the page's service is not configured.
     """
-    if name not in settings.PAGES:
-        return ""
-    service, path = settings.PAGES[name]
+    return get_service_url(request, *settings.PAGES[name]) if name in settings.PAGES else ""
+
+
+def get_service_url(request: HttpRequest, service: str, path: str) -> str:
+    """Return a path of this service unchanged, and one of another service as an absolute URL, or "" if it has none."""
     if service == settings.SERVICE_NAME:
         return path
     base_url = get_public_url(request, service)

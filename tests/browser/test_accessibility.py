@@ -35,7 +35,8 @@ API_PAGES = [
     ("user-service", "/users"),
     ("user-service", "/users/ann@example.org/availability"),
     ("user-service", "/users/nobody@example.org"),
-    ("user-service", "/docs"),
+    ("user-service", "/users/ann@example.org"),
+    ("user-service", "/events"),
     ("availability-service", f"/availability/common?{GROUP}&min_attendees=1"),
     ("availability-service", "/availability/common"),
     ("suggestion-service", f"/suggestions?{GROUP}&prefer=best"),
@@ -68,7 +69,12 @@ def test_page_of_the_browsable_api_is_accessible(
     system: System, ann: str, bob: str, open_page: OpenPage, service: str, path: str
 ) -> None:
     page = open_page(system.urls[service] + path)
-    if path == "/docs":
-        page.locator(".opblock").first.wait_for()
+
+    assert_accessible(page)
+
+
+def test_docs_are_accessible(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/docs")
+    page.locator(".opblock").first.wait_for()
 
     assert_accessible(page, SERIOUS, OWN_MARKUP)

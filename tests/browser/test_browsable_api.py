@@ -60,6 +60,7 @@ def test_raw_data_creates_a_user(users: str, open_page: OpenPage) -> None:
 
 def test_raw_data_replaces_a_week(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}{ann}/availability")
+    page.get_by_role("link", name="Raw data").click()
     content = page.get_by_label("Content:")
     expect(content).to_have_value(re.compile('"day": "monday"'))
     content.fill('{"intervals": [{"day": "friday", "start": "10:00", "end": "11:00"}]}')

@@ -1,5 +1,6 @@
 """Endpoints for users and their sharing settings."""
 
+from functools import cache
 from urllib.parse import quote
 
 from django.conf import settings
@@ -7,16 +8,21 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import status
 from rest_framework.request import Request
 from rest_framework.response import Response
+from rest_framework.schemas.generators import EndpointEnumerator
 
 from common.api.emails import normalize_email
+from common.api.exceptions import APIProblem
+from common.api.parsers import is_form
 from common.api.schema import EMAIL_PARAMETER, ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.etags import sharing_etag, user_etag
+from user_service.exceptions import UnknownUser
 from user_service.models import User
 from user_service.pagination import PageQuerySerializer, UserPagination
 from user_service.serializers.availability import WEEK_EXAMPLE
+from user_service.serializers.forms import UserFormSerializer
 from user_service.serializers.users import (
     USER_EXAMPLE,
     SharingSerializer,
@@ -41,6 +47,7 @@ class UserListView(ServiceView):
     name = "Users"
     query_serializer_class = PageQuerySerializer
     serializer_class = UserCreateSerializer
+    form_serializer_class = UserFormSerializer
     example = {**USER_EXAMPLE, "availability": WEEK_EXAMPLE}
     scopes = {"GET": (Scope.READ_USERS,), "POST": ()}  # `create_user` checks the caller itself
 
@@ -58,7 +65,8 @@ class UserListView(ServiceView):
     )
     def post(self, request: Request) -> Response:
         """Create a user."""
-        serializer = UserCreateSerializer(data=request.data)
+        serializer_class = UserFormSerializer if is_form(request) else UserCreateSerializer
+        serializer = serializer_class(data=request.data)
         serializer.is_valid(raise_exception=True)
         fields = serializer.validated_data
         availability = fields.pop("availability", {})
@@ -112,6 +120,23 @@ class UserDetailView(ServiceView):
         """
         delete_user(normalize_email(email), precondition=lambda stored: check_preconditions(request, user_etag(stored)))
         return Response(status=status.HTTP_204_NO_CONTENT)
+
+    def handle_exception(self, exc: Exception) -> Response:
+        """Explain an unknown path below a user, which this view's route takes for the end of the email."""
+        _, at_sign, rest = self.kwargs["email"].rpartition("@")
+        _, _, subpath = rest.partition("/")
+        if isinstance(exc, UnknownUser) and at_sign and subpath:
+            detail = f"Unknown path below a user: {subpath}. Known paths: {', '.join(_list_subpaths())}."
+            exc = APIProblem(detail, exc.default_code, exc.status_code)  # clients of earlier releases expect this type
+        return super().handle_exception(exc)
+
+
+@cache
+def _list_subpaths() -> list[str]:
+    """Return the paths below /users/{email}, including those of optional apps."""
+    prefix = "/users/{email}/"
+    paths = {path for path, _, _ in EndpointEnumerator().get_api_endpoints()}
+    return sorted(path.removeprefix(prefix) for path in paths if path.startswith(prefix))
 
 
 @with_etag(EMAIL_PARAMETER)

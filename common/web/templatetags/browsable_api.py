@@ -1,15 +1,29 @@
-"""Filters for the forms of the browsable API."""
+"""Filters for the forms and links of the browsable API."""
 
 import re
 from dataclasses import dataclass
+from urllib.parse import quote
 
 from django import template
-from django.utils.html import escape
+from django.http import HttpRequest
+from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from rest_framework.serializers import Serializer
 from rest_framework.utils.serializer_helpers import BoundField
 
+from common.api.emails import is_valid_email
 from common.api.fields import format_help_text
+from common.web.links import get_service_url
+
+# The service and path of each step from storing users to a suggestion, by label.
+_MAIN_ENDPOINTS = {
+    "Users": ("user-service", "/users"),
+    "Common time": ("availability-service", "/availability/common"),
+    "Suggestions": ("suggestion-service", "/suggestions"),
+}
+# The last string of a truncated response may have no closing quote.
+_JSON_STRING = re.compile(r'("(?:[^"\\]|\\.)*+"?)')
+_QUOTED_WORD = re.compile(r'"([^"\\\s]+)"')
 
 register = template.Library()
 register.filter("field_help", format_help_text)
@@ -40,3 +54,30 @@ def group_fields(serializer: Serializer[object]) -> FieldGroups:
 def inline_code(text: str) -> SafeString:
     """Render text in backticks as `<code>`."""
     return mark_safe(re.sub("`([^`]*)`", r"<code>\1</code>", escape(text)))  # noqa: S308  the text is escaped
+
+
+@register.filter
+def main_endpoints(request: HttpRequest) -> list[tuple[str, str]]:
+    """Return the label and URL of the main endpoint of each service that this browser can reach."""
+    urls = {label: get_service_url(request, service, path) for label, (service, path) in _MAIN_ENDPOINTS.items()}
+    return [(label, url) for label, url in urls.items() if url]
+
+
+@register.filter
+def link_values(json_text: str, request: HttpRequest) -> SafeString:
+    """Escape a JSON text. A string that is a URL becomes a link, and one that is an email links to its user."""
+    users_url = get_service_url(request, "user-service", "/users/")
+    parts = [_link_value(part, users_url) for part in _JSON_STRING.split(json_text)]
+    return mark_safe("".join(parts))  # noqa: S308  each part is escaped
+
+
+def _link_value(part: str, users_url: str) -> SafeString:
+    match = _QUOTED_WORD.fullmatch(part)
+    value = match[1] if match else ""
+    if value.startswith(("http://", "https://")):
+        url = value
+    elif users_url and "@" in value and not value.startswith("/") and is_valid_email(value):  # not a user's path
+        url = users_url + quote(value, safe="@")
+    else:
+        return escape(part)
+    return format_html('&quot;<a href="{}" rel="nofollow">{}</a>&quot;', url, value)

@@ -1,13 +1,25 @@
 """Users in the browsable API."""
 
 import html
+import json
 import re
+import shlex
+from collections.abc import Callable
 from typing import Any
 
 import pytest
+from hypothesis import example, given
+from hypothesis import strategies as st
 from rest_framework.test import APIClient
 
+from common.domain import week
 from tests.support.pages import BROWSER
+from tests.support.problems import assert_problem
+from user_service.serializers.forms import IntervalsTextField
+
+ANN_WEEK = "/users/ann@example.org/availability"
+EVE = {"email": "eve@example.org", "name": "Eve"}
+WEEKEND = [{"day": day, "start": "09:00", "end": "17:30"} for day in ("saturday", "sunday")]
 
 pytestmark = pytest.mark.usefixtures("ann")
 
@@ -37,3 +49,129 @@ def test_raw_data_form_shows_an_example(client: APIClient, path: str) -> None:
     page = get_page(client, f"/users/ann@example.org/{path}")
 
     assert '"start": "09:00"' in page or '"from": "2030-08-05"' in page
+
+
+def submit(send: Callable[..., Any], path: str, origin: str = "http://testserver", **fields: Any) -> Any:
+    return send(path, fields, format="multipart", headers={"Accept": BROWSER, "Origin": origin})
+
+
+def get_curl_body(page: Any) -> Any:
+    [command] = re.findall("<pre>(curl .*?)</pre>", page.text)
+    return json.loads(shlex.split(html.unescape(command))[-1])
+
+
+def test_form_creates_a_user_with_availability(client: APIClient) -> None:
+    page = submit(client.post, "/users", **EVE, availability="Sat-Sun 9-17:30")
+
+    assert page.status_code == 201
+    assert client.get("/users/eve@example.org/availability").json()["intervals"] == WEEKEND
+    assert get_curl_body(page) == {**EVE, "availability": {"intervals": WEEKEND}}
+
+
+def test_form_without_availability_leaves_it_unset(client: APIClient) -> None:
+    assert submit(client.post, "/users", **EVE, availability="").status_code == 201
+
+    batch = client.post("/users/availability/query", {"emails": [EVE["email"]]}, format="json").json()
+    assert batch["unset"] == [EVE["email"]]
+
+
+@pytest.mark.parametrize(
+    ("text", "intervals", "shown"), [("sat, sun 9am-5:30pm", WEEKEND, "Sat-Sun 09:00-17:30"), ("", [], "")]
+)
+def test_form_replaces_the_availability(client: APIClient, text: str, intervals: list[Any], shown: str) -> None:
+    assert 'name="intervals" value="Mon 09:00-12:00"' in get_page(client, ANN_WEEK)
+
+    page = submit(client.put, ANN_WEEK, intervals=text)
+
+    assert client.get(ANN_WEEK).json()["intervals"] == intervals
+    assert f'name="intervals" value="{shown}"' in page.text
+    assert get_curl_body(page) == {"intervals": intervals}
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("Mon-Fri 9-5", "ends before it starts"),
+        ("Mon-Fri 9:10-17", "quarter"),
+        ("<b>always</b>", "Use a format such as: Mon-Fri 9-17"),
+        ("Mon-Sun " + "9-10," * 200, "1000"),
+        ("x" * 5001, "at most 5000 characters"),
+    ],
+    ids=["ambiguous", "not a quarter", "markup", "too many", "too long"],
+)
+def test_invalid_availability_stays_in_the_form(client: APIClient, text: str, message: str) -> None:
+    before = client.get(ANN_WEEK).json()
+
+    for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
+        assert page.status_code == 400
+        field = page.text.partition("has-error")[2].partition("</div>")[0]
+        assert f'value="{html.escape(text)}"' in field
+        assert field.count(message) == 1
+    assert client.get(ANN_WEEK).json() == before
+    assert client.get("/users/eve@example.org").status_code == 404
+
+
+def test_incomplete_or_foreign_form_keeps_the_availability(client: APIClient) -> None:
+    before = client.get(ANN_WEEK).json()
+
+    assert submit(client.put, ANN_WEEK).status_code == 400
+    assert submit(client.put, ANN_WEEK, origin="http://other.example", intervals="").status_code == 415
+    assert client.get(ANN_WEEK).json() == before
+
+
+def test_json_does_not_accept_the_text(client: APIClient) -> None:
+    assert_problem(client.put(ANN_WEEK, {"intervals": "Mon 9-17"}, format="json"), 400)
+    assert_problem(client.post("/users", {**EVE, "availability": "Mon 9-17"}, format="json"), 400)
+
+
+@given(st.integers(0, 2**week.QUARTERS_PER_WEEK - 1))
+@example(2**week.QUARTERS_PER_WEEK - 1)
+@example(int("10" * 168 + "01" * 168, 2))
+@example(int("".join(("00" * day).ljust(96, "x").replace("xx", "10") for day in range(7)), 2))
+def test_prefilled_text_means_the_same_week(bitmask: int) -> None:
+    intervals = [
+        {"day": week.DAYS[day], "start": week.format_time(start), "end": week.format_time(end)}
+        for day, start, end in week.to_intervals(bitmask)
+    ]
+    field = IntervalsTextField()
+
+    assert field.run_validation(field.to_representation(intervals)) == bitmask
+
+
+@pytest.mark.parametrize("email", ["eve@example.org", "o'neil+a/b?c#d&e%2f@example.org", "eve@bücher.example"])
+def test_email_links_to_its_user(client: APIClient, create_user: Callable[..., Any], email: str) -> None:
+    create_user(email, name='"bob@example.org" <b>')
+
+    page = client.get("/users", headers={"Accept": BROWSER}).text
+
+    links = {html.unescape(text): url for url, text in re.findall('&quot;<a href="(.*?)".*?>(.*?)</a>', page)}
+    assert links.keys() == {"ann@example.org", email}
+    assert client.get(links[email]).json()["email"] == email
+    assert "mailto:" not in page
+
+
+def test_next_page_is_a_link_and_a_path_is_none(client: APIClient, create_user: Callable[..., Any]) -> None:
+    create_user("bob@example.org")
+
+    assert f'<a href="{client.get("/users?limit=1").json()["next"]}"' in get_page(client, "/users?limit=1")
+    assert '"instance": "/users/eve@example.org"' in get_page(client, "/users/eve@example.org")
+
+
+def test_root_is_headed_with_the_name_of_the_service(client: APIClient) -> None:
+    assert "<h1>user-service</h1>" in get_page(client, "/")
+
+
+@pytest.mark.parametrize("method", ["GET", "DELETE"])
+@pytest.mark.parametrize("subpath", ["availabilty", "overrides/2030-01-07/x"])
+def test_unknown_path_below_a_user_names_the_known_ones(client: APIClient, method: str, subpath: str) -> None:
+    response = client.generic(method, f"/users/ann@example.org/{subpath}")
+
+    assert_problem(response, 404, code="unknown-user")
+    mistake, _, known = response.json()["detail"].removesuffix(".").partition(" Known paths: ")
+    assert mistake == f"Unknown path below a user: {subpath}."
+    assert {"availability", "overrides", "overrides/{date}", "sharing"} <= set(known.split(", "))
+
+
+@pytest.mark.parametrize("email", ["a/b@example.org", "a/b"])
+def test_slash_in_an_unknown_email_is_no_path(client: APIClient, email: str) -> None:
+    assert client.get(f"/users/{email}").json()["detail"] == f"There is no user with the email {email}."

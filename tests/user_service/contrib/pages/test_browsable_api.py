@@ -176,9 +176,16 @@ def test_root_links_to_all_resources(client: APIClient) -> None:
     root = client.get("/").json()
 
     assert root.pop("service") == "user-service"
-    assert root.keys() == {"docs", "schema", "health", "users"}
+    assert root.keys() == {"docs", "schema", "health", "users", "events", "bookings"}
     for address in root.values():
-        assert client.get(address).status_code == 200
+        assert client.options(address).status_code == 200
+
+
+def test_endpoint_without_get_points_to_its_form(client: APIClient) -> None:
+    page = browse(client, "/events").text
+
+    assert "Fill in the form below" in page
+    assert 'name="title"' in page
 
 
 def test_names_are_escaped_in_the_browsable_api(client: APIClient, create_user: Callable[..., Any]) -> None:
