@@ -2,7 +2,7 @@
 
 from http import HTTPStatus
 
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
 from user_service.models import MAX_OVERRIDES
@@ -106,6 +106,15 @@ class RedisRejected(ServiceUnavailable):
         self.page_message = page_message
 
 
+class UserLocked(ServiceUnavailable):
+    """A write names a user whose email is being changed, or who is being deleted. See `store/locks.py`."""
+
+    default_code = "user-locked"
+    default_detail = gettext_lazy("An administrator is updating an account that this change concerns.")
+    headers = {"Retry-After": "5"}
+    is_outage = False
+
+
 class LegacyServiceRunning(ServiceUnavailable):
     """A user-service of the first release is still connected to this Redis."""
 
@@ -130,4 +139,10 @@ class UnfinishedEmailChange(Conflict):
     default_code = "unfinished-email-change"
 
     def __init__(self, old_email: str, new_email: str) -> None:
-        super().__init__(f"This user's email is being changed. Finish that first: change_email {old_email} {new_email}")
+        super().__init__(f"An email is being changed. Finish that first: change_email {old_email} {new_email}")
+
+
+class EmailChangeSuperseded(Conflict):
+    """The same `change_email` was started again while it was still running."""
+
+    default_detail = "Stopped, because a newer change_email has taken over this change."

@@ -10,7 +10,7 @@ from django.conf import settings
 from common.api.exceptions import ServiceUnavailable
 from common.redis_url import CLUSTER
 from user_service.exceptions import RedisRejected
-from user_service.store import keys, legacy
+from user_service.store import keys, legacy, locks
 from user_service.store.connection import (
     DOWNSTREAM_NAME,
     HEALTH_ALIAS,
@@ -60,6 +60,11 @@ def get_redis_status() -> RedisStatus:
 
     try:
         _probe_writes()
+        lock = locks.get_lock(HEALTH_ALIAS)
+        if lock and lock.is_interrupted:  # /health is public, so the message has no email
+            warnings[RedisWarning.EMAIL_CHANGE.value] = (
+                "change_email was interrupted, and writes that concern its user return 503. Run change_email --resume."
+            )
     except RedisRejected as exc:
         warnings[exc.reason] = str(exc.detail)
 

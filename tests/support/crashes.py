@@ -1,12 +1,14 @@
-"""Kill a command just before one of its writes to Redis, and compare the data that remains."""
+"""Kill or pause a function just before one of its commands to Redis, and compare the data that remains."""
 
 import os
 import re
 import signal
 import warnings
 from collections.abc import Callable, Sequence
+from contextvars import Context
 from itertools import count
 from typing import Any
+from unittest import mock
 
 import redis
 from redis.connection import AbstractConnection
@@ -39,6 +41,22 @@ def run_until_write(function: Callable[[], object], number: int) -> bool:
         exit_code = 0
     finally:
         os._exit(exit_code)
+
+
+def run_with_pause(function: Callable[[], Any], number: int, meanwhile: Callable[[], object]) -> tuple[Any, bool]:
+    """Call `meanwhile` before a function's `number`th round trip. Return its result, and whether it paused."""
+    send, round_trips = AbstractConnection.send_packed_command, count(1)
+    has_paused = False
+
+    def pause_and_send(self: AbstractConnection, command: Sequence[bytes], check_health: bool = True) -> None:
+        nonlocal has_paused
+        if next(round_trips) == number:
+            has_paused = True
+            Context().run(meanwhile)  # like another process, it shares no context variables
+        send(self, command, check_health)
+
+    with mock.patch.object(AbstractConnection, "send_packed_command", pause_and_send):
+        return function(), has_paused
 
 
 class Primaries:

@@ -5,27 +5,7 @@ from contextlib import contextmanager
 
 import redis
 
-FAMILIES = (
-    "user",
-    "users",
-    "calendars",
-    "kept",
-    "due",
-    "claims",
-    "tokens",
-    "token",
-    "event",
-    "settling",
-    "unsettled",
-    "told",
-    "canceled",
-    "unmailed",
-    "asked",
-    "accounts",
-    "rate",
-    "login",
-    "closed",
-)
+from user_service.store import keys
 
 
 def stored_emails(client: redis.Redis) -> set[str]:
@@ -37,7 +17,7 @@ def stored_emails(client: redis.Redis) -> set[str]:
 @contextmanager
 def unwritable(client: redis.Redis, family: str) -> Iterator[None]:
     """Make Redis reject writes to keys of a family, as if their node were gone."""
-    others = [f"~{name}:*" for name in FAMILIES if name != family]
+    others = [f"~{name}:*" for name in keys.PREFIXES if name != family]
     client.execute_command("ACL", "SETUSER", "default", "resetkeys", f"%R~{family}:*", *others)
     try:
         yield

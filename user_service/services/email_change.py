@@ -2,7 +2,7 @@
 
 The email is part of the user's Redis keys, so the old and the new keys can be on different nodes of a cluster. The user
 is therefore copied to the new email, all references are moved, and the old user is deleted last. Until then the old
-user is the original, and every step can be repeated.
+user is the original, and every step can be repeated. Both emails are locked throughout: see `store/locks.py`.
 """
 
 from collections.abc import Callable
@@ -11,43 +11,70 @@ from functools import partial
 
 from django.utils import timezone
 
+from common.api.exceptions import Conflict
 from common.optional_apps import is_enabled
 from user_service import signals
 from user_service.exceptions import CannotChangeEmail, EmailTaken, UnfinishedEmailChange, UnknownUser
 from user_service.models import Sharing, User
 from user_service.services.sharing import edit_all_sharing_lists
-from user_service.store import keys, tokens, users
+from user_service.store import keys, locks, tokens, users
 from user_service.store.connection import scan
+from user_service.store.locks import EmailChange
 
 
-def change_email(old_email: str, new_email: str, *, track: signals.ProgressTracker) -> User:
-    """Move a user with all their data to another email, revoke their tokens, and return the moved user.
+def prepare_change(old_email: str, new_email: str) -> EmailChange:
+    """Validate the arguments of a change, or recognize them as those of an unfinished one.
 
     Raises:
         UnknownUser: There is no user with the old email.
         EmailTaken: Another user has the new email.
-        UnfinishedEmailChange: An interrupted change of this user had different arguments.
+        UnfinishedEmailChange: An unfinished change of this user had different arguments.
         CannotChangeEmail: The emails are the same, or some data would be lost.
     """
+    lock = locks.get_lock()
+    if lock and (lock.change.old_email, lock.change.new_email) == (old_email, new_email):
+        return lock.change
     _validate(users.get(old_email), new_email)
-    user_id = users.get_and_ensure_id(old_email).id
+    return EmailChange(old_email, new_email, users.get_and_ensure_id(old_email).id)
+
+
+def change_email(change: EmailChange, *, track: signals.ProgressTracker) -> None:
+    """Move a user with all their data to another email, and revoke their tokens.
+
+    Raises the same errors as `prepare_change` and `locks.acquire`.
+    """
+    old_email, new_email, user_id = change
+    with locks.acquire(change):
+        user_ids = users.get_ids([old_email, new_email])
+        has_copy = user_ids.get(new_email) == user_id
+        if user_ids.get(old_email) == user_id:
+            try:
+                _validate(users.get(old_email), new_email)  # again, now that nothing can change
+            except Conflict:
+                if not has_copy:
+                    locks.release()
+                raise
+            _move(change, track)
+        elif not has_copy:  # deleted before the lock was complete
+            locks.release()
+            raise UnknownUser(old_email)
+        locks.release()
+
+
+def _move(change: EmailChange, track: signals.ProgressTracker) -> None:
+    old_email, new_email, user_id = change
     old_user = users.transform(old_email, lambda user: replace(user, new_email=new_email))
     tokens.revoke_all(old_email)
+    tokens.revoke_all(new_email)  # the sessions of someone who has logged in at a provider, but has not signed up
 
     new_user = _copy(old_user, new_email)
+    signals.email_changing.send(User, old_user=old_user, new_user=new_user)
     signals.email_change_scan_requested.send(User, old_user=old_user, new_user=new_user, track=track)
     edit_all_sharing_lists(partial(_replace_in_list, old_user, new_email), track)
 
-    def copy_latest(user: User) -> None:
-        """Copy what has changed during the scans, and mark the copy as complete."""
-        if user.id != user_id:  # deleted and created again during the scans
-            raise UnknownUser(old_email)
-        _copy(user, new_email)
-        users.transform(new_email, lambda copy: replace(copy, old_email=""))
-
-    # If the old user changes between the copy and the deletion, `delete` calls `copy_latest` again.
-    users.delete(old_email, copy_latest)
-    return users.get(new_email)
+    locks.retire([(old_email, user_id)], reinstated=[(new_email, user_id)])
+    users.transform(new_email, lambda copy: replace(copy, old_email=""))
+    users.delete(old_email)
 
 
 def check_no_unfinished_change(user: User) -> None:
@@ -88,19 +115,16 @@ def _get_disabled_apps_with_data(user: User) -> list[str]:
 
 
 def _copy(old_user: User, new_email: str) -> User:
-    """Create or update the user under the new email, and let the optional apps move their indexed data."""
+    """Create or update the user under the new email."""
     new_user = replace(old_user, email=new_email, new_email="", old_email=old_user.email, updated_at=timezone.now())
 
     def upsert(earlier_copy: User | None) -> User:
         if earlier_copy is None:
             return new_user
-        if earlier_copy.id != old_user.id:
-            raise EmailTaken(new_email)
         # These fields summarize the calendars of the copy, and must change together with them.
         return replace(new_user, packed_busy=earlier_copy.packed_busy, sync_status=earlier_copy.sync_status)
 
     users.upsert_many({new_email: upsert})
-    signals.email_changing.send(User, old_user=old_user, new_user=new_user)
     return new_user
 
 

@@ -6,8 +6,8 @@ from enum import StrEnum
 import redis
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import ServiceUnavailable
-from user_service.exceptions import RedisRejected
+from common.api.exceptions import APIProblem, ServiceUnavailable
+from user_service.exceptions import EmailChangeSuperseded, RedisRejected, UserLocked
 
 TIMEOUT_MESSAGE = gettext_lazy("Redis does not answer in time.")
 MAYBE_SAVED_MESSAGE = gettext_lazy("It may have been saved. Reload the page to see.")
@@ -18,6 +18,7 @@ class RedisWarning(StrEnum):
 
     CLOSED = "redis-closed"
     DISK = "redis-disk"
+    EMAIL_CHANGE = "email-change-interrupted"
     EVICTS = "redis-evicts"
     FULL = "redis-full"
     READ_ONLY = "redis-read-only"
@@ -40,14 +41,16 @@ _REJECTIONS = {
         "Too few replicas of Redis have confirmed the change, so it may be lost. Try again.",
     ),
 }
+# The other codes of `connection.bucket_script`.
+_LOCK_ERRORS = {"LOCKED": UserLocked, "SUPERSEDED": EmailChangeSuperseded}
 # Redis 7 starts its message with the code. For a script, Redis 6.2 puts it after ": -" in a longer message.
-_ERROR_CODE = re.compile(rf"(?:^|: -)({'|'.join(_REJECTIONS)})\b")
+_ERROR_CODE = re.compile(rf"(?:^|: -)({'|'.join([*_REJECTIONS, *_LOCK_ERRORS])})\b")
 # The ACL forbids the command, or the hosting provider has removed it.
 _PERMISSION_ERROR = re.compile(r"permission|unknown command|ACL failure|can't run this command", re.IGNORECASE)
 _DENIED_COMMAND = re.compile(r"(?:permissions to run the|unknown command) ['`](\w+)", re.IGNORECASE)
 
 
-def translate_error(exc: Exception) -> ServiceUnavailable:
+def translate_error(exc: Exception) -> APIProblem:
     """Return the API error for an exception of redis-py."""
     if isinstance(exc, TooFewReplicas):
         return _build_rejection(*_REJECTIONS["NOREPLICAS"])
@@ -58,7 +61,8 @@ def translate_error(exc: Exception) -> ServiceUnavailable:
     if isinstance(exc, redis.ResponseError):
         # redis-py moves the codes that it knows from the message to `status_code`.
         if match := _ERROR_CODE.search(exc.status_code or "") or _ERROR_CODE.search(str(exc)):
-            return _build_rejection(*_REJECTIONS[match[1]])
+            code = match[1]
+            return _LOCK_ERRORS[code]() if code in _LOCK_ERRORS else _build_rejection(*_REJECTIONS[code])
         if _PERMISSION_ERROR.search(str(exc)):
             match = _DENIED_COMMAND.search(str(exc))
             action = f"run {match[1].upper()}" if match else "run a required command"

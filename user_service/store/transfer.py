@@ -69,6 +69,8 @@ def copy_all(migration_id: str) -> Iterator[int]:
     Raises:
         InvalidTransferTarget: Another transfer has begun, so the target may be in use by now.
     """
+    # The lock of an unfinished `change_email` would reject writes to the target. It is copied again, after the users.
+    _write_to_target(migration_id, [[command("DEL", keys.email_lock(tag))] for tag in keys.TAGS])
     for tag in keys.TAGS:
         for emails in _iter_email_batches(tag, DEFAULT_ALIAS):
             _copy_changed_users(migration_id, emails)

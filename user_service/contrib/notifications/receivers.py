@@ -14,8 +14,7 @@ def build_log_transaction(*, event_id: str, change: UserChange, **kwargs: Any) -
 
 
 def remove_from_all_logs(*, users: DeletedUsers, track: ProgressTracker, **kwargs: Any) -> None:
-    # `user` is None if the address no longer has an account. Keep its entries: a guest may have subscribed with it.
-    services.change_all_logs({email: None for email, user in users.items() if user}, track)
+    services.change_all_logs(dict.fromkeys(users), track)
 
 
 def change_email_in_all_logs(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:

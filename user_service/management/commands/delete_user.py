@@ -8,7 +8,7 @@ from common.api.emails import normalize_email
 from common.management.base import ServiceCommand
 from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser
-from user_service.services.deletion import delete_user, remove_references
+from user_service.services.deletion import delete_user, get_users_to_delete, remove_references
 
 
 class Command(ServiceCommand):
@@ -18,6 +18,7 @@ class Command(ServiceCommand):
         "Delete users, with their availability, overrides, calendars, tokens and sessions.\n"
         "It scans all events and users, to remove them from meetings, polls and sharing lists. It prints the links of\n"
         "events that continue without their organizer. If it is interrupted, run it again.\n"
+        "An email that has no user is still removed from these places, which completes a DELETE /users/{email}.\n"
         "On a terminal, it prompts for confirmation.\n\n"
         "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
@@ -35,19 +36,22 @@ class Command(ServiceCommand):
 
         self.as_json = options["json"]
         self.organizers_by_url: dict[str, str] = {}  # of the events that continue without them
-        remove_references(emails, track=self.track_pages, report=self._report_orphaned_event)
+        users_by_email = get_users_to_delete(emails)
+        for user in users_by_email.values():  # a command that is killed cannot log afterwards
+            self.log_change("started", identify_user(user.id if user else ""))
+        remove_references(users_by_email, track=self.track_pages, report=self._report_orphaned_event)
 
         deleted = []
         unknown = []
         for email in emails:
             try:
-                user = delete_user(email)
+                deleted_user = delete_user(email)
             except UnknownUser:
                 unknown.append(email)
                 self.log_change("removed the references to an unknown user")
             else:
                 deleted.append(email)
-                self.log_change("deleted", identify_user(user.id))
+                self.log_change("deleted", identify_user(deleted_user.id))
 
         if self.as_json:
             organized = [{"organizer": email, "url": url} for url, email in self.organizers_by_url.items()]

@@ -29,10 +29,7 @@ def cluster() -> Iterator[Cluster]:
         yield running
 
 
-@pytest.fixture(
-    autouse=True,
-    params=[pytest.param("single", marks=pytest.mark.long), pytest.param("cluster", marks=pytest.mark.nodes)],
-)
+@pytest.fixture(autouse=True, params=["single", pytest.param("cluster", marks=pytest.mark.nodes)])
 def primaries(request: pytest.FixtureRequest, settings: Any) -> Iterator[Primaries]:
     """Connect user-service in this process to an empty Redis of each kind."""
     with ExitStack() as stack:
@@ -43,8 +40,9 @@ def primaries(request: pytest.FixtureRequest, settings: Any) -> Iterator[Primari
             clients = [node.client() for node in cluster.nodes]
             settings.REDIS = parse_redis_url(cluster.url)
             config = build_cache_config(settings.REDIS, password="", sentinel_password="", seconds=30)
-            connection.add_connection(connection.DEFAULT_ALIAS, config)
-            stack.callback(connection.add_connection, connection.DEFAULT_ALIAS, settings.CACHES["default"])
+            for alias in (connection.DEFAULT_ALIAS, connection.HEALTH_ALIAS):
+                connection.add_connection(alias, config)
+                stack.callback(connection.add_connection, alias, settings.CACHES[alias])
         primaries = Primaries([stack.enter_context(client) for client in clients])
         primaries.flush()
         yield primaries

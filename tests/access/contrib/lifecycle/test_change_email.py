@@ -12,7 +12,6 @@ from tests.access.contrib.lifecycle.team import (
     CYD,
     ROBERT,
     Team,
-    at,
     decrypt_calendar,
     log_in_at_provider,
     read_comparable_data,
@@ -20,7 +19,6 @@ from tests.access.contrib.lifecycle.team import (
 from tests.support.access import ANN, BOB, ROOT
 from tests.support.commands import call
 from tests.support.crashes import Primaries, run_until_write
-from user_service import signals
 from user_service.store import keys, users
 
 
@@ -123,33 +121,9 @@ def test_wrong_calendar_key_changes_nothing(team: Team, primaries: Primaries, se
     assert primaries.read_all() == before
 
 
-@pytest.mark.parametrize("signal", [signals.email_change_scan_requested, signals.email_changing])
-def test_concurrent_changes_of_the_old_user_are_not_lost(team: Team, signal: Any) -> None:
-    """With `email_changing`, the second change comes after the last copy, just before the deletion."""
-    hours = iter([15, 16])
-
-    def change_old_user(**kwargs: Any) -> None:
-        if hour := next(hours, None):
-            team.send("PATCH", f"/users/{BOB}", {"name": f"Bob {hour}"})
-            team.send("PUT", f"/bookings/late-{hour}", {"title": "Late", "attendees": [BOB], **at(hour)})
-            changed_hours.append(hour)
-
-    changed_hours: list[int] = []
-    signal.connect(change_old_user)
-    try:
-        change_email()
-    finally:
-        signal.disconnect(change_old_user)
-
-    last_hour = changed_hours[-1]
-    assert users.get(ROBERT).name == f"Bob {last_hour}"
-    assert team.get(f"/bookings/late-{last_hour}")["attendees"] == [ROBERT]
-    assert ("2030-01-07T15", f"2030-01-07T{last_hour + 1}") in [(a[:13], b[:13]) for a, b in team.busy(ROBERT)]
-
-
 def test_interrupted_change_must_be_finished_first(team: Team, api_request: Any) -> None:
     busy = team.busy(BOB)
-    assert run_until_write(change_email, 12)
+    assert run_until_write(change_email, 16)
 
     remedy = f"Finish that first: change_email {BOB} {ROBERT}"
     for email in (BOB, ROBERT):

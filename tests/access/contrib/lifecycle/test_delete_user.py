@@ -9,8 +9,8 @@ import pytest
 
 from tests.access.contrib.lifecycle.team import BOB_NAME, CYD, ROOM, Team, at, read_comparable_data
 from tests.support.access import ANN, BOB, ROOT
-from tests.support.commands import call
-from tests.support.crashes import Primaries, run_until_write
+from tests.support.commands import call, get_audit_lines
+from tests.support.crashes import Primaries, run_until_write, run_with_pause
 from tests.support.events import MONDAY
 from user_service.store import users
 
@@ -88,15 +88,49 @@ def test_request_leaves_only_what_has_no_index_and_the_command_removes_that(team
     assert primaries.find(BOB) == primaries.find(BOB_NAME) == []
 
 
+def test_command_after_a_request_removes_what_has_only_the_email(
+    team: Team, primaries: Primaries, api_request: Any, create_user: Any, create_token: Any
+) -> None:
+    dee = "dee@example.org"
+    team.send("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [dee]})
+    team.send("PUT", "/bookings/visit", {"title": "Visit", "attendees": [ANN], "invite": [dee], **at(15)})
+    create_user(dee)
+    team.send("DELETE", f"/users/{dee}")
+
+    assert call("delete_user", dee, "--yes").code == 1
+
+    assert primaries.find(dee) == []
+    create_user(dee)
+    assert api_request("GET", f"/users/{ANN}/availability", create_token(dee)).status_code == 404
+
+
 def test_command_for_an_unknown_email_changes_nothing(team: Team, primaries: Primaries) -> None:
-    guest = "guest@example.org"
-    team.send("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [guest]})
-    team.send("PUT", "/bookings/visit", {"title": "Visit", "attendees": [ANN], "invite": [guest], **at(15)})
     before = primaries.read_all()
 
-    assert call("delete_user", guest, "--yes").code == 1
+    assert call("delete_user", "bobb@example.org", "--yes").code == 1
 
     assert primaries.read_all() == before
+
+
+def test_interrupted_command_has_written_an_audit_line(team: Team, caplog: Any) -> None:
+    def press_ctrl_c() -> None:
+        raise KeyboardInterrupt
+
+    caplog.clear()
+    with pytest.raises(KeyboardInterrupt):
+        run_with_pause(partial(delete_by_command, team), 12, press_ctrl_c)
+
+    assert get_audit_lines(caplog) == [f"command delete_user started object user:{team.bob_id}"]
+
+
+def test_cancellation_names_the_organizer_only_if_they_canceled(team: Team, receive_emails: Any) -> None:
+    assert call("delete_event", id_of(team.by_ann), "--yes").code == 0
+    assert {text.splitlines()[0] for _, _, text in receive_emails()} == {"This meeting was canceled."}
+
+    team.send("DELETE", team.by_bob, token=team.bob)
+    assert [text.splitlines()[0] for to, _, text in receive_emails() if to == ROOM] == [
+        f"{BOB_NAME} canceled this meeting."
+    ]
 
 
 def test_failed_precondition_changes_nothing(team: Team, api_request: Any) -> None:

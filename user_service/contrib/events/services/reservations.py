@@ -29,7 +29,7 @@ from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
 from user_service.contrib.events import store
-from user_service.contrib.events.exceptions import LeaseLost, ReservationConflict
+from user_service.contrib.events.exceptions import LeaseLost, ReservationConflict, TooManyEventChanges
 from user_service.contrib.events.models import (
     RETENTION,
     EventAggregate,
@@ -41,6 +41,7 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.store import Lease
 from user_service.models import User
+from user_service.store.users import MAX_ATTEMPTS
 
 # How often and how long to wait for a competing request to back off.
 _MAX_POLLS = 40
@@ -54,10 +55,23 @@ def sync_reservations(event_id: str, extra_emails: Collection[str] = ()) -> None
     """
     # LeaseLost means that another process is syncing a later revision of the event.
     with suppress(ServiceUnavailable, LeaseLost):
-        while (lease := store.acquire_lease(event_id, extra_emails)).emails:
-            _write_reservations(lease, lease.emails)
-            if store.release_lease(lease):
-                return  # otherwise the event has changed in the meantime
+        _sync(event_id, extra_emails)
+
+
+def sync_reservations_now(event_id: str, extra_emails: Collection[str] = ()) -> None:
+    """Like `sync_reservations`, but leave nothing to another process. Raise ServiceUnavailable if that fails."""
+    for _ in range(MAX_ATTEMPTS):
+        with suppress(LeaseLost):
+            _sync(event_id, extra_emails)
+            return
+    raise TooManyEventChanges
+
+
+def _sync(event_id: str, extra_emails: Collection[str]) -> None:
+    while (lease := store.acquire_lease(event_id, extra_emails)).emails:
+        _write_reservations(lease, lease.emails)
+        if store.release_lease(lease):
+            return  # otherwise the event has changed in the meantime
 
 
 def hold_reservations(

@@ -19,7 +19,7 @@ from user_service.contrib.events import store
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import REVOKED_KEY, normalize_name
 from user_service.contrib.events.models import Event, EventAggregate, EventKind, Participant
-from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations
+from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations_now
 from user_service.contrib.events.signals import event_users_changing
 from user_service.models import User
 from user_service.signals import ProgressTracker
@@ -69,8 +69,8 @@ def change_email_in_meetings(old_user: User, new_email: str) -> None:
     """Change a user's email in all events in which they have a reservation."""
     for event_id in get_reserved_events([old_user.email, new_email], 0, FOREVER):
         _update_event(event_id, partial(_change_email, old_user, new_email))
-        # The reservations under the new email are a copy, and the event may have changed since it was made.
-        sync_reservations(event_id, [new_email])
+        # The reservations under the new email are a copy, which can lack a change that preceded the lock.
+        sync_reservations_now(event_id, [new_email])
 
 
 def change_email_in_all_events(old_user: User, new_email: str, track: ProgressTracker) -> None:
@@ -78,7 +78,7 @@ def change_email_in_all_events(old_user: User, new_email: str, track: ProgressTr
     for event_id in _find_events([old_user.email], track):
         aggregate = _update_event(event_id, partial(_change_email, old_user, new_email))
         if aggregate and aggregate.event.slot:
-            sync_reservations(event_id)
+            sync_reservations_now(event_id)
 
 
 def _find_events(values: Collection[str], track: ProgressTracker) -> Iterator[str]:
@@ -107,13 +107,10 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
     event = aggregate.event
     all_participants = _get_all_participants(aggregate)
     removed = [participant for participant in all_participants if participant.email in users]
-    # If an email no longer has a user, it may be a guest's notification address. So it is only removed if the deleted
-    # user was a participant of this event.
-    emails = {email for email, user in users.items() if user} | {participant.email for participant in removed}
     names = {participant.name for participant in removed}
     # Another participant may have taken the name of one who declined.
     names -= {participant.name for participant in all_participants if participant.email not in users}
-    change = UserChange(emails=dict.fromkeys(emails), names=dict.fromkeys(names))
+    change = UserChange(emails=dict.fromkeys(users), names=dict.fromkeys(names))
 
     for user in filter(None, users.values()):
         if _is_organizer(user, aggregate):

@@ -14,14 +14,14 @@ def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
     return CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode()) if fields else None
 
 
-def build_canceled_commands(aggregate: EventAggregate) -> list[Command]:
+def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) -> list[Command]:
     """Return the commands that record the cancellation of a scheduled event. An API booking has no page to show it."""
     event = aggregate.event
     if not event.slot or event.kind is EventKind.API_BOOKING:
         return []
     key = keys.canceled_meeting(event.id)
-    booked_by = event.creator_id if event.is_booking else None
+    canceled_by = event.creator_id if event.is_booking and by_organizer else None
     return [
-        command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, booked_by or ""),
+        command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, canceled_by or ""),
         command("EXPIREAT", key, compute_expiry(event, aggregate.changed_at)),
     ]

@@ -19,7 +19,7 @@ from user_service.contrib.events.store.hashes import (
     if_revision_is,
 )
 from user_service.contrib.events.store.reads import without_deleted_users
-from user_service.store import keys
+from user_service.store import keys, locks
 from user_service.store.connection import Command, command, compare_and_set, get_due_entries, run, write
 from user_service.store.users import MAX_ATTEMPTS
 
@@ -52,6 +52,7 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
 
     Raises:
         TooManyEventChanges: Every attempt conflicted with another change.
+        UserLocked: One of `extra_emails` is being changed.
     """
     token = secrets.token_hex(8)
     sync_key = keys.pending_reservations(event_id)
@@ -66,7 +67,7 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
         else:
             commands = _build_dequeue_sync_commands(event_id)
         conditions = if_revision_is(event_id, revision) | if_lease_is(event_id, previous_token)
-        if write(compare_and_set(conditions, commands)):
+        if write(compare_and_set(conditions, commands, locks.build_references(extra_emails))):
             return Lease(event_id, token, revision, aggregate, emails)
     raise TooManyEventChanges
 

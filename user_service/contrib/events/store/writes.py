@@ -23,7 +23,7 @@ from user_service.contrib.events.store.hashes import (
 )
 from user_service.contrib.events.store.leases import build_enqueue_sync_commands, if_lease_is, is_lease_held
 from user_service.contrib.events.store.reads import get, to_visible, without_deleted_users
-from user_service.store import keys
+from user_service.store import keys, locks
 from user_service.store.connection import Command, Transaction, command, compare_and_set, write
 from user_service.store.users import MAX_ATTEMPTS
 
@@ -47,6 +47,7 @@ def update(
         TooManyParticipants: The change would exceed MAX_PARTICIPANTS.
         LeaseLost: `lease_token` is given, and is not the token of the current lease.
         TooManyEventChanges: Every attempt conflicted with another change.
+        UserLocked: The change adds, removes or reschedules a user whose email is being changed.
     """
     for _ in range(MAX_ATTEMPTS):
         [fields] = fetch_hashes(keys.event(event_id))
@@ -69,7 +70,10 @@ def update(
         conditions = _build_update_conditions(old, new, fields, changed_fields)
         if lease_token:
             conditions |= if_lease_is(event_id, lease_token)
-        if write(compare_and_set(conditions, _build_update_commands(old, new, changed_fields))):
+        rescheduled_emails = {attendance.email for attendance in _get_attendances(old) ^ _get_attendances(new)}
+        commands = _build_update_commands(old, new, changed_fields)
+        commands += build_enqueue_sync_commands(event_id, rescheduled_emails)
+        if write(compare_and_set(conditions, commands, _build_references(old, new, rescheduled_emails))):
             _remove_unsubscribed_from_log(old, new)
             participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
             return replace(new, participants=participants, hidden_count=0)
@@ -78,8 +82,10 @@ def update(
     raise TooManyEventChanges
 
 
-def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> None:
+def delete(event_id: str, precondition: Callable[[EventAggregate], object], *, by_organizer: bool = True) -> None:
     """Delete an event with its participants, unless `precondition` raises.
+
+    The cancellation emails name the organizer only if `by_organizer` is true.
 
     Raises:
         UnknownEvent: There is no such event.
@@ -90,10 +96,12 @@ def delete(event_id: str, precondition: Callable[[EventAggregate], object]) -> N
         precondition(aggregate)
         emails = {attendance.email for attendance in _get_attendances(aggregate)}
         commands = [command("DEL", keys.event(event_id)), *build_enqueue_sync_commands(event_id, emails)]
-        commands += build_canceled_commands(aggregate)
+        commands += build_canceled_commands(aggregate, by_organizer=by_organizer)
         if aggregate.recipients:
             commands.append(_build_outbox_command(event_id, due_at=0))  # due immediately
-        if write(compare_and_set(if_revision_is(event_id, aggregate.revision), commands)):
+        if write(
+            compare_and_set(if_revision_is(event_id, aggregate.revision), commands, locks.build_references(emails))
+        ):
             return
     raise TooManyEventChanges
 
@@ -119,7 +127,7 @@ def update_for_user_change(
         is_abandoned = has_lost_attendees and not without_deleted_users(new).participants
         commands = []
         if is_abandoned:
-            commands = [command("DEL", keys.event(event_id)), *build_canceled_commands(old)]
+            commands = [command("DEL", keys.event(event_id)), *build_canceled_commands(old, by_organizer=False)]
         elif new != old:
             new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
             added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
@@ -132,7 +140,7 @@ def update_for_user_change(
         for transaction in transactions:
             conditions |= transaction.conditions
             commands += transaction.changes
-        if not commands or write(compare_and_set(conditions, commands)):
+        if not commands or write(compare_and_set(conditions, commands, _build_references(old, new))):
             return None if is_abandoned else new
     raise TooManyEventChanges
 
@@ -184,7 +192,7 @@ def _build_update_conditions(
 def _build_update_commands(
     old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
 ) -> list[Command]:
-    """Return the commands that save an update, and queue the notifications and the reservation sync for it."""
+    """Return the commands that save an update, and queue the notifications for it."""
     event_id = old.event.id
     commands = build_save_commands(old, new, changed_fields)
     replaces_canceled_meeting = not old.is_saved and new.revision > 1  # see `_get_last_revision`
@@ -192,8 +200,29 @@ def _build_update_commands(
         commands.append(command("DEL", keys.canceled_meeting(event_id)))
     if old.recipients or new.recipients or new.event.response_thresholds:
         commands.append(_build_outbox_command(event_id, due_at=new.changed_at))
-    changed_attendances = _get_attendances(old) ^ _get_attendances(new)
-    return commands + build_enqueue_sync_commands(event_id, {attendance.email for attendance in changed_attendances})
+    return commands
+
+
+def _build_references(old: EventAggregate, new: EventAggregate, rescheduled_emails: Collection[str] = ()) -> list[str]:
+    """Return whom an update concerns, for the lock of `change_email`. Other participants can respond meanwhile."""
+    old_users, new_users = _get_users(old), _get_users(new)
+    removed_emails = [email for _name, (email, _id) in old_users - new_users]
+    changed_addresses = _get_addresses(old) ^ _get_addresses(new)
+    added_users = [user for _name, user in new_users - old_users]
+    return locks.build_references({*rescheduled_emails, *removed_emails, *changed_addresses}, added_users)
+
+
+def _get_users(aggregate: EventAggregate) -> set[tuple[str, locks.UserReference]]:
+    """Return the users with their names as participants, because one user can respond under several names."""
+    participants = (*aggregate.participants.values(), *aggregate.event.declined_participants)
+    return {(other.name, (other.email, other.user_id)) for other in participants if other.email}
+
+
+def _get_addresses(aggregate: EventAggregate) -> set[str]:
+    """Return the emails that an event stores without a user id."""
+    event = aggregate.event
+    declined = (participant.notification_email for participant in event.declined_participants)
+    return {*aggregate.recipients, *declined, *event.response_thresholds, event.reply_to or ""}
 
 
 def _remove_unsubscribed_from_log(old: EventAggregate, new: EventAggregate) -> None:

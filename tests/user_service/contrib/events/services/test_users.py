@@ -1,13 +1,16 @@
 """Deleting users and changing emails with ACCESS=open. tests/access/contrib/lifecycle covers the rest."""
 
 import tracemalloc
+from pathlib import Path
 from typing import Any
 
 import django_redis
 import pytest
 
 from tests.support.commands import call, run, run_on_terminal
+from tests.support.crashes import run_until_write
 from tests.support.events import ANN, BEN, hour
+from tests.support.servers import Redis
 from user_service.contrib.events.services.users import replace_name_in_title
 from user_service.store import keys, users
 
@@ -76,6 +79,27 @@ def test_change_email_needs_the_apps_that_have_data(book: Any) -> None:
     assert result.code == 1
     assert "Add calendars, events to ADDITIONS" in result.err
     assert users.get_records([NEW]) == [None]
+
+
+@pytest.mark.extended
+def test_interrupted_change_can_be_resumed_after_a_transfer(book: Any, tmp_path: Path) -> None:
+    book("interview", hour(9), ANN, BEN)
+    assert run_until_write(lambda: call("change_email", ANN, NEW), 9)
+    assert any(users.get_records([NEW]))
+
+    with Redis(tmp_path) as target:
+        assert run("user_service", "migrate_store", "--to", target.url).code == 0
+        result = run("user_service", "change_email", "--resume", REDIS_URL=target.url)
+
+    assert result.out == f"changed {ANN} to {NEW}\n"
+
+
+@pytest.mark.parametrize("arguments", [[], [ANN], [ANN, NEW, "--resume"]])
+def test_change_email_needs_both_emails_or_resume(arguments: list[str]) -> None:
+    result = call("change_email", *arguments)
+
+    assert result.code == 2
+    assert "OLD and NEW, or --resume" in result.err
 
 
 @pytest.mark.long

@@ -35,7 +35,7 @@ class Command(ServiceCommand):
         if not options["yes"]:
             self.confirm(f'Delete "{event.title}" (participants: {len(aggregate.participants)})?')
 
-        store.delete(event.id, precondition=lambda _: None)
+        store.delete(event.id, precondition=lambda _: None, by_organizer=False)
         self.log_change("deleted", identify_event(event))
         sync_reservations(event.id)
 
