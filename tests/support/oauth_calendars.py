@@ -273,6 +273,8 @@ class Microsoft(OAuthCalendars):
         shown = [
             event for event in views[path] if event["start"]["dateTime"] < end and event["end"]["dateTime"] > start
         ]
+        if selected := query.get("$select"):
+            shown = [{name: event[name] for name in selected.split(",") if name in event} for event in shown]
         return self.paginate(shown, path, query)
 
     def paginate(self, shown: list[dict[str, Any]], path: str, query: Query) -> Behavior:

@@ -12,6 +12,7 @@ from tests.support.problems import get_field_errors
 from tests.support.stub_server import StubServer, respond_with
 
 TRANSPARENT = "TRANSP:TRANSPARENT"
+FREE_IN_OUTLOOK = (TRANSPARENT, "X-MICROSOFT-CDO-BUSYSTATUS:FREE")
 
 
 @pytest.mark.parametrize(
@@ -23,6 +24,12 @@ TRANSPARENT = "TRANSP:TRANSPARENT"
         ([TRANSPARENT, "X-MICROSOFT-CDO-BUSYSTATUS:WORKINGELSEWHERE"], False),
         ([TRANSPARENT, "STATUS:CANCELLED"], False),
         ([TRANSPARENT, "ATTENDEE;PARTSTAT=DECLINED:mailto:ann@example.org"], False),
+        ([*FREE_IN_OUTLOOK, "SUMMARY:Declined: Planning"], False),
+        ([*FREE_IN_OUTLOOK, "SUMMARY;LANGUAGE=de-DE:Abgelehnt: Planung"], False),
+        ([*FREE_IN_OUTLOOK, "SUMMARY:Refusé\N{NO-BREAK SPACE}: Planification"], False),
+        ([*FREE_IN_OUTLOOK, "SUMMARY:Rechazada: Planificación"], False),
+        ([*FREE_IN_OUTLOOK, "SUMMARY:Declined offers: a review"], True),
+        ([*FREE_IN_OUTLOOK, "SUMMARY:Holiday", "DESCRIPTION:Declined: nothing"], True),
     ],
 )
 def test_free_events_count_unless_canceled_or_declined(lines: list[str], is_busy: bool) -> None:
@@ -30,6 +37,23 @@ def test_free_events_count_unless_canceled_or_declined(lines: list[str], is_busy
 
     assert read_busy(content) == ([], 0)
     assert read_busy(content, transparent_is_busy=True) == ([NINE_IS_BUSY] if is_busy else [], 0)
+
+
+def test_title_does_not_free_a_busy_event() -> None:
+    event = calendar_files.event(NINE, "X-MICROSOFT-CDO-BUSYSTATUS:BUSY", "SUMMARY:Declined: Planning")
+
+    assert read_busy(calendar_files.calendar(event), transparent_is_busy=True) == ([NINE_IS_BUSY], 0)
+
+
+def test_one_date_of_a_series_can_be_declined_in_outlook() -> None:
+    content = calendar_files.calendar(
+        calendar_files.event(NINE, "RRULE:FREQ=DAILY;COUNT=2"),
+        calendar_files.event(
+            "RECURRENCE-ID:20261124T080000Z", "DURATION:PT1H", *FREE_IN_OUTLOOK, "SUMMARY:Declined: A"
+        ),
+    )
+
+    assert read_busy(content, transparent_is_busy=True) == ([NINE_IS_BUSY], 0)
 
 
 def test_canceled_occurrence_stays_free_when_the_reduced_file_is_parsed_again() -> None:

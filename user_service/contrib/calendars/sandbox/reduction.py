@@ -59,8 +59,13 @@ _ALLOWED_PARAMETERS = {"TZID", "RANGE", "FBTYPE", "VALUE"}
 _PARSED_NAMES = {"BEGIN", "END", "ATTENDEE", "X-LIC-LOCATION", "METHOD", _OUTLOOK_BUSY_STATUS}.union(
     *(allowlist.properties for allowlist in _ALLOWLISTS.values())
 )
+# Outlook's published feeds have no attendees. A declined meeting is marked as free there, and only a prefix of its
+# title distinguishes it from other free events. That prefix is the only part of any title that is parsed.
+_DECLINED_TITLE = "SUMMARY(?:;[^:\n]*)?:(?:Declined|Abgelehnt|Rechazad[ao]|Refusée?)(?: |\N{NO-BREAK SPACE})?:"
 # These patterns begin with a line feed, which is found much faster than ^.
-_RELEVANT_LINE = re.compile(rf"\n((?:{'|'.join(_PARSED_NAMES)})(?:[;:].*|$))".encode(), re.IGNORECASE | re.MULTILINE)
+_RELEVANT_LINE = re.compile(
+    rf"\n((?:{'|'.join(_PARSED_NAMES)})(?:[;:].*|$)|{_DECLINED_TITLE})".encode(), re.IGNORECASE | re.MULTILINE
+)
 # Google names a calendar after its owner's address. Outlook has a property for the owner.
 _OWNER_EMAIL = re.compile(
     rb"\n(?:X-WR-CALNAME(?:;[^:\n]*)?:|X-OWNER[;:](?:.*:)?mailto:)([^\s:;<>]+@[^\s:;<>]+)[ \t]*$",
@@ -232,10 +237,11 @@ def _busy_status(vevent: Component, owner_emails: set[str], *, transparent_is_bu
     event_status = vevent.text("STATUS").upper()
     # The owner may have accepted under one address and declined under another.
     has_declined = "DECLINED" in partstats and not partstats & {"ACCEPTED", "TENTATIVE"}
-    if event_status in ("CANCELLED", "CANCELED") or has_declined:
+    outlook_status = vevent.text(_OUTLOOK_BUSY_STATUS).upper()
+    has_declined_in_outlook = outlook_status == "FREE" and "SUMMARY" in vevent.properties  # see _DECLINED_TITLE
+    if event_status in ("CANCELLED", "CANCELED") or has_declined or has_declined_in_outlook:
         return _BusyStatus.FREE
 
-    outlook_status = vevent.text(_OUTLOOK_BUSY_STATUS).upper()
     # Phones write a number (vCalendar 1.0).
     is_marked_free = vevent.text("TRANSP").upper() in ("TRANSPARENT", "1") or outlook_status == "FREE"
     is_transparent = is_marked_free and not transparent_is_busy

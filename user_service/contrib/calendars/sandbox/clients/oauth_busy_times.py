@@ -170,7 +170,7 @@ def _fetch_microsoft(
     params = {
         "startDateTime": _format_minute(options.start),
         "endDateTime": _format_minute(options.end),
-        "$select": "start,end,showAs,isAllDay,isCancelled",
+        "$select": "start,end,showAs,isAllDay,isCancelled,responseStatus",
         "$top": EVENTS_PER_PAGE,
     }
     for calendar_id in previous_busy:
@@ -202,7 +202,9 @@ def _is_microsoft_event_busy(event: dict[str, Any], options: FetchOptions) -> bo
     if status == "workingElsewhere" or event.get("isCancelled"):
         return False
     if status == "free":
-        return options.transparent_is_busy
+        # Outlook can keep declined meetings in the calendar, and shows them as free.
+        has_declined = (event.get("responseStatus") or {}).get("response") == "declined"
+        return options.transparent_is_busy and not has_declined
     return status != "tentative" or options.tentative_is_busy
 
 
