@@ -33,9 +33,9 @@ class CalendarsConfig(AppConfig):
 
 def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None:
     """Revoke W2Meet's access to the calendars of a deleted user."""
-    from user_service.contrib.calendars.connect import services  # noqa: PLC0415
+    from user_service.contrib.calendars.revocation import revoke_access  # noqa: PLC0415
 
-    services.revoke_access(user=user, calendars=map(Calendar.decode, calendars))
+    revoke_access(user, map(Calendar.decode, calendars))
 
 
 def on_email_change_requested(*, user: Any, **kwargs: Any) -> None:

@@ -28,6 +28,7 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
+from tests.support.commands import call
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OAuthCalendars, respond_with_error
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.stub_server import close_connection, respond_with
@@ -36,6 +37,7 @@ from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.selection import list_choices
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
+from user_service.store import users
 
 
 @pytest.fixture(autouse=True)
@@ -369,6 +371,16 @@ def test_show_as_decides_whether_microsoft_events_are_busy(client: APIClient, mi
     assert busy(client) == [interval(0, 1), interval(2, 2.5), interval(4, 4.5), interval(6, 6.5)]
 
 
+def test_meeting_that_was_declined_in_outlook_is_never_busy(client: APIClient, microsoft: Microsoft) -> None:
+    microsoft.events.clear()
+    microsoft.add(NINE, NINE + HOUR, "free", responseStatus={"response": "declined"})
+    microsoft.add(NINE + 2 * HOUR, NINE + 3 * HOUR, "free", responseStatus={"response": "none"})
+
+    connect(client, microsoft, transparent="busy")
+
+    assert busy(client) == [interval(2, 3)]
+
+
 def test_all_day_events_of_microsoft_use_the_time_zone_of_the_user(client: APIClient, microsoft: Microsoft) -> None:
     """Ann lives in Berlin."""
     microsoft.events.clear()
@@ -473,6 +485,58 @@ def test_calendar_can_be_deleted_while_google_is_down(client: APIClient, google:
     google.behave = close_connection
 
     assert client.delete(WORK).status_code == 204
+
+
+def get_warnings(caplog: pytest.LogCaptureFixture) -> list[str]:
+    return [record.getMessage() for record in caplog.records if record.levelname == "WARNING"]
+
+
+@pytest.mark.parametrize(
+    ("setting", "behavior", "reason"),
+    [
+        ("CALENDAR_KEYS", None, "CALENDAR_KEYS cannot decrypt its token"),
+        ("GOOGLE_CLIENT_SECRET", None, "GOOGLE_CLIENT_ID and GOOGLE_CLIENT_SECRET are not both set"),
+        (None, close_connection, "the request failed with ConnectionError"),
+        (None, respond_with_error("503 Service Unavailable", "backend_error"), "Google responded with 503"),
+        (None, respond_with_error("400 Bad Request", "invalid_request"), "Google responded with 400"),
+    ],
+)
+def test_each_token_that_cannot_be_revoked_is_a_warning(
+    client: APIClient, google: Google, settings: Any, caplog: pytest.LogCaptureFixture, *, setting, behavior, reason
+) -> None:
+    connect(client, google)
+    give_consent(client.put(f"{CALENDARS}/other", {"kind": "google"}, format="json").json())
+    user_id = users.get("ann@example.org").id
+    if setting:
+        setattr(settings, setting, "")
+    else:
+        google.behave = behavior
+
+    assert call("delete_user", "ann@example.org", "--yes").code == 0
+
+    account = f"the Google Calendar account of user:{user_id}"
+    assert get_warnings(caplog) == [f"Access to {account} was not revoked: {reason}. The user can revoke it there."] * 2
+
+
+def test_access_to_microsoft_is_left_with_a_warning(
+    client: APIClient, microsoft: Microsoft, caplog: pytest.LogCaptureFixture
+) -> None:
+    connect(client, microsoft)
+
+    assert client.delete(WORK).status_code == 204
+
+    [warning] = get_warnings(caplog)
+    assert "was not revoked: Microsoft has no endpoint for that." in warning
+
+
+def test_no_warning_if_no_access_is_left(client: APIClient, google: Google, caplog: pytest.LogCaptureFixture) -> None:
+    connect(client, google)
+    google.revoke_all_grants()
+    client.put(f"{CALENDARS}/never-connected", {"kind": "microsoft"}, format="json")
+
+    assert client.delete("/users/ann@example.org").status_code == 204
+
+    assert get_warnings(caplog) == []
 
 
 def test_consent_of_another_browser_is_rejected(client: APIClient, provider: OAuthCalendars) -> None:
