@@ -14,7 +14,6 @@ from user_service.store import keys, legacy, locks
 from user_service.store.connection import (
     DOWNSTREAM_NAME,
     HEALTH_ALIAS,
-    LegacyUpgrade,
     command,
     compare_and_set,
     run_on_primaries,
@@ -97,7 +96,7 @@ class RedisCheck:
         if warnings := get_redis_status().warnings:
             details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]
         if legacy.count_legacy_users(HEALTH_ALIAS):
-            LegacyUpgrade.due_at = 0.0  # an old backup was restored: upgrade it before the next command
+            legacy.LegacyUpgrade.due_at = 0.0  # an old backup was restored: upgrade it before the next command
             details["layout"] = "old, to be moved by migrate_store"
         else:
             details["layout"] = "buckets"

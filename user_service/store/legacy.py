@@ -8,7 +8,11 @@ It also stored emails as they were entered. `bob@xn--bcher-kva.example` and `bob
 and requests are normalized to the second form. Users who are stored under the first are renamed, once per Redis.
 """
 
+import threading
+import time
 from collections.abc import Iterator
+from math import inf
+from typing import ClassVar
 
 from django.conf import settings
 
@@ -29,10 +33,12 @@ from user_service.store.connection import (
     write,
     write_all,
 )
+from user_service.store.errors import TIMEOUT_MESSAGE
 
 LEGACY_INDEX = "users"
 BATCH_SIZE = 500  # users that are moved in one round trip
 SCAN_COUNT = 10_000
+UPGRADE_INTERVAL_SECONDS = 10.0
 # Only an internationalized domain has several spellings.
 IDN_PATTERNS = ("*@*[^ -~]*", "*@*xn--*")
 
@@ -50,6 +56,33 @@ elseif redis.call('EXISTS', old) == 1 then
 end
 return redis.call('ZREM', 'users', ARGV[1])
 """
+
+
+class LegacyUpgrade:
+    """Schedules `upgrade`: before the first command, and then periodically while old data can still appear."""
+
+    due_at: ClassVar[float] = 0.0  # compared with time.monotonic()
+    is_running: ClassVar[bool] = False  # prevents recursion: the commands of the upgrade also call `run`
+    lock = threading.RLock()
+
+    @classmethod
+    def run(cls) -> None:
+        """Upgrade the data if that is due. Commands of other threads wait until it is done."""
+        if time.monotonic() < cls.due_at:
+            return
+        if not cls.lock.acquire(timeout=settings.REDIS_SECONDS):
+            raise ServiceUnavailable(str(TIMEOUT_MESSAGE))
+        try:
+            if cls.is_running or time.monotonic() < cls.due_at:
+                return
+            cls.is_running = True
+            try:
+                is_final = upgrade()
+            finally:
+                cls.is_running = False
+            cls.due_at = inf if is_final else time.monotonic() + UPGRADE_INTERVAL_SECONDS
+        finally:
+            cls.lock.release()
 
 
 def upgrade() -> bool:
