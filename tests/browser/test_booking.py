@@ -79,5 +79,6 @@ def test_two_users_book_a_meeting_in_three_taps(
     page.wait_for_url("**/change")
     check(page)
     page.get_by_role("button", name=translate("Cancel meeting")).tap()
-    page.wait_for_url(f"{system.users}/start")
+    expect(page.get_by_role("heading", name=translate("This meeting was canceled"))).to_be_visible()
+    check(page)
     assert fetch_busy_times(system, emails[0]) == []

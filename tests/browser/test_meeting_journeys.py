@@ -168,6 +168,8 @@ def cancel_from_start_page(page: Page, title: str) -> None:
     page.get_by_role("button", name="Cancel meeting").tap()
     expect(page.get_by_role("link", name="Keep meeting")).to_be_visible()
     page.get_by_role("button", name="Cancel meeting").tap()
+    expect(page.get_by_role("heading", name="This meeting was canceled")).to_be_visible()
+    page.get_by_role("navigation").get_by_role("link", name="Meetings").tap()
     page.wait_for_url(start_url)
 
 

@@ -12,6 +12,7 @@ class MeetingSummary:
         day: The date on the card's calendar sheet.
         time: The formatted time, with the rule of a series.
         timezone: The time zone of `time`. A whole day has none.
+        place: Text, or safe HTML with links.
     """
 
     title: str = ""

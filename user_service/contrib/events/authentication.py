@@ -11,7 +11,7 @@ from rest_framework.request import Request
 from common.api import authentication
 from common.api.views import check_preconditions
 from user_service.access.authentication import authenticate_token
-from user_service.access.models import ADMINISTRATOR, Caller, Scope
+from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events.identifiers import is_key
 from user_service.contrib.events.permissions import Credentials
 
@@ -39,14 +39,10 @@ def get_credentials(request: Request) -> Credentials:
     """Return the credentials of a request that EventAuthentication has processed."""
     key = request.auth if isinstance(request.auth, str) and is_key(request.auth) else None
     caller = request.user if isinstance(request.user, Caller) else None
-    creator_id = None
-    if caller and {Scope.SELF, Scope.WRITE_USERS} & caller.scopes:  # a read-only token must not change an event
-        creator_id = caller.user_id or None
     return Credentials(
         key=key,
         caller=caller,
         rate_limit_key=get_client_address(request),
-        creator_id=creator_id,
         precondition=partial(check_preconditions, request),
     )
 

@@ -50,8 +50,6 @@ class Credentials:
         key: The key of the organizer or of a participant.
         caller: The authenticated user or client.
         rate_limit_key: Whose actions are counted: the client's IP address, or the email of a user who books.
-        creator_id: The caller's user id, if the caller may manage the events that they created without a key. It is
-            None on pages, where the personal link decides who the visitor is.
         precondition: Checks the conditional headers of the request.
         visitor_email: The email that the browser remembers with ACCESS=open, where nobody logs in. It only identifies
             participants who were booked by someone else.
@@ -61,19 +59,21 @@ class Credentials:
     key: str | None = None
     caller: Caller | None = None
     rate_limit_key: str = ""
-    creator_id: str | None = None
     precondition: Precondition = no_precondition
     visitor_email: str = ""
     notification_email: str = ""
 
+    @property
+    def creator_id(self) -> str | None:
+        """The caller's user id, if they may manage the events that they created. A read-only token may not."""
+        if self.caller and not self.caller.scopes.isdisjoint({Scope.SELF, Scope.WRITE_USERS}):
+            return self.caller.user_id or None
+        return None
+
     def is_organizer(self, event: Event) -> bool:
-        if self._matches_key(event.key_digest):
-            return True
-        creator_id = self.creator_id
-        # A user is the organizer of their own bookings on every device, also on pages.
-        if event.is_booking and self.caller and self.caller.has_scope(Scope.SELF):
-            creator_id = self.caller.user_id or None
-        return creator_id is not None and creator_id == event.creator_id
+        """Return whether these are the organizer's key, or the login or token of the user who created the event."""
+        is_creator = self.creator_id is not None and self.creator_id == event.creator_id
+        return is_creator or self._matches_key(event.key_digest)
 
     def is_participant(self, participant: Participant) -> bool:
         """Return whether these credentials identify the participant.
@@ -103,7 +103,10 @@ class Credentials:
         for participant in participants:
             if self._matches_key(participant.key_digest):
                 return participant
-        return next(filter(self.is_participant, participants), None)
+        own = next(filter(self.is_participant, participants), None)
+        if own is None and self.is_organizer(aggregate.event):  # they may have responded with their key elsewhere
+            return next(filter(aggregate.event.is_organized_by, participants), None)
+        return own
 
     def get_own_declined_participant(self, aggregate: EventAggregate) -> Participant | None:
         """Return the visitor's participant if they have declined the meeting."""

@@ -1,5 +1,6 @@
 """Cookies of the event pages. All but the list of recent events are scoped to the path of one event."""
 
+from enum import StrEnum
 from http.cookies import Morsel
 from itertools import islice
 
@@ -11,7 +12,7 @@ from user_service.contrib.pages.paths import event_path
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
 _OTHER_KEYS_COOKIE = "w2meet_event_others"  # the keys of others who have used this browser
 _TIMEZONE_CHOICE_COOKIE = "w2meet_event_clock"  # "event" selects the event's time zone instead of the visitor's
-_SAVED_COOKIE = "w2meet_event_saved"  # a flash message
+_FLASH_COOKIE = "w2meet_event_saved"
 # Not in localStorage, which Safari clears after a week without a visit.
 _RECENT_EVENTS_COOKIE = "w2meet_events"
 
@@ -22,6 +23,16 @@ _MAX_AGE_SECONDS = 400 * 24 * 3600
 _FLASH_SECONDS = 60
 _SEPARATOR = "."
 _EVENT_TIMEZONE_CHOICE = "event"
+
+
+class Flash(StrEnum):
+    """What the visitor has just done. `event_flash.html` has the messages."""
+
+    SAVED = "1"  # a response
+    BOOKED = "booked"
+    EDITED = "edited"
+    RESCHEDULED = "rescheduled"
+    DATE_MOVED = "moved"
 
 
 def get_key(request: HttpRequest) -> str | None:
@@ -79,18 +90,19 @@ def remember_timezone_choice(request: HttpRequest, response: HttpResponse) -> No
         _set_cookie(request, response, _TIMEZONE_CHOICE_COOKIE, choice, request.path)
 
 
-def has_saved_flash(request: HttpRequest) -> bool:
-    return bool(request.COOKIES.get(_SAVED_COOKIE))
+def get_flash(request: HttpRequest) -> Flash | None:
+    value = request.COOKIES.get(_FLASH_COOKIE, "")
+    return Flash(value) if value in set(Flash) else None
 
 
-def set_saved_flash(request: HttpRequest, response: HttpResponse) -> None:
-    """Make the next page report that the response was saved."""
-    _set_cookie(request, response, _SAVED_COOKIE, "1", request.path, max_age=_FLASH_SECONDS)
+def set_flash(request: HttpRequest, response: HttpResponse, event_id: str, flash: Flash) -> None:
+    """Make the page of the event report once what has happened."""
+    _set_cookie(request, response, _FLASH_COOKIE, flash, event_path(event_id), max_age=_FLASH_SECONDS)
 
 
-def clear_saved_flash(request: HttpRequest, response: HttpResponse) -> None:
-    if has_saved_flash(request):
-        response.delete_cookie(_SAVED_COOKIE, path=request.path, samesite="Lax")
+def clear_flash(request: HttpRequest, response: HttpResponse) -> None:
+    if get_flash(request):
+        response.delete_cookie(_FLASH_COOKIE, path=request.path, samesite="Lax")
 
 
 def _set_cookie(

@@ -17,8 +17,7 @@ def require_organizer(request: HttpRequest, event: Event) -> None:
     """Raise PermissionDenied unless the visitor is the organizer of the event."""
     if not get_credentials(request).is_organizer(event):
         message = gettext("Only the organizer can do this. If that is you, open your personal link first.")
-        # Only a booking recognizes its organizer by their login. A poll needs the personal link.
-        raise PermissionDenied(message) if event.is_booking else DeniedForEveryAccount(message)
+        raise PermissionDenied(message) if event.creator_id else DeniedForEveryAccount(message)
 
 
 def require_user_access(request: HttpRequest, email: str) -> str:

@@ -96,7 +96,7 @@ def test_api_booking_has_no_link_and_reveals_no_attendees(
     booking = {"title": "Course", "attendees": [ANN, BOB]} | get_slot(7)
     assert api_request("PUT", "/bookings/course", root, booking).status_code == 201
 
-    assert "<li><div><bdi>Course</bdi>" in browse(ann).get("/start").text
+    assert re.search("<li><div>.*<bdi>Course</bdi>", browse(ann).get("/start").text)
     assert list_contacts(ann) == []
 
 
@@ -150,3 +150,35 @@ def test_calendars_page_does_not_list_the_reservations(ann: str, bob: str, api_r
 def test_start_page_links_to_the_api(path: str) -> None:
     assert f'href="{path}"' in browse().get("/start").text
     assert browse().get(path, headers={"Accept": "text/html"}).status_code == 200
+
+
+def create_poll(browser: Client, title: str = "Lunch") -> str:
+    form = read_form(browser.get("/event/new")) | {"title": title, "dates": "2030-01-07"}
+    return str(browser.post("/event/new", form)["Location"])
+
+
+def test_creator_manages_a_poll_on_another_device(ann: str, bob: str, create_token: CreateToken) -> None:
+    laptop, phone = browse(ann), browse(ann)
+    path = create_poll(laptop)
+    assert laptop.post(path, read_form(laptop.get(path)) | {"name": "Annie"}).status_code == 302
+
+    assert read_form(phone.get(path))["name"] == ["Annie"]
+    assert phone.post(f"{path}/change", read_form(phone.get(f"{path}/change")) | {"title": "Tea"}).status_code == 302
+    assert "<bdi>Tea</bdi>" in laptop.get(path).text
+    for stranger in (browse(bob), browse(), browse(create_token(ANN, "freebusy:read"))):
+        assert stranger.get(f"{path}/change").status_code == 403
+        assert "Annie" not in read_form(stranger.get(path))["name"]
+
+
+def test_editing_a_booking_saves_only_the_edited_field(ann: str, bob: str) -> None:
+    laptop, phone = browse(ann), browse(ann)
+    path = book(laptop, "Kickoff", 7)
+    url = f"{path}/change"
+    older_page = phone.get(url)
+    laptop.post(url, read_form(laptop.get(url)) | {"title": "Review"})
+
+    page = phone.post(url, read_form(older_page) | {"place": "Room 5"}, follow=True)
+
+    assert all(text in page.text for text in ("<b>Saved.</b>", "<bdi>Review</bdi>", "<bdi>Room 5</bdi>"))
+    assert "<b>Saved.</b>" not in phone.get(path).text
+    assert 'name="delete"' not in older_page.text

@@ -34,8 +34,8 @@ def test_place_is_text_and_only_web_addresses_become_links(organizer: Client) ->
     page = organizer.get(path).content.decode()
 
     link = "https://meet.example/7?a=1&amp;b=2"
-    shown = f'&lt;b&gt;Room 5&lt;/b&gt; or <a href="{link}" rel="nofollow">{link}</a> or javascript:alert(1)'
-    assert f'<p class="place"><bdi>{shown}</bdi></p>' in page
+    shown = f'&lt;b&gt;Room 5&lt;/b&gt; or <a href="{link}" rel="nofollow">{link[8:]}</a> or javascript:alert(1)'
+    assert f"<bdi>{shown}</bdi></p>" in page
 
 
 def test_event_without_a_day_is_rejected_and_input_is_kept(organizer: Client) -> None:
@@ -337,13 +337,13 @@ def test_start_page_lists_the_events_that_this_browser_has_opened(organizer: Cli
 
     page = guest.get("/start").content.decode()
 
-    links = re.findall(r'<a href="(/event/\w{16})"><bdi>(.+?)</bdi> <span>', page)
+    links = re.findall(r'<a href="(/event/\w{16})">.*?<bdi>(.+?)</bdi>', page)
     assert links == [(lunch, "Lunch"), (dinner, "Dinner")]
     cookie = opened.cookies["w2meet_events"]  # ids alone, so that twenty events fit
     assert (cookie.value, cookie["httponly"]) == (f"{lunch[-16:]}.{dinner[-16:]}", True)
     scheduled = {"begin": f"{DAY}T12:30", "timezone": "Europe/Berlin"}
     assert organizer.post(f"{dinner}/slot", read_form(organizer.get(dinner)) | scheduled).status_code == 302
-    assert f"<bdi>Dinner</bdi> <span>{DAY:%a %-d %b}, 12:30 to 13:30</span>" in guest.get("/start").content.decode()
+    assert f'<bdi>Dinner</bdi> <span class="when">{DAY:%a %-d %b}, 12:30 to 13:30</span>' in guest.get("/start").text
     confirm(organizer, f"{dinner}/change", delete="1")
     assert dinner not in guest.get("/start").content.decode()
 

@@ -61,6 +61,7 @@ class UtcOffset(NamedTuple):
 class ScheduleSummary:
     """The scheduled time in the visitor's time zone, except for `share_text`, which uses that of the event."""
 
+    day: date
     time: str
     is_all_day: bool
     exceptions: Sequence[str]
@@ -111,6 +112,7 @@ class EventPageContext:
             "state": event.state(self.now),
             "etag": self.aggregate.etag(self.now),
             "event_url": self.event_url,
+            "flash": cookies.get_flash(self.request),
             "tz": self.tz,
             "grid": self.grid,
             "is_organizer": self.is_organizer,
@@ -159,7 +161,7 @@ class EventPageContext:
             "form": self.form_state.form,
             "participant": participant,
             "show_response_form": bool(self.grid.rows) and (is_open or self.is_editing_other),
-            "was_saved": cookies.has_saved_flash(self.request),
+            "was_saved": cookies.get_flash(self.request) is cookies.Flash.SAVED,
             "is_empty_response": participant and not participant.is_user and not self.grid.has_selected_cells,
             "declined_dates": [str(day) for day in participant.absences] if participant else [],
         }
@@ -204,12 +206,13 @@ class EventPageContext:
 
     def _build_personal_link_context(self) -> dict[str, Any]:
         """The visitor's personal link. They need none if their login identifies them."""
+        key = self.credentials.key
         if self.event.is_booking:
             needs_personal_link = not self.is_logged_in
-        else:  # on pages, only the key identifies the organizer of a poll
-            is_identified_by_login = self.participant is not None and self.participant == self.logged_in_participant
-            needs_personal_link = self.is_organizer or not is_identified_by_login
-        key = self.credentials.key
+        elif self.is_organizer:  # a creator who is logged in may still pass the link on to another organizer
+            needs_personal_link = Credentials(key=key).is_organizer(self.event)
+        else:
+            needs_personal_link = self.participant is None or self.participant != self.logged_in_participant
         has_personal_link = needs_personal_link and authentication.is_valid_key(self.aggregate, key)
         return {
             "needs_personal_link": needs_personal_link,
@@ -258,7 +261,9 @@ class EventPageContext:
         google_url = ""
         if not event.series:  # such a link cannot skip dates
             google_url = links.build_google_calendar_url(event.title, start, end, self.event_url, event.place or "")
+        next_start, _ = event.next_meeting(now) or event.slot
         return ScheduleSummary(
+            day=to_local(next_start, tz).date(),
             time=format_schedule(event, tz, now),
             is_all_day=all_day_date is not None,
             exceptions=format_series_exceptions(event, tz, now),

@@ -1,7 +1,7 @@
 """The template context of the start page: the visitor's meetings and events."""
 
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.http import HttpRequest
@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
-from common.domain.timezones import to_epoch_minutes
+from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_slot
 from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
@@ -33,11 +33,15 @@ _REPEAT_LABELS = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EventRow:
-    """An entry in a list of events. `path` is empty for an API booking, which has no page."""
+    """An entry in a list of events. `path` is empty for an API booking, which has no page.
+
+    `day` is the date of the next meeting. A poll that is still open has none.
+    """
 
     title: str
     when: str
     path: str
+    day: date | None = None
     repeat_label: str = ""
 
 
@@ -63,10 +67,13 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
         # A whole day is reserved in the user's stored time zone.
         is_all_day = event.slot is not None and event.all_day_date(event.slot) is not None
         timezone_name = user.timezone if is_all_day else get_visitor_timezone(request) or user.timezone
+        tz = timezones.get_timezone(timezone_name)
+        start, _ = slots[0]
         rows.append(
             EventRow(
                 title=event.title,
-                when=format_slot(slots[0], timezones.get_timezone(timezone_name)),
+                when=format_slot(slots[0], tz),
+                day=to_local(start, tz).date(),
                 path="" if event.id.startswith(BOOKING_ID_PREFIX) else event_path(event.id),
                 repeat_label=str(_REPEAT_LABELS[event.series.repeat]) if event.series else "",
             )
@@ -76,9 +83,12 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
 
 def _build_recent_row(request: HttpRequest, event: Event, now: datetime) -> EventRow:
     """Return the row of an event, with its next meeting or else its candidate days."""
-    if slot := event.next_meeting(now):
-        timezone_name = event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
-        when = format_slot(slot, timezones.get_timezone(timezone_name))
-    else:
-        when = format_days(event)
-    return EventRow(title=event.title, when=when, path=event_path(event.id))
+    slot = event.next_meeting(now)
+    if slot is None:
+        return EventRow(title=event.title, when=format_days(event), path=event_path(event.id))
+    timezone_name = event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
+    tz = timezones.get_timezone(timezone_name)
+    start, _ = slot
+    return EventRow(
+        title=event.title, when=format_slot(slot, tz), path=event_path(event.id), day=to_local(start, tz).date()
+    )

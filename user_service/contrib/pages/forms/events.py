@@ -55,12 +55,8 @@ class FutureDatesField(forms.MultipleChoiceField):
         return any(day >= self.today and str(day) == value for day in _parse_dates([value]))
 
 
-class EventForm(SerializerForm):
-    """The fields of an event.
-
-    If the data has `month`, the visitor is only paging through the date picker: the form then shows the input so far,
-    without validating it. `month` is the ISO date on which the page of the picker starts, or empty for today.
-    """
+class DetailsForm(SerializerForm):
+    """The fields that polls and bookings share."""
 
     title = forms.CharField(
         label=gettext_lazy("What for?"),
@@ -75,6 +71,37 @@ class EventForm(SerializerForm):
         empty_value=None,
         widget=forms.TextInput({"dir": "auto", "placeholder": gettext_lazy("A room, an address or a link")}),
     )
+
+    @property
+    def hidden_initial_fields(self) -> SafeString:
+        return format_html_join(
+            "", "{}", ((field.as_hidden(only_initial=True),) for field in self if field.field.show_hidden_initial)
+        )
+
+
+class BookingUpdateForm(DetailsForm):
+    """Changes to a booking. After validation, `changes` holds them."""
+
+    def __init__(self, *args: Any, event: Event) -> None:
+        super().__init__(*args, initial={"title": event.title, "place": event.place})
+        for field in self.fields.values():
+            field.show_hidden_initial = True  # only edited fields are saved, because another tab may be newer
+
+    def clean(self) -> None:
+        if self.errors:
+            return
+        data = {**self.cleaned_data, "title": self.cleaned_data["title"] or str(DEFAULT_TITLE)}
+        values = self.validate_with(EventUpdateSerializer, {name: data[name] for name in self.changed_data})
+        self.changes = EventUpdateSerializer().create(values)
+
+
+class EventForm(DetailsForm):
+    """The fields of a poll.
+
+    If the data has `month`, the visitor is only paging through the date picker: the form then shows the input so far,
+    without validating it. `month` is the ISO date on which the page of the picker starts, or empty for today.
+    """
+
     kind = forms.ChoiceField(
         choices={"dates": gettext_lazy("Dates"), "weekdays": gettext_lazy("Days of the week")},
         initial="dates",
@@ -261,10 +288,6 @@ class EventUpdateForm(EventForm):
         super().__init__(*args, today=today, starts_on_sunday=starts_on_sunday, initial=initial)
         for field in self.fields.values():
             field.show_hidden_initial = True  # only edited fields are saved, because another tab may be newer
-
-    @property
-    def hidden_initial_fields(self) -> SafeString:
-        return format_html_join("", "{}", ((field.as_hidden(only_initial=True),) for field in self))
 
     def clean(self) -> None:
         if self.errors:

@@ -10,6 +10,7 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
 from common.api.exceptions import ServiceUnavailable
+from common.contrib.pages.cookies import get_visitor_timezone
 from common.middleware import set_security_headers
 from common.web.i18n import activate_language
 from common.web.links import get_public_origins
@@ -17,6 +18,7 @@ from common.web.views import PageView
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.pages.authentication import parse_personal_link
+from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.paths import event_path
 
 # A path, followed by text that chat apps take for part of the link: punctuation, a no-break space, or the next word.
@@ -72,6 +74,7 @@ class Confirmation:
         cancel_label: Replaces "Cancel".
         cancel_url: Replaces the link back to the event.
         alternative_slot: A value for `slot` that the page offers as a third button.
+        is_destructive: Shows the button that confirms in red.
         redirects: Whether the confirmed request returns a redirect. Only then can a script submit the form.
     """
 
@@ -82,6 +85,7 @@ class Confirmation:
     cancel_label: str = ""
     cancel_url: str = ""
     alternative_slot: str = ""
+    is_destructive: bool = False
     redirects: bool = True
 
 
@@ -95,6 +99,7 @@ class ConfirmView(EventPageView):
         """Render a page whose form submits the current fields again, together with the confirmation."""
         context = {
             "title": confirmation.title,
+            "summary": build_summary(event_store.get(self.kwargs["event_id"]), get_visitor_timezone(self.request)),
             "confirmation": confirmation,
             "cancel_url": confirmation.cancel_url or event_path(self.kwargs["event_id"]),
             "submitted_fields": self.request.POST.lists(),

@@ -1,9 +1,11 @@
 """Create, update and delete an event."""
 
+from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext, ngettext
 from rest_framework.exceptions import NotAuthenticated, PermissionDenied
@@ -20,10 +22,17 @@ from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.models import Event, EventAggregate, EventChanges
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.services.events import EventWithKey, create_event, delete_event, update_event
+from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages.authentication import get_credentials, get_page_caller
 from user_service.contrib.pages.context.start import build_start_context
-from user_service.contrib.pages.forms.events import EventCreateForm, EventUpdateForm, build_initial_data
+from user_service.contrib.pages.context.summary import build_summary
+from user_service.contrib.pages.forms.events import (
+    BookingUpdateForm,
+    EventCreateForm,
+    EventUpdateForm,
+    build_initial_data,
+)
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
@@ -68,7 +77,9 @@ class EventCreateView(PageView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         caller = self.caller if self.lists_meetings else None  # without a caller, the context has no meetings
-        return super().get_context_data(**build_start_context(self.request, caller), **kwargs)
+        context = build_start_context(self.request, caller)
+        has_list = bool(context["recent_events"] or get_logged_in_user(caller))
+        return super().get_context_data(**context, is_meetings_page=self.lists_meetings and has_list, **kwargs)
 
     def _build_form(self, data: QueryDict | None) -> EventCreateForm:
         """Return the form. `?again=ID` fills it in from that event."""
@@ -98,8 +109,11 @@ class EventUpdateView(ConfirmView):
     template_name = "user_service/event_form.html"
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
-        event = event_store.get(event_id).event
+        aggregate = event_store.get(event_id)
+        event = aggregate.event
         require_organizer(request, event)
+        if event.is_booking:
+            return self._render_booking_form(aggregate, BookingUpdateForm(event=event))
         data = request.GET if "month" in request.GET else None
         form = EventUpdateForm(data, event=event, starts_on_sunday=week_starts_on_sunday(request))
         return self.render_to_response({"event": event, "form": form})
@@ -109,6 +123,8 @@ class EventUpdateView(ConfirmView):
         require_organizer(request, aggregate.event)
         if "delete" in request.POST:
             return self._delete(aggregate)
+        if aggregate.event.is_booking:
+            return self._update_booking(aggregate)
 
         form = EventUpdateForm(request.POST, event=aggregate.event, starts_on_sunday=week_starts_on_sunday(request))
         if form.is_valid() and (confirmation := self._get_confirmation(aggregate, form.changes)):
@@ -117,11 +133,25 @@ class EventUpdateView(ConfirmView):
             return HttpResponseRedirect(event_path(event_id))
         return self.render_to_response({"event": aggregate.event, "form": form}, status=form.status)
 
+    def _update_booking(self, aggregate: EventAggregate) -> HttpResponse:
+        event = aggregate.event
+        form = BookingUpdateForm(self.request.POST, event=event)
+        if not form.save(lambda: update_event(event.id, form.changes, get_credentials(self.request))):
+            return self._render_booking_form(aggregate, form)
+        response = HttpResponseRedirect(event_path(event.id))
+        cookies.set_flash(self.request, response, event.id, cookies.Flash.EDITED)
+        return response
+
+    def _render_booking_form(self, aggregate: EventAggregate, form: BookingUpdateForm) -> HttpResponse:
+        summary = build_summary(aggregate, get_visitor_timezone(self.request))
+        context = {"event": aggregate.event, "form": form, "summary": replace(summary, place="", organizer="")}
+        return render(self.request, "user_service/event_edit.html", context, status=form.status)
+
     def _delete(self, aggregate: EventAggregate) -> HttpResponse:
         event = aggregate.event
         if self.is_confirmed("delete"):
             delete_event(event.id, get_credentials(self.request))
-            return HttpResponseRedirect(START_PATH)
+            return HttpResponseRedirect(event_path(event.id) if event.is_booking else START_PATH)
 
         if event.is_booking:
             text = gettext("Everyone is free again, and those who got an invitation get a cancellation.")
@@ -129,10 +159,11 @@ class EventUpdateView(ConfirmView):
                 text = gettext("This cancels all dates of the series.") + f" {text}"
             confirmation = Confirmation(
                 action="delete",
-                title=gettext("Cancel %(title)s?") % {"title": event.title},
+                title=gettext("Cancel this meeting?"),
                 text=text,
                 confirm_label=gettext("Cancel meeting"),
                 cancel_label=gettext("Keep meeting"),
+                is_destructive=True,
             )
             return self.render_confirmation(confirmation)
 
@@ -152,6 +183,7 @@ class EventUpdateView(ConfirmView):
                 text=text,
                 confirm_label=gettext("Delete the event"),
                 cancel_label=gettext("Keep event"),
+                is_destructive=True,
             )
         )
 

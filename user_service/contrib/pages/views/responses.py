@@ -66,7 +66,7 @@ class EventDetailView(EventPageView):
             cookies.set_key(request, response, aggregate.event.id, generate_key())
         cookies.add_recent_event(request, response, event_id)
         cookies.remember_timezone_choice(request, response)
-        cookies.clear_saved_flash(request, response)
+        cookies.clear_flash(request, response)
         return response
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
@@ -92,7 +92,7 @@ class EventDetailView(EventPageView):
         if saved.key:
             cookies.set_key(request, response, event_id, saved.key)
         if "by_itself" not in request.POST:  # an autosave does not reload the page
-            cookies.set_saved_flash(request, response)
+            cookies.set_flash(request, response, event_id, cookies.Flash.SAVED)
         return response
 
     def _save(

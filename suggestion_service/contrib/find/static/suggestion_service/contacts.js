@@ -20,7 +20,7 @@ async function suggestContacts(container) {
     attendees.scrollTop = attendees.scrollHeight;
     hideListedContacts();
     // The button is hidden now, so keyboard users need a new position.
-    (container.querySelector("button:not([hidden])") ?? form.querySelector(":scope > button")).focus({ preventScroll: true });
+    (container.querySelector("button:not([hidden])") ?? form.querySelector(".submit")).focus({ preventScroll: true });
   }
 
   for (const { email, name } of contacts) {

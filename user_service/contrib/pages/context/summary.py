@@ -1,0 +1,34 @@
+"""The card that names an event and its time."""
+
+from dataclasses import replace
+
+from django.utils import timezone
+
+from common.contrib.pages.summary import MeetingSummary
+from common.domain import timezones
+from common.domain.timezones import to_local
+from user_service.contrib.events.formatting import format_days, format_schedule
+from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.services.participants import get_organizer
+from user_service.contrib.events.templatetags.places import linkify
+
+
+def build_summary(aggregate: EventAggregate, timezone_name: str = "") -> MeetingSummary:
+    """Return the next meeting in this time zone, by default the event's. An open poll has its candidate days."""
+    event, now = aggregate.event, timezone.now()
+    organizer = get_organizer(aggregate)
+    summary = MeetingSummary(
+        title=event.title, place=linkify(event.place or ""), organizer=organizer.name if organizer else ""
+    )
+    meeting = event.next_meeting(now)
+    if meeting is None:
+        return replace(summary, time=format_days(event))
+    is_all_day = event.all_day_date(meeting) is not None
+    tz = timezones.get_timezone(event.timezone if is_all_day else timezone_name or event.timezone)
+    start, _ = meeting
+    return replace(
+        summary,
+        day=to_local(start, tz).date(),
+        time=format_schedule(event, tz, now),
+        timezone="" if is_all_day else tz.key,
+    )
