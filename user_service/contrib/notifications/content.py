@@ -30,6 +30,7 @@ class Content:
     Attributes:
         summary: Why the recipient gets the email.
         time: The time of the meeting, followed by one line for each exception of a series.
+        next_slot: The beginning of `time`, without the recurrence and the time zone.
         is_time_void: Whether the recipient no longer has a meeting at that time.
         people: Pairs of a label and names.
         buttons: The main action, then the others.
@@ -40,6 +41,7 @@ class Content:
     title: str
     summary: str = ""
     time: str = ""
+    next_slot: str = ""
     is_time_void: bool = False
     previous_time: str = ""
     place: str | None = None
@@ -48,6 +50,12 @@ class Content:
     buttons: Sequence[Link] = ()
     footnote: str = ""
     unsubscribe_url: str = ""
+
+    @property
+    def time_lines(self) -> list[str]:
+        """The lines of `time`, with `next_slot` on a line of its own."""
+        rest = self.time.removeprefix(self.next_slot).lstrip(", ")
+        return [line for line in (self.next_slot, *rest.splitlines()) if line]
 
     def format_text(self) -> str:
         """Return the plain text of the email."""
@@ -80,6 +88,7 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
         title=notification.title,
         summary=notification.text,
         time=notification.meeting_time,
+        next_slot=notification.next_slot,
         unsubscribe_url=personal_url,
     )
     if notification.button_label:
@@ -100,6 +109,7 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
         title=invitation.title,
         summary=_format_summary(invitation, "" if is_organizer else roster.organizer_name),
         time=invitation.text,
+        next_slot=invitation.next_slot,
         is_time_void=invitation.is_canceled,
         previous_time=invitation.previous_time,
         place=invitation.place,

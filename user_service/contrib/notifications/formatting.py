@@ -1,5 +1,7 @@
 """The text of invitations, in the active language and the recipient's time zone."""
 
+from collections.abc import Collection
+from datetime import date
 from zoneinfo import ZoneInfo
 
 from django.utils import timezone
@@ -16,16 +18,26 @@ from user_service.contrib.notifications.models import MeetingDetails, Roster
 MAX_ATTENDEES_SHOWN = 20
 
 
-def format_meeting_time(event: Event, timezone_name: str) -> str:
-    """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)`, then one line per exception."""
+def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collection[date] = ()) -> str:
+    """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)`, then one line per exception.
+
+    A series is shown from the next date that the reader has not declined.
+    """
     if event.slot and event.all_day_date(event.slot):  # an all-day meeting has the same date everywhere
         tz, suffix = event.tz, ""
     else:
         tz, suffix = timezones.get_timezone(timezone_name), f" ({timezone_name})"
     now = timezone.now()
-    schedule = format_schedule(event, tz, now)
+    schedule = format_schedule(event.without_dates(declined_dates), tz, now)
     exceptions = format_series_exceptions(event, tz, now)
     return "\n".join([f"{schedule}{suffix}", *exceptions])
+
+
+def format_next_slot(event: Event, timezone_name: str) -> str:
+    """Return the time of the next meeting, with which `format_meeting_time` begins."""
+    slot = event.next_meeting(timezone.now())
+    assert slot, "the event is scheduled"
+    return format_slot(slot, event.tz if event.all_day_date(slot) else timezones.get_timezone(timezone_name))
 
 
 def format_changes(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:

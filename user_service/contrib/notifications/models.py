@@ -139,6 +139,7 @@ _OPTIONAL_KEYS = {
     "reply_to": "reply_to",
     "subject": "subject",
     "meeting_time": "time",
+    "next_slot": "next",
     "previous_time": "known_time",
     "button_label": "button",
     "booking_id": "booking",
@@ -164,6 +165,7 @@ class Notification(Meeting):
         booking_id: The id of an API booking, which names it in the worker's log. It is stored for the same reason.
         subject: Replaces the title as the subject of an email that is not an invitation.
         meeting_time: For a `WITHDRAWAL`, the formatted time of the meeting.
+        next_slot: The beginning of the formatted time, which the email emphasizes.
         button_label: For `OPT_IN`, the label of its link, which is a paragraph of `text`.
         retry_at: The earliest time for the next attempt, in seconds since the epoch.
         attempted_at: When the last attempt began, in seconds since the epoch. 0 if that is not known.
@@ -187,6 +189,7 @@ class Notification(Meeting):
     booking_id: str = ""
     subject: str = ""
     meeting_time: str = ""
+    next_slot: str = ""
     button_label: str = ""
     failed_attempts: int = 0
     retry_at: int = 0

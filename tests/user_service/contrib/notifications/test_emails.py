@@ -90,7 +90,7 @@ def test_unsubscribe_header_is_neither_encoded_nor_folded() -> None:
         ),
         ('http://a.example/"><b>', '<a href="http://a.example/" rel="nofollow">a.example/</a>&quot;&gt;&lt;b&gt;'),
         pytest.param(
-            f"https://{'a' * 1992}", f'<a href="https://{"a" * 1992}" rel="nofollow">{"a" * 39}…</a>', id="long"
+            f"https://{'a' * 1992}", f'<a href="https://{"a" * 1992}" rel="nofollow">{"a" * 29}…</a>', id="long"
         ),
     ],
 )

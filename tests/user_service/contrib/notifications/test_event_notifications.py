@@ -274,11 +274,28 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
 
     messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
-        ("ann@example.org", ["Without Ben: Tue 19 Mar", "Without Ben: Tue 2 Apr"]),
+        ("ann@example.org", ["Ben declined Tue 19 Mar and Tue 2 Apr.", ""]),
         ("ben@example.org", ["Dates removed: Tue 19 Mar and Tue 2 Apr", ""]),
     ]
     assert messages[0][0]["Subject"] == "Ben declined: Choir, Tue 19 Mar and Tue 2 Apr"
     assert len(get_vevent(messages[1][0])["EXDATE"]) == 3
+
+
+def test_email_emphasizes_the_next_date_that_its_recipient_attends(
+    create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+) -> None:
+    choir = create_event(**CHOIR)
+    subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
+    schedule(choir, SERIES)
+    [(_, text)] = receive_emails()
+
+    Client().post(extract_link_path(text), {"person": "Ben", "miss": "2030-03-12"})
+
+    [(message, _)] = receive_emails()
+    assert re.findall(r"<div[^>]*>([^<\r\n]+)</div>", message.get_body(("html",)).get_content())[:2] == [
+        "Tue 19 Mar, 19:00 to 20:30",
+        "then every week until Tue 9 Apr (Europe/Berlin)",
+    ]
 
 
 def test_participants_are_notified_once_of_new_dates(

@@ -2,7 +2,7 @@
 
 import json
 import logging
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
@@ -111,6 +111,7 @@ def test_resend_sends_the_current_invitation_as_a_new_message(
     for _ in range(2):
         commands.get_audit_lines(caplog)
         assert get_statuses("one", "--resend", "Eve@Example.org") == {ANN: "sent", EVE: "waiting"}
+        assert datetime.fromisoformat(get_recipients("one")[EVE]["at"]) > datetime.now(UTC) - timedelta(seconds=10)
         assert commands.get_audit_lines(caplog) == ["command show_event queued an invitation again object booking:one"]
 
         [(message, _)] = receive_emails()

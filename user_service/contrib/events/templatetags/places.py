@@ -9,7 +9,7 @@ from django.utils.text import Truncator
 
 register = template.Library()
 
-_LABEL_LENGTH = 40
+_LABEL_LENGTH = 30
 # Punctuation at the end belongs to the sentence around the URL.
 _URL = re.compile(r"""(https?://[^\s<>"]*[^\s<>".,;:!?)])""", re.IGNORECASE)
 

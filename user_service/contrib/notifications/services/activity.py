@@ -11,14 +11,14 @@ from django.utils import timezone
 from django.utils.translation import gettext, ngettext, override
 
 from common.domain.timezones import to_local
-from common.web.formatting import format_day
+from common.web.formatting import format_day, join_words
 from common.web.i18n import get_language_tag
 from user_service.contrib.events.formatting import format_absences, format_truncated_list, get_upcoming_dates
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, EventKind, EventState, Participant, compute_expiry
 from user_service.contrib.events.services.availability import get_outdated_names
-from user_service.contrib.notifications.formatting import format_meeting_time
+from user_service.contrib.notifications.formatting import format_meeting_time, format_next_slot
 from user_service.contrib.notifications.models import (
     Absences,
     Notification,
@@ -114,8 +114,7 @@ class ActivityBuilder:
         subject = self._format_subject([_Change(name, day)], is_attending=is_attending)
         text = gettext("%(name)s is attending again.") if is_attending else gettext("%(name)s declined this meeting.")
         notification = self._build_notification(subject, [text % {"name": name}])
-        meeting_time = format_meeting_time(self.event, self.event.timezone)
-        return replace(notification, is_attending=is_attending, meeting_time=meeting_time)
+        return replace(self._with_meeting_time(notification), is_attending=is_attending)
 
     def _build_deletions(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
@@ -123,9 +122,7 @@ class ActivityBuilder:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
             text = gettext("An attendee or a room was deleted, and is no longer part of this meeting.")
             subject = gettext("Attendee removed: %(title)s") % {"title": self.event.title}
-            notification = self._build_notification(subject, [text])
-            meeting_time = format_meeting_time(self.event, self.event.timezone)
-            yield key, self.log.get(key) or replace(notification, meeting_time=meeting_time)
+            yield key, self.log.get(key) or self._with_meeting_time(self._build_notification(subject, [text]))
 
     def _build_absences(self, email: str) -> Iterator[_Entry]:
         """Send an organizer all absences from a series whenever one is added or undone.
@@ -148,14 +145,15 @@ class ActivityBuilder:
                 yield key, logged
             return
 
-        lines = [gettext("%(name)s is attending again on %(day)s.") % undo._asdict() for undo in undos]
-        lines += format_absences(replace(self.aggregate, participants=others), self.event.tz, self.now)
+        absence_lines = format_absences(replace(self.aggregate, participants=others), self.event.tz, self.now)
         # An entry from an earlier release has no `absences`, so compare its text. That is only a fallback, because the
         # text also changes with the language.
-        if logged and logged.absences is None and _contains_lines(logged, lines):
+        if logged and logged.absences is None and _contains_lines(logged, absence_lines):
             yield key, logged
         else:
             subject = self._format_subject(declines or undos, is_attending=not declines)
+            lines = [gettext("%(name)s is attending again on %(day)s.") % undo._asdict() for undo in undos]
+            lines += self._format_declined_dates(others)
             yield key, replace(self._build_notification(subject, lines), absences=absences)
 
     def _compare_absences(
@@ -181,6 +179,14 @@ class ActivityBuilder:
                 elif absence in reported:
                     undos.append(_Change(participant.name, label))
         return frozenset(absences), declines, undos
+
+    def _format_declined_dates(self, participants: Mapping[str, Participant]) -> Iterator[str]:
+        """Yield one sentence for each participant who misses upcoming meetings."""
+        meetings = [day for day in get_upcoming_dates(self.event, self.event.tz, self.now) if day.has_meeting]
+        for participant in participants.values():
+            declined_dates = {day.isoformat() for day in participant.absences}
+            if days := [day.label for day in meetings if day.value in declined_dates]:
+                yield gettext("%(name)s declined %(days)s.") % {"name": participant.name, "days": join_words(days)}
 
     def _format_subject(self, changes: Sequence[_Change], *, is_attending: bool) -> str:
         """Return a subject such as `Ben declined: Roadmap, Tue 29 Dec`."""
@@ -231,6 +237,13 @@ class ActivityBuilder:
             text="\n".join(lines),
             link=self.event_url,
             subject=subject,
+        )
+
+    def _with_meeting_time(self, notification: Notification) -> Notification:
+        return replace(
+            notification,
+            meeting_time=format_meeting_time(self.event, self.event.timezone),
+            next_slot=format_next_slot(self.event, self.event.timezone),
         )
 
 

@@ -55,8 +55,9 @@ def resend_invitation(aggregate: EventAggregate, email: str) -> None:
         raise Conflict(_RESEND_ERRORS[status].format(email=email))
 
     def request_resend(key: NotificationKey, notification: Notification) -> log_editing.Entry:
-        is_invitation = key == NotificationKey(NotificationKind.INVITATION, email)
-        return key, replace(notification, is_resend_requested=True) if is_invitation else notification
+        if key == NotificationKey(NotificationKind.INVITATION, email):
+            notification = replace(notification, is_resend_requested=True, changed_at=int(time.time()))
+        return key, notification
 
     log_editing.edit(event.id, request_resend)
     store.enqueue(event.id)

@@ -22,7 +22,12 @@ from user_service.contrib.events.models import (
     compute_sequence,
 )
 from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.notifications.formatting import format_changes, format_meeting_time, format_previous_time
+from user_service.contrib.notifications.formatting import (
+    format_changes,
+    format_meeting_time,
+    format_next_slot,
+    format_previous_time,
+)
 from user_service.contrib.notifications.models import (
     CancellationReason,
     Notification,
@@ -131,7 +136,8 @@ class _InvitationBuilder:
         self.event = aggregate.event
         self.link = "" if self.event.kind is EventKind.API_BOOKING else build_event_url(self.event)
         self.user_timezones = _get_user_timezones(aggregate)
-        self.time_texts: dict[tuple[str, str], str] = {}  # by time zone and language, which many recipients share
+        # By time zone, language and declined dates, which many recipients share.
+        self.time_texts: dict[tuple[str, str, frozenset[date]], str] = {}
 
     def build_all(self) -> Iterator[tuple[NotificationKey, Notification]]:
         for email, language in self.aggregate.recipients.items():
@@ -143,7 +149,8 @@ class _InvitationBuilder:
 
     def _build(self, email: str, previous: Notification | None) -> Notification | None:
         participants = self._get_participants(email)
-        recipient_event = self.event.without_dates(_get_shared_absences(participants))
+        declined_dates = frozenset(_get_shared_absences(participants))
+        recipient_event = self.event.without_dates(declined_dates)
         if not recipient_event.slot:  # the recipient has declined every date
             return None
         meeting = build_meeting(self.aggregate.with_event(recipient_event), description="")
@@ -175,16 +182,18 @@ class _InvitationBuilder:
             invitation,
             # SEQUENCE is derived from the time, and the previous one may be from a server whose clock is ahead.
             sequence=max(invitation.sequence, previous.sequence + 1) if previous else invitation.sequence,
+            changed_at=max(invitation.changed_at, previous.changed_at) if previous else invitation.changed_at,
             language=get_language_tag(),
-            text=self._format_time(timezone_name),
+            text=self._format_time(timezone_name, declined_dates),
+            next_slot=format_next_slot(recipient_event, timezone_name),
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
             is_attending=self._is_attending(participants, recipient_event),
         )
 
-    def _format_time(self, timezone_name: str) -> str:
-        key = (timezone_name, get_language_tag())
+    def _format_time(self, timezone_name: str, declined_dates: frozenset[date]) -> str:
+        key = (timezone_name, get_language_tag(), declined_dates)
         if key not in self.time_texts:
-            self.time_texts[key] = format_meeting_time(self.event, timezone_name)
+            self.time_texts[key] = format_meeting_time(self.event, timezone_name, declined_dates)
         return self.time_texts[key]
 
     def _get_participants(self, email: str) -> dict[str, Participant]:
