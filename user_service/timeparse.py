@@ -84,7 +84,8 @@ def parse_ranges(
             if not is_awaiting_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
                 current_days = []
                 range_groups.append([])
-            current_days += _expand_days(first_day, last_day or first_day)
+            # Without duplicates, the result grows only in proportion to the text.
+            current_days += [day for day in _expand_days(first_day, last_day or first_day) if day not in current_days]
             is_awaiting_times = True
         if start_hour:
             if not current_days:

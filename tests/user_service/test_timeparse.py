@@ -127,3 +127,7 @@ def test_early_shift_is_read_as_written(times, start, end, has_warning):
 
     assert parse_ranges(f"Mon {times}", warn=warnings.append) == [{"day": "monday", "start": start, "end": end}]
     assert warnings == [f"'mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
+
+
+def test_repeated_days_do_not_multiply_the_ranges() -> None:
+    assert len(parse_ranges("Mon-Sun, " * 100 + "9-10, 11-12")) == 14
