@@ -108,6 +108,25 @@ def test_query_about_an_event_returns_404(core: Core) -> None:
         assert_problem(response, 404, "There is no such event.", code="unknown-event")
 
 
+def test_schema_and_forms_omit_event_and_booking(core: Core) -> None:
+    for name, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
+        url = core.urls[name]
+        schema = requests.get(f"{url}/schema?format=json", timeout=30).text
+        page = requests.get(url + path, headers=core.headers | {"Accept": "text/html"}, timeout=30).text
+
+        for text in (schema, page):
+            assert '"buffer"' in text
+            assert '"event"' not in text
+            assert '"booking"' not in text
+
+
+def test_login_page_exists(core: Core) -> None:
+    page = requests.get(f"{core.urls['user-service']}/login", timeout=30)
+
+    assert page.status_code == 200
+    assert ('name="token"' in page.text) == bool(core.headers)
+
+
 @pytest.mark.parametrize("path", ["/", "/docs", "/health", "/manual", "/nothing"])
 def test_pages_link_to_no_optional_app(core: Core, path: str) -> None:
     for url in core.urls.values():

@@ -28,6 +28,7 @@ from common.api.validators import validate_new_timezone
 from common.domain import timezones
 from common.domain.timezones import MINUTE
 from common.domain.window import MAX_WINDOW_DAYS, Window, WindowError, WindowRequest
+from common.optional_apps import is_enabled
 from common.scheduling.exceptions import get_window_errors
 from common.scheduling.models import MAX_NAMED_BY_DEFAULT, AvailabilityQuery, Pool
 
@@ -35,6 +36,8 @@ MAX_ATTENDEES = 10_000
 MAX_ATTENDEES_IN_URL = 50
 MAX_ATTENDEES_OF_SERIES = 1000
 MAX_POOLS = 10
+# The schema and the forms omit a field whose optional app is disabled. Requests can still contain it.
+DISABLED_FIELDS = [name for name, app in {"event": "events", "booking": "bookings"}.items() if not is_enabled(app)]
 
 EXAMPLE_QUERY: dict[str, Any] = {
     "attendees": ["ann@example.org", "bob@example.org"],
@@ -54,7 +57,7 @@ class PoolSerializer(StrictSerializer):
         return _get_quorum_errors(attrs)
 
 
-@extend_schema_serializer(component_name="Question", examples=QUERY_EXAMPLES)
+@extend_schema_serializer(component_name="Question", examples=QUERY_EXAMPLES, exclude_fields=DISABLED_FIELDS)
 class AvailabilityQuerySerializer(StrictSerializer):
     """A query for the times at which a group can meet."""
 

@@ -14,7 +14,7 @@ from common.domain.timezones import format_rfc3339, weekday_name
 from common.domain.week import DAYS
 from common.scheduling.formatting import list_partially_synced
 from common.scheduling.models import CommonTime, ResolvedQuery
-from common.scheduling.serializers.queries import EXAMPLE_QUERY, PoolSerializer
+from common.scheduling.serializers.queries import DISABLED_FIELDS, EXAMPLE_QUERY, PoolSerializer
 
 EXAMPLE_RESULT: dict[str, Any] = {
     **EXAMPLE_QUERY,
@@ -73,6 +73,7 @@ class CalendarsSerializer(ServiceSerializer):
 
 # Subclasses implement `to_representation` with the `serialize_` functions below. Rendering field by field would take
 # five times as long for a large result.
+@extend_schema_serializer(exclude_fields=DISABLED_FIELDS)
 class QueryResultSerializer(ServiceSerializer):
     """The resolved query and, if nothing was found, the reason."""
 

@@ -8,6 +8,7 @@ from django import template
 from django.http import HttpRequest
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
+from drf_spectacular.drainage import get_override
 from rest_framework.serializers import Serializer
 from rest_framework.utils.serializer_helpers import BoundField
 
@@ -44,8 +45,12 @@ class FieldGroups:
 
 @register.filter
 def group_fields(serializer: Serializer[object]) -> FieldGroups:
-    """Group the writable fields of a serializer by its `main_fields`. Without these, all fields are visible."""
-    fields = {field.name: field for field in serializer if not field.read_only}
+    """Group the writable fields of a serializer by its `main_fields`. Without these, all fields are visible.
+
+    A field that the OpenAPI document omits is in neither group.
+    """
+    excluded = get_override(serializer, "exclude_fields", ())
+    fields = {field.name: field for field in serializer if not field.read_only and field.name not in excluded}
     visible = [fields.pop(name) for name in getattr(serializer, "main_fields", ()) or list(fields)]
     return FieldGroups(visible, collapsed=list(fields.values()))
 
