@@ -11,6 +11,7 @@ import yaml
 
 from tests.support.debian import unpack
 from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Server, Service, eventually, free_port
+from tests.support.worker import Worker
 
 pytestmark = pytest.mark.long
 
@@ -63,7 +64,9 @@ def redis(tmp_path: Path) -> Iterator[Redis]:
 
 def test_alerts_report_what_is_wrong(redis: Redis, programs: Path, tmp_path: Path) -> None:
     with Service("user-service", REDIS_URL=redis.url) as users, Prometheus(programs, tmp_path, users) as prometheus:
-        eventually(lambda: not prometheus.alerts(), "an end of alerts from before the first look at the service")
+        eventually(lambda: prometheus.alerts() == {"WorkerStopped"}, "an alert about the missing worker")
+        with Worker(redis.url):
+            eventually(lambda: not prometheus.alerts(), "an end of all alerts")
         with redis.client() as client:
             client.config_set("maxmemory", client.info("memory")["used_memory"] // 2)
         for _ in range(3):
@@ -89,6 +92,17 @@ CASES = {
         "Refusals",
     ),
     "undelivered invitation": ({"w2meet_mail_waiting": "1x90"}, 70, "MailWaits"),
+    "stopped worker": ({"w2meet_worker_up": "1x20 0x10"}, 23, "WorkerStopped"),
+    "one of five calendars fails": (
+        {"w2meet_calendars_scheduled": "5x90", "w2meet_calendars_failing": "0x20 1x70"},
+        55,
+        "CalendarsFailing",
+    ),
+    "180 of 10,000 calendars start failing": (
+        {"w2meet_calendars_scheduled": "10000x200", "w2meet_calendars_failing": "50x130 230x70"},
+        165,
+        "CalendarsFailing",
+    ),
     "unfinished upgrade": (
         {'w2meet_info{version="1.2"}': "1x90", 'w2meet_info{version="1.3"}': "1x90"},
         70,

@@ -68,10 +68,10 @@ def format_interval(interval: Interval, tz: ZoneInfo) -> str:
     return f"{start:%a %Y-%m-%d %H:%M}{end_text}"
 
 
-def format_next_page(cursor: str, search: str) -> str:
+def format_next_page(cursor: str, search: str, flags: Sequence[str] = ()) -> str:
     """Return the hint with the options that print the next page."""
-    search_option = f"--search {shlex.quote(search)} " if search else ""
-    return f"There are more: {search_option}--cursor {cursor}"
+    search_option = ["--search", search] if search else []
+    return f"There are more: {shlex.join([*flags, *search_option, '--cursor', cursor])}"
 
 
 def contains_text(search: str, *values: str) -> bool:

@@ -26,6 +26,7 @@ class CalendarsConfig(AppConfig):
 
         signals.demo_calendar_requested.connect(on_demo_calendar_requested)
         worker.repair_due.connect(on_repair_due)
+        worker.repair_finished.connect(on_repair_finished)
 
 
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.
@@ -68,3 +69,11 @@ def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
 
     tasks.resume_abandoned_calendars(page)
     tasks.repair_sync_statuses(page)
+    tasks.index_failing_calendars(page)
+
+
+def on_repair_finished(**kwargs: Any) -> None:
+    """Releases up to 1.7 delete a failing calendar without removing it from the index."""
+    from user_service.contrib.calendars import store  # noqa: PLC0415
+
+    store.prune_failing_calendars()

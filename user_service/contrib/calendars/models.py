@@ -55,6 +55,7 @@ class TransparentPolicy(StrEnum):
     FREE = "free"
 
 
+_FAILED_STATES = (CalendarState.FAILING, CalendarState.REFUSED)
 OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
 # These recognize declined invitations by the addresses in `Calendar.owner`.
 KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
@@ -255,6 +256,13 @@ class Calendar:
         return SyncState.decode(self.sync_state_json)
 
     @property
+    def sync_error(self) -> str:
+        """Why the last sync failed, also if it failed only for some calendars of an account. Empty if it did not."""
+        if self.state in _FAILED_STATES:
+            return self.reason
+        return " ".join(dict.fromkeys(missing.reason for missing in self.missing))
+
+    @property
     def options(self) -> dict[str, str]:
         """The fields with which the user chooses the events that count as busy."""
         return {"tentative": self.tentative, "transparent": self.transparent, "owner": self.owner}
@@ -327,10 +335,15 @@ def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:
     ]
     status = CalendarSyncStatus(
         as_of=min((calendar.as_of for calendar in synced if calendar.as_of is not None), default=None),
-        is_stale=any(calendar.state in (CalendarState.FAILING, CalendarState.REFUSED) for calendar in synced),
+        is_stale=any(calendar.state in _FAILED_STATES for calendar in synced),
         is_unread=any(calendar.as_of is None for calendar in synced),
         until=min((calendar.covers[1] for calendar in synced if calendar.covers), default=None),
         is_partial=any(calendar.unread_events or calendar.missing for calendar in synced),
     )
     due_times = [calendar.next_sync for calendar in synced if calendar.kind in REMOTE_KINDS and calendar.next_sync]
     return {**status._asdict(), NEXT_SYNC_KEY: min(due_times, default=None)}
+
+
+def may_have_sync_error(sync_status: Mapping[str, Any]) -> bool:
+    """Return whether a calendar of a user can have a `sync_error`, from the result of `summarize_sync_status`."""
+    return bool(sync_status.get("is_stale") or sync_status.get("is_partial"))

@@ -12,6 +12,7 @@ from django.conf import settings
 
 from common.domain.sync_status import NEXT_SYNC_KEY
 from user_service import exceptions
+from user_service.audit import identify_user
 from user_service.contrib.calendars import store, sync
 from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import (
@@ -19,6 +20,7 @@ from user_service.contrib.calendars.models import (
     CalendarKind,
     CalendarState,
     is_reservations_calendar,
+    may_have_sync_error,
 )
 from user_service.contrib.calendars.services import refresh_calendar
 from user_service.contrib.calendars.signals import reservations_outdated
@@ -55,6 +57,9 @@ def sync_calendar(claim: store.Claim) -> None:
     logger.info("Synced a calendar of the kind %s: %s", calendar.kind, synced.state)
     with suppress(exceptions.UnknownUser):  # deleted in the meantime
         store.change_calendar_if_current(claim.email, claim.name, synced.generation, lambda _: synced, claim)
+        if synced.sync_error and not calendar.sync_error:
+            message = "A calendar of the kind %s started failing for %s: %s"
+            logger.warning(message, calendar.kind, identify_user(user.id), synced.sync_error)
 
 
 def resume_abandoned_calendars(users: Iterable[User]) -> None:
@@ -66,6 +71,11 @@ def resume_abandoned_calendars(users: Iterable[User]) -> None:
                 is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
                 if is_connected and calendar.state == CalendarState.REFUSED and calendar.next_sync is None:
                     refresh_calendar(email, name)
+
+
+def index_failing_calendars(users: Iterable[User]) -> None:
+    """Index the calendars that started failing under releases up to 1.7, which do not maintain that index."""
+    store.index_failing_calendars([user.email for user in users if may_have_sync_error(user.sync_status)])
 
 
 def repair_sync_statuses(users: Iterable[User]) -> None:

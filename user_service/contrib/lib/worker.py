@@ -9,10 +9,12 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextlib import suppress
 
 from django.dispatch import Signal
 
 from common.api.exceptions import ServiceUnavailable
+from user_service.contrib.lib import heartbeat
 from user_service.store import users
 
 # How long to wait before polling an empty queue again.
@@ -31,6 +33,8 @@ periodic_tasks_due = Signal()
 # Sent so that apps can repair data of earlier releases: at startup, and again after SECOND_REPAIR_DELAY_SECONDS.
 # Each repair goes through all users, and sends the signal once for each batch. Argument: `page`, a list of users.
 repair_due = Signal()
+# Sent after the last batch of each repair.
+repair_finished = Signal()
 
 Job = Callable[[], None]
 
@@ -43,7 +47,7 @@ class Worker:
     Args:
         claim_job: Claims the next job that is due, or returns None.
         threads: The maximum number of concurrent jobs.
-        run_once: Exit when no job is due, and raise instead of waiting while Redis is down.
+        run_once: Exit when no job is due, send no heartbeat, and raise instead of waiting while Redis is down.
     """
 
     def __init__(self, claim_job: Callable[[], Job | None], *, threads: int, run_once: bool = False) -> None:
@@ -53,6 +57,7 @@ class Worker:
         self._stop = threading.Event()
         self._running: set[Future[None]] = set()
         self._next_periodic_run = 0.0
+        self._next_heartbeat = 0.0
         self._repair_times: list[float] = []
 
     def run(self) -> None:
@@ -107,6 +112,7 @@ class Worker:
             self._running.add(pool.submit(self._run_periodic_tasks))
 
     def _run_periodic_tasks(self) -> None:
+        self._send_heartbeat()
         if self._repair_times and time.monotonic() >= self._repair_times[0]:
             # Remove it first: a repair reads all users, so the next periodic run may start before it ends.
             repair_time = self._repair_times.pop(0)
@@ -117,8 +123,17 @@ class Worker:
                 raise
         periodic_tasks_due.send(Worker)
 
+    def _send_heartbeat(self) -> None:
+        """Send a heartbeat if one is due. This runs in the pool, so a worker whose threads all hang sends none."""
+        if not self._run_once and time.monotonic() >= self._next_heartbeat:
+            self._next_heartbeat = time.monotonic() + heartbeat.INTERVAL_SECONDS
+            with suppress(ServiceUnavailable):  # in a cluster, the tasks can go on without the node that has this key
+                heartbeat.record()
+
     def _repair_users(self) -> None:
         for page in users.iter_pages(REPAIR_PAGE_SIZE):
             if self._stop.is_set():
                 return
+            self._send_heartbeat()  # the repair may occupy the only thread for minutes
             repair_due.send(Worker, page=page)
+        repair_finished.send(Worker)

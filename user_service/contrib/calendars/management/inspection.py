@@ -1,4 +1,4 @@
-"""The calendars of a user and their busy times, for `show_user`."""
+"""The calendars of a user and their busy times, for `show_user` and `list_users`."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -8,7 +8,12 @@ from common.domain.intervals import Interval
 from common.domain.timezones import format_rfc3339, get_timezone
 from common.optional_apps import is_enabled
 from user_service.contrib.calendars import store
-from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, is_reservations_calendar
+from user_service.contrib.calendars.models import (
+    RESERVATIONS_CALENDAR,
+    Calendar,
+    is_reservations_calendar,
+    may_have_sync_error,
+)
 from user_service.management.inspection import EMPTY_CELL, Section, format_interval, serialize_interval
 from user_service.models import User
 
@@ -21,6 +26,19 @@ def build_sections(user: User, window: Interval) -> list[Section]:
         calendars = [calendar for calendar in calendars if not is_reservations_calendar(calendar)]
     tz = get_timezone(user.timezone)
     return [_build_states(calendars, tz), _build_busy_times(calendars, window, tz)]
+
+
+def get_failing_calendars(user: User) -> list[dict[str, Any]]:
+    """Return the state and the `error` of each calendar whose last sync failed. Most users need no read from Redis."""
+    if not may_have_sync_error(user.sync_status):
+        return []
+    tz = get_timezone(user.timezone)
+    return [
+        {**_serialize_calendar(calendar, tz), "error": calendar.sync_error}
+        for _, _, calendars in store.iter_user_calendars([user.email])  # empty if the user has just been deleted
+        for calendar in calendars.values()
+        if calendar.sync_error
+    ]
 
 
 def _build_states(calendars: Sequence[Calendar], tz: ZoneInfo) -> Section:
