@@ -92,11 +92,12 @@ def test_events_with_calendars(serve):
         send("PUT", f"{url}/bookings/1", BOOKING, status=404)
 
 
-def test_bookings_without_notifications(serve):
+def test_bookings_without_notifications(serve, tmp_path):
     with serve("calendars,events,bookings") as url:
         send("PUT", f"{url}/bookings/1", BOOKING, status=201)
         rejected = send("PUT", f"{url}/bookings/2", BOOKING | {"invite": ["guest@example.org"]}, status=400)
         assert [error["code"] for error in rejected.json()["errors"]] == ["no_mail"]
+        assert "recipients" not in json.loads(run_command(tmp_path, "show_event", "1", "--json"))
 
 
 def test_notifications_without_bookings(serve):
