@@ -204,6 +204,16 @@ def test_export_and_import_give_no_access_to_the_next_owner_of_an_email(
     assert users.get(CYD).sharing.emails == (ROOT,)
 
 
+def test_export_of_a_user_with_calendars_omits_deleted_users(team: Team) -> None:
+    team.send("PUT", f"/users/{CYD}/calendars/home", {"kind": "busy", "intervals": [at(16)]})
+
+    delete_by_request(team)
+
+    exported = call("export_users").out
+    assert CYD in exported
+    assert BOB not in exported
+
+
 @pytest.mark.extended
 @both_ways
 def test_deletion_that_is_killed_at_any_step_is_completed_by_repeating_it(

@@ -400,6 +400,19 @@ def test_invalid_list_queries_are_rejected(api_request: Any, book: Any, query: s
     assert message in rejected.json()["detail"]
 
 
+def test_bookings_that_only_touch_the_window_are_not_listed(api_request: Any, book: Any) -> None:
+    book("before", hour(9), ANN)
+    book("inside", hour(10), ANN)
+    book("after", hour(11), ANN)
+    book("series", hour(9), BEN, repeat="weekly", until="2030-01-14")
+
+    pages = list_bookings(api_request, f"attendees={ANN}&limit=1&start=2030-01-07T10:00Z&end=2030-01-07T11:00Z")
+    [[series]] = list_bookings(api_request, f"attendees={BEN}&start=2030-01-07T10:00Z")
+
+    assert [[booking["id"] for booking in page] for page in pages] == [["inside"]]
+    assert [meeting["start"] for meeting in series["meetings"]] == ["2030-01-14T09:00:00Z"]
+
+
 def test_past_booking_stays_listed_but_is_not_busy_time(api_request: Any, book: Any) -> None:
     now = datetime.now(UTC).replace(microsecond=0)
     times = [

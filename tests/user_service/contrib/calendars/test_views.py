@@ -450,6 +450,31 @@ def test_result_for_a_replaced_calendar_is_dropped(client: APIClient, ann: dict[
     assert busy(client) == [interval(4, 5)]
 
 
+def test_new_time_zone_cancels_a_running_sync(client: APIClient, ann: dict[str, Any]) -> None:
+    put(client, WORK, calendar(event(0, 1)))
+    claim = store.claim_due(int(time.time()) + 60, 60, "in the old time zone")
+    assert claim is not None
+
+    client.patch("/users/ann@example.org", {"timezone": "Asia/Tokyo"}, format="json")
+
+    store.change_calendar(claim.email, "work", lambda user, before: replace(before, next_sync=None), claim)
+    assert store.claim_due(int(time.time()), 60, "in the new time zone") is not None
+
+
+@pytest.mark.usefixtures("calendar_keys")
+@pytest.mark.parametrize("kind", ["busy", "feed"])
+def test_changing_an_option_keeps_the_busy_times(client: APIClient, ann: dict[str, Any], kind: str) -> None:
+    """No worker runs, so nothing connects to the feed. It has the busy times of the calendar that it has replaced."""
+    put(client, WORK, {"kind": "busy", "intervals": [interval(0, 1)]})
+    if kind == "feed":
+        put(client, WORK, {"kind": "feed", "url": "https://calendar.example.org/work.ics"})
+
+    response = put(client, WORK, client.get(WORK).json() | {"tentative": "free"})
+
+    assert (response.json()["kind"], response.json()["tentative"]) == (kind, "free")
+    assert busy(client) == [interval(0, 1)]
+
+
 def patch_zone(zone: str, file: Path) -> None:
     assert APIClient().patch("/users/ann@example.org", {"timezone": zone}, format="json").status_code == 200
 
