@@ -187,8 +187,10 @@ def _is_valid_for(token: Token, user: User | None) -> bool:
         return user is not None and user.id == token.user_id
     if user is None:
         return True  # the caller has yet to sign up
-    if user.accounts and not token.account:
-        return False  # the session is from release 1.4 or earlier, which admitted any account with this email
+    if user.accounts and token.account not in user.accounts:
+        # The user has moved to an email with which someone else had logged in, or the session is from release 1.4 or
+        # earlier, which admitted any account with this email.
+        return False
     if user.id == token.user_id:
         return True
     # The provider verified the email when the session started, so the session is valid for a user who existed then.

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from common.clock import current_minute
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.crypto import decrypt, encrypt
 from user_service.contrib.calendars.fields import MAX_OWNER_EMAILS
@@ -39,7 +40,10 @@ def copy_calendars(old_user: User, new_user: User) -> None:
 
 
 def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
-    """Return the calendar with its secrets encrypted for `new_user`, and the old email added to `owner`."""
+    """Return the calendar with its secrets encrypted for `new_user`, and the old email added to `owner`.
+
+    It is due at once, because a sync that was queued or running under the old email is dropped.
+    """
 
     def reencrypt(ciphertext: str) -> str:
         try:
@@ -52,6 +56,8 @@ def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Cale
 
     if calendar.secret:
         calendar = replace(calendar, secret=reencrypt(calendar.secret))
+    if calendar.next_sync is not None:
+        calendar = replace(calendar, next_sync=current_minute())
     sync_state = calendar.sync_state
     if sync_state.encrypted_names:
         encrypted_names = reencrypt(sync_state.encrypted_names)

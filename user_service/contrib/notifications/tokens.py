@@ -65,9 +65,19 @@ def parse_unsubscribe_token(event_id: str, token: str) -> str:
     return str(email)
 
 
+def get_creation_time(token: str) -> int:
+    """Return when a valid token was made, in seconds since the epoch."""
+    return get_fernet().extract_timestamp(_pad(token))
+
+
 def strip_padding(token: str) -> str:
     """Return the token for a link. It ends in a letter or a digit, because email clients cut off other characters."""
     return token.rstrip("=")
+
+
+def _pad(token: str) -> str:
+    token = strip_padding(token)
+    return token + "=" * (-len(token) % 4)
 
 
 def _encrypt(scope: str, *values: str | int) -> str:
@@ -79,10 +89,8 @@ def _encrypt(scope: str, *values: str | int) -> str:
 
 
 def _decrypt(scope: str, token: str) -> list[Any]:
-    token = strip_padding(token)
-    token += "=" * (-len(token) % 4)
     try:
-        token_scope, *values = orjson.loads(get_fernet().decrypt(token))
+        token_scope, *values = orjson.loads(get_fernet().decrypt(_pad(token)))
     except (InvalidToken, ValueError):
         raise UnknownEvent from None
     if token_scope != scope:

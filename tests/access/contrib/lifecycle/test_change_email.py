@@ -1,16 +1,21 @@
 """The command change_email."""
 
 import json
+import time
+from dataclasses import replace
 from itertools import count
 from typing import Any
 
 import pytest
 from cryptography.fernet import Fernet
 
+from common.clock import current_minute
+from common.domain.timezones import DAY_MINUTES
 from tests.access.contrib.lifecycle.team import (
     BOB_NAME,
     CYD,
     ROBERT,
+    ROOM,
     Team,
     decrypt_calendar,
     log_in_at_provider,
@@ -19,7 +24,14 @@ from tests.access.contrib.lifecycle.team import (
 from tests.support.access import ANN, BOB, ROOT
 from tests.support.commands import call
 from tests.support.crashes import Primaries, run_until_write
-from user_service.store import keys, users
+from user_service.access.services.tokens import start_session
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.notifications.emails import build_personal_url
+from user_service.contrib.notifications.services import subscriptions
+from user_service.contrib.notifications.tokens import Subscription
+from user_service.contrib.openid.backends import authenticate_claims
+from user_service.contrib.openid.models import Claims
+from user_service.store import keys, tokens, users
 
 
 def change_email() -> None:
@@ -77,6 +89,92 @@ def test_nothing_is_sent_and_later_changes_go_to_the_new_address(team: Team, rec
     team.send("DELETE", team.api_booking)
 
     assert [email[:2] for email in receive_emails()] == [(ROBERT, "Canceled: Interview")]
+
+
+def get_personal_link(path: str, email: str) -> str:
+    """Return the link in an invitation that is sent now."""
+    event_id = path.rpartition("/")[2]
+    return build_personal_url(event_id, f"/event/{event_id}", email)
+
+
+def test_link_in_an_earlier_invitation_unsubscribes_and_declines(team: Team, client: Any, receive_emails: Any) -> None:
+    link = get_personal_link(team.by_ann, BOB)
+    change_email()
+    assert call("change_email", ROBERT, "rob@example.org").code == 0
+
+    assert "rob@example.org" in client.post(link, {"List-Unsubscribe": "One-Click"}).text
+    team.send("PATCH", team.by_ann, {"place": "Here"}, team.ann)
+    assert "rob@example.org" not in [recipient for recipient, _, _ in receive_emails()]
+
+    assert client.post(link, {"remove": BOB_NAME}).status_code == 200
+    assert team.names(team.by_ann) == ["Ann", "Room"]
+
+
+def test_link_of_someone_who_had_unsubscribed_still_declines(team: Team, client: Any) -> None:
+    link = get_personal_link(team.by_ann, BOB)
+    client.post(link, {"List-Unsubscribe": "One-Click"})
+    change_email()
+
+    assert client.post(link, {"remove": BOB_NAME}).status_code == 200
+    assert team.names(team.by_ann) == ["Ann", "Room"]
+
+
+def test_links_of_two_owners_of_an_address_each_act_for_their_owner(team: Team, client: Any, time_machine: Any) -> None:
+    bobs_link = get_personal_link(team.by_ann, BOB)
+    change_email()
+    assert call("change_email", ROOM, BOB).code == 0
+    time_machine.shift(2)
+    rooms_link = get_personal_link(team.by_ann, BOB)
+
+    for link, other_name in ((bobs_link, "Room"), (rooms_link, BOB_NAME)):
+        client.post(link, {"remove": other_name})
+        assert other_name in team.names(team.by_ann)
+    client.post(rooms_link, {"remove": "Room"})
+    assert team.names(team.by_ann) == ["Ann", BOB_NAME]
+
+
+def test_deletion_after_a_change_leaves_neither_address(team: Team, primaries: Primaries) -> None:
+    change_email()
+
+    assert call("delete_user", ROBERT, "--yes").code == 0
+
+    assert primaries.find(BOB) == primaries.find(ROBERT) == primaries.find(BOB_NAME) == []
+
+
+def test_organizer_is_told_of_enough_responses_at_the_new_address(team: Team, receive_emails: Any) -> None:
+    subscription = Subscription(BOB, participant_digest="", response_count=1, language="en")
+    subscriptions.subscribe(team.only_organized.rpartition("/")[2], subscription)
+    change_email()
+
+    team.send("PUT", f"{team.only_organized}/people/Cyd", {"intervals": []})
+
+    assert [recipient for recipient, _, _ in receive_emails()] == [ROBERT]
+
+
+@pytest.mark.parametrize("is_slow", [False, True])
+def test_session_of_a_stranger_with_the_new_address_does_not_become_the_user(
+    team: Team, api_request: Any, is_slow: bool
+) -> None:
+    """A slow login is verified before the change, and gets its session afterwards."""
+    stranger = authenticate_claims(Claims("a stranger", f"aaaaaaaa-{'1' * 24}", ROBERT, frozenset(), "-"))
+    session = start_session(stranger)
+
+    change_email()
+
+    if is_slow:
+        session = start_session(stranger)
+    else:
+        assert tokens.get_all(ROBERT) == []
+    assert api_request("GET", f"/users/{ROBERT}", session.secret).status_code == 401
+
+
+def test_calendars_are_synced_at_once_under_the_new_address(team: Team) -> None:
+    tomorrow = current_minute() + DAY_MINUTES
+    calendar_store.change_calendar(BOB, "work", lambda user, calendar: replace(calendar, next_sync=tomorrow))
+
+    change_email()
+
+    assert calendar_store.claim_due(int(time.time()), 60, "a worker") == (ROBERT, "work", "a worker")
 
 
 def test_entry_for_an_earlier_owner_of_the_old_email_gives_no_access(

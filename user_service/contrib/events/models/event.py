@@ -72,6 +72,20 @@ class PastSchedule(NamedTuple):
     slots: tuple[Slot, ...]
 
 
+class FormerEmail(NamedTuple):
+    """An address that `change_email` has replaced, and to which earlier invitations went. Stored as a JSON array.
+
+    Attributes:
+        digest: The digest of that address.
+        current_email: The user's email now.
+        replaced_at: In seconds since the epoch. Later emails to that address are for its next owner.
+    """
+
+    digest: str
+    current_email: str
+    replaced_at: int
+
+
 @lru_cache(maxsize=256)  # a request expands the same event once for each participant
 def _expand_series(slot: Slot, series: Series | None, timezone: str, all_day_date: date | None) -> Mapping[date, Slot]:
     tz = timezones.get_timezone(timezone)
@@ -114,6 +128,7 @@ _EVENT_KEYS = {
     "description": "description",
     "reply_to": "reply_to",
     "shown_in": "invitation_timezone",
+    "former_emails": "former_emails",
 }
 
 
@@ -166,6 +181,7 @@ class Event(EventFields):
         declined_participants: The records of those participants, so that they can return. Earlier releases stored
             only the names.
         deleted_attendee_count: How many users were deleted while they had an upcoming meeting of this event.
+        former_emails: Oldest first. They keep the links in earlier invitations working.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -189,6 +205,7 @@ class Event(EventFields):
     past_schedules: tuple[PastSchedule, ...] = ()
     deleted_attendee_count: int = 0
     declined_participants: tuple[Participant, ...] = ()
+    former_emails: tuple[FormerEmail, ...] = ()
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -198,6 +215,7 @@ class Event(EventFields):
         # orjson does not serialize named tuples.
         data["series"] = tuple(self.series) if self.series else None
         data["earlier"] = tuple(tuple(schedule) for schedule in self.past_schedules)
+        data["former_emails"] = tuple(map(tuple, self.former_emails))
         data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in self.declined_participants)
         non_empty = {key: value for key, value in data.items() if value not in (None, (), {})}
         return orjson.dumps(self.unknown_fields | non_empty)
@@ -219,6 +237,7 @@ class Event(EventFields):
         values["declined_participants"] = tuple(
             Participant.decode(orjson.dumps(stored)) for stored in values.get("declined_participants", ())
         )
+        values["former_emails"] = tuple(map(FormerEmail._make, values.get("former_emails", ())))
         if "series" in values:
             repeat, until, skipped = values["series"]
             values["series"] = Series(repeat, date.fromisoformat(until), tuple(map(date.fromisoformat, skipped)))

@@ -5,6 +5,7 @@ next one needs those reservations to find the user's events. They are deleted la
 """
 
 import re
+import time
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -17,8 +18,8 @@ from django.utils.translation import gettext, override
 from common.domain.intervals import FOREVER
 from user_service.contrib.events import store
 from user_service.contrib.events.formatting import format_truncated_list
-from user_service.contrib.events.identifiers import REVOKED_KEY, normalize_name
-from user_service.contrib.events.models import Event, EventAggregate, EventKind, Participant
+from user_service.contrib.events.identifiers import REVOKED_KEY, hash_key, normalize_name
+from user_service.contrib.events.models import Event, EventAggregate, EventKind, FormerEmail, Participant
 from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations_now
 from user_service.contrib.events.signals import event_users_changing
 from user_service.models import User
@@ -81,6 +82,15 @@ def change_email_in_all_events(old_user: User, new_email: str, track: ProgressTr
             sync_reservations_now(event_id)
 
 
+def get_current_email(event: Event, email: str, sent_at: int) -> str:
+    """Return the present address of whoever had `email` at `sent_at`, which is in seconds since the epoch."""
+    digest = hash_key(email)
+    for former in event.former_emails:
+        if former.digest == digest and sent_at <= former.replaced_at:
+            return former.current_email
+    return email
+
+
 def _find_events(values: Collection[str], track: ProgressTracker) -> Iterator[str]:
     """Yield the ids of the events that contain one of these emails or user ids."""
 
@@ -135,15 +145,22 @@ def _change_email(user: User, new_email: str, aggregate: EventAggregate) -> tupl
     # this user, and is replaced. In other events it can be anyone, so the old name stays.
     can_rename = is_named_by_email and (namesake is None or aggregate.event.kind is EventKind.API_BOOKING)
     change = UserChange(emails={user.email: new_email}, names={user.email: new_email} if can_rename else {})
+    old_digest = hash_key(user.email)
 
     def edit(participant: Participant) -> Participant | None:
         if can_rename and participant is namesake:
             return None
+        if participant.unsubscribed_digest == old_digest:
+            participant = replace(participant, unsubscribed_digest=hash_key(new_email))
         if not is_this_user(participant):
             return participant
         return replace(participant, email=new_email, name=new_email if can_rename else participant.name)
 
-    return _apply_change(aggregate, change, edit)
+    changed, change = _apply_change(aggregate, change, edit)
+    if changed == aggregate:
+        return aggregate, change
+    former_emails = (*changed.event.former_emails, FormerEmail(old_digest, new_email, int(time.time())))
+    return changed.with_event(replace(changed.event, former_emails=former_emails)), change
 
 
 def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
@@ -220,6 +237,11 @@ def _apply_change(
         required_names=tuple(sorted(new_names[name] for name in event.required_names if name in new_names)),
         subscribers=_replace_keys(event.subscribers, change.emails),
         response_thresholds=_replace_keys(event.response_thresholds, change.emails),
+        former_emails=tuple(
+            former._replace(current_email=email)
+            for former in event.former_emails
+            if (email := change.emails.get(former.current_email, former.current_email))
+        ),
         withdrawn_names=tuple(_replace_keys(dict.fromkeys(event.withdrawn_names), change.names)),
         declined_participants=tuple(filter(None, map(update, event.declined_participants))),
     )

@@ -16,6 +16,7 @@ from user_service.contrib.events.exceptions import TooManyParticipants, UnknownP
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Participant
+from user_service.contrib.events.services.users import get_current_email
 from user_service.contrib.notifications import emails, store, tokens
 from user_service.contrib.notifications.models import Notification
 from user_service.contrib.notifications.tokens import Subscription
@@ -71,6 +72,21 @@ def subscribe(event_id: str, subscription: Subscription) -> None:
     """
     add_subscriber = _subscribe_participant if subscription.participant_digest else _subscribe_organizer
     event_store.update(event_id, lambda aggregate: add_subscriber(aggregate, subscription))
+
+
+def get_link_recipient(event_id: str, token: str) -> str:
+    """Return the address of whoever was sent this personal link, also after `change_email`. Raises UnknownEvent."""
+    email = tokens.parse_unsubscribe_token(event_id, token)
+    return get_current_email(event_store.get(event_id).event, email, tokens.get_creation_time(token))
+
+
+def unsubscribe_by_link(event_id: str, token: str) -> str:
+    """Unsubscribe the recipient of a personal link, and return their address. Raises UnknownEvent."""
+    unsubscribed = ""
+    while (email := get_link_recipient(event_id, token)) != unsubscribed:  # `change_email` may run at the same time
+        unsubscribe(event_id, email)
+        unsubscribed = email
+    return email
 
 
 def unsubscribe(event_id: str, email: str) -> None:

@@ -40,7 +40,7 @@ class SubscriptionView(ConfirmView):
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Ask for confirmation only, because virus scanners open the links in emails too."""
         if "stop" in request.GET:
-            return render_attendance(request, event_id, tokens.parse_unsubscribe_token(event_id, request.GET["stop"]))
+            return render_attendance(request, event_id, subscriptions.get_link_recipient(event_id, request.GET["stop"]))
         if "token" in request.GET:
             email = tokens.parse_recipient(event_id, request.GET["token"])
             confirmation = Confirmation(
@@ -55,10 +55,10 @@ class SubscriptionView(ConfirmView):
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         if "stop" in request.GET:
-            email = tokens.parse_unsubscribe_token(event_id, request.GET["stop"])
+            token = request.GET["stop"]
             if any(request.POST.get(action) for action in ATTENDANCE_ACTIONS):
-                return update_attendance(request, event_id, email)
-            subscriptions.unsubscribe(event_id, email)
+                return update_attendance(request, event_id, subscriptions.get_link_recipient(event_id, token))
+            email = subscriptions.unsubscribe_by_link(event_id, token)
             return self._render_message(gettext("No more mail about this event"), format_unsubscribe_text(email))
         if "token" in request.GET:
             return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
