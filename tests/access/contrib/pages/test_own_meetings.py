@@ -182,3 +182,20 @@ def test_editing_a_booking_saves_only_the_edited_field(ann: str, bob: str) -> No
     assert all(text in page.text for text in ("<b>Saved.</b>", "<bdi>Review</bdi>", "<bdi>Room 5</bdi>"))
     assert "<b>Saved.</b>" not in phone.get(path).text
     assert 'name="delete"' not in older_page.text
+
+
+def test_saving_an_absence_names_the_meetings_in_it(ann: str, bob: str, root: str) -> None:
+    series = book(browse(ann), "Sync", 7, repeat="weekly", until="2030-02-04")
+    book(browse(ann), "Review", 14, start="2030-01-14T10:00:00Z", end="2030-01-14T11:00:00Z")
+    url, browser = f"/week/{BOB}/dates", browse(bob)
+    assert 'id="missed"' not in browser.get(url).text
+
+    def save(**fields: str) -> list[str]:
+        page = browser.post(url, read_form(browser.get(url)) | fields, follow=True)
+        notice = page.text.partition('id="missed"')[2].partition("</div>")[0]
+        return [re.sub("<.*?>", "", row) for row in re.findall("<li>(.*?)</li>", notice)]
+
+    assert save(first="2030-01-14", choice="times", times="10:00-12:00") == ["Sync · Mon 14 Jan, 09:00 to 10:00"]
+    assert save(first="2030-01-20", last="2030-01-22") == ["Sync · Mon 14 Jan and Mon 21 Jan"]
+    assert f'href="{series}"' in browser.get(url).text
+    assert series not in browse(root).get(url).text

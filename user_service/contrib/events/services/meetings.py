@@ -6,7 +6,8 @@ from typing import NamedTuple
 from django.utils import timezone
 
 from common.clock import current_minute
-from common.domain.intervals import FOREVER
+from common.domain import timezones, week
+from common.domain.intervals import FOREVER, compute_available, subtract
 from common.domain.timezones import to_epoch_minutes
 from common.domain.yielding import yield_often
 from user_service.access.models import Caller, Scope
@@ -66,6 +67,24 @@ def get_meeting_page(user: User, start: int, end: int, after: str, limit: int | 
             if slots:
                 page.append(PositionedMeeting(key, UserMeeting(aggregate, slots)))
     return page
+
+
+def get_meetings_during_overrides(user: User) -> list[UserMeeting]:
+    """Return the upcoming meetings that the user attends although an override says that they are not free."""
+    if not user.overrides:
+        return []
+    tz = timezones.get_timezone(user.timezone)
+    every_day = [week.ALL_DAY] * len(week.DAYS)  # so that only the overrides restrict the time
+
+    def is_free(slot: Slot) -> bool:
+        return not subtract([slot], compute_available(tz, *slot, every_day, user.overrides))
+
+    _, end = timezones.get_day_bounds(max(user.overrides), tz)
+    return [
+        UserMeeting(aggregate, missed)
+        for aggregate, slots in get_user_meetings(user, current_minute(), end)
+        if (missed := [slot for slot in slots if not is_free(slot)])
+    ]
 
 
 def get_logged_in_user(caller: Caller | None) -> User | None:

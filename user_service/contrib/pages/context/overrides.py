@@ -6,10 +6,14 @@ from itertools import groupby
 
 from django.utils.translation import gettext
 
-from common.web.formatting import format_day
-from user_service.contrib.events.formatting import format_day_hours
+from common.domain import timezones
+from common.domain.timezones import to_local
+from common.web.formatting import format_day, format_slot
+from user_service.contrib.events.formatting import format_day_hours, format_truncated_list
+from user_service.contrib.events.services.meetings import get_meetings_during_overrides
+from user_service.contrib.pages.context.start import EventRow, get_page_path
 from user_service.contrib.pages.forms.overrides import AVAILABILITY_CHOICES, AWAY
-from user_service.models import Overrides, group_consecutive_dates
+from user_service.models import Overrides, User, group_consecutive_dates
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -44,3 +48,17 @@ def build_override_ranges(overrides: Overrides) -> list[OverrideRange]:
                 )
             )
     return ranges
+
+
+def build_missed_meeting_rows(user: User, *, with_links: bool) -> list[EventRow]:
+    """Return a row for each meeting during the user's overrides. A link is a credential, so only the user gets it."""
+    tz = timezones.get_timezone(user.timezone)
+    rows = []
+    for aggregate, slots in get_meetings_during_overrides(user):
+        if len(slots) == 1:
+            when = format_slot(slots[0], tz)
+        else:
+            when = format_truncated_list([format_day(to_local(start, tz)) for start, _ in slots])
+        path = get_page_path(aggregate.event) if with_links else ""
+        rows.append(EventRow(title=aggregate.event.title, when=when, path=path))
+    return rows

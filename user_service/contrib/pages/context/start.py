@@ -60,6 +60,11 @@ def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str
     }
 
 
+def get_page_path(event: Event) -> str:
+    """Return the path of the event's page, or "" for an API booking, which has none."""
+    return "" if event.id.startswith(BOOKING_ID_PREFIX) else event_path(event.id)
+
+
 def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list[EventRow]:
     rows = []
     for aggregate, slots in get_user_meetings(user, to_epoch_minutes(now), limit=MAX_UPCOMING_MEETINGS + 1):
@@ -74,7 +79,7 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
                 title=event.title,
                 when=format_slot(slots[0], tz),
                 day=to_local(start, tz).date(),
-                path="" if event.id.startswith(BOOKING_ID_PREFIX) else event_path(event.id),
+                path=get_page_path(event),
                 repeat_label=str(_REPEAT_LABELS[event.series.repeat]) if event.series else "",
             )
         )

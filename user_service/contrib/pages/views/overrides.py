@@ -8,7 +8,8 @@ from django.utils import timezone
 
 from common.domain import timezones
 from common.web.views import PageView
-from user_service.contrib.pages.context.overrides import build_override_ranges
+from user_service.access.permissions import get_caller
+from user_service.contrib.pages.context.overrides import build_missed_meeting_rows, build_override_ranges
 from user_service.contrib.pages.context.week import build_navigation_context
 from user_service.contrib.pages.forms.overrides import OverridesForm, RemoveOverridesForm, SetOverridesForm
 from user_service.contrib.pages.paths import overrides_path
@@ -51,6 +52,7 @@ class OverridesPageView(PageView):
             context.update(
                 timezone=user.timezone,
                 version=overrides_etag(user),
+                missed_meetings=build_missed_meeting_rows(user, with_links=get_caller(self.request).is_self(email)),
                 upcoming_ranges=[date_range for date_range in ranges if date_range.last >= today],
                 past_ranges=[date_range for date_range in ranges if date_range.last < today],
             )
