@@ -21,13 +21,14 @@ class EventsConfig(AppConfig):
     def ready(self) -> None:
         register_converter(EventConverter, "event")
         from user_service.contrib.calendars.signals import reservations_outdated  # noqa: PLC0415
-        from user_service.contrib.events import receivers, tasks  # noqa: PLC0415  needs the settings
+        from user_service.contrib.events import tasks  # noqa: PLC0415  needs the settings
+        from user_service.contrib.events.services import users  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
-        signals.user_deleting.connect(receivers.remove_from_meetings)
-        signals.deletion_scan_requested.connect(receivers.remove_from_all_events)
-        signals.email_changing.connect(receivers.change_email_in_meetings)
-        signals.email_change_scan_requested.connect(receivers.change_email_in_all_events)
+        signals.user_deleting.connect(users.remove_from_meetings)
+        signals.deletion_scan_requested.connect(users.remove_from_all_events)
+        signals.email_changing.connect(users.change_email_in_meetings)
+        signals.email_change_scan_requested.connect(users.change_email_in_all_events)
         reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_due.connect(tasks.release_orphaned_reservations)

@@ -15,15 +15,15 @@ class NotificationsConfig(AppConfig):
     name = "user_service.contrib.notifications"
 
     def ready(self) -> None:
-        from user_service.contrib.notifications import receivers  # noqa: PLC0415  needs the app registry
         from user_service.contrib.notifications.management import inspection  # noqa: PLC0415  needs the app registry
+        from user_service.contrib.notifications.services import users  # noqa: PLC0415  needs the app registry
 
         register(check_sender)
         # Connect these even without MAIL_URL. Delivery logs still exist if it was set earlier, or is only set for
         # the worker.
-        event_users_changing.connect(receivers.build_log_transaction)
-        signals.deletion_scan_requested.connect(receivers.remove_from_all_logs)
-        signals.email_change_scan_requested.connect(receivers.change_email_in_all_logs)
+        event_users_changing.connect(users.build_log_transaction)
+        signals.deletion_scan_requested.connect(users.remove_from_all_logs)
+        signals.email_change_scan_requested.connect(users.change_email_in_all_logs)
         event_sections_requested.connect(inspection.build_recipient_section)
         resend_requested.connect(inspection.resend_invitation)
         if not settings.MAIL_URL:

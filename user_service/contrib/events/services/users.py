@@ -1,7 +1,8 @@
 """Remove deleted users from events, and update the emails of users in events.
 
-These functions do not release the reservations of a deleted user or of an old email. If an attempt is interrupted, the
-next one needs those reservations to find the user's events. They are deleted later, together with the user.
+The functions with `**kwargs` are receivers of `user_service.signals`. They do not release the reservations of a deleted
+user or of an old email. If an attempt is interrupted, the next one needs those reservations to find the user's events.
+They are deleted later, together with the user.
 """
 
 import re
@@ -9,7 +10,7 @@ import time
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from django.conf import settings
 from django.utils import timezone
@@ -19,6 +20,7 @@ from common.domain.intervals import FOREVER
 from user_service.contrib.events import store
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import REVOKED_KEY, hash_key, normalize_name
+from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, EventKind, FormerEmail, Participant
 from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations_now
 from user_service.contrib.events.signals import event_users_changing
@@ -47,14 +49,16 @@ class UserChange:
     titles: Mapping[str, str] = field(default_factory=dict)
 
 
-def remove_from_meetings(user: User) -> None:
+def remove_from_meetings(*, user: User, **kwargs: Any) -> None:
     """Remove a user from all events in which they have a reservation."""
     for event_id in get_reserved_events([user.email], 0, FOREVER):
         _update_event(event_id, partial(_remove_users, {user.email: user}))
 
 
-def remove_from_all_events(users: DeletedUsers, track: ProgressTracker) -> Iterator[tuple[User, Event]]:
-    """Remove users from all events. Yield each event that continues without its organizer, and that organizer."""
+def remove_from_all_events(
+    *, users: DeletedUsers, track: ProgressTracker, report: Callable[[str, str], None], **kwargs: Any
+) -> None:
+    """Remove users from all events. Report each event that continues without its organizer."""
     users_by_id = {user.id: user for user in users.values() if user and user.id}
     for event_id in _find_events([*users, *users_by_id], track):
         aggregate = _update_event(event_id, partial(_remove_users, users))
@@ -63,21 +67,21 @@ def remove_from_all_events(users: DeletedUsers, track: ProgressTracker) -> Itera
         event = aggregate.event
         organizer = users_by_id.get(event.creator_id or "")
         if organizer and (event.slot is None or event.upcoming_meetings(timezone.now())):
-            yield organizer, event
+            report(organizer.email, build_event_url(event))
 
 
-def change_email_in_meetings(old_user: User, new_email: str) -> None:
+def change_email_in_meetings(*, old_user: User, new_user: User, **kwargs: Any) -> None:
     """Change a user's email in all events in which they have a reservation."""
-    for event_id in get_reserved_events([old_user.email, new_email], 0, FOREVER):
-        _update_event(event_id, partial(_change_email, old_user, new_email))
+    for event_id in get_reserved_events([old_user.email, new_user.email], 0, FOREVER):
+        _update_event(event_id, partial(_change_email, old_user, new_user.email))
         # The reservations under the new email are a copy, which can lack a change that preceded the lock.
-        sync_reservations_now(event_id, [new_email])
+        sync_reservations_now(event_id, [new_user.email])
 
 
-def change_email_in_all_events(old_user: User, new_email: str, track: ProgressTracker) -> None:
+def change_email_in_all_events(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
     """Change a user's email in all events."""
     for event_id in _find_events([old_user.email], track):
-        aggregate = _update_event(event_id, partial(_change_email, old_user, new_email))
+        aggregate = _update_event(event_id, partial(_change_email, old_user, new_user.email))
         if aggregate and aggregate.event.slot:
             sync_reservations_now(event_id)
 

@@ -8,22 +8,32 @@ import re
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
-from user_service.contrib.events.services.users import UserChange
+from user_service.contrib.events.services.users import DeletedUsers, UserChange
 from user_service.contrib.notifications import log_editing
 from user_service.contrib.notifications.models import Notification, NotificationKey, NotificationKind
+from user_service.models import User
 from user_service.signals import ProgressTracker
 from user_service.store.connection import Transaction
 
 _KINDS_WITH_NAME = (NotificationKind.WITHDRAWAL, NotificationKind.NEW_DATES)
 
 
-def build_log_transaction(event_id: str, change: UserChange) -> Transaction:
+def build_log_transaction(*, event_id: str, change: UserChange, **kwargs: Any) -> Transaction:
     """Return the transaction that applies a change to the delivery log of an event."""
     return log_editing.build_transaction(event_id, partial(_apply, change))
 
 
-def change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) -> None:
+def remove_from_all_logs(*, users: DeletedUsers, track: ProgressTracker, **kwargs: Any) -> None:
+    _change_all_logs(dict.fromkeys(users), track)
+
+
+def change_email_in_all_logs(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
+    _change_all_logs({old_user.email: new_user.email}, track)
+
+
+def _change_all_logs(emails: Mapping[str, str | None], track: ProgressTracker) -> None:
     """Replace recipients in all delivery logs, or remove those whose new email is None.
 
     Scanning the events is not enough: a log can outlive its event, and can name recipients that the event has lost.
