@@ -19,11 +19,29 @@ def weekday_ordinal(day: date) -> int:
 def iter_series_dates(first: date, last: date, frequency: str) -> Iterator[date]:
     """Yield the dates from `first` to `last` inclusive. MONTHLY repeats a weekday, such as the second Tuesday."""
     ordinal = weekday_ordinal(first)
-    step = 2 * _DAYS_PER_WEEK if frequency == FORTNIGHTLY else _DAYS_PER_WEEK
-    for days in range(0, (last - first) // DAY + 1, step):
+    for days in range(0, (last - first) // DAY + 1, _get_step(frequency)):
         day = first + days * DAY
         if frequency != MONTHLY or weekday_ordinal(day) == ordinal:
             yield day
+
+
+def is_series_date(day: date, first: date, frequency: str) -> bool:
+    """Return whether the series of `first` would include `day`, if it had no first and no last date."""
+    is_in_step = (day - first).days % _get_step(frequency) == 0
+    return is_in_step and (frequency != MONTHLY or weekday_ordinal(day) == weekday_ordinal(first))
+
+
+def get_period(day: date, first: date, frequency: str) -> tuple[date, date]:
+    """Return the start and the exclusive end of the week, fortnight or month of `day`.
+
+    Weeks start on Monday, and fortnights are counted from the week of `first`.
+    """
+    if frequency == MONTHLY:
+        start = day.replace(day=1)
+        return start, (start + 31 * DAY).replace(day=1)
+    first_monday = first - first.weekday() * DAY
+    start = day - (day - first_monday).days % _get_step(frequency) * DAY
+    return start, start + _get_step(frequency) * DAY
 
 
 def iter_series_starts(first: int, last: date, frequency: str, tz: ZoneInfo) -> Iterator[int]:
@@ -34,3 +52,8 @@ def iter_series_starts(first: int, last: date, frequency: str, tz: ZoneInfo) -> 
         start = first if local_start == first_local_start else from_local(local_start, tz)
         if to_local(start, tz) == local_start:
             yield start
+
+
+def _get_step(frequency: str) -> int:
+    """Return the days between two dates that may belong to a series."""
+    return 2 * _DAYS_PER_WEEK if frequency == FORTNIGHTLY else _DAYS_PER_WEEK

@@ -36,9 +36,10 @@ from user_service.contrib.events.models import (
     Participant,
     Slot,
 )
+from user_service.contrib.events.models.changes import IfBusy, get_gains_or_all
 from user_service.contrib.events.permissions import Precondition, no_precondition
 from user_service.contrib.events.services.availability import exclude_reservations
-from user_service.contrib.events.services.conflicts import ParticipantsByName, update_if_free
+from user_service.contrib.events.services.changes import change_meeting
 from user_service.contrib.events.services.reservations import get_reserved_events, sync_reservations
 from user_service.contrib.events.services.validation import validate_series
 from user_service.exceptions import UnknownUser
@@ -102,7 +103,7 @@ def save_booking(
         UnknownAttendees: An attendee is not a user.
         UnknownBooking: `ignored_booking_id` does not exist.
         ValidationError: The time has passed, or the series is not possible.
-        NotFree: An attendee is not free.
+        NotFree: An attendee is not free in the time that they gain. A request that changes nothing checks everyone.
         PreconditionFailed: From `precondition`.
     """
     now = timezone.now()
@@ -141,12 +142,10 @@ def save_booking(
         participants = _build_participants(attendees, dates, aggregate.participants, now)
         return replace(aggregate, event=event, participants=participants)
 
-    def select_for_conflict_check(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
-        return new.participants if booking.if_free else {}
-
+    if_busy = IfBusy.REJECT if booking.if_free else IfBusy.BOOK
     try:
-        saved = update_if_free(
-            unsaved.event.id, edit, select_for_conflict_check, booking.buffer, default=unsaved, ignored_booking=ignored
+        saved = change_meeting(
+            unsaved.event.id, edit, if_busy, get_gains=get_gains_or_all, default=unsaved, ignored_booking=ignored
         )
     except NotFree as exc:
         if created:

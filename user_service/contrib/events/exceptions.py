@@ -74,6 +74,12 @@ class NotFree(Conflict):
         return gettext("%(names)s can’t come then") % {"names": format_truncated_list(self.extra["people"])}
 
 
+class OrganizerCannotDecline(Conflict):
+    """The others would wait for the organizer, who can skip a date or cancel the meeting instead."""
+
+    default_detail = gettext_lazy("As the organizer, you can’t decline. Reschedule or cancel the meeting instead.")
+
+
 class OutsideHours(Conflict):
     """The slot is not within the hours of the event."""
 

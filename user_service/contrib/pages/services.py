@@ -1,7 +1,6 @@
 """Book a meeting from the pages.
 
-A page booking is an event that is scheduled from the start. It has a page, on which participants can decline. As with
-an API booking, all of them must be free at that time.
+A page booking is an event that is scheduled from the start. It has a page, on which participants can decline.
 """
 
 from collections.abc import Collection
@@ -18,7 +17,6 @@ from common.web.i18n import get_language_tag
 from user_service import exceptions
 from user_service.access.models import Caller
 from user_service.contrib.bookings.models import BookingInput
-from user_service.contrib.events import store as event_store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import (
@@ -29,10 +27,11 @@ from user_service.contrib.events.identifiers import (
     hash_key,
     normalize_name,
 )
-from user_service.contrib.events.models import Event, EventAggregate, Participant
+from user_service.contrib.events.models import Event, EventAggregate, Participant, changes
+from user_service.contrib.events.models.changes import IfBusy
 from user_service.contrib.events.serializers.events import TITLE_MAX_LENGTH
 from user_service.contrib.events.services.booking import get_bookable_users, with_booking_time
-from user_service.contrib.events.services.conflicts import update_if_free
+from user_service.contrib.events.services.changes import change_meeting
 from user_service.contrib.notifications.services import subscriptions
 from user_service.store import users
 
@@ -80,7 +79,7 @@ def save_booking(booking: EventAggregate) -> None:
     """Save the result of `build_booking`. If the form was submitted before, only update the title and the place.
 
     Raises:
-        NotFree: A participant is not free at that time.
+        NotFree: The organizer is busy, or an attendee is busy on every date. Other conflicts decline those dates.
     """
     event = booking.event
     add_request_object(identify_event(event))
@@ -90,14 +89,14 @@ def save_booking(booking: EventAggregate) -> None:
             return booking
         return stored.with_event(replace(stored.event, title=event.title, place=event.place))
 
-    update_if_free(event.id, edit, buffer=event.buffer or 0, default=EventAggregate(event))
+    change_meeting(event.id, edit, IfBusy.DECLINE, default=EventAggregate(event))
 
 
 def invite(event_id: str, email: str, *, caller: Caller | None) -> None:
     """Add a user to a booking. Does nothing for a poll, to which participants respond themselves.
 
     Raises:
-        NotFree: The user is not free at that time.
+        NotFree: The user is busy on every date. Other conflicts decline those dates.
         PermissionDenied: The caller may not book the user.
         UnknownUser: The user does not exist, or is hidden from the caller.
     """
@@ -108,10 +107,10 @@ def invite(event_id: str, email: str, *, caller: Caller | None) -> None:
         if not aggregate.event.is_booking or any(participant.email == email for participant in participants.values()):
             return aggregate
         declined_names = [name for name, declined in aggregate.declined_participants.items() if declined.email != email]
-        added = _build_participants(caller, [email], now, taken_names=[*participants, *declined_names])
-        return replace(aggregate, participants={**participants, **added})
+        [added] = _build_participants(caller, [email], now, taken_names=[*participants, *declined_names]).values()
+        return changes.add(aggregate, added)
 
-    update_if_free(event_id, add_participant, buffer=event_store.get(event_id).event.buffer or 0)
+    change_meeting(event_id, add_participant, IfBusy.DECLINE)
 
 
 def _build_participants(

@@ -333,7 +333,7 @@ def test_slot_held_by_a_dead_process_is_released(book: Any, busy_hours: Any) -> 
     start = to_epoch_minutes(datetime(2030, 1, 7, 22, tzinfo=UTC))
     slots = [(start, start + 60)]
     with pytest.raises(SystemExit):
-        hold_reservations(booking_event_id("one"), slots, [ANN], has_conflicts=lambda: False, commit=sys.exit)
+        hold_reservations(booking_event_id("one"), {ANN: slots}, has_conflicts=lambda: False, commit=sys.exit)
     assert busy_hours(ANN) == ["12-13", "22-23"]
 
     with time_machine.travel(datetime.now(UTC) + timedelta(minutes=1)):
@@ -347,8 +347,8 @@ def test_user_who_is_booked_despite_a_conflict_stays_busy(api_request: Any, book
     api_request("PUT", f"/users/{BEN}/calendars/own", {"kind": "busy", "intervals": [hour(10)]})
     assert book("one", hour(10), if_free=False).status_code == 201
 
-    assert book("one", hour(10, 12)).json()["people"] == [BEN]
-    assert book("one", hour(10, 12), ANN).status_code == 200
+    assert book("one", hour(10)).json()["people"] == [BEN]
+    assert book("one", hour(10, 12)).status_code == 200  # he is free in the added hour
 
 
 def list_bookings(api_request: Any, query: str) -> list[Any]:

@@ -75,6 +75,8 @@ class EventAggregate:
 
         Earlier releases kept invisible characters, so two stored names may differ only in those.
         """
+        if name in self.participants:  # always true in an API booking
+            return name
         normalized = normalize_name(name)
         for candidate in (normalize_name_legacy(name), normalized):
             if candidate and candidate in self.participants:
@@ -91,6 +93,12 @@ class EventAggregate:
         """Return the aggregate with `participant` in place of the one called `name`."""
         return replace(self, participants={**self.participants, self.resolve_name(name): participant})
 
+    def without_participant(self, stored_name: str) -> Self:
+        """Return the aggregate without this participant, who is then no longer required either."""
+        participants = {name: other for name, other in self.participants.items() if name != stored_name}
+        required_names = tuple(sorted(participants.keys() & self.event.required_names))
+        return replace(self, event=replace(self.event, required_names=required_names), participants=participants)
+
     def map_participants(self, edit: Callable[[Participant], Participant]) -> Self:
         """Return the aggregate with `edit` applied to each participant, including those who have declined."""
         participants = {name: edit(participant) for name, participant in self.participants.items()}
@@ -106,12 +114,6 @@ class EventAggregate:
             for declined in self.event.declined_participants
             if declined.user_id not in user_ids and self.get_participant(declined.name) is None
         }
-
-    def with_restored_participant(self, declined: Participant) -> Self:
-        """Return the aggregate in which one of the `declined_participants` attends again."""
-        others = tuple(other for other in self.declined_participants.values() if other != declined)
-        restored = self.with_participant(declined.name, declined)
-        return restored.with_event(replace(self.event, declined_participants=others))
 
     def with_past_schedule(self, previous: Self, now: int) -> Self:
         """Return the aggregate with a record of the meetings that `previous` had, and that it no longer has.

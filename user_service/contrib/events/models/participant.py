@@ -98,6 +98,10 @@ class Participant:
         return bool(self.email)
 
     @property
+    def has_unsubscribed(self) -> bool:
+        return bool(self.unsubscribed_digest)
+
+    @property
     def seen_hours(self) -> Hours:
         """The hours that the event had when the participant responded. Empty means the event's current hours."""
         return self.hours if self.is_user else self.shown_hours

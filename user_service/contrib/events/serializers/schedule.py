@@ -17,7 +17,7 @@ from common.domain.timezones import to_epoch_minutes
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.fields import ParticipantSelectionField
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Series, Slot
-from user_service.contrib.events.services.conflicts import SERIES_NOT_CHECKED_MESSAGE
+from user_service.contrib.events.services.validation import SERIES_NOT_CHECKED_MESSAGE
 from user_service.fields import DateField
 
 _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 from django.utils import timezone
 
 from common.domain import timezones, week
-from common.domain.intervals import FOREVER, Intervals, clip, compact, iter_whole_days, merge, subtract, widen
+from common.domain.intervals import FOREVER, Intervals, clip, compact, intersect, iter_whole_days, merge, subtract
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, MINUTE, get_day_bounds, to_epoch_minutes
 from common.domain.yielding import yield_often
 from user_service.contrib.calendars import store as calendar_store
@@ -24,6 +24,7 @@ from user_service.contrib.events.models import (
     Slot,
     hours_to_intervals,
 )
+from user_service.contrib.events.models.changes import Gains, compute_gains
 from user_service.contrib.events.services.reservations import get_other_busy_intervals
 from user_service.models import Availability
 from user_service.store import availability
@@ -36,13 +37,19 @@ _ALL_DAY_MARGIN = 3 * DAY_MINUTES
 
 
 def get_conflicts(
+    aggregate: EventAggregate, participants: Mapping[str, Participant], meetings: Sequence[Slot]
+) -> dict[str, list[Slot]]:
+    """Return which of these meetings each participant cannot attend. See `get_gain_conflicts`."""
+    return get_gain_conflicts(aggregate, participants, dict.fromkeys(participants, compute_gains(meetings)))
+
+
+def get_gain_conflicts(
     aggregate: EventAggregate,
     participants: Mapping[str, Participant | None],
-    meetings: Sequence[Slot],
-    buffer: int = 0,
+    gains: Gains,
     ignored_booking: EventAggregate | None = None,
 ) -> dict[str, list[Slot]]:
-    """Return the meetings that each participant cannot attend, ignoring the reservations of this event.
+    """Return the meetings in whose gained time each participant is not free, ignoring the reservations of this event.
 
     In a poll, only busy time within a user's seen hours counts, because the organizer must not learn about the rest.
     In a booking all busy time counts, but only from now on, because calendars do not cover the past.
@@ -50,15 +57,16 @@ def get_conflicts(
     Args:
         aggregate: The event as it is stored.
         participants: By name. The value is None for someone who has not responded, and so cannot attend.
-        meetings: The slots to check, in order. They need not be scheduled yet.
-        buffer: The minutes that users need between these meetings and others.
+        gains: The time to check, by the same names.
         ignored_booking: A booking whose reservations are ignored too, such as a series from which one date is moved.
     """
+    distinct_gains = set(gains.values())  # most participants have the same
+    meetings = sorted({gain.slot for own_gains in distinct_gains for gain in own_gains})
     if not meetings:
         return {}
     event = aggregate.event
     now = timezone.now()
-    buffered = widen(meetings, buffer)
+    buffered = merge(part for own_gains in distinct_gains for gain in own_gains for part in gain.buffered_time)
     by_email = {
         participant.email: participant for participant in participants.values() if participant and participant.is_user
     }
@@ -74,19 +82,24 @@ def get_conflicts(
     availabilities = get_user_availability(event, list(by_email), *_get_span(meetings))
     users = {
         user.email: user
-        for user in exclude_reservations(ignored_events, availabilities, get_visible_slots, meetings, buffer)
+        for user in exclude_reservations(ignored_events, availabilities, get_visible_slots)
         if user.id == by_email[user.email].user_id
     }
 
-    meeting_intervals = tuple(meetings)
     conflicts = {}
+    earliest = to_epoch_minutes(now) if event.is_booking else 0
     for name, participant in yield_often(participants.items()):
-        busy = meeting_intervals
+        own_gains = gains[name]
         if participant:
-            busy = get_unavailable_intervals(event, participant, users.get(participant.email), meeting_intervals, now)
-        if event.is_booking:
-            busy = tuple(clip(busy, to_epoch_minutes(now), FOREVER))
-        if missed := [slot for slot in meetings if clip(busy, *slot)]:
+            user = users.get(participant.email)
+            hours = tuple(part for gain in own_gains for part in gain.time)
+            busy = get_unavailable_intervals(event, participant, user, hours, now)
+            if user and not event.is_all_day:  # a buffer may be outside a user's hours, but must have no appointment
+                busy = merge([*busy, *user.busy])
+            busy = tuple(clip(busy, earliest, FOREVER))
+        else:
+            busy = buffered
+        if missed := [gain.slot for gain in own_gains if busy and intersect(gain.buffered_time, busy)]:
             conflicts[name] = missed
     return conflicts
 
@@ -145,13 +158,10 @@ def exclude_reservations(
     aggregates: Sequence[EventAggregate],
     users: Sequence[Availability],
     get_slots: Callable[[Availability], Sequence[Slot]],
-    meetings: Sequence[Slot] = (),
-    buffer: int = 0,
 ) -> Iterator[Availability]:
     """Yield the users with their busy time during `get_slots(user)`, as if these events were not scheduled.
 
-    The busy time is widened by `buffer` minutes, which users need around `meetings`. Users who were deleted in the
-    meantime are omitted.
+    Users who were deleted in the meantime are omitted.
     """
     event_ids = [aggregate.event.id for aggregate in aggregates]
     users_by_email = {user.email: user for user in users}
@@ -161,8 +171,8 @@ def exclude_reservations(
         past_slots = [
             past_slot for aggregate in aggregates for past_slot in aggregate.past_slots_for_user(user.id, user.timezone)
         ]
-        busy = get_other_busy_intervals(calendars, event_ids, get_slots(user), past_slots, meetings, buffer)
-        yield user._replace(busy=compact(widen(busy, buffer)))
+        busy = get_other_busy_intervals(calendars, event_ids, get_slots(user), past_slots)
+        yield user._replace(busy=compact(busy))
 
 
 def get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:

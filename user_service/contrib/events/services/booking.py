@@ -4,16 +4,24 @@ from collections.abc import Collection
 from dataclasses import replace
 from math import ceil
 
+from django.utils import timezone
+
 from common.api.authentication import acts_on_other_user
 from common.api.exceptions import Conflict
 from common.domain import week
+from common.domain.intervals import subtract
 from common.domain.timezones import to_local
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.events.exceptions import KeyRequired
-from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Participant, Series, Slot
-from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.events.services.conflicts import filter_blocking_conflicts, has_new_meetings
+from user_service.contrib.events.models import (
+    Event,
+    EventAggregate,
+    Participant,
+    Series,
+    Slot,
+    changes,
+)
 from user_service.contrib.events.services.validation import validate_series
 from user_service.exceptions import HiddenUsers
 from user_service.models import Availability
@@ -79,42 +87,12 @@ def get_reinvitable_participants(caller: Caller | None, aggregate: EventAggregat
 def build_rescheduled_booking(
     aggregate: EventAggregate, slot: Slot | None, series: Series | None, caller: Caller | None
 ) -> EventAggregate:
-    """Return the booking at another time. The caller must be allowed to see when its users are free.
-
-    If all of its meetings move, those who have declined are invited to the meetings at which they are free.
-    """
+    """Return the booking with another schedule. To add time, the caller must see when its users are free."""
     if slot is None:
         raise Conflict("A booking cannot be reopened. Delete the event to cancel it.")
     event = with_booking_time(aggregate.event, slot, series)
-    if has_new_meetings(aggregate.event, event):
+    reinvitable = []
+    if subtract(event.meetings, aggregate.event.meetings):
         check_can_book(caller, aggregate)
-    if set(event.meetings).isdisjoint(aggregate.event.meetings):
-        return _reinvite_declined(aggregate, event, caller)
-    return aggregate.with_event(event)
-
-
-def _reinvite_declined(old: EventAggregate, new_event: Event, caller: Caller | None) -> EventAggregate:
-    """Return the moved booking. Attendees who had declined are invited to the new meetings at which they are free."""
-    declined = get_reinvitable_participants(caller, old)
-    partly_declined = [participant for participant in old.participants.values() if participant.absences]
-    candidates = {participant.name: participant for participant in [*declined, *partly_declined]}
-    aggregate = old.with_event(new_event)
-    if not candidates:
-        return aggregate
-    conflicts = get_conflicts(old, candidates, new_event.meetings, new_event.buffer or 0)
-    busy_dates = {
-        name: tuple(day for day, slot in new_event.occurrences.items() if slot in conflicts.get(name, ()))
-        for name in candidates
-    }
-    for participant in partly_declined:
-        absences = tuple(day for day in participant.absences if day in busy_dates[participant.name])
-        aggregate = aggregate.with_participant(participant.name, replace(participant, absences=absences))
-
-    blocking_conflicts = filter_blocking_conflicts(new_event, conflicts)
-    for participant in declined:
-        if participant.name not in blocking_conflicts and len(aggregate.participants) < MAX_PARTICIPANTS:
-            restored = replace(participant, absences=busy_dates[participant.name])
-            aggregate = aggregate.with_restored_participant(participant).with_participant(participant.name, restored)
-            withdrawn_names = tuple(name for name in aggregate.event.withdrawn_names if name != participant.name)
-            aggregate = aggregate.with_event(replace(aggregate.event, withdrawn_names=withdrawn_names))
-    return aggregate
+        reinvitable = get_reinvitable_participants(caller, aggregate)
+    return changes.reschedule(aggregate, event, timezone.now(), reinvitable)

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from datetime import date, timedelta
 from typing import NamedTuple
 
 from django.utils import timezone
@@ -10,8 +9,6 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.validators import validate_new_timezone
-from common.domain import timezones
-from common.domain.recurrence import MAX_WEEKDAY_ORDINAL, MONTHLY, iter_series_dates, weekday_ordinal
 from user_service.contrib.events import store
 from user_service.contrib.events.identifiers import ID_LENGTH, NO_KEY, REVOKED_KEY, generate_key, hash_key
 from user_service.contrib.events.models import (
@@ -20,16 +17,15 @@ from user_service.contrib.events.models import (
     EventChanges,
     EventInput,
     Participant,
-    Series,
     apply_changes,
     hours_to_intervals,
 )
+from user_service.contrib.events.models.changes import change_timezone
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.reservations import sync_reservations
 
 _EDITABLE_BOOKING_FIELDS = {"title", "place"}
 _HOURS_FIELDS = {"dates", "start", "end", "timezone", "other_hours"}
-_MAX_MEETING_SHIFT = timedelta(weeks=2)  # of a monthly meeting, if its series moves to an adjacent weekday
 
 
 class EventWithKey(NamedTuple):
@@ -76,7 +72,7 @@ def update_event(event_id: str, changes: EventChanges, credentials: Credentials)
         if (event.hours, event.timezone) != (aggregate.event.hours, aggregate.event.timezone):
             aggregate = _record_seen_hours(aggregate)
         if event.timezone != aggregate.event.timezone:
-            return _move_series_dates(aggregate.with_event(event), old_timezone=aggregate.event.timezone)
+            return change_timezone(aggregate.with_event(event), old_timezone=aggregate.event.timezone)
         return aggregate.with_event(event)
 
     aggregate = store.update(event_id, edit)
@@ -148,37 +144,6 @@ def get_hours_errors(start: int, end: int) -> dict[str, list[ErrorDetail]]:
         return {}
     message = gettext("The end must differ from the start. A whole day is from 00:00 to 24:00.")
     return {"end": [ErrorDetail(message, code="invalid_interval")]}
-
-
-def _move_series_dates(aggregate: EventAggregate, old_timezone: str) -> EventAggregate:
-    """Make the last, skipped and declined dates of a series refer to the same meetings in the event's new time zone."""
-    event = aggregate.event
-    if not (event.slot and event.series):
-        return aggregate
-    start, _ = event.slot
-    repeat, until, skipped = event.series
-    old_first = timezones.to_local(start, timezones.get_timezone(old_timezone)).date()
-    new_first = timezones.to_local(start, event.tz).date()
-    if new_first == old_first:
-        return aggregate
-
-    # Pair the meetings by position, because the second Wednesday does not always follow the second Tuesday.
-    old_dates = iter_series_dates(old_first, until, repeat)
-    new_dates = iter_series_dates(new_first, until + _MAX_MEETING_SHIFT, repeat)
-    omits_months = repeat == MONTHLY and max(map(weekday_ordinal, (old_first, new_first))) > MAX_WEEKDAY_ORDINAL
-    moved_dates = {} if omits_months else dict(zip(old_dates, new_dates, strict=False))
-
-    def move(day: date) -> date:
-        return moved_dates.get(day, day + (new_first - old_first))
-
-    def move_all(days: Sequence[date]) -> tuple[date, ...]:
-        return tuple(sorted({move(day) for day in days}))
-
-    keeps_meeting_count = len(list(iter_series_dates(new_first, until, repeat))) == len(moved_dates)
-    if omits_months or not keeps_meeting_count:
-        until = max(moved_dates.values(), default=max(until, new_first))
-    aggregate = aggregate.with_event(replace(event, series=Series(repeat, until, move_all(skipped))))
-    return aggregate.map_participants(lambda participant: replace(participant, absences=move_all(participant.absences)))
 
 
 def _validate_booking_changes(changed_fields: set[str]) -> None:

@@ -28,11 +28,14 @@ from user_service.contrib.events.models import (
     Participant,
     ResponseInput,
     ResponseInterval,
+    changes,
 )
+from user_service.contrib.events.models.changes import Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials, RateLimit
-from user_service.contrib.events.services.attendance import record_vacated_slots
-from user_service.contrib.events.services.conflicts import update_if_free
+from user_service.contrib.events.services.attendance import check_can_decline
+from user_service.contrib.events.services.changes import change_meeting
 from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.contrib.events.services.validation import SERIES_NOT_CHECKED_MESSAGE, build_field_error
 from user_service.models import SharingRule, User
 from user_service.services.sharing import get_sharing_or_default
 from user_service.store import users
@@ -127,29 +130,18 @@ def get_participant(event_id: str, name: str, credentials: Credentials) -> tuple
 def remove_participant(event_id: str, name: str, credentials: Credentials) -> None:
     """Remove a participant. One who leaves a scheduled meeting has declined it, and can undo that.
 
-    Raises the same errors as `get_participant`, and PreconditionFailed.
+    Raises the same errors as `get_participant`, and PreconditionFailed and OrganizerCannotDecline.
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         participant = _get_permitted_participant(aggregate, name, credentials)
         credentials.precondition(participant.etag)
-        declined = tuple(aggregate.declined_participants.values())
-        aggregate = _without_participant(aggregate, aggregate.resolve_name(name))
-        event = aggregate.event
-        withdrawn_names = tuple(other for other in event.withdrawn_names if other != participant.name)
-        is_declining = event.slot is not None and not credentials.is_organizer(event)
-        if is_declining:
-            withdrawn_names += (participant.name,)
-            declined = (*declined, participant)[-MAX_PARTICIPANTS:]
-        aggregate = aggregate.with_event(
-            replace(event, withdrawn_names=withdrawn_names, declined_participants=declined)
-        )
-        if is_declining:
-            return record_vacated_slots(aggregate, participant, event.without_dates(participant.absences).meetings)
-        return aggregate
+        if aggregate.event.slot is None or credentials.is_organizer(aggregate.event):
+            return changes.remove(aggregate, participant)
+        check_can_decline(aggregate.event, participant, credentials)
+        return changes.decline(aggregate, participant, timezone.now())
 
-    if store.update(event_id, edit).event.slot:
-        sync_reservations(event_id)
+    change_meeting(event_id, edit, IfBusy.BOOK)
 
 
 def get_organizer(aggregate: EventAggregate) -> Participant | None:
@@ -234,6 +226,9 @@ def _save(
                 raise TooManyParticipants
             credentials.check_rate_limit(RateLimit.CREATE)
 
+        if response and response.if_free and event.series:
+            raise build_field_error("if_free", SERIES_NOT_CHECKED_MESSAGE, "one_of")
+
         # Empty for a new participant.
         stored_name = next((stored for stored, other in aggregate.participants.items() if other is existing), "")
         is_renamed = existing is not None and stored_name != aggregate.resolve_name(name)
@@ -245,11 +240,18 @@ def _save(
         saved = SavedResponse(event, participant, created=existing is None, key=new_key)
         return _replace_participant(aggregate, stored_name, participant)
 
-    aggregate = update_if_free(event_id, edit) if response and response.if_free else store.update(event_id, edit)
-    if aggregate.event.slot:
+    if response and response.if_free:
+        change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_response_gains)
+    elif store.update(event_id, edit).event.slot:
         sync_reservations(event_id)
     assert saved is not None
     return saved
+
+
+def _get_response_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
+    """Check a new or changed response for the whole meeting, because it says anew when the participant is free."""
+    changed = {name: other for name, other in new.participants.items() if old.participants.get(name) != other}
+    return changes.get_gains(None, replace(new, participants=changed), now)
 
 
 def _check_accepts_responses(event: Event, credentials: Credentials, now: datetime) -> None:
@@ -365,18 +367,11 @@ def _get_edited_participant(
     return credentials.get_own_participant(aggregate)
 
 
-def _without_participant(aggregate: EventAggregate, stored_name: str) -> EventAggregate:
-    """Return the aggregate without this participant, who is then no longer required either."""
-    participants = {name: other for name, other in aggregate.participants.items() if name != stored_name}
-    required_names = tuple(sorted(participants.keys() & aggregate.event.required_names))
-    return replace(aggregate, event=replace(aggregate.event, required_names=required_names), participants=participants)
-
-
 def _replace_participant(aggregate: EventAggregate, stored_name: str, participant: Participant) -> EventAggregate:
     """Return the aggregate with `participant` in place of `stored_name`. A renamed participant stays required."""
     new_name = aggregate.resolve_name(participant.name)
     was_required = stored_name in aggregate.event.required_names
-    remaining = _without_participant(aggregate, stored_name)
+    remaining = aggregate.without_participant(stored_name)
     required_names = set(remaining.event.required_names) - {new_name}
     if was_required:
         required_names.add(new_name)

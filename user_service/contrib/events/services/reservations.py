@@ -24,7 +24,7 @@ from contextlib import suppress
 from functools import partial
 
 from common.api.exceptions import ServiceUnavailable
-from common.domain.intervals import Intervals, clip, intersect, merge, subtract, widen
+from common.domain.intervals import Intervals, clip, intersect, merge, subtract
 from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
@@ -46,6 +46,7 @@ from user_service.store.users import MAX_ATTEMPTS
 # How often and how long to wait for a competing request to back off.
 _MAX_POLLS = 40
 _POLL_SECONDS = 0.05
+_SHORTEST_DAY_MINUTES = 23 * 60  # the day on which DST starts
 
 
 def sync_reservations(event_id: str, extra_emails: Collection[str] = ()) -> None:
@@ -69,19 +70,18 @@ def sync_reservations_now(event_id: str, extra_emails: Collection[str] = ()) -> 
 
 def _sync(event_id: str, extra_emails: Collection[str]) -> None:
     while (lease := store.acquire_lease(event_id, extra_emails)).emails:
-        _write_reservations(lease, lease.emails)
+        _write_reservations(lease, lease.emails, held_slots={})
         if store.release_lease(lease):
             return  # otherwise the event has changed in the meantime
 
 
 def hold_reservations(
     event_id: str,
-    slots: Sequence[Slot],
-    emails: Sequence[str],
+    slots_by_email: Mapping[str, Sequence[Slot]],
     has_conflicts: Callable[[], object],
     commit: Callable[[str], EventAggregate],
 ) -> EventAggregate:
-    """Hold slots for these users while `commit` saves the event, and return its result.
+    """Hold slots for at least one user while `commit` saves the event, and return its result.
 
     `has_conflicts` returns a true value if someone is not free. `commit` receives the lease token. If anything
     raises, the slots are released.
@@ -90,13 +90,12 @@ def hold_reservations(
         ReservationConflict: Someone is not free, or a competing request has priority.
         LeaseLost: Another process has taken over the event.
     """
+    emails = list(slots_by_email)
     lease = store.acquire_lease(event_id, emails)
     try:
-        if emails:
-            _write_reservations(lease, emails, held_slots=slots)
-            _wait_for_competitors(lease, emails, has_conflicts)
-        # If there is nothing to sync, `acquire_lease` stores no token that `commit` could check.
-        aggregate = commit(lease.token if emails else "")
+        _write_reservations(lease, emails, held_slots=slots_by_email)
+        _wait_for_competitors(lease, emails, has_conflicts)
+        aggregate = commit(lease.token)
     except LeaseLost:  # the new owner of the lease releases the slots
         raise
     except Exception:
@@ -122,8 +121,6 @@ def get_other_busy_intervals(
     event_ids: Collection[str],
     slots: Sequence[Slot],
     past_slots: Sequence[tuple[int, Slot]],
-    meetings: Sequence[Slot] = (),
-    buffer: int = 0,
 ) -> Intervals:
     """Return when a user with these calendars is busy during `slots`, for other reasons than these events.
 
@@ -131,7 +128,8 @@ def get_other_busy_intervals(
 
     - A reserved slot that the calendars cover completely, unless the user was already busy when it was scheduled.
     - One of the `past_slots`, in a calendar that has not been synced since the meeting was moved or canceled.
-    - Each of the `meetings` that is already reserved without a prior conflict, and the `buffer` around it.
+
+    An absence of a day or more is never the copy of a shorter meeting.
     """
     own, others = _split_reservations(calendars, event_ids)
     prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
@@ -139,11 +137,11 @@ def get_other_busy_intervals(
     vacated = [(changed_at, slot) for changed_at, slot in past_slots if not clip(prior_conflicts, *slot)]
     external_busy = _get_external_busy(calendars, vacated)
     ignored = [slot for slot in reserved if _covers(external_busy, slot)]
-    ignored += widen([slot for slot in reserved if slot in meetings], buffer)
+    absences = _get_absences(calendars, [*(other.slot for other in (*own, *others)), *(slot for _, slot in vacated)])
 
     now = int(time.time()) // 60
     other_reservations = [reservation.slot for reservation in others if reservation.end > now]
-    busy = merge([*other_reservations, *subtract(external_busy, merge(ignored))])
+    busy = merge([*other_reservations, *absences, *subtract(external_busy, merge(ignored))])
     return intersect(slots, busy)
 
 
@@ -155,6 +153,19 @@ def _get_external_busy(calendars: Mapping[str, Calendar], vacated: Sequence[tupl
             outdated = merge(slot for changed_at, slot in vacated if (calendar.as_of or 0) <= changed_at)
             busy += subtract(calendar.busy, outdated)
     return merge(busy)
+
+
+def _get_absences(calendars: Mapping[str, Calendar], meetings: Sequence[Slot]) -> list[Slot]:
+    """Return the external busy intervals that last a day or more, unless these meetings account for all of one."""
+    long_intervals = [
+        (start, end)
+        for name, calendar in calendars.items()
+        if name != RESERVATIONS_CALENDAR
+        for start, end in calendar.busy
+        if end - start >= _SHORTEST_DAY_MINUTES
+    ]
+    explained = merge(meetings) if long_intervals else ()
+    return [interval for interval in long_intervals if not _covers(explained, interval)]
 
 
 def _wait_for_competitors(lease: Lease, emails: Sequence[str], has_conflicts: Callable[[], object]) -> None:
@@ -175,8 +186,8 @@ def _wait_for_competitors(lease: Lease, emails: Sequence[str], has_conflicts: Ca
     raise ReservationConflict
 
 
-def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Sequence[Slot] = ()) -> None:
-    """Replace the event's reservations in the calendars of these users: its meetings, and `held_slots`."""
+def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Mapping[str, Sequence[Slot]]) -> None:
+    """Replace the event's reservations in the calendars of these users: its meetings, and their `held_slots`."""
     now = int(time.time()) // 60
     oldest_end = now - RETENTION // MINUTE
 
@@ -186,7 +197,7 @@ def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Sequenc
         if lease.aggregate:
             reservations += _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
         reservations = [reservation for reservation in reservations if reservation.end > oldest_end]
-        reservations += _build_reservations(lease.event_id, held_slots, ReservationState.HELD)
+        reservations += _build_reservations(lease.event_id, held_slots.get(user.email, ()), ReservationState.HELD)
         if not reservations:
             return None
         busy = merge(reservation.slot for reservation in reservations if reservation.end > now)

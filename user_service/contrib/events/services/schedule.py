@@ -1,15 +1,22 @@
-"""Schedule an event, optionally only if its participants are free."""
+"""Schedule an event, move it, and skip or restore the dates of its series."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
+from datetime import date, datetime
+from functools import partial
 from typing import Literal
 
+from django.utils import timezone
+from django.utils.translation import gettext
+
+from common.api.exceptions import InvalidRequest
 from user_service.contrib.events import store
-from user_service.contrib.events.models import EventAggregate, Series, Slot
+from user_service.contrib.events.models import EventAggregate, Series, Slot, changes
+from user_service.contrib.events.models.changes import Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.attendance import check_can_decline
 from user_service.contrib.events.services.booking import build_rescheduled_booking
-from user_service.contrib.events.services.conflicts import ParticipantsByName, update_if_free
-from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.contrib.events.services.changes import change_meeting
 from user_service.contrib.events.services.validation import check_within_hours, validate_series
 
 # The names of participants, or True for all required participants.
@@ -24,10 +31,10 @@ def schedule_event(
     if_free: ParticipantSelection | None = None,
     buffer: int = 0,
 ) -> EventAggregate:
-    """Schedule an event, which reserves the time of its users. If `slot` is None, reopen the event.
+    """Schedule a poll, which reserves the time of its users. If `slot` is None, reopen it.
 
-    The participants in `if_free` have to be free, including `buffer` minutes before and after. A booking can only move
-    to a time at which all of its participants are free, and cannot be reopened.
+    The participants in `if_free` have to be free, including `buffer` minutes before and after. A booking ignores both
+    arguments: see `reschedule_booking`.
 
     Raises:
         UnknownEvent: There is no such event.
@@ -36,32 +43,105 @@ def schedule_event(
         OutsideHours: `if_free` is given, and the slot is not within the hours of the event.
         NotFree: A participant who has to be free is not.
     """
+    if store.get(event_id).event.is_booking:
+        return reschedule_booking(event_id, slot, series, credentials)
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        credentials.check_can_change(aggregate)
-        event = aggregate.event
-        if event.is_booking:
-            return build_rescheduled_booking(aggregate, slot, series, credentials.caller)
-        if slot != event.slot:
-            event = replace(event, withdrawn_names=(), declined_participants=())
-        event = replace(event, slot=slot, series=series)
-        validate_series(event)
+        new = build_rescheduled(aggregate, slot, series, credentials)
         if if_free is not None:
-            check_within_hours(event)
-        return aggregate.with_event(event)
+            check_within_hours(new.event)
+        return new
 
-    def select_participants(old: EventAggregate, new: EventAggregate) -> ParticipantsByName:
-        if if_free is True:
-            return {
-                participant.name: new.get_participant(participant.name) for participant in new.required_participants
-            }
-        return {name: new.get_participant(name) for name in if_free or ()}
+    if if_free is None:
+        return change_meeting(event_id, edit, IfBusy.BOOK)
+    return change_meeting(event_id, edit, IfBusy.REJECT, get_gains=partial(_get_selected_gains, if_free, buffer))
 
-    stored_event = store.get(event_id).event
-    if stored_event.is_booking:
-        return update_if_free(event_id, edit, buffer=stored_event.buffer or 0)
-    if slot and if_free is not None:
-        return update_if_free(event_id, edit, select_participants, buffer)
-    aggregate = store.update(event_id, edit)
-    sync_reservations(event_id)
-    return aggregate
+
+def reschedule_booking(
+    event_id: str, slot: Slot | None, series: Series | None, credentials: Credentials, without: Collection[str] = ()
+) -> EventAggregate:
+    """Move a page booking, and decline it for the attendees in `without`. Others miss the dates on which they are busy.
+
+    Raises the errors of `schedule_event`. NotFree names those who would have no date left, and a busy organizer.
+    """
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        return build_rescheduled(aggregate, slot, series, credentials, without)
+
+    return change_meeting(event_id, edit, IfBusy.DECLINE)
+
+
+def skip_date(event_id: str, day: date, credentials: Credentials) -> None:
+    """Cancel one date of a series for everyone. Any other date changes nothing.
+
+    Raises:
+        UnknownEvent, KeyRequired, PermissionDenied, PreconditionFailed: See `schedule_event`.
+        InvalidRequest: It is the only date.
+    """
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        event = aggregate.event.without_dates({day} & aggregate.event.occurrences.keys())
+        if aggregate.event.slot and not event.slot:
+            raise InvalidRequest(gettext("This is the only date of the series. Cancel the meeting instead."))
+        return build_rescheduled(aggregate, event.slot, event.series, credentials)
+
+    change_meeting(event_id, edit, IfBusy.BOOK)
+
+
+def restore_date(event_id: str, day: date, credentials: Credentials, *, despite_conflicts: bool = False) -> None:
+    """Undo `skip_date`, if all who have to attend are free then.
+
+    `despite_conflicts` declines the date for the attendees of a booking who are busy, except for the organizer, who
+    asked for it. A poll books its participants anyway.
+
+    Raises the errors of `schedule_event`.
+    """
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        event = changes.with_restored_date(aggregate.event, day)
+        return build_rescheduled(aggregate, event.slot, event.series, credentials)
+
+    def get_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
+        checked = list(new.participants.values()) if new.event.is_booking else new.required_participants
+        if despite_conflicts:
+            checked = [other for other in checked if new.event.is_booking and not new.event.is_organized_by(other)]
+        gains = changes.get_gains(old, new, now)
+        return {other.name: gains[other.name] for other in checked if other.name in gains}
+
+    change_meeting(event_id, edit, IfBusy.DECLINE if despite_conflicts else IfBusy.REJECT, get_gains=get_gains)
+
+
+def build_rescheduled(
+    aggregate: EventAggregate,
+    slot: Slot | None,
+    series: Series | None,
+    credentials: Credentials,
+    without: Collection[str] = (),
+) -> EventAggregate:
+    """Return a poll or a page booking with this schedule, without checking who is free."""
+    credentials.check_can_change(aggregate)
+    now = timezone.now()
+    if aggregate.event.is_booking:
+        new = build_rescheduled_booking(aggregate, slot, series, credentials.caller)
+    else:
+        event = replace(aggregate.event, slot=slot, series=series)
+        validate_series(event)
+        new = changes.reschedule(aggregate, event, now)
+    for name in without:
+        if participant := new.get_participant(name):
+            check_can_decline(new.event, participant, credentials)
+            new = changes.decline(new, participant, now)
+    return new
+
+
+def _get_selected_gains(
+    selection: ParticipantSelection, buffer: int, old: EventAggregate, new: EventAggregate, now: datetime
+) -> Gains:
+    """Return the gains of these participants, by the names as given. Someone who has not responded is never free."""
+    names = [participant.name for participant in new.required_participants] if selection is True else selection
+    gains = changes.get_gains_or_all(old, new, now, buffer)
+    selected = {}
+    for name in names:
+        participant = new.get_participant(name)
+        selected[name] = gains.get(participant.name, ()) if participant else changes.compute_gains(new.event.meetings)
+    return selected

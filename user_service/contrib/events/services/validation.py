@@ -8,6 +8,8 @@ from common.domain.timezones import to_local
 from user_service.contrib.events.exceptions import OutsideHours
 from user_service.contrib.events.models import Event, hours_to_intervals
 
+SERIES_NOT_CHECKED_MESSAGE = "This field cannot be used with a series, because participants may miss some of its dates."
+
 
 def check_within_hours(event: Event) -> None:
     """Raise OutsideHours unless the slot is within the event's hours.

@@ -1,4 +1,4 @@
-"""The warnings that an organizer confirms before a series changes."""
+"""The warnings that an organizer confirms before a series is booked or changed."""
 
 from collections.abc import Mapping, Sequence
 
@@ -8,6 +8,18 @@ from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import Event, Slot
+from user_service.contrib.events.services.rescheduling import BookingPreview
+
+
+def format_warnings(preview: BookingPreview) -> list[str]:
+    """Return a sentence for each consequence of a booking that the organizer did not ask for."""
+    event, warnings = preview.event, []
+    if preview.skipped:
+        dates = _format_dates(event, preview.skipped)
+        warnings.append(gettext("You are not free on %(dates)s, so the series skips these dates.") % {"dates": dates})
+    if declined := preview.outcome.declined:
+        warnings += [*format_conflicts(event, declined), gettext("These dates are declined for them.")]
+    return warnings + format_dropped_meetings(event, preview.dropped)
 
 
 def format_conflicts(event: Event, conflicts: Mapping[str, Sequence[Slot]]) -> list[str]:

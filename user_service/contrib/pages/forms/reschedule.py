@@ -12,7 +12,7 @@ from common.contrib.pages.forms import SerializerForm
 from common.contrib.pages.widgets import DateInput
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, format_rfc3339, to_local
-from user_service.contrib.events.models import Event, Series, Slot
+from user_service.contrib.events.models import Event, Series, Slot, changes
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
 from user_service.contrib.pages.forms.schedule import parse_local_time
 
@@ -63,9 +63,7 @@ class RescheduleForm(SerializerForm):
         serializer = ScheduleSerializer(data=data)
         serializer.is_valid(raise_exception=True)
         suggested = replace(event, slot=to_slot(serializer.validated_data), series=to_series(serializer.validated_data))
-        # Dates that the organizer has skipped stay skipped, unless no other date remains.
-        remaining = suggested.without_dates(event.skipped_dates)
-        return cls(event, _to_form_data(remaining if remaining.slot else suggested))
+        return cls(event, _to_form_data(changes.carry_skipped_dates(event, suggested)))
 
     def clean(self) -> None:
         values = self.cleaned_data
@@ -92,7 +90,9 @@ class RescheduleForm(SerializerForm):
             skipped = [day for day in values["skipped"].split() if day != first_date]
             data.update(repeat=self.event.series.repeat, until=values["until"], skipped=skipped)
         if validated := self.validate_with(ScheduleSerializer, data):
-            self.slot, self.series = to_slot(validated), to_series(validated)
+            typed = replace(self.event, slot=to_slot(validated), series=to_series(validated))
+            self.slot = to_slot(validated)
+            self.series = changes.carry_skipped_dates(self.event, typed, keeps_first_date=True).series
 
 
 def _to_form_data(event: Event) -> dict[str, str]:

@@ -5,7 +5,7 @@ Its input comes from several buttons, some of which a script renders, so it is n
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 from zoneinfo import ZoneInfo
 
@@ -17,7 +17,7 @@ from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, from_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR
 from user_service.contrib.events.formatting import format_slot_value
-from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.models import Event, EventAggregate, changes
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
 from user_service.contrib.events.services.schedule import ParticipantSelection
 
@@ -62,7 +62,16 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
     serializer = ScheduleSerializer(data={"start": start, "end": end, **series_data})
     serializer.is_valid(raise_exception=True)
     values = serializer.validated_data
-    return ScheduleRequest(replace(event, slot=to_slot(values), series=to_series(values)), if_free)
+    requested = replace(event, slot=to_slot(values), series=to_series(values))
+    return ScheduleRequest(changes.carry_skipped_dates(event, requested, keeps_first_date=if_free is True), if_free)
+
+
+def parse_series_date(text: str) -> date:
+    """Parse the value of a button for one date of a series. Raise InvalidRequest."""
+    try:
+        return date.fromisoformat(text)
+    except ValueError:
+        raise InvalidRequest(gettext("Choose a day and a time.")) from None
 
 
 def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:

@@ -15,6 +15,7 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.pages.context.attendance import build_attendance_context
+from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path
 
 # `remove` declines the meeting, and `rejoin` undoes that. `miss` declines one date of a series, and `come` undoes that.
@@ -45,7 +46,7 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
             undo_decline(event_id, name, credentials)
             return render_attendance(request, event_id, email, has_rejoined=True)
         else:
-            day = data.get("miss") or data.get("come", "")
+            day = parse_series_date(data.get("miss") or data.get("come", ""))
             set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
     except NotFree as exc:
         error = gettext("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")

@@ -18,13 +18,15 @@ from user_service.access.permissions import get_caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.formatting import format_schedule
+from user_service.contrib.events.formatting import format_schedule, format_slot_value
 from user_service.contrib.events.identifiers import generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.serializers.events import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
+from user_service.contrib.events.services.rescheduling import BookingPreview, preview_booking
 from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.context.schedule import format_warnings
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.serializers import PageBookingSerializer
@@ -40,7 +42,8 @@ class BookingCreateView(PageView):
         if not request.GET:
             return HttpResponseRedirect(START_PATH)
         key = generate_key()  # part of the form, so that submitting it twice creates one event
-        return self._render(self._build_booking(key), key)
+        booking = self._build_booking(key)
+        return self._render(booking, key, _preview(booking))
 
     def post(self, request: HttpRequest) -> HttpResponse:
         key = request.POST.get("key", "")
@@ -50,8 +53,11 @@ class BookingCreateView(PageView):
         # Limit by user if possible, because a whole company may share one IP address.
         rate_limit_key = get_caller(request).email or get_client_address(request)
         Credentials(rate_limit_key=rate_limit_key).check_rate_limit(RateLimit.EMAIL)
+        preview = _preview(booking)
+        if preview and not set(_get_skipped_values(preview)) <= set(request.POST.getlist("skip")):
+            return self._render(booking, key, preview, status=HTTPStatus.CONFLICT)
         try:
-            services.save_booking(booking)
+            services.save_booking(booking.with_event(preview.event) if preview else booking)
         except NotFree as exc:
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         response = HttpResponseRedirect(event_path(booking.event.id))
@@ -81,7 +87,12 @@ class BookingCreateView(PageView):
         )
 
     def _render(
-        self, booking: EventAggregate, key: str, conflict: str = "", status: int = HTTPStatus.OK
+        self,
+        booking: EventAggregate,
+        key: str,
+        preview: BookingPreview | None = None,
+        conflict: str = "",
+        status: int = HTTPStatus.OK,
     ) -> HttpResponse:
         event = booking.event
         participants = booking.participants.values()
@@ -101,9 +112,24 @@ class BookingCreateView(PageView):
             "key": key,
             "sends_invitations": any(participant.notification_email for participant in participants),
             "conflict": conflict,
+            "warnings": format_warnings(preview) if preview else [],
+            "skipped_values": _get_skipped_values(preview) if preview else [],
             "query_string": urlencode(find_query, doseq=True),
         }
         return self.render_to_response(context, status=status)
+
+
+def _preview(booking: EventAggregate) -> BookingPreview | None:
+    """Return which dates of a series are declined or skipped. None for a single meeting or a blocked series."""
+    if booking.event.series is None:
+        return None
+    preview = preview_booking(EventAggregate(booking.event), booking)
+    return None if preview.outcome.blocking else preview
+
+
+def _get_skipped_values(preview: BookingPreview) -> list[str]:
+    """Return the form values with which the organizer confirms the skipped dates."""
+    return [format_slot_value(slot) for slot in preview.skipped]
 
 
 class InviteView(EventPageView):

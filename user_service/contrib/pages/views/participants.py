@@ -1,11 +1,15 @@
 """Manage the participants of an event, and switch between those who share a browser."""
 
+from datetime import date
+
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 from django.utils.translation import gettext
 
 from common.api.exceptions import InvalidRequest
+from common.web.formatting import format_day
 from user_service.contrib.events import store as event_store
+from user_service.contrib.events.exceptions import OrganizerCannotDecline
 from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate
@@ -13,7 +17,9 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import remove_participant, renew_participant_key
+from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.pages import authentication, cookies
+from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
@@ -89,16 +95,32 @@ def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) ->
     return Confirmation(action="remove", title=title, text=text, confirm_label=confirm_label)
 
 
-class AbsenceView(EventPageView):
-    """Decline one date of a series (`miss`), or accept it again (`come`)."""
+class AbsenceView(ConfirmView):
+    """Decline one date of a series (`miss`), or accept it again (`come`). An organizer can only skip it for all."""
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
-        name = request.POST.get("person", "")
-        credentials = authentication.get_tab_credentials(request, event_store.get(event_id), name)
+        name, aggregate = request.POST.get("person", ""), event_store.get(event_id)
+        credentials = authentication.get_tab_credentials(request, aggregate, name)
         is_absent = "miss" in request.POST
-        day = request.POST.get("miss" if is_absent else "come", "")
-        set_absence(event_id, name, day, credentials, is_absent=is_absent)
+        day = parse_series_date(request.POST.get("miss" if is_absent else "come", ""))
+        try:
+            set_absence(event_id, name, day, credentials, is_absent=is_absent)
+        except OrganizerCannotDecline:
+            if not self.is_confirmed("skip"):
+                return self.render_confirmation(_build_skip_confirmation(aggregate.event, day))
+            skip_date(event_id, day, credentials)
+            return HttpResponseRedirect(f"{event_path(event_id)}#dates")
         return HttpResponseRedirect(f"{event_path(event_id)}#absences")
+
+
+def _build_skip_confirmation(event: Event, day: date) -> Confirmation:
+    return Confirmation(
+        action="skip",
+        title=gettext("Cancel %(day)s for everyone?") % {"day": format_day(day)},
+        text=gettext("You organize “%(title)s”, so it can’t take place without you.") % {"title": event.title},
+        confirm_label=gettext("Cancel this date"),
+        cancel_label=gettext("Go back"),
+    )
 
 
 class SwitchParticipantView(EventPageView):

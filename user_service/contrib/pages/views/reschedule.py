@@ -14,13 +14,14 @@ from common.domain import timezones
 from common.web.formatting import join_words
 from common.web.links import get_page_url
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.formatting import format_schedule, format_series_exceptions
+from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants
-from user_service.contrib.events.services.rescheduling import SchedulePreview, compute_search_dates, preview_schedule
-from user_service.contrib.events.services.schedule import schedule_event
+from user_service.contrib.events.services.changes import check_outcome
+from user_service.contrib.events.services.rescheduling import BookingPreview, compute_search_dates, preview_booking
+from user_service.contrib.events.services.schedule import build_rescheduled, reschedule_booking
 from user_service.contrib.pages.authentication import get_credentials
-from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
+from user_service.contrib.pages.context.schedule import format_warnings
 from user_service.contrib.pages.forms.reschedule import RescheduleForm
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -38,7 +39,9 @@ class RescheduleView(EventPageView):
             return HttpResponseRedirect(f"{event_path(event_id)}?another#agree")
         if "start" in request.GET:
             form = RescheduleForm.from_suggestion(event, request.GET)
-            return _render(request, aggregate, form, _preview(request, aggregate, form))
+            if preview := _preview(request, aggregate, form):
+                _report_conflicts(form, preview)
+            return _render(request, aggregate, form, preview)
         find_url = get_page_url(request, "find")
         if find_url and "manual" not in request.GET and (params := _build_search_params(request, aggregate)):
             return HttpResponseRedirect(f"{find_url}?{encode_params(params)}")
@@ -60,20 +63,32 @@ def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> H
     if preview is None:
         return _render(request, aggregate, form, status=form.status)
     if preview.needs_confirmation and _fingerprint(preview) not in request.POST.getlist("sure"):
-        return _render(request, aggregate, form, preview)
-    if form.save(lambda: schedule_event(event.id, form.slot, get_credentials(request), form.series)):
+        return _render(request, aggregate, form, preview, status=_report_conflicts(form, preview))
+    slot, series, without = preview.event.slot, preview.event.series, preview.dispensable_names
+    if form.save(lambda: reschedule_booking(event.id, slot, series, get_credentials(request), without)):
         return HttpResponseRedirect(event_path(event.id))
     return _render(request, aggregate, form, status=form.status)
 
 
-def _preview(request: HttpRequest, aggregate: EventAggregate, form: RescheduleForm) -> SchedulePreview | None:
-    """Return the consequences of the form's time. If that time is not possible, the form has the errors instead."""
-    return form.save(lambda: preview_schedule(aggregate, form.slot, form.series, get_credentials(request)))
+def _preview(request: HttpRequest, aggregate: EventAggregate, form: RescheduleForm) -> BookingPreview | None:
+    """Return the consequences of the form's time. If that time is not valid, the form has the errors instead."""
+    credentials = get_credentials(request)
+    return form.save(
+        lambda: preview_booking(aggregate, build_rescheduled(aggregate, form.slot, form.series, credentials))
+    )
 
 
-def _fingerprint(preview: SchedulePreview) -> str:
+def _report_conflicts(form: RescheduleForm, preview: BookingPreview) -> int:
+    """Add an error to the form if anyone blocks its time. Return the status of the page."""
+    form.save(lambda: check_outcome(preview.outcome))
+    return form.status if form.errors else HTTPStatus.OK
+
+
+def _fingerprint(preview: BookingPreview) -> str:
     """Identify the warnings, so that a confirmation does not cover any that appear later."""
-    return hashlib.sha256(repr((sorted(preview.conflicts.items()), preview.dropped)).encode()).hexdigest()[:16]
+    outcome = preview.outcome
+    warnings = (sorted(outcome.blocking.items()), sorted(outcome.declined.items()), preview.skipped, preview.dropped)
+    return hashlib.sha256(repr(warnings).encode()).hexdigest()[:16]
 
 
 def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> QueryDict | None:
@@ -110,7 +125,7 @@ def _render(
     request: HttpRequest,
     aggregate: EventAggregate,
     form: RescheduleForm,
-    preview: SchedulePreview | None = None,
+    preview: BookingPreview | None = None,
     status: int = HTTPStatus.OK,
 ) -> HttpResponse:
     event, now = aggregate.event, timezone.now()
@@ -121,15 +136,18 @@ def _render(
         "timezone_name": tz.key,
         "current_time": format_schedule(event, tz, now),
     }
-    if preview:
+    if preview and preview.dispensable_names:
+        context.update(
+            blocking_names=format_truncated_list(preview.dispensable_names),
+            warnings=format_warnings(preview),
+            fingerprint=_fingerprint(preview),
+        )
+    elif preview and not preview.outcome.blocking:
         context.update(
             new_time=format_schedule(preview.event, tz, now),
             exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
-            warnings=[
-                *format_conflicts(event, preview.conflicts),
-                *format_dropped_meetings(event, preview.dropped),
-            ],
+            warnings=format_warnings(preview),
             fingerprint=_fingerprint(preview),
         )
     return render(request, "user_service/event_reschedule.html", context, status=status)

@@ -1,5 +1,8 @@
 """Schedule an event, and skip or restore the dates of its series."""
 
+from collections.abc import Sequence
+from datetime import date
+
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -11,14 +14,20 @@ from common.web.formatting import format_day
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
 from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
-from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
-from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.events.services.rescheduling import compute_dropped_meetings, get_restore_conflicts
-from user_service.contrib.events.services.schedule import ParticipantSelection, schedule_event
-from user_service.contrib.events.services.validation import check_within_hours, validate_series
+from user_service.contrib.events.models import Event, EventAggregate, Slot
+from user_service.contrib.events.models.changes import IfBusy, compute_dropped_meetings
+from user_service.contrib.events.services.changes import preview_change
+from user_service.contrib.events.services.schedule import (
+    ParticipantSelection,
+    build_rescheduled,
+    restore_date,
+    schedule_event,
+    skip_date,
+)
+from user_service.contrib.events.services.validation import check_within_hours
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
-from user_service.contrib.pages.forms.schedule import parse_schedule_form
+from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
@@ -36,14 +45,14 @@ class ScheduleView(ConfirmView):
         event = aggregate.event
         require_organizer(request, event)
         if event.series and ("skip" in request.POST or "hold" in request.POST):
-            return self._toggle_date(aggregate, event.series)
+            return self._toggle_date(event)
         is_typed_time = "drop" not in request.POST and not request.POST.get("slot")
         if event.is_booking and is_typed_time:
             return submit_reschedule_form(request, aggregate)
 
         try:
             requested = parse_schedule_form(request.POST, aggregate)
-            if event.is_booking:  # the service always checks all participants of a booking
+            if event.is_booking:  # the service always checks the attendees of a booking
                 return self._schedule(requested.event, if_free=None)
             return self._schedule_poll(aggregate, requested.event, requested.if_free)
         except ValidationError as exc:
@@ -82,58 +91,43 @@ class ScheduleView(ConfirmView):
     ) -> HttpResponse:
         if not new_event.series:
             return self._schedule(new_event, if_free)
-        # The service does not check a series, because participants may miss some of its dates.
-        validate_series(new_event)
-        check_within_hours(new_event)
-        if confirmation := self._get_series_confirmation(aggregate, new_event, if_free):
+        new = build_rescheduled(aggregate, new_event.slot, new_event.series, get_credentials(self.request))
+        check_within_hours(new.event)
+        # The suggestion has already shown who else is missing.
+        needed_names = [
+            participant.name
+            for name, participant in new.participants.items()
+            if (participant in new.required_participants if if_free is True else participant.name in if_free)
+            or name in new_event.required_names
+        ]
+        if confirmation := self._get_series_confirmation(aggregate, new, needed_names):
             return self.render_confirmation(confirmation)
-        return self._schedule(new_event, if_free=None)
+        return self._schedule(new_event, needed_names)
 
-    def _toggle_date(self, aggregate: EventAggregate, series: Series) -> HttpResponse:
-        """Skip or restore one date. The series then starts with its first remaining meeting."""
-        event = aggregate.event
-        occurrences = event.all_occurrences
-        meetings = event.meetings
-        date_to_skip, date_to_restore = self.request.POST.get("skip"), self.request.POST.get("hold")
-        skipped = {day for day, slot in occurrences.items() if slot not in meetings or str(day) == date_to_skip}
-        skipped = {day for day in skipped if str(day) != date_to_restore}
-        remaining = [slot for day, slot in occurrences.items() if day not in skipped]
-        if not remaining:
-            raise InvalidRequest(gettext("Choose a day and a time."))
-        series = series._replace(skipped=tuple(sorted(skipped)))
-        credentials = get_credentials(self.request)
-        restored = [slot for slot in remaining if slot not in meetings]
-        if restored and not self.is_confirmed(_RESTORE_ANYWAY):
-            conflicts = get_restore_conflicts(aggregate, remaining[0], series, restored[0], credentials)
-            if conflicts:
-                return self.render_confirmation(self._build_restore_confirmation(event, conflicts))
-        schedule_event(event.id, remaining[0], credentials, series)
+    def _toggle_date(self, event: Event) -> HttpResponse:
+        """Skip or restore one date."""
+        data, credentials = self.request.POST, get_credentials(self.request)
+        day = parse_series_date(data.get("skip") or data.get("hold", ""))
+        try:
+            if data.get("skip"):
+                skip_date(event.id, day, credentials)
+            else:
+                restore_date(event.id, day, credentials, despite_conflicts=self.is_confirmed(_RESTORE_ANYWAY))
+        except NotFree as exc:
+            return self.render_confirmation(_build_restore_confirmation(event, day, exc.extra["people"]))
         return HttpResponseRedirect(f"{event_path(event.id)}#dates")  # browsers expand the <details> around the anchor
 
     def _get_series_confirmation(
-        self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection
+        self, old: EventAggregate, new: EventAggregate, needed_names: Sequence[str]
     ) -> Confirmation | None:
-        """Return a confirmation if a meeting of the series has a conflict.
-
-        A meeting has a conflict if a needed participant is not free, or if no participant is free. A participant is
-        needed if they are required or in `if_free`. The suggestion has already shown which others are missing.
-        """
-        if if_free is True:  # all required participants
-            needed_names = [participant.name for participant in aggregate.required_participants]
-        else:
-            needed_names = [
-                participant.name
-                for normalized_name, participant in aggregate.participants.items()
-                if normalized_name in new_event.required_names or participant.name in if_free
-            ]
-        participants = {participant.name: participant for participant in aggregate.participants.values()}
-        conflicts = get_conflicts(aggregate, participants, new_event.meetings)
+        """Return a confirmation if a needed participant is not free on a date of the series, or if nobody is."""
+        new_event, conflicts = new.event, preview_change(old, new, IfBusy.REJECT).blocking
 
         possible_meetings: list[Slot] = []
         days_by_blocking_names: dict[str, list[str]] = {}
         for meeting in new_event.meetings:
             absent_names = [name for name, slots in conflicts.items() if meeting in slots]
-            is_everyone_absent = len(absent_names) == len(participants)
+            is_everyone_absent = len(absent_names) == len(new.participants)
             blocking_names = (
                 absent_names if is_everyone_absent else [name for name in needed_names if name in absent_names]
             )
@@ -155,15 +149,6 @@ class ScheduleView(ConfirmView):
             new_event, gettext("Not everyone can come then"), format_truncated_list(lines), alternative
         )
 
-    def _build_restore_confirmation(self, event: Event, conflicts: dict[str, list[Slot]]) -> Confirmation:
-        return Confirmation(
-            action=_RESTORE_ANYWAY,
-            title=gettext("Not everyone can come then"),
-            text=" ".join(format_conflicts(event, conflicts)),
-            confirm_label=gettext("Restore the date anyway"),
-            cancel_label=gettext("Go back"),
-        )
-
     def _build_reschedule_confirmation(self, event: Event, new_event: Event, action: str) -> Confirmation:
         if new_event.slot:
             title, confirm_label = gettext("Change the agreed time?"), gettext("Change it")
@@ -182,6 +167,19 @@ class ScheduleView(ConfirmView):
         if not event.slot:
             return ""
         return format_schedule(event, event.tz, timezone.now())
+
+
+def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[str]) -> Confirmation:
+    sentences = format_conflicts(event, dict.fromkeys(busy_names, (event.all_occurrences[day],)))
+    if event.is_booking:
+        sentences.append(gettext("The date is declined for attendees who are not free."))
+    return Confirmation(
+        action=_RESTORE_ANYWAY,
+        title=gettext("Not everyone can come then"),
+        text=" ".join(sentences),
+        confirm_label=gettext("Restore the date anyway"),
+        cancel_label=gettext("Go back"),
+    )
 
 
 def _build_conflict_confirmation(event: Event, title: str, text: str, alternative_slot: str = "") -> Confirmation:

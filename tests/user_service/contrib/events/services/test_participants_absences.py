@@ -99,12 +99,14 @@ def test_declining_the_first_or_every_date_releases_those_reservations(choir, vi
     assert ann.get(path).status_code == 200
 
 
-@pytest.mark.parametrize("day", ["2030-03-13", "2030-13-13", "x" * 10_000, "2030-03-19\n"])
-def test_declining_a_date_outside_the_series_changes_nothing(choir, visit, api_request, day):
+@pytest.mark.parametrize(
+    ("day", "status"), [("2030-03-13", 302), ("2030-13-13", 400), ("x" * 10_000, 400), ("2030-03-19\n", 400)]
+)
+def test_declining_a_date_outside_the_series_changes_nothing(choir, visit, api_request, day, status):
     path, _, keys = choir
     ann = visit(keys["Ann"])
 
-    assert ann.post(f"{path}/absences", {"person": "Ann", "miss": day}).status_code == 302
+    assert ann.post(f"{path}/absences", {"person": "Ann", "miss": day}).status_code == status
 
     assert busy_starts(api_request) == MEETINGS
 

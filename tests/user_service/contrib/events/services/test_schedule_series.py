@@ -125,7 +125,7 @@ def test_worker_does_not_release_held_reservations(choir, api_request):
         return events.update(event_id, lambda aggregate: aggregate, lease)
 
     start = int(MEETINGS[0].timestamp()) // 60
-    hold_reservations(event_id, [(start, start + 90)], ["ann@example.org"], list, commit)
+    hold_reservations(event_id, {"ann@example.org": [(start, start + 90)]}, list, commit)
 
     assert seen == MEETINGS[:1]
     assert busy_starts(api_request) == []

@@ -1,0 +1,227 @@
+"""The pure rules for changing a meeting: random sequences of changes against the reference model, and single cases."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from hypothesis import settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
+
+from common.domain.timezones import from_epoch_minutes, to_epoch_minutes
+from tests.support.meeting_model import START, TIMEZONE, Meeting, Time, minutes, periods, repeats, times
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Series, changes
+from user_service.contrib.events.models.changes import IfBusy
+
+NAMES = ("Ann", "Ben", "Cleo")  # Ann organizes
+attendees = st.sampled_from(NAMES[1:])
+
+
+def build_participant(name):
+    email = f"{name.lower()}@example.org"
+    return Participant(name=name, key_digest=name, responded_at=START, email=email, user_id=name)
+
+
+def build_aggregate(model):
+    event = Event(
+        id="",
+        created_at=START,
+        key_digest="Ann",
+        title="Planning",
+        timezone=TIMEZONE,
+        start=0,
+        end=0,
+        buffer=None if model.kind == "poll" else model.buffer,
+        **build_schedule(model),
+    )
+    return EventAggregate(event, {name.lower(): build_participant(name) for name in sorted(model.invited)})
+
+
+def build_schedule(model):
+    """Return the slot and series as a form sends them: without the skipped dates."""
+    series = Series(model.repeat, model.date(model.last)) if model.repeat else None
+    return {"slot": model.slot(model.periods[0]), "series": series}
+
+
+class ChangeMachine(RuleBasedStateMachine):
+    """Applies each change to the model and to the product, which must then agree on who attends when."""
+
+    @initialize(kind=st.sampled_from(["page", "page", "poll"]), repeat=repeats, buffer=st.sampled_from([0, 15, 30]))
+    def book(self, kind, repeat, buffer):
+        self.busy = {name: set() for name in NAMES}
+        self.model = Meeting(
+            is_busy=lambda name, time, buffer: bool(self.busy[name] & (time | buffer)),
+            kind=kind,
+            repeat=repeat,
+            buffer=buffer if kind == "page" else 0,
+            organizer="Ann" if kind == "page" else "",
+            invited=frozenset(NAMES),
+            now=to_epoch_minutes(START),
+        )
+        self.aggregate = build_aggregate(self.model)
+
+    @property
+    def now(self):
+        return from_epoch_minutes(self.model.now)
+
+    def change(self, expected, new, if_busy):
+        """Resolve `new` as the services do, and compare the result with the model's."""
+        model = self.model
+        decide = {IfBusy.REJECT: model.reject_if_busy, IfBusy.DECLINE: model.decline_if_busy, IfBusy.BOOK: lambda m: m}
+        expected = decide[if_busy](expected)
+        busy = {}
+        for name, gains in changes.get_gains(self.aggregate, new, self.now).items():
+            for gain in gains:
+                if any(minutes(part) & self.busy[name] for part in gain.buffered_time):
+                    busy.setdefault(name, []).append(gain.slot)
+        outcome = changes.resolve(self.aggregate, new, busy, if_busy, self.now)
+
+        assert bool(outcome.blocking) == (expected is None)
+        if expected:
+            self.model = expected
+            self.aggregate = outcome.aggregate.with_event(Event.decode("", outcome.aggregate.event.encode()))
+
+    def reschedule(self, expected, event, if_busy):
+        declined = self.aggregate.declined_participants.values() if self.model.kind == "page" else ()
+        self.change(expected, changes.reschedule(self.aggregate, event, self.now, declined), if_busy)
+
+    @rule(name=st.sampled_from(NAMES), busy_periods=st.sets(periods, min_size=1), at=times)
+    def become_busy(self, name, busy_periods, at):
+        for period in busy_periods:
+            self.busy[name] |= minutes(self.model.slot(period, at))
+
+    @precondition(lambda self: len(self.model.upcoming) > 1)
+    @rule()
+    def let_one_meeting_pass(self):
+        self.model = replace(self.model, now=self.model.slot(self.model.upcoming[0])[1] + 3 * 24 * 60)
+
+    @rule(at=times, if_busy=st.sampled_from([IfBusy.DECLINE, IfBusy.DECLINE, IfBusy.REJECT, IfBusy.BOOK]))
+    def move(self, at, if_busy):
+        expected = self.model.move(at)
+        event = replace(self.aggregate.event, **build_schedule(expected))
+        self.reschedule(expected, changes.carry_skipped_dates(self.aggregate.event, event), if_busy)
+
+    @precondition(lambda self: self.model.kind == "page")
+    @rule(buffer=st.sampled_from([0, 15, 30]), at=times)
+    def move_and_change_the_buffer(self, buffer, at):
+        expected = replace(self.model.move(at), buffer=buffer)
+        event = replace(self.aggregate.event, buffer=buffer, **build_schedule(expected))
+        self.reschedule(expected, changes.carry_skipped_dates(self.aggregate.event, event), IfBusy.REJECT)
+
+    @precondition(lambda self: self.model.repeat)
+    @rule(last=periods)
+    def change_the_last_date(self, last):
+        expected = replace(self.model, last=last)
+        if expected.upcoming:
+            event = self.aggregate.event
+            event = replace(event, series=event.series._replace(until=expected.date(last)))
+            self.reschedule(expected, event, IfBusy.DECLINE)
+
+    @precondition(lambda self: self.model.repeat)
+    @rule(period=periods)
+    def skip_or_restore(self, period):
+        expected = replace(self.model, skipped=self.model.skipped ^ {period})
+        if period > expected.last or not expected.upcoming:
+            return
+        old, day = self.aggregate.event, self.model.date(period)
+        event = old.without_dates([day]) if period in expected.skipped else changes.with_restored_date(old, day)
+        dropped = [self.model.slot(period)] if period in expected.skipped else []
+        assert changes.compute_dropped_meetings(old, event) == dropped
+        self.reschedule(expected, event, IfBusy.DECLINE)
+
+    @precondition(lambda self: self.model.repeat)
+    @rule(name=attendees, period=periods)
+    def decline_or_accept_date(self, name, period):
+        participant = self.aggregate.get_participant(name)
+        if participant is None or period not in self.model.upcoming:
+            return
+        expected, day = replace(self.model, declined=self.model.declined ^ {(name, period)}), self.model.date(period)
+        if (name, period) in expected.declined:
+            new = changes.decline_date(self.aggregate, participant, day, self.now)
+        else:
+            new = changes.accept_date(self.aggregate, participant, day)
+        self.change(expected, new, IfBusy.REJECT)
+
+    @rule(name=attendees)
+    def decline_or_undo(self, name):
+        if name in self.model.left:
+            new = changes.undo_decline(self.aggregate, self.aggregate.declined_participants[name.lower()])
+            self.change(replace(self.model, left=self.model.left - {name}), new, IfBusy.DECLINE)
+        elif name in self.model.invited:
+            new = changes.decline(self.aggregate, self.aggregate.get_participant(name), self.now)
+            self.change(self.model.decline(name), new, IfBusy.REJECT)
+
+    @precondition(lambda self: self.model.kind == "page")
+    @rule(name=attendees)
+    def add_or_remove(self, name):
+        if participant := self.aggregate.get_participant(name):
+            self.change(self.model.remove(name), changes.remove(self.aggregate, participant), IfBusy.REJECT)
+        else:
+            self.change(self.model.add(name), changes.add(self.aggregate, build_participant(name)), IfBusy.DECLINE)
+
+    @rule(name=attendees)
+    def unsubscribe(self, name):
+        if name in self.model.invited:
+            self.model = replace(self.model, unsubscribed=self.model.unsubscribed | {name})
+            self.aggregate = self.aggregate.map_participants(
+                lambda other: replace(other, unsubscribed_digest="digest") if other.name == name else other
+            )
+
+    @invariant()
+    def product_and_model_agree(self):
+        aggregate, model = self.aggregate, self.model
+        assert aggregate.event.meetings == [model.slot(period) for period in model.periods]
+        assert {other.name for other in aggregate.declined_participants.values()} == model.left
+        for name in NAMES:
+            participant = aggregate.get_participant(name)
+            slots = changes.get_attended_meetings(aggregate, participant, self.now) if participant else []
+            assert slots == model.slots(name), name
+            assert participant is None or participant.has_unsubscribed == (name in model.unsubscribed)
+
+
+TestChangeMachine = pytest.mark.hypothesis(ChangeMachine.TestCase)
+TestChangeMachine.settings = settings(max_examples=max(60, 5 * settings().max_examples), stateful_step_count=25)
+
+WEEKLY = Meeting(is_busy=None, kind="poll", repeat="weekly", invited=frozenset(NAMES))
+
+
+def decline_first_date(aggregate):
+    return changes.decline_date(aggregate, aggregate.get_participant("Ben"), WEEKLY.date(0), START)
+
+
+def test_reopening_a_poll_ends_all_declines():
+    aggregate = decline_first_date(build_aggregate(WEEKLY))
+    aggregate = changes.decline(aggregate, aggregate.get_participant("Cleo"), START)
+
+    reopened = changes.reschedule(aggregate, replace(aggregate.event, slot=None, series=None), START)
+
+    assert (reopened.get_participant("Ben").absences, reopened.declined_participants) == ((), {})
+    assert reopened.event.withdrawn_names == ()
+
+
+def test_declined_date_stays_declined_if_it_becomes_the_only_meeting():
+    aggregate = decline_first_date(build_aggregate(WEEKLY))
+
+    single = changes.reschedule(aggregate, replace(aggregate.event, series=None), START)
+
+    assert (list(single.participants), list(single.declined_participants)) == (["ann", "cleo"], ["ben"])
+
+
+def test_decline_follows_a_meeting_that_shifts_across_midnight():
+    late, later = Time(0, 14 * 60 + 45, 60), Time(0, 15 * 60, 60)
+    aggregate = decline_first_date(build_aggregate(replace(WEEKLY, time=late)))
+
+    shifted = changes.reschedule(aggregate, replace(aggregate.event, slot=WEEKLY.slot(0, later)), START)
+
+    assert shifted.get_participant("Ben").absences == (date(2030, 3, 12),)
+
+
+@pytest.mark.parametrize(("keeps_first_date", "first_period"), [(False, 1), (True, 0)])
+def test_only_a_typed_start_restores_a_skipped_week(keeps_first_date, first_period):
+    old, tuesday = build_aggregate(WEEKLY).event.without_dates([WEEKLY.date(0)]), Time(1, 0, 60)
+
+    new = changes.carry_skipped_dates(
+        old, replace(old, slot=WEEKLY.slot(0, tuesday)), keeps_first_date=keeps_first_date
+    )
+
+    assert new.slot == WEEKLY.slot(first_period, tuesday)

@@ -1,0 +1,369 @@
+"""The rules for changing a scheduled meeting. They are the same for polls, page bookings and API bookings.
+
+A change takes three steps, and none of them does I/O:
+
+1. An edit, such as `reschedule` or `decline`, returns the meeting as it was asked for. A decline belongs to a time, and
+   a skipped date to its week, fortnight or month.
+2. `get_gains` lists the time that the edit takes from each participant. Only that time is checked.
+3. `resolve` decides about those who are busy then: it rejects the change, declines their dates, or books them anyway.
+
+Participants are identified by their display names.
+"""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from enum import Enum, auto
+from functools import cache
+from typing import NamedTuple
+
+from common.domain import timezones
+from common.domain.intervals import Intervals, clip, intersect, merge, subtract, widen
+from common.domain.recurrence import (
+    MAX_WEEKDAY_ORDINAL,
+    MONTHLY,
+    get_period,
+    is_series_date,
+    iter_series_dates,
+    weekday_ordinal,
+)
+from common.domain.timezones import DAY, from_local, to_epoch_minutes, to_local
+from user_service.contrib.events.models.aggregate import EventAggregate
+from user_service.contrib.events.models.event import Event, PastSchedule, Series
+from user_service.contrib.events.models.participant import MAX_PARTICIPANTS, Participant
+from user_service.contrib.events.models.times import Slot, move_slot
+
+_MAX_MEETING_SHIFT = timedelta(weeks=2)  # of a monthly meeting, if its series moves to an adjacent weekday
+
+
+class IfBusy(Enum):
+    """What happens if a change takes time at which a participant is busy."""
+
+    REJECT = auto()
+    DECLINE = auto()  # those dates are declined for the participant. The change is rejected if they have no date left
+    BOOK = auto()
+
+
+class Gain(NamedTuple):
+    """What one meeting takes from a participant, and did not have before.
+
+    Attributes:
+        time: The new part of `slot`. The participant has to be available then.
+        buffered_time: `time` and the new part of the buffer. The participant must have no other appointment then.
+    """
+
+    slot: Slot
+    time: Intervals
+    buffered_time: Intervals
+
+
+Gains = Mapping[str, tuple[Gain, ...]]
+# The meetings at which participants are busy.
+Conflicts = Mapping[str, Sequence[Slot]]
+
+
+class Outcome(NamedTuple):
+    """A resolved change. It must not be saved if anyone is `blocking` it. `declined` is already part of `aggregate`."""
+
+    aggregate: EventAggregate
+    blocking: Conflicts
+    declined: Conflicts
+
+
+# Whom to check, and what follows from it
+
+
+def get_gains(old: EventAggregate | None, new: EventAggregate, now: datetime, buffer: int | None = None) -> Gains:
+    """Return the time that a change takes from each participant. Without `old`, that is all of their upcoming time.
+
+    `buffer` replaces that of the new event, because a poll stores none.
+    """
+    new_buffer = (new.event.buffer or 0) if buffer is None else buffer
+
+    @cache  # most participants have the same dates
+    def compute(old_absences: tuple[date, ...] | None, new_absences: tuple[date, ...]) -> tuple[Gain, ...]:
+        meetings = new.event.without_dates(new_absences).upcoming_meetings(now)
+        if old is None or old_absences is None:
+            return compute_gains(meetings, new_buffer)
+        return compute_gains(
+            meetings, new_buffer, old.event.without_dates(old_absences).meetings, old.event.buffer or 0
+        )
+
+    gains = {}
+    for key, participant in new.participants.items():
+        previous = old.participants.get(key) if old else None
+        old_absences = previous.absences if previous and previous.user_id == participant.user_id else None
+        if own_gains := compute(old_absences, participant.absences):
+            gains[participant.name] = own_gains
+    return gains
+
+
+def get_gains_or_all(old: EventAggregate, new: EventAggregate, now: datetime, buffer: int | None = None) -> Gains:
+    """Like `get_gains`, but a request that changes nothing checks everyone. API clients detect absences with it.
+
+    That check omits the buffer, which later meetings may fill.
+    """
+    if (old.event, old.participants) == (new.event, new.participants):
+        return get_gains(None, new, now, buffer=0)
+    return get_gains(old, new, now, buffer)
+
+
+def compute_gains(
+    meetings: Iterable[Slot], buffer: int = 0, old_meetings: Sequence[Slot] = (), old_buffer: int = 0
+) -> tuple[Gain, ...]:
+    """Return what `meetings` add to `old_meetings`.
+
+    A buffer is not reserved. So a meeting that moves into its own buffer gains that time.
+    """
+    old_buffered = widen(old_meetings, old_buffer)
+    gains = []
+    for slot in meetings:
+        time = subtract([slot], old_meetings)
+        if buffered_time := merge([*time, *subtract(widen([slot], buffer), old_buffered)]):
+            gains.append(Gain(slot, time, buffered_time))
+    return tuple(gains)
+
+
+def resolve(old: EventAggregate, new: EventAggregate, busy: Conflicts, if_busy: IfBusy, now: datetime) -> Outcome:
+    """Decide about the participants who are `busy` during their gains.
+
+    The organizer of a booking cannot decline, so their conflicts block. Someone who had declined everything never
+    blocks a new schedule: they stay declined.
+    """
+    if if_busy is not IfBusy.DECLINE:
+        return Outcome(new, blocking=busy if if_busy is IfBusy.REJECT else {}, declined={})
+
+    is_rescheduled = old.event.meetings != new.event.meetings
+    dates = {slot: day for day, slot in new.event.occurrences.items()}
+    declined_names = {participant.name for participant in old.declined_participants.values()}
+    blocking, declined = {}, {}
+    for name, slots in busy.items():
+        participant, previous = new.participants[new.resolve_name(name)], old.get_participant(name)
+        has_dates_left = bool(set(get_attended_meetings(new, participant, now)) - set(slots))
+        had_declined = _has_declined_all_dates(old, previous, now) if previous else name in declined_names
+        stays_declined = had_declined and is_rescheduled
+        if new.event.is_booking and new.event.is_organized_by(participant):
+            blocking[name] = slots
+        elif has_dates_left or (stays_declined and previous and new.event.series):
+            new = _with_absences(new, participant, {*participant.absences, *(dates[slot] for slot in slots)})
+            declined[name] = slots
+        elif stays_declined:
+            new = _withdraw(new, participant)
+        else:
+            blocking[name] = slots
+    return Outcome(new, blocking, declined)
+
+
+def get_attended_meetings(aggregate: EventAggregate, participant: Participant, now: datetime) -> list[Slot]:
+    """Return the upcoming meetings that a participant has not declined."""
+    return aggregate.event.without_dates(participant.absences).upcoming_meetings(now)
+
+
+# Edits of the schedule
+
+
+def reschedule(
+    old: EventAggregate, event: Event, now: datetime, reinvitable: Collection[Participant] = ()
+) -> EventAggregate:
+    """Give a meeting the schedule of `event`. If it has none, the poll is reopened, and all declines end.
+
+    A decline holds while the meeting overlaps the declined time. If nothing overlaps any more, those of the
+    `declined_participants` who are `reinvitable` attend again, unless they have unsubscribed and would not hear of it.
+    """
+    if not (old.event.slot and event.slot):
+        reopened = old.with_event(replace(event, withdrawn_names=(), declined_participants=()))
+        return reopened.map_participants(lambda participant: replace(participant, absences=()))
+
+    @cache
+    def get_overlapping_dates(old_date: date) -> list[date]:
+        declined_slot = _get_slot_on(old.event, old_date)
+        slots = {day: _get_slot_on(event, day) for day in (old_date - DAY, old_date, old_date + DAY)}
+        return [day for day, slot in slots.items() if slot and declined_slot and clip([slot], *declined_slot)]
+
+    def carry_absences(participant: Participant) -> Participant:
+        if not participant.absences:
+            return participant
+        days = {day for old_date in participant.absences for day in get_overlapping_dates(old_date)}
+        return replace(participant, absences=tuple(sorted(days)))
+
+    new = old.with_event(event).map_participants(carry_absences)
+    has_moved = not intersect(list(old.event.all_occurrences.values()), event.meetings)
+    for key, participant in new.participants.items():
+        has_declined_only_meeting = bool(participant.absences) and event.series is None
+        has_left = participant.has_unsubscribed and _has_declined_all_dates(old, old.participants[key], now)
+        if has_declined_only_meeting or (has_left and has_moved):
+            new = _withdraw(new, replace(participant, absences=()))
+
+    if has_moved:
+        for participant in reinvitable:
+            if not participant.has_unsubscribed and len(new.participants) < MAX_PARTICIPANTS:
+                new = add(new, carry_absences(participant))
+    return new
+
+
+def carry_skipped_dates(old: Event, new: Event, *, keeps_first_date: bool = False) -> Event:
+    """Return `new` without the weeks, fortnights or months that `old` skips, unless no meeting would remain.
+
+    `keeps_first_date` is for a start that the organizer has typed, and so asked for.
+    """
+    if not (old.series and new.series):
+        return new
+    old_first, new_first = min(old.occurrences), min(new.occurrences)
+    days = {day for day in new.series.skipped if is_series_date(day, new_first, new.series.repeat)}
+    for skipped_date in old.series.skipped:
+        if is_series_date(skipped_date, old_first, old.series.repeat):
+            start, end = get_period(skipped_date, old_first, old.series.repeat)
+            period = (start + offset * DAY for offset in range((end - start).days))
+            days.update(day for day in period if is_series_date(day, new_first, new.series.repeat))
+    if keeps_first_date:
+        days.discard(new_first)
+    remaining = replace(new, series=new.series._replace(skipped=())).without_dates(days)
+    return remaining if remaining.slot else new
+
+
+def with_restored_date(event: Event, day: date) -> Event:
+    """Return the series with a meeting on one of its skipped dates. Any other date changes nothing."""
+    occurrences, meetings = event.all_occurrences, event.meetings
+    if event.series is None or day not in occurrences or occurrences[day] in meetings:
+        return event
+    skipped = {*event.series.skipped, *(other for other, slot in occurrences.items() if slot not in meetings)} - {day}
+    series = event.series._replace(skipped=tuple(sorted(skipped)))
+    return replace(event, slot=min(occurrences[day], meetings[0]), series=series)
+
+
+def compute_dropped_meetings(old: Event, new: Event) -> list[Slot]:
+    """Return the meetings of the old series that have no counterpart in the same week, fortnight or month."""
+    if not (old.series and new.series):
+        return []
+    first, repeat = min(old.occurrences), new.series.repeat
+    periods = {get_period(day, first, repeat) for day in new.occurrences if day not in new.skipped_dates}
+    return [
+        slot
+        for day, slot in old.occurrences.items()
+        if day not in old.skipped_dates and get_period(day, first, repeat) not in periods
+    ]
+
+
+def change_timezone(aggregate: EventAggregate, old_timezone: str) -> EventAggregate:
+    """Make the last, skipped and declined dates of a series refer to the same meetings in the event's new time zone."""
+    event = aggregate.event
+    if not (event.slot and event.series):
+        return aggregate
+    start, _ = event.slot
+    repeat, until, skipped = event.series
+    old_first = to_local(start, timezones.get_timezone(old_timezone)).date()
+    new_first = to_local(start, event.tz).date()
+    if new_first == old_first:
+        return aggregate
+
+    # Pair the meetings by position, because the second Wednesday does not always follow the second Tuesday.
+    old_dates = iter_series_dates(old_first, until, repeat)
+    new_dates = iter_series_dates(new_first, until + _MAX_MEETING_SHIFT, repeat)
+    omits_months = repeat == MONTHLY and max(map(weekday_ordinal, (old_first, new_first))) > MAX_WEEKDAY_ORDINAL
+    moved_dates = {} if omits_months else dict(zip(old_dates, new_dates, strict=False))
+
+    def move(day: date) -> date:
+        return moved_dates.get(day, day + (new_first - old_first))
+
+    def move_all(days: Sequence[date]) -> tuple[date, ...]:
+        return tuple(sorted({move(day) for day in days}))
+
+    keeps_meeting_count = len(list(iter_series_dates(new_first, until, repeat))) == len(moved_dates)
+    if omits_months or not keeps_meeting_count:
+        until = max(moved_dates.values(), default=max(until, new_first))
+    aggregate = aggregate.with_event(replace(event, series=Series(repeat, until, move_all(skipped))))
+    return aggregate.map_participants(lambda participant: replace(participant, absences=move_all(participant.absences)))
+
+
+# Edits of who attends
+
+
+def add(old: EventAggregate, participant: Participant) -> EventAggregate:
+    """Add a user to a booking. That ends their decline, but they stay unsubscribed."""
+    own = [declined for declined in old.event.declined_participants if declined.user_id == participant.user_id]
+    if own and own[-1].has_unsubscribed:
+        digest = own[-1].unsubscribed_digest
+        participant = replace(participant, notification_email="", language="", unsubscribed_digest=digest)
+    own_names = {participant.name, *(declined.name for declined in own)}
+    event = replace(
+        old.event,
+        withdrawn_names=tuple(name for name in old.event.withdrawn_names if name not in own_names),
+        declined_participants=tuple(declined for declined in old.event.declined_participants if declined not in own),
+    )
+    return old.with_event(event).with_participant(participant.name, participant)
+
+
+def remove(old: EventAggregate, participant: Participant) -> EventAggregate:
+    """Remove a participant, with the dates that they have declined."""
+    event = replace(
+        old.event,
+        withdrawn_names=tuple(name for name in old.event.withdrawn_names if name != participant.name),
+        declined_participants=tuple(old.declined_participants.values()),
+    )
+    return old.with_event(event).without_participant(old.resolve_name(participant.name))
+
+
+def decline(old: EventAggregate, participant: Participant, now: datetime) -> EventAggregate:
+    """Take a participant out of all meetings. Their record is kept, so that they can undo that."""
+    meetings = old.event.without_dates(participant.absences).meetings
+    return _with_vacated_slots(_withdraw(old, participant), participant, meetings, now)
+
+
+def undo_decline(old: EventAggregate, declined: Participant) -> EventAggregate:
+    """Let one of the `declined_participants` attend again. Single dates that they had declined stay declined."""
+    others = tuple(other for other in old.declined_participants.values() if other != declined)
+    event = replace(old.event, declined_participants=others)
+    return old.with_event(event).with_participant(declined.name, declined)
+
+
+def decline_date(old: EventAggregate, participant: Participant, day: date, now: datetime) -> EventAggregate:
+    """Decline one date of a series. Any other date changes nothing."""
+    if old.event.series is None or day not in old.event.occurrences or day in participant.absences:
+        return old
+    new = _with_absences(old, participant, {*participant.absences, day})
+    return _with_vacated_slots(new, participant, [old.event.occurrences[day]], now)
+
+
+def accept_date(old: EventAggregate, participant: Participant, day: date) -> EventAggregate:
+    """Undo `decline_date`."""
+    return _with_absences(old, participant, set(participant.absences) - {day})
+
+
+def _has_declined_all_dates(aggregate: EventAggregate, participant: Participant, now: datetime) -> bool:
+    return bool(aggregate.event.upcoming_meetings(now)) and not get_attended_meetings(aggregate, participant, now)
+
+
+def _withdraw(old: EventAggregate, participant: Participant) -> EventAggregate:
+    new = remove(old, participant)
+    event = replace(
+        new.event,
+        withdrawn_names=(*new.event.withdrawn_names, participant.name),
+        declined_participants=(*new.event.declined_participants, participant)[-MAX_PARTICIPANTS:],
+    )
+    return new.with_event(event)
+
+
+def _with_absences(old: EventAggregate, participant: Participant, days: Collection[date]) -> EventAggregate:
+    return old.with_participant(participant.name, replace(participant, absences=tuple(sorted(days))))
+
+
+def _with_vacated_slots(
+    old: EventAggregate, participant: Participant, slots: Sequence[Slot], now: datetime
+) -> EventAggregate:
+    """Record meetings that a user has declined, so that the invitation in their calendar does not block an undo."""
+    if not (participant.is_user and slots):
+        return old
+    return old.with_vacated_slots(PastSchedule(to_epoch_minutes(now), (participant.user_id,), tuple(slots)))
+
+
+def _get_slot_on(event: Event, day: date) -> Slot | None:
+    """Return the time of a scheduled event on this date, as if its series had no first, last or skipped dates."""
+    occurrences = event.occurrences
+    if day in occurrences:
+        return occurrences[day]
+    first_date = min(occurrences)
+    if event.series is None or not is_series_date(day, first_date, event.series.repeat):
+        return None
+    first_slot = occurrences[first_date]
+    start_time = to_local(first_slot[0], event.tz).time()
+    return move_slot(first_slot, from_local(datetime.combine(day, start_time), event.tz), event.tz)

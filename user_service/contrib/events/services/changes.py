@@ -1,0 +1,129 @@
+"""Check a change of a meeting, hold its time, and save it. The rules are in `models/changes.py`."""
+
+import random
+import time
+from collections.abc import Callable
+from datetime import datetime
+from functools import partial
+
+from django.utils import timezone
+
+from common.api.exceptions import format_names
+from user_service.contrib.events import store
+from user_service.contrib.events.exceptions import LeaseLost, NotFree, ReservationConflict, TooManyEventChanges
+from user_service.contrib.events.models import Event, EventAggregate, Slot, changes
+from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy, Outcome
+from user_service.contrib.events.services.availability import get_gain_conflicts
+from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
+
+MAX_ATTEMPTS = 20
+MAX_BACKOFF_SECONDS = 0.2
+
+Edit = Callable[[EventAggregate], EventAggregate]
+# Receives the aggregate before and after an edit, and the current time. Returns what to check.
+GetGains = Callable[[EventAggregate, EventAggregate, datetime], Gains]
+
+
+def change_meeting(
+    event_id: str,
+    edit: Edit,
+    if_busy: IfBusy,
+    *,
+    get_gains: GetGains = changes.get_gains,
+    default: EventAggregate | None = None,
+    ignored_booking: EventAggregate | None = None,
+) -> EventAggregate:
+    """Like `store.update`, but `if_busy` decides about those who are busy in the time that the edit takes from them.
+
+    `edit` is called several times. Reservations of `ignored_booking`, such as a series from which one date is moved,
+    are not conflicts.
+
+    Raises:
+        NotFree: A participant blocks the change. Nothing was saved.
+        TooManyEventChanges: Every attempt conflicted with another request.
+    """
+    if if_busy is IfBusy.BOOK:
+        return _sync(store.update(event_id, edit, default=default))
+    now = timezone.now()
+
+    def edit_as_checked(gains: Gains, busy: Conflicts, old: EventAggregate) -> EventAggregate:
+        """Repeat the edit on the latest revision, and make sure that the check still applies to it."""
+        new = edit(old)
+        if get_gains(old, new, now) != gains:
+            raise ReservationConflict
+        outcome = changes.resolve(old, new, busy, if_busy, now)
+        if outcome.blocking:
+            raise ReservationConflict
+        return outcome.aggregate
+
+    for _ in range(MAX_ATTEMPTS):
+        old = store.get(event_id, default)
+        new = edit(old)
+        gains = get_gains(old, new, now)
+        find_conflicts = partial(_find_conflicts, old, new, ignored_booking)
+        busy = find_conflicts(gains)
+        check_outcome(changes.resolve(old, new, busy, if_busy, now))
+
+        free = _without_conflicts(gains, busy)
+        commit = partial(store.update, event_id, partial(edit_as_checked, gains, busy), default=default)
+        try:
+            if held_slots := _get_slots_by_email(new, free):
+                return hold_reservations(event_id, held_slots, partial(find_conflicts, free), commit)
+            return _sync(commit())
+        except (LeaseLost, ReservationConflict):
+            time.sleep(random.uniform(0, MAX_BACKOFF_SECONDS))  # noqa: S311
+    raise TooManyEventChanges
+
+
+def preview_change(
+    old: EventAggregate, new: EventAggregate, if_busy: IfBusy, ignored_booking: EventAggregate | None = None
+) -> Outcome:
+    """Return what `change_meeting` would make of an edit, without saving it."""
+    now = timezone.now()
+    busy = _find_conflicts(old, new, ignored_booking, changes.get_gains(old, new, now))
+    return changes.resolve(old, new, busy, if_busy, now)
+
+
+def check_outcome(outcome: Outcome) -> None:
+    """Raise NotFree if anyone blocks the change."""
+    if outcome.blocking:
+        raise _build_not_free_error(outcome.aggregate.event, outcome.blocking)
+
+
+def _find_conflicts(
+    old: EventAggregate, new: EventAggregate, ignored_booking: EventAggregate | None, gains: Gains
+) -> Conflicts:
+    return get_gain_conflicts(old, {name: new.get_participant(name) for name in gains}, gains, ignored_booking)
+
+
+def _sync(aggregate: EventAggregate) -> EventAggregate:
+    sync_reservations(aggregate.event.id)
+    return aggregate
+
+
+def _without_conflicts(gains: Gains, busy: Conflicts) -> Gains:
+    remaining = {
+        name: tuple(gain for gain in own_gains if gain.slot not in busy[name]) if name in busy else own_gains
+        for name, own_gains in gains.items()
+    }
+    return {name: own_gains for name, own_gains in remaining.items() if own_gains}
+
+
+def _get_slots_by_email(aggregate: EventAggregate, gains: Gains) -> dict[str, list[Slot]]:
+    """Return the meetings with a gain, for each participant who is a user."""
+    slots: dict[str, set[Slot]] = {}  # a user can have responded under two names
+    for name, own_gains in gains.items():
+        participant = aggregate.get_participant(name)
+        if participant and participant.is_user:
+            slots.setdefault(participant.email, set()).update(gain.slot for gain in own_gains)
+    return {email: sorted(own_slots) for email, own_slots in slots.items()}
+
+
+def _build_not_free_error(event: Event, conflicts: Conflicts) -> NotFree:
+    names = list(conflicts)
+    subject = f"{format_names(names)} {'is' if len(names) == 1 else 'are'}"
+    if not event.series:
+        return NotFree(f"{subject} not free at this time.", people=names)
+    dates = {slot: day.isoformat() for day, slot in event.occurrences.items()}
+    absences = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
+    return NotFree(f"{subject} not free on all dates.", people=names, absences=absences)
