@@ -10,7 +10,8 @@ from django.core.exceptions import ImproperlyConfigured
 
 from common import __version__
 from common.management.cli import ServiceUtility
-from compose.launcher import config, data_dir, run
+from compose.launcher import config, run
+from compose.launcher.shared_settings import use_shared_settings
 
 EXAMPLES = """\
 examples:
@@ -28,7 +29,7 @@ def main() -> None:
     _export_proxies()
     try:
         if service in config.SERVICES:
-            data_dir.use_ports_of_running_system()
+            use_shared_settings()
             os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
             ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()
         else:

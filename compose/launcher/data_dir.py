@@ -2,14 +2,13 @@
 
 import fcntl
 import os
-import re
 import secrets
 import sys
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
-from compose.launcher.config import ROOT, env_name, set_default
+from compose.launcher.config import ROOT
 
 LOCK_FILE = "lock"
 CALENDAR_KEY_FILE = "calendar-key"
@@ -26,34 +25,18 @@ def get_data_dir() -> Path:
 
 
 @contextmanager
-def lock_data_dir(directory: Path, ports: Mapping[str, int]) -> Iterator[None]:
-    """Create the data directory and lock it: two Redis servers in one directory would corrupt the data.
-
-    While the lock is held, the lock file lists the ports, so that management commands can find the running system.
-    """
-    path = directory / LOCK_FILE
+def lock_data_dir(directory: Path) -> Iterator[None]:
+    """Create the data directory and lock it: two Redis servers in one directory would corrupt the data."""
     try:
         directory.mkdir(parents=True, exist_ok=True)
-        lock_file = path.open("a")  # "w" would truncate the file of a running system
+        lock_file = (directory / LOCK_FILE).open("a")
         fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        path.write_text("".join(f"{env_name(service, 'PORT')}={port}\n" for service, port in ports.items()))
     except BlockingIOError:
         sys.exit(f"Another W2Meet uses the data in {directory}. Set DATA_DIR to use another folder.")
     except OSError as exc:
         sys.exit(f"Cannot store data in {directory}: {exc.strerror}. Set DATA_DIR to use another folder.")
     with lock_file:
-        try:
-            yield
-        finally:
-            lock_file.truncate(0)
-
-
-def use_ports_of_running_system() -> None:
-    """Export the ports from the lock file, so that a command reaches the running system. Existing variables win."""
-    with suppress(OSError, RuntimeError):  # there is no lock file, or no home directory
-        content = (get_data_dir() / LOCK_FILE).read_text()
-        for name, port in re.findall(r"(\w+)=(\d+)", content):
-            set_default(name, port)
+        yield
 
 
 def get_or_create_calendar_key(directory: Path) -> str:

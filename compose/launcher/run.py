@@ -17,6 +17,7 @@ from compose.launcher.checks import check_ports, check_redis
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
 from compose.launcher.data_dir import get_data_dir, get_or_create_calendar_key, lock_data_dir
 from compose.launcher.redis_server import build_redis_command
+from compose.launcher.shared_settings import share_settings
 from compose.launcher.supervisor import Program, Supervisor
 
 WORKER = "calendar-reader"
@@ -37,6 +38,7 @@ def main() -> None:
         if redis_url := os.environ.get("REDIS_URL"):
             check_ports(ports, hosts)
             check_redis(redis_url, env.string("REDIS_PASSWORD", ""))
+            stack.enter_context(share_settings(ports))
         else:
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
@@ -62,10 +64,11 @@ def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hos
     all_ports = {**service_ports, REDIS: port}
     check_ports(all_ports, hosts)
     data_dir = get_data_dir()
-    stack.enter_context(lock_data_dir(data_dir, all_ports))
+    stack.enter_context(lock_data_dir(data_dir))
     if not env.boolean("PRODUCTION", default=False):
         config.set_default("CALENDAR_KEYS", get_or_create_calendar_key(data_dir))
     os.environ["REDIS_URL"] = f"redis://{HOST}:{port}/0"
+    stack.enter_context(share_settings(all_ports))
     return Program(REDIS, f"{REDIS} ({HOST}:{port})", build_redis_command(port, data_dir), captures_output=True)
 
 

@@ -1,0 +1,129 @@
+"""`w2meet SERVICE COMMAND` uses the settings of the system that `make run` has started."""
+
+import json
+import os
+import re
+import stat
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from unittest import mock
+
+import pytest
+import requests
+
+from compose.launcher.shared_settings import find_shared_variables, share_settings, use_shared_settings
+from tests.support.oauth_calendars import CLIENT, Google
+from tests.support.servers import ROOT, TIMEOUT_SECONDS, System
+from tests.support.worker import CalendarOwner
+
+PORTS = {"user-service": 9001, "redis": 9379}
+EXTERNAL_REDIS = "redis://redis.example.org:6379/0"
+
+
+@pytest.fixture
+def clean_environment(tmp_path: Path) -> Iterator[None]:
+    with mock.patch.dict(os.environ, {"DATA_DIR": str(tmp_path)}, clear=True):
+        yield
+
+
+def get_command_environment(**own: str) -> dict[str, str]:
+    with mock.patch.dict(os.environ, {"DATA_DIR": os.environ["DATA_DIR"], **own}, clear=True):
+        use_shared_settings()
+        return dict(os.environ)
+
+
+def test_every_setting_of_a_service_is_shared() -> None:
+    manual = (ROOT / "compose" / "README.md").read_text()
+    service_settings = manual[manual.index("## Settings") : manual.index("### Only in containers")]
+    documented = set(re.findall(r"^\| `([A-Z0-9_]+)` \|", service_settings, re.MULTILINE))
+
+    unshared = {name for name in documented - find_shared_variables() if not name.endswith("_PORT")}
+
+    of_the_servers = {"PUBLISH_ADDRESS", "READER_SECONDS", "WEB_CONCURRENCY"}
+    of_the_command = {"LOG_FORMAT", "LOG_LEVEL", "OTHER_REDIS_URL", "W2MEET_TOKEN"}
+    derived_from_ports = {"AVAILABILITY_SERVICE_URL", "REDIS_URL", "USER_SERVICE_URL"}
+    assert unshared == of_the_servers | of_the_command | derived_from_ports
+
+
+@pytest.mark.usefixtures("clean_environment")
+def test_file_is_private_has_only_our_variables_and_is_deleted(tmp_path: Path) -> None:
+    os.environ.update(CALENDAR_KEYS="key", CLOUD_SECRET="secret", LOG_LEVEL="ERROR")
+
+    with share_settings(PORTS):
+        [file] = tmp_path.iterdir()
+        assert stat.S_IMODE(file.stat().st_mode) == 0o600
+        assert json.loads(file.read_text()).keys() == {"CALENDAR_KEYS", "USER_SERVICE_PORT", "REDIS_PORT"}
+
+    assert not file.exists()
+
+
+@pytest.mark.usefixtures("clean_environment")
+@pytest.mark.parametrize(
+    ("own", "password"),
+    [
+        ({}, "secret"),
+        ({"REDIS_PASSWORD": "own"}, "own"),
+        ({"REDIS_PORT": "9379"}, "secret"),
+        ({"REDIS_URL": "redis://localhost:9379/0"}, "secret"),
+        ({"REDIS_PORT": "7000"}, None),
+        ({"REDIS_URL": EXTERNAL_REDIS}, None),
+    ],
+)
+def test_command_for_another_redis_gets_only_the_ports(own: dict[str, str], password: str | None) -> None:
+    os.environ.update(REDIS_PASSWORD="secret")
+
+    with share_settings(PORTS):
+        environment = get_command_environment(**own)
+
+    assert environment.get("REDIS_PASSWORD") == password
+    assert environment["USER_SERVICE_PUBLIC_URL"] == "http://localhost:9001"
+
+
+@pytest.mark.usefixtures("clean_environment")
+def test_system_with_an_external_redis_is_found_by_its_url() -> None:
+    os.environ.update(CALENDAR_KEYS="local")
+    with share_settings(PORTS):
+        os.environ.update(CALENDAR_KEYS="external", REDIS_URL=EXTERNAL_REDIS)
+        with share_settings({"user-service": 9101}):
+            assert get_command_environment()["CALENDAR_KEYS"] == "local"
+            assert get_command_environment(REDIS_URL=EXTERNAL_REDIS)["CALENDAR_KEYS"] == "external"
+
+
+@pytest.mark.usefixtures("clean_environment")
+def test_unusable_files_are_warnings(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "settings.json").write_text("{")
+    assert get_command_environment().keys() == {"DATA_DIR"}
+    assert capsys.readouterr().err.startswith("Ignoring the settings of the running system")
+
+    os.environ.update(DATA_DIR=str(tmp_path / "settings.json" / "data"), REDIS_URL=EXTERNAL_REDIS)
+    with share_settings({"user-service": 9001}):
+        assert capsys.readouterr().err.startswith("Commands will not find the settings of this system")
+
+
+@pytest.mark.long
+def test_commands_get_the_keys_the_oauth_client_and_the_public_url(tmp_path: Path) -> None:
+    def run(*arguments: str) -> str:
+        command = [sys.executable, "-m", "compose.launcher.cli", "user-service", *arguments]
+        env = {"DATA_DIR": str(tmp_path), "REDIS_PORT": system.ports["REDIS_PORT"]}  # never reach the default port
+        result = subprocess.run(command, env=env, cwd=ROOT, capture_output=True, text=True, check=False)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
+
+    with Google() as google:
+        env = {"GOOGLE_URL": google.url} | {f"GOOGLE_{name.upper()}": value for name, value in CLIENT.items()}
+        with System(DATA_DIR=str(tmp_path), REDIS_PASSWORD="correct-horse", WEB_CONCURRENCY="1", **env) as system:
+            ann = CalendarOwner()
+            ann.email = "ann@example.org"
+            ann.post(f"{system.users}/users", json={"email": ann.email, "name": "Ann"}, timeout=TIMEOUT_SECONDS)
+            ann.put(system.users, "google")
+            poll = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-08"], "start": "11:00", "end": "15:00"}
+            url = requests.post(f"{system.users}/events", json=poll, timeout=TIMEOUT_SECONDS).json()["url"]
+            assert google.grants
+
+            assert f"http://localhost:{system.ports['USER_SERVICE_PORT']}/event/" in run("show_event", url)
+            run("change_email", ann.email, "anna@example.org")
+            run("delete_user", "anna@example.org", "--yes")
+
+            assert not google.grants
