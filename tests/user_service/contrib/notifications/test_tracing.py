@@ -12,7 +12,9 @@ from icalendar import Calendar
 from tests.support import commands, page_bookings
 from tests.support.event_pages import extract_link_path
 from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
-from user_service.contrib.events.identifiers import derive_booking_event_id
+from user_service.contrib.events.identifiers import derive_booking_event_id, hash_key
+from user_service.contrib.notifications.services import subscriptions
+from user_service.contrib.notifications.tokens import Subscription
 from user_service.store import keys
 from user_service.store.connection import command, run
 
@@ -96,9 +98,33 @@ def test_attendees_of_a_page_booking_who_declined_or_unsubscribed(book: Any, rec
     receive_emails()
 
     assert get_statuses(path) == {ANN: "sent", BEN: "declined", RED: "unsubscribed"}
+    assert get_recipients(path)[RED]["at"] == "2030-01-01T08:00:11Z"
     assert f"{BEN} has declined" in commands.call("show_event", path, "--resend", BEN).err
     assert f"{RED} has unsubscribed" in commands.call("show_event", path, "--resend", RED).err
     assert receive_emails() == []
+
+
+def test_guest_of_a_poll_waits_for_a_time_and_leaves_no_address(lunch: Any, respond: Any) -> None:
+    event_id = lunch.path.removeprefix("/events/")
+    respond(lunch, "Cleo")
+    subscriptions.subscribe(event_id, Subscription(EVE, hash_key(respond(lunch, "Eve")), 0, "de"))
+    assert get_statuses(event_id) == {EVE: "waiting"}
+
+    subscriptions.unsubscribe(event_id, EVE)
+
+    [row] = get_recipients(event_id).values()
+    assert (row["email"], row["name"], row["status"], row["at"]) == (None, "Eve", "unsubscribed", NOW)
+
+
+def test_invitation_is_traced_and_resent_under_a_changed_email(book: Any, send_emails: Any) -> None:
+    book("one", hour(10), ANN, invite=[ANN])
+    send_emails()
+    commands.call("change_email", ANN, "new@example.org")
+    assert get_statuses("one") == {"new@example.org": "sent"}
+
+    commands.call("show_event", "one", "--resend", "new@example.org")
+
+    assert send_emails() == [("new@example.org", "REQUEST")]
 
 
 def test_resend_sends_the_current_invitation_as_a_new_message(

@@ -282,8 +282,13 @@ def add(old: EventAggregate, participant: Participant) -> EventAggregate:
     """Add a user to a booking. That ends their decline, but they stay unsubscribed."""
     own = [declined for declined in old.event.declined_participants if declined.user_id == participant.user_id]
     if own and own[-1].has_unsubscribed:
-        digest = own[-1].unsubscribed_digest
-        participant = replace(participant, notification_email="", language="", unsubscribed_digest=digest)
+        participant = replace(
+            participant,
+            notification_email="",
+            language="",
+            unsubscribed_digest=own[-1].unsubscribed_digest,
+            unsubscribed_at=own[-1].unsubscribed_at,
+        )
     own_names = {participant.name, *(declined.name for declined in own)}
     event = replace(
         old.event,

@@ -32,6 +32,7 @@ _PARTICIPANT_KEYS = {
     "language": "language",
     "absences": "absences",
     "unsubscribed": "unsubscribed_digest",
+    "unsubscribed_at": "unsubscribed_at",
 }
 _HOURS_KEYS = ("hours", "if_needed", "asked")  # stored as hexadecimal digits
 
@@ -54,6 +55,7 @@ class Participant:
         notification_email: Where the participant gets notifications, in `language`.
         absences: The dates of a series that the participant declined, in the event's time zone.
         unsubscribed_digest: The digest of the former `notification_email`, whose links can still decline the meeting.
+        unsubscribed_at: When they unsubscribed, in seconds since the epoch. Earlier releases did not store it.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -72,6 +74,7 @@ class Participant:
     language: str = ""
     absences: tuple[date, ...] = ()
     unsubscribed_digest: str = ""
+    unsubscribed_at: int | None = None
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -79,7 +82,7 @@ class Participant:
         data = {key: getattr(self, attribute) for key, attribute in _PARTICIPANT_KEYS.items()}
         for key in _HOURS_KEYS:
             data[key] = {day: week.day_to_hex(quarters) for day, quarters in data[key].items()}
-        non_empty = {key: value for key, value in data.items() if value not in ("", {}, ())}
+        non_empty = {key: value for key, value in data.items() if value not in (None, "", {}, ())}
         return orjson.dumps(self.unknown_fields | non_empty)
 
     @classmethod

@@ -101,8 +101,8 @@ def _get_other_deliveries(aggregate: EventAggregate) -> Iterator[Delivery]:
         if email in recipients:
             continue
         name = None if participant.name == email else participant.name
-        if participant.unsubscribed_digest:
-            yield Delivery(email=email, name=name, status=DeliveryStatus.UNSUBSCRIBED)
+        if participant.has_unsubscribed:
+            yield Delivery(email=email, name=name, status=DeliveryStatus.UNSUBSCRIBED, at=participant.unsubscribed_at)
         elif participant.notification_email:  # only declining ends the emails to an address that is still stored
             yield Delivery(email=email, name=name, status=DeliveryStatus.DECLINED)
         elif aggregate.event.is_booking:
@@ -111,6 +111,6 @@ def _get_other_deliveries(aggregate: EventAggregate) -> Iterator[Delivery]:
 
 def _get_address(participant: Participant) -> str | None:
     """Return the address at which a participant gets emails, got them, or would get them."""
-    if participant.unsubscribed_digest and participant.unsubscribed_digest != hash_key(participant.email):
+    if participant.has_unsubscribed and participant.unsubscribed_digest != hash_key(participant.email):
         return None
     return participant.notification_email or participant.email or None

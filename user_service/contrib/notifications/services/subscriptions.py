@@ -4,6 +4,7 @@ Anyone can enter a stranger's address. So the first email only asks for consent,
 written. The subscription is encrypted in its link, so Redis holds no readable address until the owner confirms.
 """
 
+import time
 from dataclasses import replace
 
 from django.conf import settings
@@ -95,7 +96,13 @@ def unsubscribe(event_id: str, email: str) -> None:
     def remove_from(participant: Participant) -> Participant:
         if participant.notification_email != email:
             return participant
-        return replace(participant, notification_email="", language="", unsubscribed_digest=hash_key(email))
+        return replace(
+            participant,
+            notification_email="",
+            language="",
+            unsubscribed_digest=hash_key(email),
+            unsubscribed_at=int(time.time()),
+        )
 
     def remove(aggregate: EventAggregate) -> EventAggregate:
         event = replace(
@@ -122,6 +129,7 @@ def _subscribe_participant(aggregate: EventAggregate, subscription: Subscription
                 notification_email=subscription.email,
                 language=subscription.language,
                 unsubscribed_digest="",
+                unsubscribed_at=None,
             )
             return replace(aggregate, participants={**aggregate.participants, name: subscribed})
     raise UnknownParticipant(subscription.email)
