@@ -95,7 +95,7 @@ def store_legacy_user(email: str, record: bytes) -> None:
     LegacyUpgrade.due_at = 0.0
 
 
-SHORT_LIVED_PREFIXES = (b"rate:", b"closed:", b"claims:", b"normal-emails")
+SHORT_LIVED_PREFIXES = (b"rate:", b"closed:", b"claims:", b"heartbeat", b"normal-emails")
 
 
 def dump_transferred_data(client: Any) -> dict[str, Any]:
