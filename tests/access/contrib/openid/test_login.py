@@ -1,0 +1,36 @@
+"""The login at a provider needs no other optional app."""
+
+from urllib.parse import parse_qsl, urlsplit
+
+import pytest
+import requests
+
+from tests.support.access import ANN
+from tests.support.pages import FormReader
+from tests.support.provider import CLIENT_ID, Provider
+from tests.support.servers import Service
+from user_service.contrib.openid.services import PROMPT_COOKIE
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("ann")
+def test_login_and_logout_work_without_the_pages() -> None:
+    with (
+        Provider() as provider,
+        Service("user-service", ADDITIONS="openid", OIDC_ISSUER=provider.issuer, OIDC_CLIENT_ID=CLIENT_ID) as service,
+        requests.Session() as browser,
+    ):
+        assert 'href="/login/provider"' in browser.get(f"{service.url}/login", timeout=30).text
+        redirect = browser.get(f"{service.url}/login/provider", timeout=30, allow_redirects=False)
+        params = dict(parse_qsl(urlsplit(redirect.headers["Location"]).query))
+        claims = provider.claims(aud=CLIENT_ID, nonce=params["nonce"], email=ANN, email_verified=True)
+        provider.grants["the-code"] = (claims, params["code_challenge"])
+
+        home = browser.get(f"{service.url}/login/callback?code=the-code&state={params['state']}", timeout=30)
+        assert home.url == f"{service.url}/"
+        assert browser.get(f"{service.url}/me", timeout=30).json()["email"] == ANN
+
+        form = FormReader(browser.get(f"{service.url}/login", timeout=30).text).fields
+        browser.post(f"{service.url}/logout", form, headers={"Origin": service.url}, timeout=30)
+        assert browser.get(f"{service.url}/me", timeout=30).status_code == 401
+        assert PROMPT_COOKIE in browser.cookies
