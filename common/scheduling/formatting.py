@@ -42,20 +42,20 @@ class _CalendarNote(NamedTuple):
 
 
 _STALE_NOTE = _CalendarNote(
-    gettext_noop("A calendar of %(name)s could not be read lately. It is known as of %(as_of)s."),
-    gettext_noop("People with a calendar that could not be read lately: %(count)s."),
+    gettext_noop("A calendar of %(name)s could not be synced lately. Its last sync was on %(as_of)s."),
+    gettext_noop("People with a calendar that could not be synced lately: %(count)s."),
 )
 _UNREAD_NOTE = _CalendarNote(
-    gettext_noop("A calendar of %(name)s has not been read yet."),
-    gettext_noop("People with a calendar that has not been read yet: %(count)s."),
+    gettext_noop("A calendar of %(name)s has not been synced yet."),
+    gettext_noop("People with a calendar that has not been synced yet: %(count)s."),
 )
 _BEYOND_NOTE = _CalendarNote(
     gettext_noop("A calendar of %(name)s is known until %(until)s only."),
     gettext_noop("People with a calendar that is not known until the end: %(count)s."),
 )
 _PARTIAL_NOTE = _CalendarNote(
-    gettext_noop("A calendar of %(name)s could be read only in part."),
-    gettext_noop("People with a calendar that could be read only in part: %(count)s."),
+    gettext_noop("A calendar of %(name)s is only partly synced."),
+    gettext_noop("People with a calendar that is only partly synced: %(count)s."),
 )
 
 

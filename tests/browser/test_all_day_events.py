@@ -42,8 +42,8 @@ def test_participants_in_different_time_zones_schedule_a_date(open_page: OpenPag
     expect(page.locator("#heatmap th")).to_have_text(
         [f"{DAY:%a}{DAY:%-d %b}", f"{DAYS[1]:%a}{DAYS[1]:%-d %b}", "All day"]
     )
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
 
-    expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {NAMES[0]}")
+    expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {NAMES[0]}")
     google = page.get_by_role("link", name="Google Calendar").get_attribute("href")
     assert f"dates={DAY:%Y%m%d}%2F{DAYS[1]:%Y%m%d}&" in google

@@ -22,7 +22,7 @@ def test_two_guests_schedule_a_meeting(open_page: OpenPage, system: System) -> N
     respond(ben, "Ben", "11:00", "12:00")
     ann.reload()
     expect(ann.locator("#best li").first).to_contain_text("Both people who answered can come")
-    ann.get_by_role("button", name="Agree", exact=True).first.click()
+    ann.get_by_role("button", name="Schedule", exact=True).first.click()
 
     ben.reload()
     expect(ben.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, 11:00 to 12:00")
@@ -115,7 +115,7 @@ def test_every_state_of_an_event_is_accessible(open_page: OpenPage, system: Syst
     expect(page.locator("#heatmap button").first).to_be_visible()
     expect(page.locator("#best li").first).to_be_visible()
     assert_accessible(page)
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
     expect(page.locator(".agreed")).to_be_visible()
     assert_accessible(page)
 

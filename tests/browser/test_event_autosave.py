@@ -290,7 +290,7 @@ def test_autosave_error_is_shown_next_to_the_save_button(page: Page, event: Even
 
     hour_cell(page, "13:00").click()
 
-    expect(state(page)).to_contain_text("A time was agreed meanwhile. Your answer was not saved.")
+    expect(state(page)).to_contain_text("A time was scheduled meanwhile. Your answer was not saved.")
     expect(page.locator(".agreed")).to_be_visible()
     expect(hour_cell(page, "15:00")).to_have_attribute("aria-selected", "true")
     assert event.participant_names == ["ben"]

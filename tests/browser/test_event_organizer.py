@@ -33,7 +33,7 @@ def test_new_responses_appear_without_a_reload(open_page: OpenPage, event: Event
 
     expect(page.get_by_role("heading", name="2 people have answered")).to_be_visible()
     expect(page.locator("#best li").first).to_contain_text("11:00 to 12:00")
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
     expect(page.locator(".agreed")).to_contain_text("11:00 to 12:00")
 
 
@@ -59,7 +59,7 @@ def test_new_responses_preserve_a_typed_time(open_page: OpenPage, system: System
     event = Event(system, min_attendees=5)
     event.respond("Ben", "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    page.get_by_text("Agree on another time").click()
+    page.get_by_text("Schedule another time").click()
     start = page.locator("#id_begin")
     start.fill(f"{DAY}T18:00")
     page.get_by_role("heading", level=1).click()
@@ -81,7 +81,7 @@ def test_new_responses_preserve_the_selected_start(open_page: OpenPage, event: E
     page.clock.fast_forward(90_000)
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
     expect(page.get_by_role("radio", name="11:15").first).to_be_checked()
-    page.get_by_role("button", name="Agree", exact=True).click()
+    page.get_by_role("button", name="Schedule", exact=True).click()
 
     expect(page.locator(".agreed .time")).to_contain_text("11:15 to 12:15")
 
@@ -92,7 +92,7 @@ def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system
     event.respond("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
     first, second = (page.locator("#best li").nth(number) for number in range(2))
-    agree_button = page.get_by_role("button", name="Agree", exact=True)
+    agree_button = page.get_by_role("button", name="Schedule", exact=True)
     expect(first.locator(agree_button)).to_be_visible()
     halves = ["18:00", "18:30", "19:00", "19:30", "20:00", "20:30", "21:00"]
     assert [name for name in first.locator("label").all_inner_texts() if name] == halves
@@ -109,7 +109,9 @@ def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system
     page.keyboard.press("ArrowRight")
     expect(second.get_by_role("radio", name="20:30")).to_be_checked()
     agree_button.click()
-    expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {DAY + timedelta(days=1):%a %-d %b}, 20:30 to 22:30")
+    expect(page.locator(".agreed .time")).to_have_text(
+        f"Scheduled: {DAY + timedelta(days=1):%a %-d %b}, 20:30 to 22:30"
+    )
 
 
 def get_primary_buttons(page: Page) -> list[str]:
@@ -128,8 +130,8 @@ def test_only_the_next_step_is_a_primary_button(open_page: OpenPage, event: Even
 
     event.respond("Ben", "09:00", "17:00")
     page.reload()
-    eventually(lambda: get_primary_buttons(page) == ["Agree"], "one blue button")
-    page.get_by_role("button", name="Agree", exact=True).click()
+    eventually(lambda: get_primary_buttons(page) == ["Schedule"], "one blue button")
+    page.get_by_role("button", name="Schedule", exact=True).click()
     eventually(lambda: get_primary_buttons(page) == ["Tell everyone"], "one blue button")
 
 
@@ -184,7 +186,7 @@ def test_scheduling_needs_confirmation_if_a_response_was_not_shown(
     stop_updates(page, event)
     event.respond("Cleo", "14:00", "15:00", day)
 
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
 
     prompt = "Not everyone can come then" if is_weekly else "Cleo can’t come then"
     expect(page.get_by_role("heading", name=prompt)).to_be_visible()
@@ -198,9 +200,9 @@ def test_stale_tab_needs_confirmation_to_reschedule(open_page: OpenPage, event: 
     stop_updates(page, event)
     event.schedule("11:00", "12:00")
 
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
 
-    expect(page.get_by_role("heading")).to_have_text("Change the agreed time?")
+    expect(page.get_by_role("heading")).to_have_text("Reschedule this meeting?")
     page.get_by_role("link", name="Keep it").click()
     expect(page.locator(".agreed")).to_be_visible()
 
@@ -215,17 +217,17 @@ def test_scheduled_time_stays_until_another_is_confirmed(
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **device)
 
     page.get_by_role("link", name="Choose another time").click()
-    expect(page.get_by_role("button", name="Agree", exact=True)).to_be_in_viewport()
+    expect(page.get_by_role("button", name="Schedule", exact=True)).to_be_in_viewport()
     expect(page.locator("#best b")).to_be_visible()
     choose_start(page, "15:00")
-    page.get_by_role("button", name="Agree", exact=True).click()
-    expect(page.get_by_role("heading")).to_have_text("Change the agreed time?")
+    page.get_by_role("button", name="Schedule", exact=True).click()
+    expect(page.get_by_role("heading")).to_have_text("Reschedule this meeting?")
     assert requests.get(event.api, timeout=30).json()["slot"] == slot
     page.get_by_role("button", name="Change it").click()
 
     expect(page.locator(".agreed .time")).to_contain_text("15:00 to 16:00")
     page.get_by_role("link", name="Choose another time").click()
-    page.get_by_role("button", name="Cancel the agreed time").click()
+    page.get_by_role("button", name="Cancel the scheduled time").click()
     expect(page.get_by_role("main")).to_contain_text("15:00 to 16:00, and people can answer again.")
     page.get_by_role("button", name="Cancel it").click()
     expect(page.get_by_text("Remind those who are missing:")).to_be_visible()
@@ -239,10 +241,10 @@ def test_organizer_is_warned_about_new_conflicts(open_page: OpenPage, event: Eve
     stop_updates(page, event)
     event.respond("Ben", "15:00", "16:00", key=key)
 
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
 
     expect(page.get_by_role("heading")).to_have_text("Ben can’t come then")
-    page.get_by_role("button", name="Agree anyway").click()
+    page.get_by_role("button", name="Schedule anyway").click()
     expect(page.locator(".agreed")).to_contain_text("09:00 to 10:00")
     page.go_back()  # not to the confirmation page, which would resubmit the form
     expect(page).to_have_url(event.link)
@@ -279,13 +281,13 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
     expect(heads).to_have_text(["Mon", "Tue"] * 2)  # the response grid and the heat map
     expect(page.get_by_text(f"The week from {monday:%a %-d %b}")).to_be_visible()
 
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
     page.get_by_role("button", name="Tell everyone").click()
     with page.expect_download() as download:
         page.get_by_role("link", name="Add to my calendar").click()
 
     expect(page.locator(".agreed .time")).to_have_text(
-        re.compile(r"^Agreed: Mon .+, 10:00 to 11:00, then every week until Mon ")
+        re.compile(r"^Scheduled: Mon .+, 10:00 to 11:00, then every week until Mon ")
     )
     assert "RRULE:FREQ=WEEKLY" in download.value.path().read_text()
     page.get_by_text("Leave out a date").click()
@@ -302,14 +304,14 @@ def test_organizer_chooses_the_first_date_of_a_series(open_page: OpenPage, pract
 
     page.get_by_label("Starting on").fill(str(later))
     expect(page.locator("#best li").first).to_contain_text(f"From {later:%a %-d %b}")
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
 
-    expect(page.locator(".agreed .time")).to_contain_text(f"Agreed: {later:%a %-d %b}")
+    expect(page.locator(".agreed .time")).to_contain_text(f"Scheduled: {later:%a %-d %b}")
 
 
 def test_weekday_event_can_be_scheduled_as_a_single_meeting(open_page: OpenPage, practice: Event) -> None:
     page = open_page(practice.organizer_link, timezone_id=TIMEZONE)
-    page.get_by_text("Agree on another time").click()
+    page.get_by_text("Schedule another time").click()
     expect(page.locator("#repeated")).to_have_text("Every week")
     page.get_by_label("Repeat").focus()
     page.get_by_label("Repeat").select_option("Only once")
@@ -326,9 +328,9 @@ def test_weekday_event_can_be_scheduled_as_a_single_meeting(open_page: OpenPage,
     expect(page.locator("#best li").first).to_have_text(re.compile(r"^Mon \d+ \w+, 10:30 to 12:00"))
     choose_start(page, "10:45")
 
-    page.get_by_role("button", name="Agree", exact=True).first.click()
+    page.get_by_role("button", name="Schedule", exact=True).first.click()
 
-    expect(page.locator(".agreed .time")).to_have_text(re.compile("^Agreed: Mon .+, 10:45 to 11:45$"))
+    expect(page.locator(".agreed .time")).to_have_text(re.compile("^Scheduled: Mon .+, 10:45 to 11:45$"))
 
 
 def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: System, monday: date) -> None:
@@ -343,7 +345,7 @@ def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: Sys
     expect(page.locator("#best b")).to_have_text(["Sundays, 20:00 to 02:00"])
     choose_start(page, "00:30")
 
-    page.get_by_role("button", name="Agree", exact=True).click()
+    page.get_by_role("button", name="Schedule", exact=True).click()
 
     expect(page.locator(".agreed")).to_contain_text(f"No meeting on {away:%a %-d %b}")
 
@@ -358,9 +360,9 @@ def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> 
     expect(page.locator("#best b").first).to_be_visible()
 
     page.get_by_role("radio", name="All day").last.check()
-    page.get_by_role("button", name="Agree", exact=True).click()
+    page.get_by_role("button", name="Schedule", exact=True).click()
 
-    expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {days[1]:%a %-d %b}")
+    expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {days[1]:%a %-d %b}")
     weekly = Event(system, dates=None, weekdays=["saturday"], start="00:00", end="24:00", duration=1440)
     weekly.respond("Ann", "00:00", "24:00", "saturday")
     page.goto(weekly.link)
@@ -406,8 +408,8 @@ def test_everyone_can_come_is_shown_once_all_required_participants_responded(
 def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "09:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    page.get_by_role("link", name="Change the event").click()
-    page.get_by_label("What for?").fill("Long lunch")
+    page.get_by_role("link", name="Edit event").click()
+    page.get_by_label("Title").fill("Long lunch")
     page.get_by_label("How long?").select_option("120")
     page.get_by_role("button", name="Save").click()
 
@@ -415,7 +417,7 @@ def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event
     changed = requests.get(event.api, timeout=30).json()
     assert (changed["title"], changed["duration"], changed["dates"]) == ("Long lunch", 120, [str(DAY)])
 
-    page.get_by_role("link", name="Change the event").click()
+    page.get_by_role("link", name="Edit event").click()
     page.get_by_role("button", name="Delete", exact=True).click()
     expect(page.get_by_text("the answer of 1 person will be gone")).to_be_visible()
     page.get_by_role("button", name="Delete the event").click()
@@ -488,7 +490,7 @@ def test_next_event_is_prefilled_from_the_previous_one(
 
     page.get_by_role("link", name="Ask the same people again").click()
 
-    for label, value in {"What for?": "Choir & tea", "Where?": "Hall <2>", "From": "18:00", "To": "22:00"}.items():
+    for label, value in {"Title": "Choir & tea", "Location": "Hall <2>", "From": "18:00", "To": "22:00"}.items():
         expect(page.get_by_label(label, exact=True)).to_have_value(value)
     expect(page.get_by_label("How long?")).to_have_value("90")
     expect(page.locator(".zone")).to_have_text("Europe/Berlin time", use_inner_text=True)

@@ -33,7 +33,7 @@ def test_response_after_scheduling_is_not_reported_as_saved(open_page: OpenPage,
 
     press_save(page)
 
-    expect(page.get_by_role("alert")).to_contain_text("A time was agreed meanwhile. Your answer was not saved.")
+    expect(page.get_by_role("alert")).to_contain_text("A time was scheduled meanwhile. Your answer was not saved.")
     expect(page.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, ")
     expect(page.get_by_text("Saved.", exact=True)).to_have_count(0)
     assert event.participant_names == []
@@ -195,12 +195,12 @@ def test_personal_link_takes_precedence_over_the_browsers_previous_user(open_pag
     page.goto(f"{event.link}#{cleo}")
     expect(name).to_have_value("Cleo")
     page.goto(event.organizer_link)
-    expect(page.get_by_role("link", name="Change the event")).to_be_visible()
+    expect(page.get_by_role("link", name="Edit event")).to_be_visible()
     expect(name).to_have_value("")
     page.get_by_role("button", name="I’m Ben").click()
 
     expect(name).to_have_value("Ben")
-    expect(page.get_by_role("link", name="Change the event")).to_have_count(0)
+    expect(page.get_by_role("link", name="Edit event")).to_have_count(0)
     assert event.participant_names == ["Ben", "Cleo"]
 
 

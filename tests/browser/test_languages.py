@@ -86,7 +86,7 @@ def test_guest_pages_are_fully_translated(open_page: OpenPage, system: System, l
 
     ann.reload()
     check(ann)
-    ann.get_by_role("button", name=translate("Agree"), exact=True).first.click()
+    ann.get_by_role("button", name=translate("Schedule"), exact=True).first.click()
     with ann.expect_download() as download:
         ann.get_by_role("link", name=translate("Add to my calendar")).click()
     assert download.value.suggested_filename == f"{translate('Meeting')}.ics"

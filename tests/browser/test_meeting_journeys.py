@@ -123,7 +123,7 @@ def book(page: Page, title: str) -> str:
     """Book the best time for the search in the form of *Find a time*, and return the URL of the meeting."""
     page.locator("main").get_by_role("button", name="Find a time").tap()
     page.get_by_role("link", name="Book").first.tap()
-    page.get_by_label("What for?").fill(title)
+    page.get_by_label("Title").fill(title)
     page.get_by_role("button", name="Book").tap()
     expect(page.get_by_role("heading", name=title)).to_be_visible()
     return page.url

@@ -40,7 +40,7 @@ def test_input_entered_before_scripts_load_is_preserved(system: System, open_pag
     today = datetime.now(ZoneInfo(ELSEWHERE))
     expect(page.locator(".calendar input").first).to_have_attribute("aria-label", f"{today:%A %-d %B}")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
-    page.get_by_label("What for?").fill("Lunch")
+    page.get_by_label("Title").fill("Lunch")
     arrive()
     page.get_by_role("button", name="Create the link").click()
     expect(page.get_by_role("heading", name="Lunch")).to_be_visible()
@@ -109,7 +109,7 @@ def test_time_zone_unknown_to_the_server_is_not_selected(
     page.goto(f"{system.users}/event/new")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
     page.get_by_role("button", name="Create the link").click()
-    expect(page.locator(".facts")).to_contain_text("UTC time · Change the event")
+    expect(page.locator(".facts")).to_contain_text("UTC time · Edit event")
     page.goto(f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07")
     expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 08:00 to 11:00")
 
@@ -171,8 +171,8 @@ def test_times_are_correct_in_a_browser_with_outdated_time_zone_data(
     page.get_by_text("Who can come when").click()
     expect(page.locator("#who td")).to_have_text(re.compile("^09:00.12:00$"))
     choose_start(page, "10:15")
-    page.get_by_role("button", name="Agree", exact=True).click()
-    expect(page.locator(".agreed .time")).to_have_text(f"Agreed: {day}, 10:15 to 11:15")
+    page.get_by_role("button", name="Schedule", exact=True).click()
+    expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {day}, 10:15 to 11:15")
     assert requests.get(event.api, timeout=30).json()["slot"]["start"] == at(DAY, "10:15").isoformat()
 
     # Ann is free from 9 to 12 in Berlin.

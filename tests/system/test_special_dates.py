@@ -125,7 +125,7 @@ def test_group_responds_to_an_event_and_schedules_it(day: Day, repeat: str) -> N
     schedule = {"begin": meeting["start"][:16], "timezone": "Europe/Berlin"}
     schedule |= {"repeat": repeat, "until": f"{day.now + timedelta(days=70):%Y-%m-%d}"} if repeat else {}
     send("POST", f"{event}/slot", organizer, data=FormReader(page).fields | schedule)
-    assert "Agreed: " in send("GET", event, guest).text
+    assert "Scheduled: " in send("GET", event, guest).text
     assert read_events(send("GET", f"{event}/calendar", guest))
     page = send("GET", f"{event}/change", organizer).text
     send("POST", f"{event}/change", organizer, data=FormReader(page).fields | {"title": "Lunch"})

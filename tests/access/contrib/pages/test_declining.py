@@ -124,7 +124,7 @@ def test_invitation_names_the_organizer_and_the_attendees(organizer: Client, rec
     assert (invitation.message["Reply-To"], emails[ANN].message["Reply-To"]) == (ANN, None)
     assert f'{invitation.link}"' in invitation.message.get_body(("html",)).get_content()
     assert "Decline" not in emails[ANN].message.get_body(("html",)).get_content()
-    assert get_buttons(Client().get(emails[ANN].link)) == ["Stop the mail"]
+    assert get_buttons(Client().get(emails[ANN].link)) == ["Unsubscribe"]
 
 
 def test_organizer_is_not_named_without_logins(organizer: Client, receive: Any, settings: Any) -> None:
@@ -142,7 +142,7 @@ def test_each_decline_and_undo_is_reported_once(organizer: Client, receive: Any)
     last = receive()[BOB]
 
     for _ in range(2):
-        assert get_buttons(Client().post(last.link, {"remove": "Bob"})) == ["I can come after all", "Stop the mail"]
+        assert get_buttons(Client().post(last.link, {"remove": "Bob"})) == ["I can come after all", "Unsubscribe"]
         declined = receive()
         assert summarize(declined) == {
             ANN: ("Bob declined: Planning, Mon 7 Jan", "Bob declined this meeting."),
@@ -193,7 +193,7 @@ def test_decline_cannot_be_undone_once_the_time_is_taken(organizer: Client, bob:
 def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, receive: Any) -> None:
     path = book(organizer, **MONDAYS)
     link = receive()[BOB].link
-    assert get_buttons(Client().get(link)) == ["Decline", "Decline", "Decline", "Decline all dates", "Stop the mail"]
+    assert get_buttons(Client().get(link)) == ["Decline", "Decline", "Decline", "Decline all dates", "Unsubscribe"]
 
     for _ in range(2):
         page = Client().post(link, {"person": "Bob", "miss": "2030-01-14"})

@@ -104,7 +104,7 @@ def test_incomplete_calendar_has_no_owner(client: APIClient, users: Service, eve
 
     unknown = {name: [] for name in ("stale", "unread", "beyond")}
     assert result["calendars"] == {"as_of": None, **unknown, "partial": ["someone"]}
-    assert "A calendar of someone could be read only in part." in page
+    assert "A calendar of someone is only partly synced." in page
 
 
 @pytest.mark.parametrize(

@@ -59,10 +59,10 @@ def test_note_describes_the_problem_of_each_calendar(kind: str, send_query: GetT
     displayed = send_query(statuses, kind, ["ann@example.org"], timezone="Europe/Berlin")
 
     sentences = [
-        "A calendar of ann@example.org could not be read lately. It is known as of Mon 23 Nov 2026, 15:00.",
-        "A calendar of bob@example.org has not been read yet.",
+        "A calendar of ann@example.org could not be synced lately. Its last sync was on Mon 23 Nov 2026, 15:00.",
+        "A calendar of bob@example.org has not been synced yet.",
         "A calendar of cyd@example.org is known until Wed 25 Nov 2026, 01:00 only.",
-        "A calendar of ann@example.org could be read only in part.",
+        "A calendar of ann@example.org is only partly synced.",
     ]
     assert " ".join(sentences) in displayed
     note = "Some calendars may be out of date" if kind == "html" else "Some calendars are known only in part"
@@ -72,8 +72,8 @@ def test_note_describes_the_problem_of_each_calendar(kind: str, send_query: GetT
 def test_note_names_five_attendees_and_counts_the_others(send_query: GetText) -> None:
     displayed = send_query({email(f"p{number:02}"): [MONDAY, True, False, LATER] for number in range(12)})
 
-    assert displayed.count("could not be read lately. It is known as of") == 5
-    assert "People with a calendar that could not be read lately: 12." in displayed
+    assert displayed.count("could not be synced lately. Its last sync was on") == 5
+    assert "People with a calendar that could not be synced lately: 12." in displayed
 
 
 @pytest.mark.parametrize("kind", ["html", "svg"])
@@ -85,11 +85,11 @@ def test_note_only_counts_attendees_if_names_is_false(kind: str, send_query: Get
     displayed = send_query(statuses, kind, list(statuses), names="false")
 
     assert (
-        "People with a calendar that could not be read lately: 1. People with a calendar that has not been read yet: 2."
-        in displayed
+        "People with a calendar that could not be synced lately: 1. "
+        "People with a calendar that has not been synced yet: 2." in displayed
     )
-    assert "People with a calendar that could be read only in part: 3." in displayed
-    assert "is known as of" not in displayed
+    assert "People with a calendar that is only partly synced: 3." in displayed
+    assert "Its last sync" not in displayed
 
 
 def test_json_has_as_of_and_until_of_a_stale_calendar(send_query: GetText, client: APIClient) -> None:
@@ -116,7 +116,7 @@ def test_real_calendar_that_has_not_been_synced_is_mentioned(
 
     page = client.get("/heatmap", {"attendees": ann, **WEEK})
 
-    assert "A calendar of Ann has not been read yet." in page.text
+    assert "A calendar of Ann has not been synced yet." in page.text
 
 
 @pytest.mark.parametrize(

@@ -44,8 +44,8 @@ def test_the_page_lists_calendars_that_may_be_out_of_date(
         up_to_date = page_text(find(attendees=[ANN, BOB]))
 
     assert (
-        f"A calendar of {ANN} could not be read lately. It is known as of Mon 7 Jan 2030, 15:00. "
-        "A calendar of Bob has not been read yet. "
+        f"A calendar of {ANN} could not be synced lately. Its last sync was on Mon 7 Jan 2030, 15:00. "
+        "A calendar of Bob has not been synced yet. "
         f"A calendar of {ANN} is known until Tue 8 Jan 2030, 01:00 only."
     ) in outdated
     assert "may be out of date" not in up_to_date

@@ -402,7 +402,7 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
     body = {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD}
     put(client, WORK, body | {"calendars": [f"{dav.url}/ann/team"]})
     early = browser.get(f"{page}?choose=work")
-    assert (early.status_code, "has not been read yet" in early.content.decode()) == (502, True)
+    assert (early.status_code, "has not been synced yet" in early.content.decode()) == (502, True)
     sync_due()
     assert busy(client) == [interval(2, 3), interval(4, 5)]
     put(client, WORK, body | {"calendars": [f"{dav.url}/ann/gone/"]})

@@ -99,7 +99,7 @@ def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, clien
 
         assert (added.status_code, added["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
         assert get_row_texts(visitor.get(PAGE)) == [
-            f"Work Link to {HOST} Being read. This takes a few seconds. You’re free during tentative events."
+            f"Work Link to {HOST} Syncing. This takes a few seconds. You’re free during tentative events."
         ]
         sync_due()
 
@@ -107,7 +107,7 @@ def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, clien
     page = visitor.get(PAGE)
     read, due = format_timestamp(stored_calendar["as_of"]), format_timestamp(stored_calendar["next_read"])
     counts = "Busy times: 1. Events that couldn’t be read: 1. You’re free during tentative events."
-    assert get_row_texts(page) == [f"Work Link to {HOST} Up to date. Last read: {read}. Next: {due}. {counts}"]
+    assert get_row_texts(page) == [f"Work Link to {HOST} Up to date. Last synced: {read}. Next: {due}. {counts}"]
     assert SECRET not in page.content.decode()
     assert "Times are in Europe/Berlin time." in page.content.decode()
     assert stored_calendar["tentative"] == "free"
@@ -120,7 +120,7 @@ def test_page_shows_the_sync_error_and_can_retry(visitor: Client, client: APICli
         sync_due()
         for status, state in (
             ("500 Oops", f"Can’t be read. {HOST} answered with status 500."),
-            ("410 Gone", f"Refused. To try again, choose “Read now”. {HOST} no longer has this calendar."),
+            ("410 Gone", f"Access denied. To try again, choose “Sync now”. {HOST} no longer has this calendar."),
             ("200 OK", "Up to date."),
         ):
             feed.behave = respond_with(file(BUSY).read(), status, "text/calendar")
@@ -129,7 +129,7 @@ def test_page_shows_the_sync_error_and_can_retry(visitor: Client, client: APICli
 
             (line,) = get_row_texts(visitor.get(PAGE))
             assert line.startswith(f"Work Link to {HOST} {state}")
-            assert f"Last read: {format_timestamp(fetch_calendar(client)['as_of'])}. " in line
+            assert f"Last synced: {format_timestamp(fetch_calendar(client)['as_of'])}. " in line
             assert "Busy times: 1." in line
 
 
@@ -164,7 +164,7 @@ def test_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: A
     sync_due()
 
     as_of = format_timestamp(fetch_calendar(client, "Büro")["as_of"])
-    assert get_row_texts(visitor.get(PAGE)) == [f"Büro Uploaded file Read. Last read: {as_of}. Busy times: 1."]
+    assert get_row_texts(visitor.get(PAGE)) == [f"Büro Uploaded file Imported. Last synced: {as_of}. Busy times: 1."]
 
 
 def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APIClient) -> None:

@@ -88,9 +88,10 @@ def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) 
         page = fetch_page(browser, path)
         assert [text for text in poll_texts if text in page] == []
         assert (
-            f'Agreed: <span class="phrase">{DAY:%a %-d %b},</span> <span class="phrase">12:30 to 13:30</span>' in page
+            f'Scheduled: <span class="phrase">{DAY:%a %-d %b},</span> <span class="phrase">12:30 to 13:30</span>'
+            in page
         )
-        assert f'"og:description" content="Agreed: {DAY:%a %-d %b}, 12:30 to 13:30 (Europe/Berlin time)"' in page
+        assert f'"og:description" content="Scheduled: {DAY:%a %-d %b}, 12:30 to 13:30 (Europe/Berlin time)"' in page
 
 
 def test_past_event_has_no_response_form(organizer: Client, guest: Client, time_machine: TimeMachineFixture) -> None:
@@ -200,7 +201,7 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
     form = read_form(organizer.get(change))
     confirmation = organizer.post(change, form | {"duration": "90"})
-    assert f"You have agreed on {DAY:%a %-d %b}, 12:30 to 13:30." in confirmation.content.decode()
+    assert f"You have scheduled {DAY:%a %-d %b}, 12:30 to 13:30." in confirmation.content.decode()
     assert organizer.post(change, read_form(confirmation)).status_code == 302
     assert organizer.post(change, read_form(organizer.get(change)) | {"title": "Lunch"}).status_code == 302
 

@@ -59,7 +59,7 @@ def _get_caldav_choices(calendar: Calendar, user: User) -> list[CalendarChoice]:
     """Return the calendars that the last sync discovered."""
     encrypted_names = calendar.sync_state.encrypted_names
     if not encrypted_names:
-        raise CalendarListUnavailable("This account has not been read yet. Choose “Read now”, and try again soon.")
+        raise CalendarListUnavailable("This account has not been synced yet. Choose “Sync now”, and try again soon.")
     names = decrypt(encrypted_names, calendar, user)
     choices = [CalendarChoice(url, name, is_selected) for url, (name, is_selected) in names.items()]
     return sorted(choices, key=lambda choice: choice.name.casefold())  # some servers list them in random order

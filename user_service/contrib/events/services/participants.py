@@ -259,7 +259,7 @@ def _check_accepts_responses(event: Event, credentials: Credentials, now: dateti
     if not event.is_booking and (event.state(now) is EventState.OPEN or credentials.is_organizer(event)):
         return
     if event.slot:
-        message = gettext("A time was agreed meanwhile. Your answer was not saved.")
+        message = gettext("A time was scheduled meanwhile. Your answer was not saved.")
         raise EventClosed(message, slot=format_next_meeting(event, now))
     raise EventClosed
 

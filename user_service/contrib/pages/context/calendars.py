@@ -26,14 +26,14 @@ _SOURCE_LABELS = {
     **PROVIDER_NAMES,
 }
 _STATUS_LABELS = {
-    CalendarState.WAITING: gettext_lazy("Being read. This takes a few seconds"),
+    CalendarState.WAITING: gettext_lazy("Syncing. This takes a few seconds"),
     CalendarState.OK: gettext_lazy("Up to date"),
     CalendarState.FAILING: gettext_lazy("Can’t be read"),
-    CalendarState.REFUSED: gettext_lazy("Refused. To try again, choose “Read now”"),
+    CalendarState.REFUSED: gettext_lazy("Access denied. To try again, choose “Sync now”"),
 }
 _UPLOAD_STATUS_LABELS = {
     **_STATUS_LABELS,
-    CalendarState.OK: gettext_lazy("Read"),
+    CalendarState.OK: gettext_lazy("Imported"),
     CalendarState.REFUSED: gettext_lazy("Can’t be read. Remove it, or upload another file"),
 }
 
@@ -60,7 +60,7 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     is_oauth = calendar.kind in OAUTH_KINDS
     was_never_connected = calendar.state == CalendarState.WAITING and calendar.next_sync is None
     needs_consent = is_oauth and (calendar.state == CalendarState.REFUSED or was_never_connected)
-    # An upload never changes, so the page shows neither "Read now" nor its next sync, although it is parsed daily.
+    # An upload never changes, so the page shows neither "Sync now" nor its next sync, although it is parsed daily.
     can_sync = (is_oauth or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)) and not needs_consent
     # The calendars of a CalDAV account can be chosen once it has been synced.
     has_choices = is_oauth or (calendar.kind == CalendarKind.CALDAV and calendar.as_of is not None)

@@ -59,13 +59,13 @@ class DetailsForm(SerializerForm):
     """The fields that polls and bookings share."""
 
     title = forms.CharField(
-        label=gettext_lazy("What for?"),
+        label=gettext_lazy("Title"),
         required=False,
         max_length=TITLE_MAX_LENGTH,
         widget=forms.TextInput({"dir": "auto", "placeholder": gettext_lazy("Team lunch")}),
     )
     place = forms.CharField(
-        label=gettext_lazy("Where?"),
+        label=gettext_lazy("Location"),
         required=False,
         max_length=PLACE_MAX_LENGTH,
         empty_value=None,

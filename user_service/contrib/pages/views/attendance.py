@@ -33,7 +33,7 @@ def render_attendance(
 def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpResponse:
     aggregate = event_store.get(event_id)
     if aggregate.event.slot is None:
-        raise Conflict(gettext("No time is agreed at the moment. Go back to the event, and reload the page."))
+        raise Conflict(gettext("No time is scheduled at the moment. Go back to the event, and reload the page."))
     data = request.POST
     credentials = Credentials(notification_email=email)
     try:
@@ -55,4 +55,4 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
 
 
 def format_unsubscribe_text(email: str) -> str:
-    return gettext("We won’t mail %(email)s again, even if the time changes.") % {"email": email}
+    return gettext("We won’t email %(email)s again, even if the time changes.") % {"email": email}

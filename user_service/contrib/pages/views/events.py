@@ -216,11 +216,11 @@ class EventUpdateView(ConfirmView):
         if event.slot and changes.keys() & _TIME_FIELDS and not self.is_confirmed("keep"):
             time = format_slot(event.slot, event.tz)
             text = gettext(
-                "You have agreed on %(time)s. This change doesn’t move it: for that, choose another time on the page."
+                "You have scheduled %(time)s. This change doesn’t move it: for that, choose another time on the page."
             ) % {"time": time}
             return Confirmation(
                 action="keep",
-                title=gettext("Keep the agreed time?"),
+                title=gettext("Keep the scheduled time?"),
                 text=text,
                 confirm_label=gettext("Save, and keep the time"),
             )

@@ -79,10 +79,10 @@ class ScheduleView(ConfirmView):
         try:
             return self._schedule_if_free(aggregate, new_event, if_free)
         except NotFree as exc:
-            title, text = exc.page_message, gettext("%(time)s: agree on it anyway?")
+            title, text = exc.page_message, gettext("%(time)s: schedule it anyway?")
         except OutsideHours:
             title = gettext("That’s outside the hours of this event")
-            text = gettext("You asked about other hours than %(time)s. Agree on it anyway?")
+            text = gettext("You asked about other hours than %(time)s. Schedule it anyway?")
         text %= {"time": self._format_schedule(new_event)}
         return self.render_confirmation(_build_conflict_confirmation(new_event, title, text))
 
@@ -151,10 +151,10 @@ class ScheduleView(ConfirmView):
 
     def _build_reschedule_confirmation(self, event: Event, new_event: Event, action: str) -> Confirmation:
         if new_event.slot:
-            title, confirm_label = gettext("Change the agreed time?"), gettext("Change it")
-            text = gettext("You have agreed on %(agreed)s. Change it to %(time)s?")
+            title, confirm_label = gettext("Reschedule this meeting?"), gettext("Change it")
+            text = gettext("You have scheduled %(agreed)s. Change it to %(time)s?")
         else:
-            title, confirm_label = gettext("Cancel the agreed time?"), gettext("Cancel it")
+            title, confirm_label = gettext("Cancel the scheduled time?"), gettext("Cancel it")
             text = gettext("Calendars that follow this event lose %(agreed)s, and people can answer again.")
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
@@ -187,7 +187,7 @@ def _build_conflict_confirmation(event: Event, title: str, text: str, alternativ
         action=_SCHEDULE_ANYWAY,
         title=title,
         text=text,
-        confirm_label=gettext("Agree anyway"),
+        confirm_label=gettext("Schedule anyway"),
         cancel_label=gettext("Choose another time"),
         cancel_url=f"{event_path(event.id)}?another#agree",
         alternative_slot=alternative_slot,

@@ -45,9 +45,9 @@ class SubscriptionView(ConfirmView):
             email = tokens.parse_recipient(event_id, request.GET["token"])
             confirmation = Confirmation(
                 action="mail",
-                title=gettext("Mail to %(email)s?") % {"email": email},
+                title=gettext("Send emails to %(email)s?") % {"email": email},
                 text=_format_subscription_text(),
-                confirm_label=gettext("Yes, mail me"),
+                confirm_label=gettext("Yes, email me"),
                 redirects=False,
             )
             return self.render_confirmation(confirmation)
@@ -59,7 +59,7 @@ class SubscriptionView(ConfirmView):
             if any(request.POST.get(action) for action in ATTENDANCE_ACTIONS):
                 return update_attendance(request, event_id, subscriptions.get_link_recipient(event_id, token))
             email = subscriptions.unsubscribe_by_link(event_id, token)
-            return self._render_message(gettext("No more mail about this event"), format_unsubscribe_text(email))
+            return self._render_message(gettext("You are unsubscribed from this event"), format_unsubscribe_text(email))
         if "token" in request.GET:
             return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
         return self._send_opt_in(event_id)
@@ -83,7 +83,7 @@ class SubscriptionView(ConfirmView):
         credentials.check_rate_limit(RateLimit.EMAIL)
         email = _parse_email(self.request.POST.get("email", ""))
         if not subscriptions.is_available():
-            raise InvalidRequest(gettext("This site sends no mail."))
+            raise InvalidRequest(gettext("This site sends no email."))
 
         language = get_language_tag()
         if is_organizer:
@@ -104,7 +104,7 @@ class SubscriptionView(ConfirmView):
         else:  # an unidentified visitor of a booking, who may be an attendee without the link to decline
             subscriptions.resend_unsubscribe_link(aggregate, email)
 
-        text = gettext("Open the link in our mail to %(email)s. Check your spam folder, too: we only ask once a day.")
+        text = gettext("Open the link in our email to %(email)s. Check your spam folder, too: we only ask once a day.")
         return self._render_message(gettext("Check your inbox"), text % {"email": email})
 
     def _render_message(self, title: str, text: str) -> HttpResponse:
@@ -139,4 +139,4 @@ def _parse_response_count(text: str) -> int:
 
 
 def _format_subscription_text() -> str:
-    return gettext("We’ll mail you the agreed time for your calendar, and any changes.")
+    return gettext("We’ll email you the scheduled time for your calendar, and any changes.")

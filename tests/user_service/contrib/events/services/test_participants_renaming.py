@@ -129,7 +129,7 @@ def test_error_for_a_late_response_has_the_scheduled_time(api_request: Any, lunc
 
     rejected = api_request("PUT", f"{lunch.path}/people/Ann", {"intervals": []}, key)
 
-    assert_problem(rejected, 409, "A time was agreed meanwhile. Your answer was not saved.", code="event-closed")
+    assert_problem(rejected, 409, "A time was scheduled meanwhile. Your answer was not saved.", code="event-closed")
     assert rejected.json()["slot"] == slot
 
 

@@ -249,7 +249,7 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
 
     confirmation = organizer.post(f"{path}/slot", form)
     assert "Without Ann: Mon 4 Mar and Mon 18 Mar" in confirmation.content.decode()
-    press(organizer, f"{path}/slot", confirmation, "Leave these dates out")
+    press(organizer, f"{path}/slot", confirmation, "Skip these dates")
     scheduled = api_request("GET", event).json()
     assert (scheduled["slot"]["start"][:10], scheduled["series"]["skipped"]) == (
         "2030-03-11",

@@ -110,7 +110,7 @@ function formatMeetingDetails(suggestion, hasQuorum) {
 
 /** Preselects a start, and keeps the submit button next to the selected one. */
 function addScheduleButton(list, isOnlyParticipant) {
-  const button = createElement("button", { className: isOnlyParticipant ? "quiet" : "", textContent: gettext("Agree") });
+  const button = createElement("button", { className: isOnlyParticipant ? "quiet" : "", textContent: gettext("Schedule") });
   list.addEventListener("change", ({ target }) => {
     const { top } = target.getBoundingClientRect();
     target.closest("fieldset").append(button);
