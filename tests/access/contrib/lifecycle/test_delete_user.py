@@ -55,7 +55,7 @@ def test_booking_without_attendees_is_canceled_and_organizer_is_notified_once(
 
     assert api_request("GET", team.bob_alone, team.root).status_code == 404
     to_ann, to_cyd = receive_emails()
-    assert to_ann[:2] == (ANN, "Ann and Room")
+    assert to_ann[:2] == (ANN, "Attendee removed: Ann and Room")
     assert DELETED_TEXT in to_ann[2]
     assert to_cyd[:2] == (CYD, "Canceled: Focus")
     assert receive_emails() == []
