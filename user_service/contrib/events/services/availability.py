@@ -118,7 +118,7 @@ def get_unavailable_intervals(
     lookup_range = _get_lookup_range(event, start, end)
     if user:
         timezone_name = user.timezone
-        free = subtract(hours_to_intervals(_get_user_hours(user), timezone_name, *lookup_range), tuple(user.busy))
+        free = user.compute_free(*lookup_range)
     else:
         timezone_name = participant.timezone
         free = hours_to_intervals(participant.hours, timezone_name, *lookup_range)
@@ -229,14 +229,6 @@ def _get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:
     """Return the range of a participant's availability that matters for the event between `start` and `end`."""
     margin = _ALL_DAY_MARGIN if event.is_all_day else 0
     return start - margin, end + margin
-
-
-def _get_user_hours(user: Availability) -> dict[str, int]:
-    """Return a user's weekly availability and overrides as `Hours`."""
-    hours = dict(zip(week.DAYS, week.to_days(week.from_hex(user.week)), strict=True))
-    for day, digits in user.overrides.items():
-        hours[day] = week.day_from_hex(digits)
-    return hours
 
 
 def _get_free_days(
