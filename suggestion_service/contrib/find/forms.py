@@ -12,7 +12,7 @@ from django.utils.translation import gettext, gettext_lazy
 
 from common.api.fields import EVENT_ID_PATTERN, MAX_DURATION_MINUTES
 from common.contrib.pages.queries import AvailabilityQueryForm
-from common.domain.timezones import EPOCH, MINUTE, next_full_hour
+from common.domain.timezones import next_full_hour, to_epoch_minutes
 from common.domain.window import LAST_YEAR
 from common.scheduling.models import AvailabilityQuery
 from common.web.formatting import format_duration
@@ -39,7 +39,7 @@ REPEAT_CHOICES = [
     ("fortnightly", gettext_lazy("Every second week")),
     ("monthly", gettext_lazy("Every month")),
 ]
-_LAST_MINUTE = (datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC) - EPOCH) // MINUTE
+_LAST_MINUTE = to_epoch_minutes(datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC))
 COMMON_DURATIONS = (15, 30, 45, 60, 90, 120)
 # Fields of the page that are not parameters of the API.
 RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end", "current_date")

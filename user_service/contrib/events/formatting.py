@@ -8,11 +8,11 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext, gettext_noop
 
-from common.domain import timezones, week
+from common.domain import week
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
-from common.domain.timezones import format_rfc3339, to_local
+from common.domain.timezones import format_rfc3339, from_epoch_minutes, to_local
 from common.web.formatting import format_day, format_slot, format_weekday, join_words
-from user_service.contrib.events.models import Event, EventAggregate, Slot, from_epoch_minutes
+from user_service.contrib.events.models import Event, EventAggregate, Slot
 
 MAX_ITEMS_SHOWN = 4  # dates or names in a list
 _SERIES_FORMATS = {
@@ -130,8 +130,7 @@ def format_next_meeting(event: Event, now: datetime) -> dict[str, str] | None:
     if meeting is None:
         return None
     start, end = meeting
-    tz = timezones.get_timezone(event.timezone)
-    return {"start": format_rfc3339(start, tz), "end": format_rfc3339(end, tz)}
+    return {"start": format_rfc3339(start, event.tz), "end": format_rfc3339(end, event.tz)}
 
 
 def format_utc(value: datetime) -> str:

@@ -4,7 +4,6 @@ Integer times are minutes since the Unix epoch, unless they are documented as se
 number of quarter hours since midnight.
 """
 
-from common.domain.timezones import from_epoch_minutes, to_epoch_minutes
 from user_service.contrib.events.models.aggregate import CanceledMeeting, EventAggregate
 from user_service.contrib.events.models.event import (
     DEFAULT_DURATION,
@@ -73,8 +72,6 @@ __all__ = [
     "compute_sequence",
     "decode_reservations",
     "encode_reservations",
-    "from_epoch_minutes",
     "hours_to_intervals",
     "move_slot",
-    "to_epoch_minutes",
 ]

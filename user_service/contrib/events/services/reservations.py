@@ -24,6 +24,7 @@ from contextlib import suppress
 from functools import partial
 
 from common.api.exceptions import ServiceUnavailable
+from common.clock import current_minute
 from common.domain.intervals import Intervals, clip, intersect, merge, subtract
 from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendar_store
@@ -139,7 +140,7 @@ def get_other_busy_intervals(
     ignored = [slot for slot in reserved if _covers(external_busy, slot)]
     absences = _get_absences(calendars, [*(other.slot for other in (*own, *others)), *(slot for _, slot in vacated)])
 
-    now = int(time.time()) // 60
+    now = current_minute()
     other_reservations = [reservation.slot for reservation in others if reservation.end > now]
     busy = merge([*other_reservations, *absences, *subtract(external_busy, merge(ignored))])
     return intersect(slots, busy)
@@ -188,7 +189,7 @@ def _wait_for_competitors(lease: Lease, emails: Sequence[str], has_conflicts: Ca
 
 def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Mapping[str, Sequence[Slot]]) -> None:
     """Replace the event's reservations in the calendars of these users: its meetings, and their `held_slots`."""
-    now = int(time.time()) // 60
+    now = current_minute()
     oldest_end = now - RETENTION // MINUTE
 
     def edit(user: User, calendars: Mapping[str, Calendar]) -> Calendar | None:

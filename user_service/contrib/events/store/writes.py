@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from django.conf import settings
 
+from common.clock import current_minute
 from common.domain.group import name_sort_key
 from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChanges, TooManyParticipants
 from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, EventKind, Slot
@@ -163,7 +164,7 @@ def _with_schedule_history(old: EventAggregate, new: EventAggregate) -> EventAgg
     `scheduled_user_ids` becomes the current users.
     Reopening an event clears `scheduled_user_ids` and resets `deleted_attendee_count`.
     """
-    new = new.with_past_schedule(old, int(time.time()) // 60)
+    new = new.with_past_schedule(old, current_minute())
     attendees_changed = new.event.is_booking and new.participants.keys() != old.participants.keys()
     if new.event.slot == old.event.slot and not attendees_changed:
         return new
