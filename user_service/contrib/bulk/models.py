@@ -16,12 +16,12 @@ CalendarsByName = dict[str, PushedCalendar | None]
 class ImportRow:
     """One user in a file: either the validated `values` or the validation `errors`.
 
-    A contact without an email has neither, and is skipped.
+    A row that is skipped has neither: a heading, which has a warning, or a contact without an email.
 
     Attributes:
         line: The number of the row's first line.
         other_emails: Further addresses of the same person, best first.
-        warnings: Messages about a row that is imported nevertheless.
+        warnings: Messages that do not count as errors.
     """
 
     line: int
@@ -59,10 +59,19 @@ class ImportFile:
 
 @dataclass(frozen=True, slots=True)
 class ColumnChoices:
-    """The CSV columns that the user has chosen, each by its header or its number. "" means to detect it."""
+    """The CSV columns that the user has chosen, each by its header or its number. What is empty is detected."""
 
     email: str = ""
-    name: str = ""
+    names: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Rename:
+    """An existing user whose name an import changes."""
+
+    email: str
+    old: str
+    new: str
 
 
 @dataclass(slots=True)
@@ -73,6 +82,7 @@ class ImportResult:
         outcomes: "created", "updated" or "unchanged", by email.
         too_many_calendars: The rows that were not imported because they exceed a user's limit of calendars.
         changed_fields: For each field, the number of existing users in which it changed.
+        renames: The existing users whose name changed.
         has_unknown_sharing_emails: Whether a sharing list has an email that had no user before this batch.
         removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.
     """
@@ -80,6 +90,7 @@ class ImportResult:
     outcomes: dict[str, str] = field(default_factory=dict)
     too_many_calendars: list[ImportRow] = field(default_factory=list)
     changed_fields: Counter[str] = field(default_factory=Counter)
+    renames: list[Rename] = field(default_factory=list)
     has_unknown_sharing_emails: bool = False
     removed_overrides: int = 0
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from user_service.contrib.bulk.models import CalendarsByName, DryRunState, ImportResult, ImportRow, UserExport
+from user_service.contrib.bulk.models import CalendarsByName, DryRunState, ImportResult, ImportRow, Rename, UserExport
 from user_service.contrib.bulk.serializers import UserImportSerializer
 from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
@@ -82,6 +82,8 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
 
     for email, upsert in upserts.items():
         result.changed_fields.update(sorted(upsert.changed_fields))
+        if "name" in upsert.changed_fields:
+            result.renames.append(Rename(email, upsert.old_name, upsert.fields["name"]))
         if sharing := upsert.fields.get("sharing"):
             result.has_unknown_sharing_emails |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides
@@ -99,6 +101,7 @@ class _UserUpsert:
         self.row = row
         self.now = now
         self.changed_fields: list[str] = []
+        self.old_name = ""
         self.removed_overrides = 0
         self.fields: dict[str, Any] = {name: value for name, value in row.values.items() if name != "calendars"}
         if sharing := self.fields.get("sharing"):
@@ -109,6 +112,7 @@ class _UserUpsert:
             # After a concurrent change, this is called again. Discard what an earlier call has recorded.
             self.changed_fields, self.removed_overrides = [], 0
             return self._build_new_user()
+        self.old_name = old_user.name
         new_user = apply_changes(old_user, self.now, **self.fields)
         self.changed_fields = [name for name in _REPORTED_FIELDS if getattr(old_user, name) != getattr(new_user, name)]
         self.removed_overrides = len(old_user.overrides.keys() - new_user.overrides.keys())

@@ -3,6 +3,8 @@
 import csv
 import io
 import re
+import shlex
+from itertools import product
 
 import pytest
 
@@ -13,6 +15,7 @@ from user_service.contrib.bulk.readers.files import read_file
 
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}
+NO_OWNER = "No column for the name was found that clearly belongs to the email"
 GUID = "3f2504e0-4f89-11d3-9a0c-0305e82c3301"
 # The placeholders stand for the values of Ann in the first row and of Bob in the second. Hal is the host in both.
 TABLES = {
@@ -50,6 +53,23 @@ TABLES = {
     ),
     "staff and customer": ("Staff Name,Staff Email,Customer Name,Customer Email", "Hal,hal@example.org,{name},{email}"),
     "user beside plain": ("User Name,User Email,Name (Original Name),Email", "Hal,hal@example.org,{name},{email}"),
+    "same header for host and guest": (
+        "User Name,User Email,Name (Original Name),User Email",
+        "Hal Host,hal@example.org,{name},{email}",
+    ),
+    "unknown header that resembles": ("Name,Home Email,Acme Email", "{name},private@example.com,{email}"),
+    "unknown language": ("Osasto,Nimi,Sähköposti", "Human Resources,{name},{email}"),
+    "unknown word that two headers share": ("Ryhmä name,Jäsen name,Jäsen email", "Kuoro,{name},{email}"),
+    "parent's address below a plain header": ("Name,Email,Parent name", "Kid {last},{email},{name}"),
+    "backup": ("Name,Contact,Backup", "{name},{email},other@example.org"),
+    "qualifier on one half": ("Student first name,Last name,Email", "{first},{last},{email}"),
+    "halves without the word name": ("Donor First,Donor Last,Donor Email", "{first},{last},{email}"),
+    "last as an ordinal": ("Name,Last status,Email", "{name},Active,{email}"),
+    "numbered relative": ("NOM,PRENOM,EMAIL,R1_NOM,R1_EMAIL", "{last},{first},{email},Pia,pia.{last}@example.org"),
+    "called by another name": ("Roepnaam,Tussenvoegsel,Achternaam,E-mail", "{first},,{last},{email}"),
+    "nickname beside a student": ("Nickname,Student name,Email", "Sunny,{name},{email}"),
+    "name in a remark": ("Vorname (Rufname),Name (initials ok),Email", "{first},{last},{email}"),
+    "login as a name": ("name,longName,foreName,email", "AlbAnn,{last},{first},{email}"),
     "participant with plain email": ("Participant Name,Email", "{name},{email}"),
 }
 
@@ -95,37 +115,79 @@ def test_other_delimiters_encodings_and_line_ends_give_the_same_users(delimiter,
 
 
 @pytest.mark.parametrize(
-    ("header", "row", "message"),
+    ("header", "row", "reason"),
     [
-        (
-            "Name,Email,Guest name,Guest email",
-            "Hal,hal@example.org,{name},{email}",
-            "The columns 'Email' (2), 'Guest email' (4) have the emails of different people.",
-        ),
-        (
-            "User Name,User Email,Name (Original Name),User Email",
-            "Hal,hal@example.org,{name},{email}",
-            "The columns 'User Email' (2), 'User Email' (4) are duplicates.",
-        ),
-        ("User Name,User Email,Name (Original Name)", "Hal,hal@example.org,{name}", "probably the host's"),
-        ("Name,Email,Osallistuja", "Hal,hal@example.org,{email}", "probably the host's"),
-        ("Host name,Email,Guest name", "Hal,hal@example.org,{name}", "No column for the name was found."),
-        ("Name,Host email,Guest email", "Kick-off,hal@example.org,{email}", "No column for the name was found."),
-        ("Name,Manager", "{name},hal@example.org", "The columns are: 'Name' (1), 'Manager' (2). Choose one with"),
-        ("Name,Host email", "{name},hal@example.org", "No column for the email was found."),
-        ("Name,Coach's address", "{name},hal@example.org", "No column for the email was found."),
-        ("Name,Your neighbor's email", "{name},hal@example.org", "No column for the email was found."),
-        ("Student Name,Teacher Email", "{name},hal@example.org", "No column for the email was found."),
-        ("Student Name,Parent Name,Email", "{name},Hal,{email}", "'Email' (3) may belong to 'Parent Name' (2)."),
-        ("Name,Home Email,Acme Email", "{name},{last}@example.com,{email}", "'Acme Email' (3) may have work emails."),
+        ("Name,Email,Guest name,Guest email", "Hal,hal@example.org,{name},{email}", "different people"),
         ("Name,Email,Visitor Name,Visitor Email", "Hal,hal@example.org,{name},{email}", "different people"),
-        ("Name,Contact,Backup", "{name},{email},other@example.org", "'Contact' (2), 'Backup' (3)"),
-        ("Cyd Cole,cyd@example.org", "{name},{email}", "The first line must name the columns"),
+        ("Name,Email,Osallistuja", "Hal,hal@example.org,{email}", "different people"),
+        ("Name 1,Email 1,Name 2,Email 2", "Hal {last},hal.{last}@example.org,{name},{email}", "different people"),
+        ("Name,Home Email,Acme Email", "{name},{last}@example.com,boss{last}@example.org", "different people"),
+        ("Name,Email,Name,Email", "Hal,hal@example.org,{name},{email}", "are both 'Email'"),
+        ("User Name,User Email,Name (Original Name)", "Hal,hal@example.org,{name}", "belong to a host"),
+        ("Host name,Email,Guest name", "Hal,hal@example.org,{name}", "belong to a host"),
+        ("Name,Buddy name,Buddy email", "Hal {last},{name},{email}", "belong to a host or a third party"),
+        ("Name,Host email,Guest email", "Kick-off,hal@example.org,{email}", NO_OWNER),
+        ("Name,Manager", "{name},hal@example.org", NO_OWNER),
+        ("Name,Host email", "{name},hal@example.org", NO_OWNER),
+        ("Name,Coach's address", "{name},hal@example.org", NO_OWNER),
+        ("Name,Your neighbor's email", "{name},hal@example.org", NO_OWNER),
+        ("Name,Team Lead Email", "{name},{email}", NO_OWNER),
+        ("Name,Huoltajan sähköposti", "{name},pia.{last}@example.org", NO_OWNER),
+        ("Student Name,Teacher Email", "{name},hal@example.org", NO_OWNER),
+        ("Student Name,Parent Name,Email", "{name},Hal {last},{last}@example.org", NO_OWNER),
+        ("Email,Osasto", "{email},Human Resources", NO_OWNER),
+        ("Keresztnév,Vezetéknév,Email", "{first},{last},{email}", NO_OWNER),
+        ("Name,Vezetéknév,Email", "{first},{last},{first}.{last}@example.org", "may be a part of the name"),
     ],
 )
-def test_file_that_needs_a_guess_is_rejected_with_the_candidates(header, row, message):
-    with pytest.raises(FileFormatError, match=re.escape(message)):
-        read(fill(header, row))
+def test_file_that_needs_a_guess_is_rejected_with_options_that_work(header, row, reason):
+    file = fill(header, row)
+
+    with pytest.raises(FileFormatError, match=reason) as exc_info:
+        read(file)
+
+    options = [shlex.split(line)[:2] for line in str(exc_info.value).splitlines()[2:]]
+    emails, names = ([value for option, value in options if option == f"--{kind}-column"] for kind in ("email", "name"))
+    assert emails
+    assert names
+    for email, name in product(emails, names):
+        assert len(read_users(file, email=email, names=(name,))) == 2
+
+
+def test_candidates_are_listed_with_a_sample_and_quoted_for_the_shell():
+    file = fill("Name,Pal's email,\x1b$(x),Age", "{name},hal@example.org,{last},7")
+
+    with pytest.raises(FileFormatError) as exc_info:
+        read(file)
+
+    assert [" ".join(line.split()) for line in str(exc_info.value).splitlines()[2:]] == [
+        """--email-column 'Pal'"'"'s email' for 'hal@example.org'""",
+        "--name-column Name for 'Ann Albers'",
+        "--name-column 3 for 'Albers'",
+    ]
+
+
+def test_file_without_a_header_is_rejected():
+    with pytest.raises(FileFormatError, match="The first line must name the columns"):
+        read(fill("Cyd Cole,cyd@example.org", "{name},{email}"))
+
+
+@pytest.mark.parametrize(
+    ("header", "row"),
+    [
+        ("Name,Where can we email you?", "{name},fish@example.org"),
+        ("Name,Student email,Reviewer email", "{name},fish@example.org,hal@example.org"),
+        ("Student name,Email,Guest name", "{name},fish@example.org,Gus Guest"),
+        ("User name,Email,Last login", "{name},fish@example.org,Jan 2"),
+        ("Nickname,Student name,Email", "Sunny,{name},fish@example.org"),
+        ("Name,Sähköposti", "{name},s1234@example.org"),
+    ],
+)
+def test_address_need_not_resemble_the_name(header, row):
+    [user] = read_users(fill(header, row, [ANN]))
+
+    assert user["name"] == "Ann Albers"
+    assert user["email"] in ("fish@example.org", "s1234@example.org")
 
 
 def test_guest_without_an_email_does_not_get_the_hosts():
@@ -155,8 +217,8 @@ def test_summary_table_about_the_host_is_skipped():
 @pytest.mark.parametrize(
     "choices",
     [
-        {"email": "guest EMAIL", "name": "Guest name"},
-        {"email": "4", "name": "3"},
+        {"email": "guest EMAIL", "names": ("Guest name",)},
+        {"email": "4", "names": ("3",)},
         {"email": "Guest email"},
     ],
 )
@@ -169,9 +231,9 @@ def test_columns_can_be_chosen_by_header_or_number(choices):
 @pytest.mark.parametrize(
     ("file", "column", "message"),
     [
-        (fill("Name,Email", "{name},{email}"), "Mail 2", "There is no column 'Mail 2'. The columns are: 'Name' (1)"),
+        (fill("Name,Email", "{name},{email}"), "Mail 2", "There is no column 'Mail 2'."),
         (fill("Name,Email", "{name},{email}"), "3", "There is no column '3'."),
-        (fill("Name,Email,Email", "{name},{email},"), "Email", "Several columns have this header"),
+        (fill("Name,Email,Email", "{name},{email},"), "Email", "Several columns have the header"),
         ('{"email": "ann@example.org", "name": "Ann"}', "email", "Only CSV files have columns."),
     ],
 )
@@ -208,7 +270,11 @@ def test_weekly_availability_is_imported_unless_it_is_ambiguous(header):
     ann, bob = read(file)
 
     assert ann.values["week"] == 0b1111 << (7 * 96 - 4)
-    assert bob.errors[0]["message"].startswith("'1-5' could be before or after noon.")
+    if header == "Intervals":
+        assert bob.errors[0]["message"].startswith("'1-5' could be before or after noon.")
+    else:
+        assert bob.values == BOB
+        assert "'1-5' could be before or after noon." in bob.warnings[0]
 
 
 def test_availability_column_with_other_content_is_ignored():

@@ -41,6 +41,10 @@ def import_lines(tmp_path: Path) -> Import:
     return import_lines
 
 
+def get_line_errors(result: Result) -> list[str]:
+    return [line for line in result.err.splitlines() if line.startswith("line ")]
+
+
 def get_intervals(client: APIClient, email: str) -> Any:
     return client.get(f"/users/{email}/availability").json()["intervals"]
 
@@ -73,8 +77,14 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
         "Eva,eva@example.org,,,",
     )
 
-    used = "Columns used: email: email; name: name; timezone: timezone; intervals: intervals; week: week.\n"
-    assert result == (0, "created 4, updated 0, unchanged 0, bad 0\n", f"{used}Columns left out: shoe size.\n")
+    assert (result.code, result.out) == (0, "created 4, updated 0, unchanged 0, bad 0\n")
+    assert result.err.splitlines() == [
+        "Columns used: email: email; name: name; intervals: intervals; timezone: timezone; week: week.",
+        "Columns left out: shoe size.",
+        'Read from line 2: Baker, "Bob" <bob@example.org>',
+        "Read from line 3: Cyd <cyd@example.org>",
+        "Read from line 4: Dee <dee@example.org>",
+    ]
     bob = client.get("/users/bob@example.org").json()
     assert (bob["name"], bob["timezone"]) == ('Baker, "Bob"', "Asia/Tokyo")
     for name in ("bob", "cyd", "dee"):
@@ -121,7 +131,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
     )
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 5\n")
-    _columns_used, *lines = result.err.splitlines()
+    lines = get_line_errors(result)
     assert lines[0].startswith("line 2: availability.intervals[0].start: Write a quarter of an hour")
     assert lines[1] == (
         "line 3: intervals: 'someday' is no day. Use a format such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
@@ -129,7 +139,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
     assert lines[2].startswith("line 4: intervals: 'sunday 22:00-02:00' ends before it starts.")
     assert lines[3] == "line 5: name: This field is required."
     assert lines[4].startswith("line 7: This row has unbalanced quotes")
-    assert lines[5:] == ["CommandError: Bad lines: 5."]
+    assert result.err.endswith("CommandError: Bad lines: 5.\n")
 
 
 def test_cells_with_line_breaks_count_as_one_row(import_lines: Import, client: APIClient) -> None:
@@ -147,7 +157,7 @@ def test_cells_with_line_breaks_count_as_one_row(import_lines: Import, client: A
     )
 
     assert (result.code, result.out) == (1, "created 2, updated 0, unchanged 0, bad 1\n")
-    assert result.err.splitlines()[1] == "line 7: email: Enter a valid email address."
+    assert get_line_errors(result)[0] == "line 7: email: Enter a valid email address."
     names = {user["email"]: user["name"] for user in client.get("/users").json()["results"]}
     assert names == {"ann@example.org": "Ann mallory@example.org,Eve end", "bob@example.org": "Bob"}
 
@@ -163,7 +173,7 @@ def test_nothing_is_imported_after_unmatched_quotes(import_lines: Import, client
     result = import_lines("email,name", "bob@example.org,Bob", 'ann@example.org,"Ann" A', 'mallory@example.org,Eve"')
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert result.err.splitlines()[1].startswith("line 3: This row has unbalanced quotes")
+    assert get_line_errors(result)[0].startswith("line 3: This row has unbalanced quotes")
     assert client.get("/users/mallory@example.org").status_code == 404
 
 
@@ -236,10 +246,9 @@ def test_siblings_with_the_email_of_their_parents_are_an_error(import_lines: Imp
     result = import_lines(*lines)
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
-    assert result.err.splitlines()[1].startswith("line 3: line 2 has the same email")
+    assert get_line_errors(result)[0].startswith("line 3: line 2 has the same email")
     assert client.get("/users/eva@example.org").json()["name"] == "Mia Albers"
-    used = "Columns used: email: Email; name: Name.\n"
-    assert import_lines(*lines[:2], lines[1]) == (0, "created 0, updated 0, unchanged 2, bad 0\n", used)
+    assert import_lines(*lines[:2], lines[1])[:2] == (0, "created 0, updated 0, unchanged 2, bad 0\n")
 
 
 def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
@@ -251,7 +260,7 @@ def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
     assert result == (
         0,
         "created 1, updated 0, unchanged 0, bad 0\n",
-        "Contacts left out because they have no email: 2.\n",
+        "Read from line 5: Bob <bob@example.org>\nContacts left out because they have no email: 2.\n",
     )
     assert json.loads(import_lines(*lines, options=("--json",)).out)["without_email"] == 2
 
@@ -265,7 +274,7 @@ def test_changed_fields_of_existing_users_are_listed(
     busy = {"work": {"intervals": [[31_600_000, 31_600_060]]}}
     lines = ann | {"name": "Anna", "timezone": "Europe/London"}, ann | {"name": "Ann", "calendars": busy}
     shown = "Changes to known users: calendars (1), name (2), timezone (2).\n"
-    assert import_lines(*lines, options=options).err == shown
+    assert import_lines(*lines, options=options).err.startswith(shown)
 
 
 def test_new_users_without_a_name_get_the_local_part_of_their_email(
@@ -273,11 +282,8 @@ def test_new_users_without_a_name_get_the_local_part_of_their_email(
 ) -> None:
     result = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
 
-    assert result == (
-        0,
-        "created 1, updated 0, unchanged 1, bad 0\n",
-        "Columns used: email: Email address; name: Nickname.\n",
-    )
+    assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 1, bad 0\n")
+    assert "Read from line 3: (no name) <bob.baker@example.org>\n" in result.err
     assert client.get("/users/bob.baker@example.org").json()["name"] == "bob.baker"
     assert client.get("/users/ann@example.org").json() == ann
 
@@ -389,3 +395,64 @@ def test_early_shift_is_imported_with_a_warning(import_lines, client):
     assert result.code == 0
     assert "line 2: warning: 'mon 5:30-11:30' is read as 05:30-11:30." in result.err
     assert get_intervals(client, "bob@example.org") == [{"day": "monday", "start": "05:30", "end": "11:30"}]
+
+
+@pytest.mark.parametrize("cell", ["flexible", "Mon 9-5", "Mon 9:10-12"])
+def test_unreadable_availability_is_a_warning_and_keeps_the_stored_week(import_lines, client, ann, cell):
+    rows = ["Bob,bob@example.org,Tue 9-12", f"Cyd,cyd@example.org,{cell}", f"Ann,ann@example.org,{cell}"]
+
+    result = import_lines("Name,Email,Availability", *rows)
+
+    assert (result.code, result.out) == (0, "created 2, updated 0, unchanged 1, bad 0\n")
+    assert get_line_errors(result)[0].startswith("line 3: warning: The availability is not imported.")
+    assert get_intervals(client, "ann@example.org") == MORNING["intervals"]
+
+
+@pytest.mark.parametrize(("options", "verb"), [((), "Renamed"), (("--dry-run",), "Would rename")])
+def test_first_renames_are_listed(import_lines, options, verb):
+    import_lines("Name,Email", *(f"Old {number},user{number}@example.org" for number in range(22)))
+    lines = ["Name,Email", *(f"New {number},user{number}@example.org" for number in range(22))]
+
+    summary = json.loads(import_lines(*lines, options=("--json", "--dry-run")).out)
+    result = import_lines(*lines, options=options)
+
+    listed = [f"{verb} user{number}@example.org: Old {number} → New {number}" for number in range(20)]
+    assert result.err.splitlines()[-21:] == [*listed, "Further renames: 2."]
+    assert len(summary["renames"]) == 20
+    assert summary["renames"][0] == {"email": "user0@example.org", "old": "Old 0", "new": "New 0"}
+
+
+def test_name_column_can_be_repeated_for_the_parts_of_a_name(import_lines, client):
+    lines = ("Příjmení;Jméno;E-mail", "Baker;Bob;bob@example.org")
+
+    rejected = import_lines(*lines)
+    assert (rejected.code, rejected.out) == (1, "")
+    assert "--name-column 'Jméno'" in rejected.err
+
+    assert import_lines(*lines, options=("--name-column", "Jméno", "--name-column", "1")).code == 0
+    assert client.get("/users/bob@example.org").json()["name"] == "Bob Baker"
+
+
+def test_each_section_of_a_report_is_read_with_its_own_header(import_lines, client):
+    result = import_lines(
+        *("Panelists", "Name,Email", "Ann Albers,ann@example.org", ""),
+        *("Attendees", "Joined,Email,First name,Last name", "9:00,bob@example.org,Bob,Baker", ""),
+        *("Late", "9:30,cyd@example.org,Cyd,Cole", ""),
+        *("By phone", "First name,Joined", "Caller,9:00"),
+    )
+
+    assert (result.code, result.out) == (0, "created 3, updated 0, unchanged 0, bad 0\n")
+    assert [user["name"] for user in client.get("/users").json()["results"]] == ["Ann Albers", "Bob Baker", "Cyd Cole"]
+    assert get_line_errors(result) == [
+        "line 9: warning: 'Late' is skipped as a heading.",
+        "line 13: warning: This section has no emails, and is skipped.",
+    ]
+
+
+def test_later_section_in_doubt_is_an_error(import_lines):
+    result = import_lines(
+        *("Name,Email", "Ann Albers,ann@example.org"), *("Name,Parent email", "Bob Baker,pia@example.org")
+    )
+
+    assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
+    assert get_line_errors(result)[0].startswith("line 3: This section is skipped. No column for the name")

@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 from typing import Any
 
 import pytest
@@ -10,7 +11,7 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ImportRow
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
-from user_service.contrib.bulk.readers.headers import COLUMN_HEADERS
+from user_service.contrib.bulk.readers.headers import KIND_PATTERNS
 
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}
@@ -199,9 +200,9 @@ def test_invalid_week_after_a_valid_row_is_an_error() -> None:
 
 
 def test_new_kind_of_column_is_imported_into_the_field_of_the_same_name(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(COLUMN_HEADERS, "phone", ["phone", "telefon"])
+    monkeypatch.setitem(KIND_PATTERNS, "phone", re.compile("phone|rufnummer"))
 
-    [row] = read_rows("E-Mail;Name;Telefon\nann@example.org;Ann Albers;0123\n")
+    [row] = read_rows("E-Mail;Name;Rufnummer\nann@example.org;Ann Albers;0123\n")
 
     assert [(error["field"], error["code"]) for error in row.errors] == [("phone", "unknown")]
 
@@ -218,9 +219,9 @@ def test_a_title_above_the_header_is_skipped(above: str) -> None:
     [
         ("ann@example.org,Ann\nemail,name\nbob@example.org,Bob\n", "The first line must name the columns"),
         ("phone,name\n1,Ann\n", "No column for the email was found."),
-        ("Name,Email (mother)\nAnn,x@example.org\n", "No column for the email was found."),
-        ("email\nann@example.org\n", "No column for the name was found. The columns are: 'email' (1)."),
-        ("email,E-Mail,name\n", "The columns 'email' (1), 'E-Mail' (2) are duplicates."),
+        ("Name,Email (mother)\nAnn,x@example.org\n", "that clearly belongs to the email."),
+        ("email\nann@example.org\n", "No column for the name was found"),
+        ("email,Email,name\na@example.org,b@example.org,Ann\n", "The columns 1 and 2 are both 'email'."),
         ('"email,name\n', "No column for the email was found."),
         (
             '# the team\n{"email": "ann@example.org", "name": "Ann"}\n',

@@ -1,19 +1,24 @@
 """Read users from CSV files."""
 
-from collections.abc import Collection, Iterator, Sequence
+import re
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
+from itertools import chain
 from typing import Any
 
 from rest_framework.exceptions import ParseError, ValidationError
 
+from common.api.exceptions import format_error
 from common.api.validators import validate_new_timezone
+from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile, ImportRow
-from user_service.contrib.bulk.readers.columns import NAME_KINDS, REAL_NAME_KINDS, Layout
-from user_service.contrib.bulk.readers.headers import is_private_label
-from user_service.contrib.bulk.readers.rows import ParsedRow, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.table import read_table
-from user_service.contrib.bulk.readers.values import extract_emails, is_identifier, normalize_name, validate_decoded
+from user_service.contrib.bulk.readers.columns import Column
+from user_service.contrib.bulk.readers.headers import Role, is_secondary
+from user_service.contrib.bulk.readers.layout import Layout, select_layout
+from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, skip_if_without_email, validate_row
+from user_service.contrib.bulk.readers.table import Table, iter_tables
+from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer, UserImportSerializer
 from user_service.ical.tzid import resolve_timezone
 from user_service.timeparse import parse_ranges
@@ -22,89 +27,91 @@ INTERVALS_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
 
 
 def read_csv(lines: Iterator[str], first_line_number: int, choices: ColumnChoices) -> ImportFile:
-    """Read a CSV file. Raise FileFormatError if it has no usable header."""
-    layout, csv_rows = read_table(lines, first_line_number, choices)
-    # A display name or nickname is often left empty.
-    requires_name = any(kind in layout.selected for kind in REAL_NAME_KINDS)
-    serializer = UserImportSerializer() if requires_name else OptionalNameImportSerializer()
-    rows: Iterator[ImportRow] = (
-        validate_row(row.line, serializer, partial(_parse_row, layout, row.cells)) for row in csv_rows
+    """Read a CSV file. Raise FileFormatError if the columns of its first table cannot be selected."""
+    tables = iter_tables(lines, first_line_number)
+    table = next(tables)
+    if len(table.first_rows) <= 1 and _may_be_summary(table, choices):
+        table = next(tables, table)
+    layout = select_layout(table, choices)
+    later_rows = chain.from_iterable(_read_later_table(table, choices) for table in tables)
+    used = {"email": layout.person.emails, "name": layout.person.name.columns}
+    used |= {kind: [column] for kind, column in layout.fields.items()}
+    return ImportFile(
+        chain(_read_table(table, layout), later_rows),
+        {field: [column.header.text for column in columns] for field, columns in used.items()},
+        [column.header.text for column in layout.columns if column.header.text and column not in chain(*used.values())],
     )
-    if layout.is_address_book:
-        rows = map(skip_if_without_email, rows)
-    return ImportFile(rows, layout.used_columns, layout.ignored_columns)
 
 
-def _parse_row(layout: Layout, cells: Sequence[str] | None) -> ParsedRow:
+def _may_be_summary(table: Table, choices: ColumnChoices) -> bool:
+    """Meeting reports start with a table of one row about the meeting and its host."""
+    with suppress(FileFormatError):
+        return select_layout(table, choices).person.emails[0].header.role in (Role.STAFF, Role.HOST)
+    return True
+
+
+def _read_later_table(table: Table, choices: ColumnChoices) -> Iterator[ImportRow]:
+    try:
+        return _read_table(table, select_layout(table, choices))
+    except FileFormatError as exc:
+        if not any(row.has_email for row in table.first_rows):  # such as the participants who dialed in
+            return iter([ImportRow(table.header.line, warnings=["This section has no emails, and is skipped."])])
+        return iter([build_error_row(table.header.line, ParseError(f"This section is skipped. {exc}"))])
+
+
+def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
+    # A display name or nickname is often left empty.
+    requires_name = layout.person.name.parts.keys() != {"display_name"}
+    serializer = UserImportSerializer() if requires_name else OptionalNameImportSerializer()
+    # Address books number their email columns: "E-mail 1", "E-mail 2".
+    is_address_book = any(re.search(r"\d", column.header.text) for column in layout.person.emails)
+    for csv_row in chain(table.first_rows, table.further_rows):
+        if csv_row.may_be_heading and csv_row.follows_empty_row:
+            yield ImportRow(csv_row.line, warnings=[f"{max(csv_row.cells)!r} is skipped as a heading."])
+            continue
+        parse = partial(_parse_row, layout, csv_row.cells)
+        row = validate_row(csv_row.line, serializer, parse)
+        if row.errors and "availability" in layout.fields:
+            # Unlike "Intervals", this header often has free text below it, which should not cost a user.
+            errors, row = row.errors, validate_row(csv_row.line, serializer, partial(parse, skips_availability=True))
+            if not row.errors:
+                row.warnings.append(f"The availability is not imported. {format_error(errors[0])}")
+        yield skip_if_without_email(row) if is_address_book else row
+
+
+def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = False) -> ParsedRow:
     """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
-    if cells is None:
+    if not cells:
         raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
-    if any(cells[len(layout.columns) :]):
+    if len(cells) > len(layout.columns):
         raise ParseError(
             f"This row has {len(cells)} cells, but the header has {len(layout.columns)}. "
             "Put quotes around cells that contain the separator."
         )
-    values = _pick_values(layout, cells)
-    validate_decoded("".join(value for kind, value in values.items() if kind != "email"))
+    cells = cells + [""] * (len(layout.columns) - len(cells))
+    data: dict[str, Any] = {kind: cells[column.index] for kind, column in layout.fields.items() if cells[column.index]}
+    availability = data.pop("availability", "")
+    validate_decoded("".join(data.values()))
 
-    data: dict[str, Any] = {kind: value for kind, value in values.items() if kind not in NAME_KINDS}
+    def is_labeled_private(column: Column) -> bool:
+        """In an address book, "E-mail 1 - Label" precedes "E-mail 1 - Value"."""
+        label = layout.columns[column.index - 1]
+        return label.header.kind == "email" and not label.holds_emails and is_secondary(cells[label.index])
+
+    if emails := extract_emails(cells[column.index] for column in sorted(layout.person.emails, key=is_labeled_private)):
+        validate_decoded(emails[0])
+        data["email"] = emails[0]
+    if name := layout.person.name.build(cells):
+        data["name"] = normalize_name(name)
     if len(words := data.get("timezone", "").split()) > 1:  # a Windows time zone name
         with suppress(ValueError):
             data["timezone"] = resolve_timezone(" ".join(words))
     validate_new_timezone(data)  # rejects legacy names such as EST, which the serializer accepts for JSON exports
-    if name := _build_name(values, layout.selected):
-        data["name"] = normalize_name(name)
-    if emails := extract_emails([data.pop("email", "")]):
-        data["email"] = emails[0]
+
     warnings: list[str] = []
-    if intervals := data.pop("intervals", ""):
+    if intervals := data.pop("intervals", "" if skips_availability else availability):
         try:
             data["availability"] = {"intervals": parse_ranges(intervals, warn=warnings.append)}
         except ValueError as exc:
             raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
     return ParsedRow(data, emails[1:], warnings)
-
-
-def _pick_values(layout: Layout, cells: Sequence[str]) -> dict[str, str]:
-    """Return the first usable value of each kind of column."""
-    values: dict[str, str] = {}
-    for kind, columns in layout.selected.items():
-        indexes = [column.index for column in columns if column.index < len(cells) and cells[column.index]]
-        if kind == "email":
-            indexes.sort(key=partial(_is_labeled_private, layout, cells))  # private emails last
-            value = ",".join(cells[index] for index in indexes)
-        elif kind in NAME_KINDS:
-            value = next((cells[index] for index in indexes if not is_identifier(cells[index])), "")
-        else:
-            value = cells[indexes[0]] if indexes else ""
-        if value:
-            values[kind] = value
-    return values
-
-
-def _is_labeled_private(layout: Layout, cells: Sequence[str], email_index: int) -> bool:
-    label_index = layout.email_labels.get(email_index)
-    return label_index is not None and label_index < len(cells) and is_private_label(cells[label_index])
-
-
-def _build_name(values: dict[str, str], kinds: Collection[str]) -> str:
-    """Combine the name columns of a row into a full name. `kinds` are the kinds of columns that the file has."""
-    name, inverted_name, first_name, last_name, display_name = (values.get(kind, "") for kind in NAME_KINDS)
-    if not name:  # turn "Albers, Ann" into "Ann Albers"
-        name = " ".join(part.strip() for part in reversed(inverted_name.split(",", 1)))
-    # If the file also has columns for both the first and the last name, "Name" can only be the full name.
-    if name and "first_name" in kinds and "last_name" in kinds:
-        return name
-    if name:
-        # In "Vorname, Name", the second column may be the last name or the full name. Add the part that it lacks.
-        full_name = name
-        if first_name.casefold() not in name.casefold():
-            full_name = f"{first_name} {full_name}"
-        if last_name.casefold() not in name.casefold():
-            full_name = f"{full_name} {last_name}"
-        return full_name
-    if first_name and last_name:
-        return f"{first_name} {last_name}"
-    if display_name and "@" not in display_name:
-        return display_name
-    return first_name or last_name

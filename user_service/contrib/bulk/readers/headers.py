@@ -1,94 +1,113 @@
-"""Interpret one CSV header: what the column contains, and whose data it is."""
+"""Split a CSV header into what the column contains and the other words, which say whose data it is.
 
+"Buyer first name" is a `first_name` with the qualifier "buyer". A qualifier need not be known to be useful: "Buyer
+email" has the same one. The word lists are only hints, which `people.py` checks against the values.
+"""
+
+import functools
 import re
 import unicodedata
 from dataclasses import dataclass
-from enum import Enum, auto
-from itertools import accumulate
+from enum import IntEnum, auto
 
 from user_service.serializers.users import PROFILE_FIELDS
 
-# In Microsoft's exports, user names are email addresses.
-USERNAME_HEADERS = ["username", "benutzername", "nomdutilisateur", "nombredeusuario"]
 
-# The normalized headers of each kind of column, best match first.
-COLUMN_HEADERS = {field: [field.replace("_", "")] for field in PROFILE_FIELDS} | {
-    "email": [
-        *("email", "emailaddress", "mail", "emailadresse", "mailadresse", "emailvalue", "courriel", "messagerie"),
-        *("electronique", "correo", "correoelectronico", "smtpaddress", "userprincipalname", "benutzerprinzipalname"),
-        *("nomprincipaldelutilisateur", "nombreprincipaldeusuario", "upn", *USERNAME_HEADERS),
-    ],
-    "name": [
-        *("name", "fullname", "realname", "cn", "nombre", "nomcomplet", "nombrecompleto", "nombreyapellidos"),
-        "vorundnachname",
-    ],
-    "inverted_name": [
-        *("lastnamefirstname", "surnamefirstname", "nachnamevorname", "namevorname", "nomprenom", "apellidosnombre"),
-        "apellidosynombre",
-    ],
-    "first_name": ["firstname", "givenname", "forename", "vorname", "prenom", "nombres"],
-    "last_name": [
-        *("lastname", "surname", "familyname", "nachname", "familienname", "nom", "nomdefamille", "apellidos"),
-        *("apellido", "sn"),
-    ],
-    "display_name": [
-        *("displayname", "anzeigename", "nomdaffichage", "nomaafficher", "nombreparamostrar", "nombreamostrar"),
-        *(*USERNAME_HEADERS, "nickname"),
-    ],
-    "timezone": ["timezone", "zeitzone", "fuseauhoraire", "zonahoraria"],
-    "intervals": ["intervals"],
-    "availability": ["availability", "verfugbarkeit", "disponibilite", "disponibilites", "disponibilidad"],
-}
+class Role(IntEnum):
+    """Whose data a column holds, according to its qualifiers. Of two people in a row, the lower one is imported."""
 
-
-class Party(Enum):
-    """Whose data a column holds, according to its header."""
-
-    SUBJECT = auto()  # the person of the row: "Email", "Student name"
+    PLAIN = auto()  # "Email", "Work email"
+    SUBJECT = auto()  # "Student email"
     GUEST = auto()  # "Invitee email"
-    STAFF = auto()  # "User email": the person of the row, unless the file also has a subject or a guest
+    STAFF = auto()  # "User email"
+    UNKNOWN = auto()
     HOST = auto()  # "Organizer email"
-    THIRD_PARTY = auto()  # "Parent email", "Manager"
+    THIRD_PARTY = auto()  # "Parent email"
+    THING = auto()  # "Company name"
 
+
+def _compile(pattern: str) -> re.Pattern[str]:
+    """Make the spaces in a pattern optional, so that "first name" also finds "firstname"."""
+    return re.compile(pattern.replace(" ", " ?"))
+
+
+_NAME = r"names?|\b(?:nom|nombres?|nome|naam|namn|navn)(?:\b|(?=complet))"
+_FIRST = (
+    r"(?:first|given|fore|christian) names?|\b(?:first(?! name)|fname|imie)\b|vornamen?|prenoms?|"
+    "primer nombre|primeiro nome|nome proprio|voornaam|fornamn|fornavn|etunimi"
+)
+_LAST = (
+    r"(?:last|sur|family|long|nach|familien) name|\b(?:last(?! name)|lname|sn)\b|zuname|nom de famille|apellidos?|"
+    "apelidos?|cognom[es]?|sobrenome|achternaam|efternamn|e[ft]ternavn|sukunimi|nazwisko"
+)
+_AND = r" (?:(?:and|und|et|y|e|en|i|och|og) )?"
+# The first pattern that is found in a header gives its kind.
+KIND_PATTERNS = {
+    "email": _compile(
+        r"(?:\be |e)?mails?|smtp|courriel|correi?o|messagerie|electronique|\b(?:e post(?:adress)?|mel)\b"
+    ),
+    "login": _compile(
+        r"user (?:principal )?name|\b(?:upn|login)\b(?: name)?|benutzer(?:prinzipal)?name|anmeldename|"
+        "nom (?:principal )?(?:de l|d) utilisateur(?: principal)?|nombre (?:principal )?de usuario"
+    ),
+    **{field: _compile(field.replace("_", " ")) for field in PROFILE_FIELDS if field != "name"},
+    "timezone": _compile("time zone|zeitzone|fuseau horaire|zona horaria"),
+    "intervals": _compile("intervals"),
+    "availability": _compile("availability|verfugbarkeit|disponibilites?|disponibilidad"),
+    "unused_name_part": _compile(r"middle|prefix|suffix|initial|title|phonetic|yomi|segundo nombre|\bzweit|\bweitere"),
+    "name_part": _compile(
+        r"(?:primer|segundo|1 er|2 [do]*) apellido|apellido (?:[pm]aterno|\d)|tussenvoegsels?|voorvoegsels?"
+    ),
+    "name": _compile(f"(?:{_FIRST}|vor und){_AND}(?:{_LAST}|{_NAME})|(?:{_NAME}){_AND}(?:apellido|cognom|sobrenom)."),
+    "inverted_name": _compile(
+        f"(?:{_LAST}){_AND}(?:{_FIRST})|(?:{_NAME}){_AND}(?!first)(?:{_FIRST})|(?:apellidos?|cognome){_AND}(?:{_NAME})"
+    ),
+    "display_name": _compile(
+        "(?:display|anzeige|nick|spitz|ruf|preferred(?: first)?) name|roepnaam|nom (?:d affichage|a afficher)|"
+        "nombre (?:para|a) mostrar"
+    ),
+    "first_name": _compile(_FIRST),
+    "last_name": _compile(_LAST),
+    # Alone this is the full name. Beside a first or a last name, it may be the other half.
+    "any_name": _compile(rf"{_NAME}|\bcn\b"),
+}
+NAME_KINDS = ("name", "any_name", "inverted_name", "first_name", "last_name", "name_part", "display_name")
 
 # In order of precedence: "Student's parent" is a parent.
-_ROLES = {
-    Party.THIRD_PARTY: re.compile(
-        "parent|guardian|mother|father|spouse|emergency|manager|supervisor|reportsto|approver|assistant|mentor|"
-        "referee|referrer|recruiter|createdby|modifiedby|invitedby|addedby|submittedby|eltern|mutter|vater|erziehung|"
-        "vorgesetzt|notfall|mere|pere|responsable|urgence|madre|padre|tutor|emergencia|teacher|instructor|advis[eo]r|"
-        "counsell?or|coach|boss|sponsor|lehrer|enseignant"
-    ),
-    Party.HOST: re.compile("host|organi[sz](?:er|ator|ateur|ador)|owner|interviewer|gastgeber|veranstalter|anfitrion"),
-    Party.GUEST: re.compile(
-        "guest|invitee|attendee|participante?|registrant|customer|cliente?|booker|candidate|teilnehmer(?:in)?|gast|"
-        "kunde|invitado|invite|visitor|patient"
-    ),
-    Party.SUBJECT: re.compile(
-        "student|pupil|member|employee|schuler(?:in)?|mitglied|mitarbeiter(?:in)?|eleve|etudiant|alumno|estudiante"
-    ),
-    Party.STAFF: re.compile("user|staff"),
+_ROLE_WORDS = {
+    Role.THIRD_PARTY: "parent|guardian|mother|father|spouse|emergency|manager|supervisor|reports to|approver|assistant|"
+    "mentor|referee|referrer|recruiter|(?:created|modified|invited|added|submitted) by|teacher|instructor|advis[eo]r|"
+    "counsell?or|coach|boss|lead(?:er)?|sponsor|buyer|purchaser|eltern|mutter|vater|erziehung|vorgesetzt|notfall|"
+    "lehrer|mere|pere|responsable|urgence|enseignant|madre|padre|tutor|emergencia",
+    Role.HOST: "host|organi[sz](?:er|ator|ateur|ador)|owner|interviewer|gastgeber|veranstalter|anfitrion",
+    Role.GUEST: "guest|invite|attendee|participant|registrant|customer|client|booker|candidate|visitor|patient|"
+    "teilnehmer|gast|kunde|invitado",
+    Role.SUBJECT: "student|pupil|member|employee|[ck]onta[ck]t|schuler|mitglied|mitarbeiter|eleve|etudiant|alumno|"
+    "estudiante",
+    Role.STAFF: "user|staff",
+    Role.THING: "company|organi[sz]ation|business|school|group|team|department|meeting|event|course|firm|empresa",
 }
-_WORD_BOUNDARY = re.compile(r"[\W_]+|(?<=[a-z])(?=[A-Z])")
-# "Neighbor's email" is someone else's, even if the role is unknown.
-_POSSESSIVE = re.compile(r"\b(?!(?:what|where|that|it|let)['’])\w+['’]s\b", re.IGNORECASE)
-_PRIVATE_WORDS = "private|personal|home|perso(?:nnelle)?|private?"
-# Words beside "email" that do not change whose address it is, and do not make it private.
-_NEUTRAL_EMAIL_WORDS = (
-    "primar(?:[ey]|i[ao])|main|work|business|school|premiere|principale?|pro(?:fessionnelle)?|"
-    "(?:geschaftlich|dienstlich|schulisch|schul)e?|institucional|adresse(?:de)?|direcciondel?|indirizzo|"
-    "company|corporate|office|official|university|college|campus|institutional|firm(?:a|en)|buro|arbeit|travail|"
-    "corporativo|laboral|trabajo|del?"
+_ROLES = {role: _compile(rf"\b(?:{words})|(?:{words})\b") for role, words in _ROLE_WORDS.items()}
+# Words that do not change whose data a column holds: in any header, and in that of an email column.
+_FILLER = re.compile(
+    "[adelos]|and|please|enter|what|is|the|of|your|my|ihre?|deine?|de[lrs]?|d[aiou]|l[ae]|votre|ton|[st]u|full|legal|"
+    "real|original|complet[eo]?|voll(?:er|standiger|edige)|usage|required|erforderlich|obligatoire|obligatorio"
 )
-_PRIVATE = re.compile(_PRIVATE_WORDS)
-_BACKUP = re.compile("recovery|alternat|second|backup|other|additional")
-_EMAIL_QUALIFIERS = re.compile(
-    f"^(?:{_PRIVATE_WORDS}|{_NEUTRAL_EMAIL_WORDS})+|(?:{_PRIVATE_WORDS}|{_NEUTRAL_EMAIL_WORDS})+$"
+_PRIVATE = "privat[aeo]?|prive[e]?|personal[e]?|perso(?:nnel(?:le)?)?|pessoal|home"
+_EMAIL_FILLER = re.compile(
+    f"{_FILLER.pattern}|{_PRIVATE}|add?r(?:ess?e?)?|direccion|indirizzo|endereco|ele[ck]?troni(?:co|que)|value|id|main|"
+    "primar(?:[ey]|i[ao])|preferred|premiere|principale?|work|business|company|corporat(?:e|ivo)|office|official|"
+    "school|uni(?:versity)?|college|campus|institu[ct]ional|pro(?:fessionnel(?:le)?)?|"
+    "(?:geschaftlich|dienstlich|schulisch|schul)e?|firm(?:a|en)|buro|arbeit|travail|laboral|trabajo|"
+    "best|where|which|can|should|we|use|reach|you|at"
 )
-_FORM_PROMPT = re.compile("^(?:please)?(?:enter|whatis|whats)?(?:your|ihre?|deine?|votre|ton|tu|su)")
-_EMAIL_WORD = re.compile("mail|courriel|correo")
-_BRACKETED = re.compile(r"\[.*?\]|\(.*?\)")
-_ENTRA_PROPERTY = re.compile(r"\[(\w+)\]")  # the same in every language: Nom [displayName] Obligatoire
+_SECONDARY = re.compile(rf"\b(?:{_PRIVATE})\b|recovery|alternat|se[ck][ou]nd|backup|\bother|additional")
+_REMARK = re.compile(r"\[.*?\]|\(.*?\)")
+_NEGATION = re.compile(r"\b(?:not?|nicht|pas)\b")
+_WORD_BOUNDARY = re.compile(r"(?<=[a-z]{2})(?=[A-Z])|(?<=\d)(?=\D)|(?<=\D)(?=\d)")
+_ENTRA_PROPERTY = re.compile(r".*\[([a-z]+[A-Z]\w+|surname)\].*")  # in every language: Nom [displayName] Obligatoire
+_INFLECTION = re.compile(r"(?<=\w{3})(?:e?[ns]|e)$")  # "Kundenname" and "E-Mail Kunde"
+_MAX_HEADER_LENGTH = 300
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,89 +115,65 @@ class Header:
     """A header and its meaning.
 
     Attributes:
-        text: The header as written in the file.
-        key: The matching entry of COLUMN_HEADERS. If there is none, the normalized header without its role.
-        is_exact: Whether the header matches `key` without removing words such as "Student" or "Work".
-        role: The word that names the party, such as "invitee", or "".
+        kind: A key of KIND_PATTERNS, or "".
+        qualifiers: The stems of the words that say whose data it is, and any numbers.
+        is_bare: Whether it has no qualifiers outside of brackets, where they may be just a remark.
     """
 
     text: str
-    key: str
-    is_exact: bool
-    party: Party
-    role: str
-
-    @property
-    def is_private(self) -> bool:
-        return is_private_label(self.text)
-
-    @property
-    def is_backup(self) -> bool:
-        """Whether the header names a backup address, such as "Recovery email"."""
-        return bool(_BACKUP.search(self.key))
-
-    @property
-    def mentions_email(self) -> bool:
-        return bool(_EMAIL_WORD.search(self.key))
+    kind: str
+    qualifiers: frozenset[str]
+    role: Role
+    is_bare: bool
 
 
-def parse_header(text: str) -> Header:
-    key = normalize_header(_BRACKETED.sub("", text))
-    if not _is_known(key) and (entra_property := _ENTRA_PROPERTY.search(text)):
-        entra_key = normalize_header(entra_property[1])
-        if _is_known(entra_key):
-            return Header(text, entra_key, is_exact=False, party=Party.SUBJECT, role="")
-    if _is_known(key):  # only a remark in brackets can name a party: "Email (mother)"
-        party, role = _find_role_in_remark("".join(_BRACKETED.findall(text)))
-        return Header(text, key, is_exact=not role, party=party, role=role)
+@functools.lru_cache(maxsize=1024)  # the cells of each row without an email are tried as headers
+def parse_header(text: str, *, holds_emails: bool = False) -> Header:
+    shortened = _ENTRA_PROPERTY.sub(r"\1", text[:_MAX_HEADER_LENGTH])
+    outside = _normalize_words(_REMARK.sub(" ", shortened))
+    remarks = [remark for remark in map(_normalize_words, _REMARK.findall(shortened)) if not _NEGATION.match(remark)]
+    # "(First)" and "(guest)" are labels. "(we will send the invite here)" is an instruction.
+    labels = [remark for remark in remarks if len(remark.split()) <= 2 or KIND_PATTERNS["name"].fullmatch(remark)]
+    kind = _find_kind(outside)
+    for label in labels:  # it can give a kind to an unknown header, or name a part: "Name (First)"
+        label_kind = _find_kind(label)
+        if not kind or (kind == "any_name" and "name" in label_kind and KIND_PATTERNS[label_kind].fullmatch(label)):
+            kind = label_kind
+    words = " ".join([outside, *(label for label in labels if "name" not in _find_kind(label))])
+    is_email = holds_emails or kind == "email"
+    qualifiers = _find_qualifiers(words, kind, is_email=is_email)
+    role = next((role for role, pattern in _ROLES.items() if pattern.search(" ".join(qualifiers))), None)
+    if not qualifiers and any(map(_ROLES[Role.THIRD_PARTY].search, remarks)) and kind == "email":
+        qualifiers = remarks  # "Email (in case of emergency)" may or may not be someone else's
+    role = role or (Role.PLAIN if all(map(str.isdigit, qualifiers)) else Role.UNKNOWN)
+    stems = frozenset(_INFLECTION.sub("", word) for word in qualifiers)
+    return Header(text, kind, stems, role, is_bare=not _find_qualifiers(outside, kind, is_email=is_email))
 
-    party, role = _find_role(text)
-    key = normalize_header(_BRACKETED.sub("", re.sub(r"['’]s\b", "", text))).replace(role, "", 1)
-    return Header(text, _match_known_key(key) or key, is_exact=False, party=party, role=role)
+
+def _find_kind(words: str) -> str:
+    return next((kind for kind, pattern in KIND_PATTERNS.items() if pattern.search(words)), "")
+
+
+def _find_qualifiers(words: str, kind: str, *, is_email: bool) -> list[str]:
+    rest = KIND_PATTERNS[kind].sub(" ", words) if kind else words
+    if kind in (*NAME_KINDS, "login"):
+        rest = KIND_PATTERNS["any_name"].sub(" ", rest)
+    return [word for word in rest.split() if not (_EMAIL_FILLER if is_email else _FILLER).fullmatch(word)]
+
+
+def _normalize_words(text: str) -> str:
+    """Return the words of a text in lower case and without accents, separated by spaces. Split "firstName2" too."""
+    letters = "".join(char for char in unicodedata.normalize("NFKD", text) if not unicodedata.combining(char))
+    return " ".join(re.findall(r"[^\W_]+", _WORD_BOUNDARY.sub(" ", letters).casefold()))
 
 
 def normalize_header(text: str) -> str:
     """Remove case, accents, spaces and punctuation."""
-    return "".join(filter(str.isalnum, unicodedata.normalize("NFKD", text.lower())))
+    return _normalize_words(text).replace(" ", "")
 
 
-def is_private_label(text: str) -> bool:
-    return bool(_PRIVATE.search(normalize_header(text)))
-
-
-def _is_known(key: str) -> bool:
-    return any(key in headers for headers in COLUMN_HEADERS.values())
-
-
-def _match_known_key(key: str) -> str | None:
-    """Find `key` in COLUMN_HEADERS, if necessary without a form's prompt ("Your") or a qualifier ("Work", "2")."""
-    for candidate in (key, _FORM_PROMPT.sub("", key)):
-        if _is_known(candidate):
-            return candidate
-        email_key = _EMAIL_QUALIFIERS.sub("", re.sub(r"\d", "", candidate))
-        if email_key in COLUMN_HEADERS["email"]:
-            return email_key
-    return None
-
-
-def _find_role(text: str) -> tuple[Party, str]:
-    """Return the party that a header names, and its role. A role counts at the start of a word or the header's end."""
-    words = [normalize_header(word) for word in _WORD_BOUNDARY.split(text)]
-    word_starts = set(accumulate(map(len, words), initial=0))
-    normalized = "".join(words)
-    for party, pattern in _ROLES.items():
-        for match in pattern.finditer(normalized):
-            if match.start() in word_starts or match.end() == len(normalized):
-                return party, match[0]
-    return (Party.THIRD_PARTY if _POSSESSIVE.search(text) else Party.SUBJECT), ""
-
-
-def _find_role_in_remark(remark: str) -> tuple[Party, str]:
-    """Like `_find_role`, for the text in the brackets of a header.
-
-    A role only counts in a short label such as "(guest)", not in an instruction such as "(we will send the invite
-    here)". A third party counts in both.
-    """
-    party, role = _find_role(remark)
-    is_label = len(remark.split()) <= 2 and normalize_header(remark).removesuffix("s").endswith(role)
-    return (party, role) if is_label or party == Party.THIRD_PARTY else (Party.SUBJECT, "")
+@functools.lru_cache(maxsize=256)  # an address book has a few labels, in every row
+def is_secondary(label: str) -> bool:
+    """Return whether a header or a label marks an address as private or as a backup."""
+    words = _NEGATION.split(_normalize_words(label[:_MAX_HEADER_LENGTH]))[0]
+    return bool(_SECONDARY.search(words))

@@ -1,26 +1,23 @@
-"""Find the header and the dialect of a CSV file, which may have title lines above the header."""
+"""Split a CSV file into tables. Title lines may precede the first header, and a report may have several sections."""
 
 import csv
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
-from dataclasses import dataclass
-from itertools import chain, islice
+from collections.abc import Iterable, Iterator
+from itertools import chain, groupby, islice, pairwise
+from operator import itemgetter
 from typing import NamedTuple
 
-from user_service.contrib.bulk.exceptions import AmbiguousColumnsError, FileFormatError, MissingColumnError
-from user_service.contrib.bulk.models import ColumnChoices
-from user_service.contrib.bulk.readers.columns import Layout, select_columns
+from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
+from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list
 
-_HEADER_SEARCH_LINES = 20
-_SAMPLE_LINES = 100
+_SAMPLE_ROWS = 100
+_HEADER_SEARCH_ROWS = 30
 _DELIMITERS = ",;\t|"
 _DELIMITER_LINE = re.compile(r"sep=([,;|\t])\s*", re.IGNORECASE)  # an Excel convention
+_JSON_OBJECT = re.compile(r'[\s\[]*\{\s*("|$)')
 _UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
-# A line with an email address is a data row, unless the address is in brackets: "Email (e.g. ann@example.org)".
-_ADDRESS = re.compile(r"@(?![^(\[]*[)\]])")
 _NO_HEADER_MESSAGE = (
     "No column for the email was found. The first line must name the columns, with commas, semicolons or tabs "
     "between them, such as: email,name,timezone"
@@ -28,144 +25,138 @@ _NO_HEADER_MESSAGE = (
 
 
 class CSVRow(NamedTuple):
-    """A row and the number of its first line. `cells` is None if the row has unbalanced quotes."""
+    """A row and the number of its first line. `cells` omits empty cells at the end, and is empty after bad quotes."""
 
     line: int
-    cells: list[str] | None
+    cells: list[str]
+    follows_empty_row: bool
+
+    @property
+    def has_email(self) -> bool:
+        return any(is_email_list(cell) for cell in self.cells if "@" in cell)
+
+    @property
+    def filled_count(self) -> int:
+        return len(self.cells) - self.cells.count("")
+
+    @property
+    def may_be_heading(self) -> bool:
+        return self.filled_count == 1 and not self.has_email
 
 
-class _Dialect(NamedTuple):
-    delimiter: str
-    skip_initial_space: bool
+class Table(NamedTuple):
+    """A header and the rows below it. Those after `first_rows` must be read before the next table."""
+
+    header: CSVRow
+    first_rows: list[CSVRow]
+    further_rows: Iterator[CSVRow]
 
 
-@dataclass(frozen=True, slots=True)
-class _Table:
-    """A usable header line. `index` is the number of lines above it."""
-
-    index: int
-    dialect: _Dialect
-    layout: Layout
+def iter_tables(lines: Iterator[str], first_line_number: int) -> Iterator[Table]:
+    """Yield at least one table. Raise FileFormatError if the file has no header."""
+    for header, group in groupby(_assign_headers(*_read_first_header(lines, first_line_number)), key=itemgetter(0)):
+        rows = map(itemgetter(1), islice(group, 1, None))
+        yield Table(header, list(islice(rows, _SAMPLE_ROWS)), rows)
 
 
-def read_table(lines: Iterator[str], first_line_number: int, choices: ColumnChoices) -> tuple[Layout, Iterator[CSVRow]]:
-    """Return the layout of the file and the rows below its header. Raise FileFormatError without a usable header."""
-    head = list(islice(lines, _HEADER_SEARCH_LINES + _SAMPLE_LINES))
+def _assign_headers(header: CSVRow, rows: Iterator[CSVRow]) -> Iterator[tuple[CSVRow, CSVRow]]:
+    """Yield each row with its header, starting with the header itself. Omit repeated headers and their titles."""
+    yield header, header
+    for row, next_row in pairwise(chain(rows, [None])):
+        if row is None or row.cells == header.cells:
+            continue
+        if row.may_be_heading and next_row and _is_next_header(next_row, header):
+            continue
+        if _is_next_header(row, header):
+            header = row
+        yield header, row
+        if not row.cells:  # the following lines may be part of its cell
+            return
+
+
+def _read_first_header(lines: Iterator[str], first_line_number: int) -> tuple[CSVRow, Iterator[CSVRow]]:
+    """Return the first header of a file and all rows below it. Raise FileFormatError if there is no header."""
+    head = list(islice(lines, _HEADER_SEARCH_ROWS + _SAMPLE_ROWS))
     delimiters = _DELIMITERS
     if match := _DELIMITER_LINE.fullmatch(head[0]):
         delimiters, head, first_line_number = match[1], head[1:], first_line_number + 1
-    table = _find_table(head, delimiters, choices)
-    rows = _iter_rows(chain(head[table.index :], lines), table.dialect, first_line_number + table.index)
-    next(rows)  # the header
-    return table.layout, rows
-
-
-def _find_table(head: list[str], delimiters: str, choices: ColumnChoices) -> _Table:
-    """Return the table below the first usable header line in `head`, the first lines of the file."""
-    errors: list[MissingColumnError] = []  # of the lines that look like a header; the last one is reported
-    for index, line in enumerate(head[:_HEADER_SEARCH_LINES]):
-        if _UNDECODED_BYTE.search(line):
-            raise FileFormatError(NOT_UTF_8_MESSAGE)
-        try:
-            table = _parse_table(head, index, delimiters, choices)
-        except MissingColumnError as exc:
-            # A line with several cells that precedes all email addresses was probably meant as the header.
-            is_plausible = any(delimiter in line for delimiter in delimiters) and "@" not in "".join(head[: index + 1])
-            if exc.has_email or is_plausible:
-                errors.append(exc)
-            continue
-        if table is None:
-            continue
-        # Rows above this header would be lost. That is only acceptable if they belong to an earlier table, whose
-        # header was rejected because it has an email column but no name column.
-        has_earlier_table = any(error.has_email for error in errors)
-        if not has_earlier_table and _has_data_row(head[:index], table):
-            raise FileFormatError(_NO_HEADER_MESSAGE)
-        return _skip_summary_table(head, table, delimiters, choices)
-
-    if any(line.lstrip().startswith(("{", "[")) for line in head[:_HEADER_SEARCH_LINES]):
+    # A space between the delimiter and a quoted cell is accepted, unless that would break a cell like ` "Bud" Smith`.
+    dialects = [(delimiter, skips_space) for delimiter in delimiters for skips_space in (True, False)]
+    dialect = max(dialects, key=lambda dialect: _rate_rows(list(_iter_rows(head, *dialect))))
+    rows = _iter_rows(chain(head, lines), *dialect, first_line_number)
+    first_rows = list(islice(rows, _HEADER_SEARCH_ROWS))
+    index = _find_header(first_rows)
+    if any(_JSON_OBJECT.match(line) for line in head) and not any(row.has_email for row in first_rows):
         raise FileFormatError(
             f"This looks like JSON, but other text precedes it. Remove the lines above it: {head[0].strip()[:40]!r}"
         )
-    raise errors[-1] if errors else FileFormatError(_NO_HEADER_MESSAGE)
+    if index is None:
+        raise FileFormatError(_NO_HEADER_MESSAGE)
+    if _UNDECODED_BYTE.search("".join(first_rows[index].cells)):
+        raise FileFormatError(NOT_UTF_8_MESSAGE)
+    return first_rows[index], chain(first_rows[index + 1 :], rows)
 
 
-def _parse_table(head: list[str], index: int, delimiters: str, choices: ColumnChoices) -> _Table | None:
-    """Try one line as the header, with each delimiter. The delimiter that yields the most known columns wins.
+def _rate_rows(rows: list[CSVRow]) -> tuple[bool, int, int, int]:
+    """The right delimiter gives the emails and their header cells of their own, splits rows, and breaks no quotes."""
+    split_rows = [row for row in rows if len(row.cells) > 1]
+    has_header = any(map(_names_email_column, split_rows[:_HEADER_SEARCH_ROWS]))
+    return has_header, sum(row.has_email for row in split_rows), len(split_rows), sum(bool(row.cells) for row in rows)
 
-    Return None if the line cannot be a header. Raise the error of `select_columns` if no delimiter works.
-    """
-    if _is_empty(head[index]) or _ADDRESS.search(head[index]):
-        return None
-    tables = []
-    errors: list[FileFormatError] = []
-    for delimiter in sorted(delimiters, key=head[index].count, reverse=True):
-        dialect = _detect_dialect(head[index:], delimiter)
-        rows = [row.cells or [] for row in _iter_rows(head[index:], dialect, 0)]
-        if not rows:
-            continue
-        headers, *sample = rows
-        while headers and not headers[-1]:  # spreadsheets append empty columns
-            headers.pop()
-        if not headers:
-            continue
+
+def _find_header(rows: list[CSVRow]) -> int | None:
+    """Return the index of the row above the first email that looks most like a header."""
+    start = next((index for index, row in enumerate(rows) if _names_email_column(row)), 0)
+    with_email = [index for index in range(start, len(rows)) if rows[index].has_email]
+    # A title may contain an address too: "Contact:,hr@example.org".
+    end = next((index for index in with_email if _is_data(rows[index])), with_email[0] if with_email else len(rows))
+    email_indexes = {index for row in rows[end:] for index, cell in enumerate(row.cells) if is_email_list(cell)}
+
+    def rate(index: int) -> tuple[bool, int, int]:
+        kinds = [parse_header(cell).kind for cell in rows[index].cells]
+        is_above_emails = any(kind == "email" and position in email_indexes for position, kind in enumerate(kinds))
+        return is_above_emails, sum(map(bool, kinds)), rows[index].filled_count
+
+    candidates = [index for index in range(start, end) if rows[index].cells and index not in with_email]
+    best = max(candidates, key=rate, default=None)
+    if best is None or any(_is_data(row) and len(row.cells) == len(rows[best].cells) for row in rows[:best]):
+        return None  # users above the header would be lost
+    return best
+
+
+def _is_data(row: CSVRow) -> bool:
+    return row.has_email and row.filled_count > 1 and not row.cells[0].endswith(":")
+
+
+def _names_email_column(row: CSVRow) -> bool:
+    headers = map(parse_header, row.cells) if row.filled_count > 1 and not row.has_email else ()
+    return any(header.kind == "email" and header.role != Role.UNKNOWN for header in headers)
+
+
+def _is_next_header(row: CSVRow, header: CSVRow) -> bool:
+    """Return whether a row below `header` starts a table: it repeats a name header, or names an email and a name."""
+    if row.filled_count < 2 or row.has_email:
+        return False
+    name_headers = [cell for cell in row.cells if parse_header(cell).kind in (*NAME_KINDS, "login")]
+    is_repeated = row.cells == header.cells or any(cell in header.cells for cell in name_headers)
+    return is_repeated or (bool(name_headers) and _names_email_column(row))
+
+
+def _iter_rows(lines: Iterable[str], delimiter: str, skips_space: bool, first_line_number: int = 0) -> Iterator[CSVRow]:
+    """Yield the non-empty rows."""
+    reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=skips_space, strict=True)
+    follows_empty_row = False
+    while True:
+        line_number = first_line_number + reader.line_num
         try:
-            tables.append(_Table(index, dialect, select_columns(headers, sample, choices)))
-        except (MissingColumnError, AmbiguousColumnsError) as exc:
-            errors.append(exc)
-    if errors and not tables:
-        raise next((error for error in errors if isinstance(error, AmbiguousColumnsError)), errors[0])
-    return max(tables, key=_count_selected_columns, default=None)
-
-
-def _is_empty(line: str) -> bool:
-    return not line.strip(f'{_DELIMITERS}" \r\n')
-
-
-def _count_selected_columns(table: _Table) -> int:
-    return sum(map(len, table.layout.selected.values()))
-
-
-def _detect_dialect(lines: Sequence[str], delimiter: str) -> _Dialect:
-    """Accept a space between the delimiter and a quoted cell, unless that would break a cell like ` "Bud" Smith`."""
-    lenient, strict = _Dialect(delimiter, skip_initial_space=True), _Dialect(delimiter, skip_initial_space=False)
-    for dialect in (lenient, strict):
-        has_quoting_error = any(row.cells is None for row in _iter_rows(lines, dialect, 0))
-        if not has_quoting_error:
-            return dialect
-    return lenient
-
-
-def _has_data_row(lines: Sequence[str], table: _Table) -> bool:
-    """Return whether the lines above the header contain a user, who would be lost. A title may contain an address."""
-    for row in _iter_rows(lines, table.dialect, 0):
-        cells = row.cells or []
+            cells = [cell.strip() for cell in next(reader)]
+        except StopIteration:
+            return
+        except csv.Error:
+            yield CSVRow(line_number, [], follows_empty_row)
+            continue
         while cells and not cells[-1]:
             cells.pop()
-        is_labeled = bool(cells) and cells[0].endswith(":")  # "Exported by:"
-        if len(cells) == len(table.layout.columns) and any(map(is_email_list, cells)) and not is_labeled:
-            return True
-    return False
-
-
-def _skip_summary_table(head: list[str], table: _Table, delimiters: str, choices: ColumnChoices) -> _Table:
-    """Meeting reports start with a table of one row about the host, then an empty line, then the participants."""
-    empty_line, next_header = table.index + 2, table.index + 3
-    if next_header < len(head) and _is_empty(head[empty_line]):
-        with suppress(MissingColumnError):
-            return _parse_table(head, next_header, delimiters, choices) or table
-    return table
-
-
-def _iter_rows(lines: Iterable[str], dialect: _Dialect, first_line_number: int) -> Iterator[CSVRow]:
-    """Yield the non-empty rows. Stop after one with unbalanced quotes: the following lines may be part of its cell."""
-    reader = csv.reader(lines, delimiter=dialect.delimiter, skipinitialspace=dialect.skip_initial_space, strict=True)
-    line_number = first_line_number
-    try:
-        for raw_cells in reader:
-            cells = [cell.strip() for cell in raw_cells]
-            if any(cells):
-                yield CSVRow(line_number, cells)
-            line_number = first_line_number + reader.line_num
-    except csv.Error:
-        yield CSVRow(line_number, None)
+        if cells:
+            yield CSVRow(line_number, cells, follows_empty_row)
+        follows_empty_row = not cells

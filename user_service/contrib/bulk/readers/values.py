@@ -1,7 +1,8 @@
-"""Clean up the emails and names found in CSV files and vCards."""
+"""Recognize and clean up the emails and names found in CSV files and vCards."""
 
 import re
 import unicodedata
+from collections import Counter
 from collections.abc import Iterable
 
 from common.api.emails import INVISIBLE_CHARACTERS
@@ -11,6 +12,8 @@ _MAILBOX = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # A
 _ENTRA_GUEST = re.compile(r"(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
 _ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
 _IDENTIFIER = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}", re.IGNORECASE)
+_OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  # s1234567@, ab123@
+_UMLAUT = re.compile("(?<=[aou])e")  # addresses spell ü as u or as ue
 
 
 def extract_emails(values: Iterable[str]) -> list[str]:
@@ -30,6 +33,37 @@ def is_email_list(value: str) -> bool:
         return False
     parts = [part for part in _EMAIL_SEPARATOR.split(value) if part.strip()]
     return all(any(map(_ADDRESS.fullmatch, extract_emails([part]))) for part in parts)
+
+
+def is_usual(matches: Iterable[bool]) -> bool:
+    """Return whether more than half of the values are true."""
+    results = list(matches)
+    return sum(results) > len(results) / 2
+
+
+def is_opaque_address(value: str) -> bool:
+    """Return whether an address is a number with a few letters, and so says nothing about its owner's name."""
+    return bool(_OPAQUE_ADDRESS.match(value))
+
+
+def resembles(name: str, address: str) -> bool:
+    """Return whether an address is made of a name: ann@, aalbers@ and albers.ann2@ are, but pia.albers@ is not."""
+    rest = local_part = "".join(_split_latin(re.split("[+@]", "".join(extract_emails([address])[:1]))[0]))
+    unused_words = []
+    for word in sorted(_split_latin(name), key=len, reverse=True):
+        if len(word) > 1 and word in rest:
+            rest = rest.replace(word, "", 1)
+        else:
+            unused_words.append(word)
+    is_abbreviation = any(word.startswith(rest) for word in unused_words)
+    if rest == local_part:
+        return is_abbreviation and len(rest) > 2
+    return is_abbreviation or Counter(rest) <= Counter(word[0] for word in unused_words)
+
+
+def _split_latin(text: str) -> list[str]:
+    letters = unicodedata.normalize("NFKD", text.casefold().replace("ø", "o").replace("ł", "l"))
+    return re.findall("[a-z]+", _UMLAUT.sub("", letters.encode("ascii", "ignore").decode()))
 
 
 def is_identifier(value: str) -> bool:

@@ -7,6 +7,7 @@ import sys
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import asdict
 from io import BufferedReader, TextIOWrapper
 from pathlib import Path
 from typing import Any, cast
@@ -20,7 +21,7 @@ from common.management.base import ServiceCommand
 from user_service.contrib.bulk import services
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.matching import match_users
-from user_service.contrib.bulk.models import ColumnChoices, DryRunState, ImportRow
+from user_service.contrib.bulk.models import ColumnChoices, DryRunState, ImportRow, Rename
 from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
@@ -29,11 +30,14 @@ from user_service.services.sharing import bind_to_current_users, edit_all_sharin
 
 STDIN = "-"
 OUTCOMES = ("created", "updated", "unchanged", "bad")
+USERS_SHOWN = 3
+RENAMES_SHOWN = 20
 HELP = f"""\
 Import the users in FILE (- is standard input): CSV, vCard or JSON, in UTF-8 or UTF-16.
 
 A CSV file needs a header with an email column and a name column. `timezone` and `intervals`, such as
-"{INTERVALS_EXAMPLE}", are optional. The columns used and left out are listed on standard error.
+"{INTERVALS_EXAMPLE}", are optional. Standard error lists the columns used, the first users as they
+are read, and renamed users. Check them with --dry-run.
 Exports from Google, Microsoft 365, Slack, Zoom, Moodle and phones work unchanged.
 
 JSON has one object per user, as POST /users accepts it or as export_users writes it.
@@ -55,13 +59,16 @@ class Command(ServiceCommand):
         parser.add_argument(
             "--encoding", metavar="NAME", help="The file's encoding, such as windows-1252. Default: UTF-8 or UTF-16."
         )
-        for field in ("email", "name"):
-            parser.add_argument(
-                f"--{field}-column",
-                metavar="COLUMN",
-                default="",
-                help=f"The header or number of the CSV {field} column.",
-            )
+        parser.add_argument(
+            "--email-column", metavar="COLUMN", default="", help="The header or number of the CSV email column."
+        )
+        parser.add_argument(
+            "--name-column",
+            metavar="COLUMN",
+            action="append",
+            default=[],
+            help="The header or number of the CSV name column. Repeat it for the parts of a name, in their order.",
+        )
 
     def handle(self, *args: Any, **options: Any) -> None:
         self.as_json: bool = options["json"]
@@ -71,9 +78,11 @@ class Command(ServiceCommand):
         self.ignored_columns: list[str] = []
         self.skipped_contacts = 0
         self.removed_overrides = 0
+        self.renames: list[Rename] = []
+        name_columns = tuple(filter(None, options["name_column"]))
         choices = None
-        if options["email_column"] or options["name_column"]:
-            choices = ColumnChoices(email=options["email_column"], name=options["name_column"])
+        if options["email_column"] or name_columns:
+            choices = ColumnChoices(email=options["email_column"], names=name_columns)
         try:
             with _open(options["file"]) as file, decode_file(file, options["encoding"]) as text_file:
                 self._import_file(text_file, choices)
@@ -100,7 +109,7 @@ class Command(ServiceCommand):
         if self.ignored_columns and not self.as_json:
             self.warn(f"Columns left out: {', '.join(self.ignored_columns)}.")
 
-        rows = import_file.rows if import_file.is_exact else match_users(import_file.rows)
+        rows = import_file.rows if import_file.is_exact else self._show_first_users(match_users(import_file.rows))
         now = timezone.now()
         dry_run_state = DryRunState() if self.dry_run else None
         file_status = os.fstat(file.fileno())
@@ -113,6 +122,7 @@ class Command(ServiceCommand):
                     result = services.import_batch(batch, now=now, dry_run_state=dry_run_state)
                     self.counts.update(result.outcomes.values())
                     self.changed_fields.update(result.changed_fields)
+                    self.renames += result.renames[: RENAMES_SHOWN - len(self.renames)]
                     self.removed_overrides += result.removed_overrides
                 has_unknown_sharing_emails |= result.has_unknown_sharing_emails
                 for row in result.too_many_calendars:
@@ -126,6 +136,15 @@ class Command(ServiceCommand):
             # would also grant access to whoever gets one of these emails in the future.
             edit_all_sharing_lists(bind_to_current_users, self.track_pages)
 
+    def _show_first_users(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
+        """Pass the rows on. Print the first users, so that a wrong choice of columns is noticed."""
+        shown = 0
+        for row in rows:
+            if row.values and shown < USERS_SHOWN:
+                shown += 1
+                self.warn(f"Read from line {row.line}: {row.values.get('name', '(no name)')} <{row.email}>")
+            yield row
+
     def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
         """Yield the rows to import. Report or count the others."""
         for row in rows:
@@ -135,7 +154,7 @@ class Command(ServiceCommand):
                 self._report_errors(row.line, row.errors)
             elif row.values:
                 yield row
-            else:
+            elif not row.warnings:
                 self.skipped_contacts += 1
 
     def _report_errors(self, line: int, errors: list[dict[str, str]]) -> None:
@@ -158,6 +177,10 @@ class Command(ServiceCommand):
         if self.changed_fields:
             changes = ", ".join(f"{name} ({count})" for name, count in sorted(self.changed_fields.items()))
             self.warn(f"Changes to known users: {changes}.")
+        for rename in self.renames:
+            self.warn(f"{'Would rename' if self.dry_run else 'Renamed'} {rename.email}: {rename.old} → {rename.new}")
+        if unlisted := self.changed_fields["name"] - len(self.renames):
+            self.warn(f"Further renames: {unlisted}.")
         if self.removed_overrides:
             removed = "Overrides that would be removed" if self.dry_run else "Overrides removed"
             self.warn(f"{removed}: {self.removed_overrides}. A user's `overrides` in a file replace all stored ones.")
@@ -170,6 +193,8 @@ class Command(ServiceCommand):
             summary["without_email"] = self.skipped_contacts
         if self.changed_fields:
             summary["changes"] = self.changed_fields
+        if self.renames:
+            summary["renames"] = list(map(asdict, self.renames))
         if self.removed_overrides:
             summary["removed_overrides"] = self.removed_overrides
         return summary
