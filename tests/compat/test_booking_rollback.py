@@ -6,12 +6,11 @@ import pytest
 import requests
 
 from tests.support import factories
-from tests.support.releases import OldService, unpack_release
+from tests.support.releases import RELEASE_1_7, OldService, unpack_release
 from tests.support.servers import Redis, Service
 
 pytestmark = pytest.mark.long
 
-RELEASE_1_7 = "eea8721f"
 BOOKING = {
     "title": "Interview",
     "place": "https://call.example.org/".ljust(2000, "x"),

@@ -7,11 +7,10 @@ import pytest
 import requests
 
 from tests.support.commands import run
-from tests.support.releases import OldService, unpack_release
+from tests.support.releases import RELEASE_1_7, OldService, unpack_release
 from tests.support.servers import TIMEOUT_SECONDS, Redis, Service
 
 ANN = "ann@example.org"
-RELEASE_1_7 = "eea8721f"
 
 
 @pytest.mark.long

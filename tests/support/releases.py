@@ -10,6 +10,7 @@ import pytest
 from tests.support.servers import ROOT, Service
 
 RELEASE, WITH_EVENTS, WITH_SERIES = "e898f72", "0019db7", "17b42a2"
+RELEASE_1_7 = "eea8721f"
 
 
 class OldService(Service):

@@ -10,12 +10,14 @@ from pathlib import Path
 import pytest
 import requests
 
+from tests.support import commands
 from tests.support.emulators import install, pip_install
-from tests.support.servers import ROOT, System
+from tests.support.servers import ROOT, Redis, Service, System
 
 pytestmark = pytest.mark.long
 
 PROGRAMS = Path(__file__).with_name("clients")
+BOOKING_PROGRAM = Path(__file__).with_name("generated_booking_client.py")
 PAGE = ROOT / "common/api/README.md"
 PYTHON = ("openapi-python-client==0.29.1", "openapi-generator-cli==7.26.0")
 NODE = (
@@ -101,6 +103,25 @@ def test_generated_client_completes_the_core_flow(program: Path, folder: Path, s
         "BEGIN:VCALENDAR",
         "Ben 2030-01-08T12:00:00+01:00",
         f"urn:w2meet:problem:unknown-attendees nobody@{domain}",
+    ]
+
+
+def test_generated_client_books_with_the_scope_bookings(folder: Path) -> None:
+    generate("openapi_python_client", folder, "user")
+    with Redis(folder) as redis, Service("user-service", REDIS_URL=redis.url, ACCESS="token") as service:
+
+        def create_token(email: str, *scopes: str) -> str:
+            options = ["--new-user=Someone", *(f"--scope={scope}" for scope in scopes)]
+            return commands.run("user_service", "create_token", email, *options, REDIS_URL=redis.url).out.strip()
+
+        create_token("ann@example.org")
+        token = create_token("bot@example.org", "self", "bookings", "freebusy:read:all")
+        output = execute(folder, BOOKING_PROGRAM, service.url, token, "ann@example.org")
+
+    assert output.splitlines() == [
+        "freebusy:read:all bookings",
+        "talk 2030-01-07T09:00:00+00:00 1 None",
+        "weekly 2030-01-07T10:00:00+00:00 2 None",
     ]
 
 

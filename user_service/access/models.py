@@ -18,6 +18,7 @@ class Scope(StrEnum):
     FREEBUSY_ALL = "freebusy:read:all"
     READ_USERS = "users:read"
     WRITE_USERS = "users:write"
+    BOOKINGS = "bookings"
 
 
 ALL_SCOPES = tuple(scope.value for scope in Scope)
@@ -139,8 +140,14 @@ class Caller:
         return self.email == email and Scope.SELF in self.scopes
 
 
-# With ACCESS=open, this is the caller of every request.
-ADMINISTRATOR = Caller(email=None, scopes=frozenset(ALL_SCOPES), token_id="-", sees_all=True)  # noqa: S106
+# With ACCESS=open, this is the caller of every request. `users:write` allows all that `bookings` does, and clients that
+# were generated for release 1.7 or earlier could not parse that scope in GET /me.
+ADMINISTRATOR = Caller(
+    email=None,
+    scopes=frozenset(ALL_SCOPES) - {Scope.BOOKINGS},
+    token_id="-",  # noqa: S106
+    sees_all=True,
+)
 
 
 def get_administrator() -> Caller:

@@ -17,10 +17,11 @@ SCOPE_DESCRIPTIONS: dict[str, str] = {
     Scope.FREEBUSY_ALL.value: gettext_noop("The same for programs: all users except those who share with `nobody`."),
     Scope.READ_USERS.value: gettext_noop("The list of all users."),
     Scope.WRITE_USERS.value: gettext_noop("The records of all users."),
+    Scope.BOOKINGS.value: gettext_noop("Booking and listing meetings for users whose availability it may see."),
 }
 
 # Using one of these on another user is recorded in the audit log.
-_ADMIN_SCOPES = (Scope.READ_USERS, Scope.WRITE_USERS)
+_ADMIN_SCOPES = (Scope.READ_USERS, Scope.WRITE_USERS, Scope.BOOKINGS)
 
 
 def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None = None) -> None:
@@ -29,7 +30,7 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
     `owner` is the email of the user that the request is about. The scope `self` counts only if that is the caller, or
     if there is no owner.
 
-    If the caller uses `users:read` or `users:write` on other users, this also marks the request for the audit log.
+    If the caller uses one of `_ADMIN_SCOPES` on other users, this also marks the request for the audit log.
     """
     if not scopes:
         return

@@ -49,21 +49,14 @@ class BookingFilter:
     timezone: str | None = None
 
 
-class BookingPosition(NamedTuple):
-    """The place of a booking in a list, which is ordered by the start of the first meeting in the window."""
-
-    first_start: int
-    event_id: str
-
-    @property
-    def key(self) -> str:
-        """A string with the same order, for cursors."""
-        return f"{self.first_start:010} {self.event_id}"
-
-
 class ListedBooking(NamedTuple):
-    """A booking, and those of its meetings that are in the requested window."""
+    """A booking, and those of its meetings that are in the requested window.
 
+    Attributes:
+        key: Its place in a list, for cursors. Keys are ordered by the start of the first meeting in the window.
+    """
+
+    key: str
     aggregate: EventAggregate
     meetings: list[Slot]
 

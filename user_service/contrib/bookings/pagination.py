@@ -7,7 +7,7 @@ from rest_framework.response import Response
 
 from common.domain.timezones import format_rfc3339
 from common.domain.window import Window
-from user_service.contrib.bookings.models import BookingPosition, ListedMeeting
+from user_service.contrib.bookings.models import ListedBooking, ListedMeeting
 from user_service.contrib.bookings.serializers import BookingPageSerializer, MeetingPageSerializer
 from user_service.contrib.events.services.meetings import PositionedMeeting
 from user_service.pagination import KeysetPagination, T
@@ -28,12 +28,12 @@ class WindowPagination(KeysetPagination[T]):
         return params
 
 
-class BookingPagination(WindowPagination[BookingPosition]):
+class BookingPagination(WindowPagination[ListedBooking]):
     """The API bookings of some users."""
 
     serializer_class = BookingPageSerializer
 
-    def get_key(self, item: BookingPosition) -> str:
+    def get_key(self, item: ListedBooking) -> str:
         return item.key
 
 

@@ -1,10 +1,72 @@
-"""Who may see which meetings."""
+"""Who may see and change which meetings.
 
+The scope `users:write` reaches all users. The scope `bookings` reaches those whose availability the caller may read,
+and the API bookings that have no other attendees.
+"""
+
+from collections.abc import Sequence
+
+from rest_framework.exceptions import PermissionDenied
+
+from common.api.exceptions import UnknownAttendees
 from user_service.access.models import Caller, Scope
+from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.bookings.models import ListedMeeting
 from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX
+from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.services.meetings import UserMeeting
 from user_service.models import User
+from user_service.services.availability import get_visible_availability, get_visible_user
+from user_service.services.sharing import is_visible
+from user_service.store.availability import get_availabilities
+
+BOOKING_SCOPES = (Scope.BOOKINGS, Scope.WRITE_USERS)
+_AVAILABILITY_SCOPES = (Scope.FREEBUSY, Scope.FREEBUSY_ALL)
+
+
+def check_attendees(caller: Caller, emails: Sequence[str]) -> None:
+    """Check that the caller may book these users.
+
+    Raises:
+        PermissionDenied: The caller has no scope for reading availability.
+        UnknownAttendees: Some are hidden from the caller, or are not users.
+        HiddenUsers: Some are hidden, but the caller can list all users, and so knows that they exist.
+    """
+    if caller.has_scope(Scope.WRITE_USERS):
+        return
+    require_any_scope(caller, _AVAILABILITY_SCOPES)
+    _, unknown_emails = get_visible_availability(caller, emails)
+    if unknown_emails:
+        raise UnknownAttendees(unknown_emails)
+
+
+def check_booking(caller: Caller, booking: EventAggregate) -> None:
+    """Raise PermissionDenied unless the caller may read and change an API booking.
+
+    A 404 would make a client believe that the booking was canceled, and could not hide that its id is taken.
+    """
+    if not caller.has_scope(Scope.WRITE_USERS):
+        require_any_scope(caller, _AVAILABILITY_SCOPES)
+    if not may_access_booking(caller, booking):
+        raise PermissionDenied(
+            "This booking has an attendee who does not share their availability with you. "
+            "Use a token with the scope users:write."
+        )
+
+
+def may_access_booking(caller: Caller, booking: EventAggregate) -> bool:
+    """Return whether no attendee of an API booking is hidden from the caller. This checks no scope."""
+    if caller.has_scope(Scope.WRITE_USERS):
+        return True
+    attendees, _ = get_availabilities([participant.email for participant in booking.user_participants])
+    return all(is_visible(caller, attendee) for attendee in attendees)
+
+
+def get_meetings_owner(caller: Caller, email: str) -> User:
+    """Return a user whose meetings the caller may list. Raise PermissionDenied, or what `get_visible_user` raises."""
+    if not (caller.is_self(email) or caller.has_scope(Scope.WRITE_USERS)):
+        require_any_scope(caller, _AVAILABILITY_SCOPES)
+    return get_visible_user(caller, email)
 
 
 def redact_meeting(caller: Caller, user: User, meeting: UserMeeting) -> ListedMeeting:
@@ -15,10 +77,9 @@ def redact_meeting(caller: Caller, user: User, meeting: UserMeeting) -> ListedMe
     event = meeting.aggregate.event_for_user(user.email, user.id)
     assert event, "the user attends the meeting"
     is_own = caller.is_self(user.email)
-    shows_details = is_own or caller.has_scope(Scope.WRITE_USERS)
-    return ListedMeeting(
-        event,
-        meeting.slots,
-        shows_details=shows_details,
-        shows_link=is_own and not event.id.startswith(BOOKING_ID_PREFIX),
-    )
+    is_api_booking = event.id.startswith(BOOKING_ID_PREFIX)
+    if is_api_booking:
+        shows_details = is_own or may_access_booking(caller, meeting.aggregate)
+    else:
+        shows_details = is_own or caller.has_scope(Scope.WRITE_USERS)
+    return ListedMeeting(event, meeting.slots, shows_details=shows_details, shows_link=is_own and not is_api_booking)

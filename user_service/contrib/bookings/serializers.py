@@ -296,8 +296,8 @@ class BookingBatchQuerySerializer(BatchQuerySerializer):
 
     booking = BookingIdField(
         required=False,
-        help_text="The users count as free at the time of this booking. Needs the scope `users:write`, except for the "
-        "event id of a meeting that was booked in the browser.",
+        help_text="The users count as free at the time of this booking. Needs the scope `bookings` or "
+        "`users:write`, except for the event id of a meeting that was booked in the browser.",
     )
 
 

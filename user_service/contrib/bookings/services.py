@@ -21,11 +21,12 @@ from common.domain.window import Window, to_minute
 from common.domain.yielding import yield_often
 from common.scheduling.exceptions import TIMEZONE_REQUIRED_MESSAGE
 from common.web.i18n import BRITISH
-from user_service.access.models import Caller, Scope
+from user_service.access.models import Caller
 from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.bookings.exceptions import UnknownBooking
 from user_service.contrib.bookings.ical import build_booking_uid
-from user_service.contrib.bookings.models import BookingFilter, BookingInput, BookingPosition, ListedBooking, get_etags
+from user_service.contrib.bookings.models import BookingFilter, BookingInput, ListedBooking, get_etags
+from user_service.contrib.bookings.permissions import BOOKING_SCOPES, check_attendees, check_booking, may_access_booking
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree
 from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, NO_KEY, derive_booking_event_id, generate_key
@@ -58,28 +59,34 @@ def booking_event_id(booking_id: str) -> str:
     return derive_booking_event_id(booking_id)
 
 
-def get_booking(booking_id: str) -> EventAggregate:
-    """Return a booking, or raise UnknownBooking. A booking is hidden if all its attendees were deleted."""
+def get_booking(caller: Caller, booking_id: str) -> EventAggregate:
+    """Return an API booking.
+
+    Raises:
+        UnknownBooking: There is no such booking, or all its attendees were deleted.
+        PermissionDenied: The caller may not read the availability of every attendee.
+    """
     aggregate = event_store.get_or_none(booking_event_id(booking_id))
     if aggregate is None or not aggregate.participants:
         raise UnknownBooking
+    check_booking(caller, aggregate)
     return aggregate
 
 
 def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
     """Return the booking whose time an availability query does not count as busy.
 
-    Comparing the results with and without a booking reveals its time. So an API booking needs the scope `users:write`.
+    Comparing the results with and without a booking reveals its time. So the caller must have access to an API booking.
     A page booking, which was made in the browser, needs no scope. It is identified by the id of its event, which is
     secret and already reveals that time.
 
     Raises:
-        PermissionDenied: The caller lacks the scope, and the id is not that of a page booking.
+        PermissionDenied: The caller may not read the booking, and the id is not that of a page booking.
         UnknownBooking: There is no such booking, or it was canceled.
     """
-    if caller.has_scope(Scope.WRITE_USERS):
+    if any(map(caller.has_scope, BOOKING_SCOPES)):
         with suppress(UnknownBooking):
-            return get_booking(booking_id)
+            return get_booking(caller, booking_id)
     if re.fullmatch(EVENT_ID_PATTERN, booking_id):
         with suppress(UnknownEvent):
             aggregate = event_store.get(booking_id.lower())
@@ -88,34 +95,37 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
         # Reporting a cancellation needs no scope either, because the event's page shows it to anyone with the id.
         if event_store.get_canceled_meeting(booking_id.lower()):
             raise UnknownBooking
-    require_any_scope(caller, (Scope.WRITE_USERS,))
+    require_any_scope(caller, BOOKING_SCOPES)
     raise UnknownBooking
 
 
 def save_booking(
-    booking_id: str, booking: BookingInput, precondition: Precondition = no_precondition
+    caller: Caller, booking_id: str, booking: BookingInput, precondition: Precondition = no_precondition
 ) -> tuple[EventAggregate, bool]:
     """Create or replace a booking, and reserve the time of its attendees. Return it, and whether it was created.
 
     Nothing changes if this raises.
 
     Raises:
-        UnknownAttendees: An attendee is not a user.
+        UnknownAttendees: An attendee is not a user, or is hidden from the caller.
+        PermissionDenied: The caller may not read the existing booking, or the ignored one.
         UnknownBooking: `ignored_booking_id` does not exist.
         ValidationError: The time has passed, or the series is not possible.
         NotFree: An attendee is not free in the time that they gain. A request that changes nothing checks everyone.
         PreconditionFailed: From `precondition`.
     """
     now = timezone.now()
+    check_attendees(caller, booking.attendees)
     attendees = _get_attendees(booking.attendees)
     unsaved = _build_unsaved_booking(booking_event_id(booking_id), now)
-    ignored = get_booking(booking.ignored_booking_id) if booking.ignored_booking_id else None
+    ignored = get_booking(caller, booking.ignored_booking_id) if booking.ignored_booking_id else None
     dates = _get_utc_dates(booking.slot)
     created = False
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         nonlocal created
         created = not aggregate.participants  # not saved yet, or all its attendees were deleted
+        check_booking(caller, aggregate)
         precondition(*get_etags(aggregate), exists=not created)
         event = replace(
             aggregate.event,
@@ -155,12 +165,17 @@ def save_booking(
     return saved, created
 
 
-def cancel_booking(booking_id: str, precondition: Precondition = no_precondition) -> None:
-    """Delete a booking, and release its reservations. Raise UnknownBooking, or PreconditionFailed."""
+def cancel_booking(caller: Caller, booking_id: str, precondition: Precondition = no_precondition) -> None:
+    """Delete a booking, and release its reservations. Raise UnknownBooking, PermissionDenied or PreconditionFailed."""
+
+    def check(aggregate: EventAggregate) -> None:
+        check_booking(caller, aggregate)
+        precondition(*get_etags(aggregate))
+
     event_id = booking_event_id(booking_id)
-    if event_store.get_or_none(event_id) is None:  # not `get_booking`: a hidden booking may still have invitees
+    if event_store.get_or_none(event_id) is None:  # not `get_booking`: one without attendees may still have invitees
         raise UnknownBooking
-    event_store.delete(event_id, lambda aggregate: precondition(*get_etags(aggregate)))
+    event_store.delete(event_id, check)
     sync_reservations(event_id)
 
 
@@ -180,29 +195,30 @@ def resolve_window(booking_filter: BookingFilter) -> Window:
     return Window(start, end, tz)
 
 
-def get_positions(attendees: Sequence[str], window: Window, after: str, count: int) -> list[BookingPosition]:
-    """Return one page of the bookings that any of these users has in a window.
+def get_booking_page(
+    caller: Caller, attendees: Sequence[str], window: Window, after: str, count: int
+) -> list[ListedBooking]:
+    """Return the bookings that any of these users has in a window, and that the caller may read.
 
-    The page has up to `count` positions, and starts after the cursor `after`, which is a `BookingPosition.key`.
+    The page has up to `count` bookings, and starts after the cursor `after`, which is a `ListedBooking.key`.
     """
-    positions = sorted(
-        BookingPosition(first_start, event_id)
+    event_ids = {
+        f"{first_start:010} {event_id}": event_id
         for event_id, first_start in get_reserved_events(attendees, window.start, window.end).items()
         if event_id.startswith(BOOKING_ID_PREFIX)
-    )
-    return [position for position in positions if position.key > after][:count]
-
-
-def get_listed_bookings(positions: Sequence[BookingPosition], window: Window) -> list[ListedBooking]:
-    """Load bookings with their meetings in a window. Omit those that were moved or canceled in the meantime."""
-    bookings = []
-    for aggregate in yield_often(event_store.get_many([position.event_id for position in positions])):
-        meetings = [
-            (start, end) for start, end in aggregate.event.meetings if start < window.end and end > window.start
-        ]
-        if meetings:
-            bookings.append(ListedBooking(aggregate, meetings))
-    return bookings
+    }
+    page: list[ListedBooking] = []
+    for key in yield_often(sorted(key for key in event_ids if key > after)):
+        if len(page) == count:
+            break
+        aggregate = event_store.get_or_none(event_ids[key])
+        if aggregate and may_access_booking(caller, aggregate):
+            meetings = [
+                (start, end) for start, end in aggregate.event.meetings if start < window.end and end > window.start
+            ]
+            if meetings:  # it may have been moved in the meantime
+                page.append(ListedBooking(key, aggregate, meetings))
+    return page
 
 
 def exclude_booking(

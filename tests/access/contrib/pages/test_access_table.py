@@ -28,7 +28,7 @@ EVERYONE, WITH_LINK, ORGANIZER, PERSON, TOKEN = (
     "this person",
     "every token",
 )
-SCOPES = (Scope.SELF, Scope.FREEBUSY, Scope.READ_USERS, Scope.WRITE_USERS)
+SCOPES = (Scope.SELF, Scope.FREEBUSY, Scope.READ_USERS, Scope.WRITE_USERS, Scope.BOOKINGS)
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}
 # These redirect to a login or calendar provider, and show nothing.
 PROVIDER_REDIRECTS = ("/login/", "/connect/", "/nothing")
@@ -99,6 +99,7 @@ def callers(api_request: APIRequest, ann: str, create_token: CreateToken, others
         Caller(ORGANIZER, {"headers": auth_headers(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
     ]
     tokens = {scope: create_token(ANN, scope) for scope in SCOPES}
+    tokens[Scope.BOOKINGS] = create_token(ANN, Scope.BOOKINGS, Scope.FREEBUSY)  # by itself, it reaches no user
     session = start_session(authenticate_token(tokens[Scope.SELF]), tokens[Scope.SELF]).secret
     all_callers += [Caller(scope, {"headers": auth_headers(token)}, own_records) for scope, token in tokens.items()]
     return [*all_callers, Caller(Scope.SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own_records)]
@@ -110,6 +111,8 @@ def may_see(caller: Caller, row: Row, *, is_own: bool) -> bool:
         return True
     if caller.name == Scope.SELF:
         return is_own and bool(row.callers & {Scope.SELF, PERSON})
+    if caller.name == Scope.BOOKINGS and Scope.FREEBUSY in row.callers:
+        return True
     return caller.name in row.callers and (is_own or caller.name != PERSON)
 
 

@@ -7,7 +7,7 @@ import pytest
 from django.test import Client
 
 from common.api import authentication
-from tests.support.access import ANN, BOB, APIRequest
+from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.page_bookings import book
 from tests.support.problems import assert_problem
 
@@ -92,6 +92,21 @@ def test_pages_reveal_no_link_to_an_administrator(links: list[str], root: str, a
     assert len(cursors) == 2
     for link in links:
         assert link.removeprefix("/event/") not in f"{meetings} {cursors}"
+
+
+@pytest.mark.usefixtures("links")
+@pytest.mark.parametrize("email", [ANN, BOB])
+def test_scope_bookings_reveals_details_of_api_bookings_only(
+    email: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
+    """Without the scope `self`, even Bob's own token does not act as Bob."""
+    meetings = api_request("GET", PATH, create_token(email, "bookings", "freebusy:read")).json()["results"]
+
+    assert [(meeting["title"], meeting["place"], meeting["url"]) for meeting in meetings] == [
+        (None, None, None),
+        ("Interview", "Room 1", None),
+        (None, None, None),
+    ]
 
 
 @pytest.mark.parametrize("query", ["start=soon", "start=2030-01-02&end=2030-01-01", "limit=0", f"attendees={ANN}"])

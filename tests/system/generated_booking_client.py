@@ -1,0 +1,23 @@
+"""Create a token with the scope `bookings`, book and list meetings, with a client made by openapi-python-client."""
+
+import sys
+from datetime import UTC, date, datetime
+
+from user_client import AuthenticatedClient
+from user_client.api.bookings import book
+from user_client.api.tokens import create_token
+from user_client.api.users import list_meetings
+from user_client.models import NewBooking, NewToken, RepeatEnum, ScopesEnum
+
+url, first_token, email = sys.argv[1:]
+new_token = NewToken(scopes=[ScopesEnum.BOOKINGS, ScopesEnum.FREEBUSYREADALL])
+created = create_token.sync(client=AuthenticatedClient(url, token=first_token), body=new_token)
+print(*created.scopes)
+
+client = AuthenticatedClient(url, token=created.token)
+for name, hour, series in (("talk", 9, {}), ("weekly", 10, {"repeat": RepeatEnum.WEEKLY, "until": date(2030, 1, 14)})):
+    start, end = (datetime(2030, 1, 7, hour + offset, tzinfo=UTC) for offset in (0, 1))
+    booking = NewBooking(title="Talk", attendees=[email], start=start, end=end, if_free=False, **series)
+    book.sync(name, client=client, body=booking)
+for meeting in list_meetings.sync(email, client=client, start="2030-01-07").results:
+    print(meeting.booking, meeting.start.isoformat(), len(meeting.meetings), meeting.url)
