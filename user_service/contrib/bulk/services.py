@@ -1,12 +1,11 @@
 """Import and export users in batches."""
 
-import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
 from user_service.contrib.bulk.models import CalendarsByName, DryRunState, ImportResult, ImportRow, Rename, UserExport
-from user_service.contrib.bulk.serializers import UserImportSerializer
 from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, CalendarKind, PushedCalendar
@@ -17,12 +16,7 @@ from user_service.store import users
 
 BATCH_SIZE = 1000  # users per round trip to Redis
 _INTERVALS_PER_USER = 100  # storing this many busy intervals takes as long as storing a user
-# What an import can set on a user, without the bookkeeping that changes along with it.
-_REPORTED_FIELDS = (UserImportSerializer().fields.keys() & {field.name for field in dataclasses.fields(User)}) - {
-    "has_week",
-    "created_at",
-    "updated_at",
-}
+_TIMESTAMPS = ("created_at", "updated_at")  # the report names every other field that the serializer accepts
 
 
 def iter_exports() -> Iterator[UserExport]:
@@ -40,7 +34,7 @@ def iter_exports() -> Iterator[UserExport]:
                 continue
             calendars.pop(RESERVATIONS_CALENDAR, None)  # derived from events, which are not exported
             pushed = {name: content for name, content in _get_contents(calendars).items() if content is not None}
-            yield UserExport(dataclasses.replace(current_user, sharing=user.sharing), pushed)
+            yield UserExport(replace(current_user, sharing=user.sharing), pushed)
 
 
 def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
@@ -81,7 +75,7 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
         result.outcomes.update(users.upsert_many(upserts))
 
     for email, upsert in upserts.items():
-        result.changed_fields.update(sorted(upsert.changed_fields))
+        result.changed_fields.update(upsert.changed_fields)
         if "name" in upsert.changed_fields:
             result.renames.append(Rename(email, upsert.old_name, upsert.fields["name"]))
         if sharing := upsert.fields.get("sharing"):
@@ -114,7 +108,8 @@ class _UserUpsert:
             return self._build_new_user()
         self.old_name = old_user.name
         new_user = apply_changes(old_user, self.now, **self.fields)
-        self.changed_fields = [name for name in _REPORTED_FIELDS if getattr(old_user, name) != getattr(new_user, name)]
+        changed = [name for name in self.fields if getattr(old_user, name) != getattr(new_user, name)]
+        self.changed_fields = [name for name in changed if name not in _TIMESTAMPS]
         self.removed_overrides = len(old_user.overrides.keys() - new_user.overrides.keys())
         return new_user
 
