@@ -86,7 +86,7 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
     content = Content(
         subject=notification.subject or notification.title,
         title=notification.title,
-        summary=notification.text,
+        summary=_join("\n", notification.text, notification.postscript),
         time=notification.meeting_time,
         next_slot=notification.next_slot,
         unsubscribe_url=personal_url,
@@ -104,10 +104,11 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
 def _build_invitation(recipient: str, invitation: Notification, roster: Roster, personal_url: str) -> Content:
     """Return an invitation, an update or a cancellation."""
     is_organizer = recipient in roster.organizer_emails
+    summary = _format_summary(invitation, "" if is_organizer else roster.organizer_name)
     content = Content(
         subject=_format_subject(invitation),
         title=invitation.title,
-        summary=_format_summary(invitation, "" if is_organizer else roster.organizer_name),
+        summary=_join("\n", summary, invitation.postscript),
         time=invitation.text,
         next_slot=invitation.next_slot,
         is_time_void=invitation.is_canceled,
@@ -126,7 +127,7 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
 def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer: bool) -> list[Link]:
     if not personal_url:
         return []
-    if invitation.cancellation_reason is CancellationReason.DECLINED:
+    if invitation.cancellation_reason in (CancellationReason.DECLINED, CancellationReason.MOVED):
         return [Link(gettext("I can come after all"), personal_url)]
     if invitation.is_canceled:
         return []
@@ -146,10 +147,13 @@ def _format_subject(invitation: Notification) -> str:
 
 
 def _format_summary(invitation: Notification, organizer_name: str) -> str:
-    if invitation.cancellation_reason is CancellationReason.DECLINED:
-        return gettext("You declined this meeting.")
-    if invitation.cancellation_reason is CancellationReason.UNINVITED:
-        return gettext("You are no longer invited to this meeting.")
+    personal_reasons = {
+        CancellationReason.DECLINED: gettext("You declined this meeting."),
+        CancellationReason.MOVED: gettext("This meeting has a new time, and takes place without you."),
+        CancellationReason.UNINVITED: gettext("You are no longer invited to this meeting."),
+    }
+    if invitation.cancellation_reason in personal_reasons:
+        return personal_reasons[invitation.cancellation_reason]
     if invitation.is_canceled and organizer_name:
         return gettext("%(name)s canceled this meeting.") % {"name": organizer_name}
     if invitation.is_canceled:

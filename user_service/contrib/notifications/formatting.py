@@ -11,7 +11,12 @@ from common.clock import current_minute
 from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, format_slot, join_words
-from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
+from user_service.contrib.events.formatting import (
+    format_schedule,
+    format_series_exceptions,
+    format_truncated_list,
+    get_upcoming_dates,
+)
 from user_service.contrib.events.models import Event, move_slot
 from user_service.contrib.notifications.models import MeetingDetails, Roster
 
@@ -21,7 +26,7 @@ MAX_ATTENDEES_SHOWN = 20
 def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collection[date] = ()) -> str:
     """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)`, then one line per exception.
 
-    A series is shown from the next date that the reader has not declined.
+    A series is shown from the next date that the reader has not declined, and names the dates that they miss.
     """
     if event.slot and event.all_day_date(event.slot):  # an all-day meeting has the same date everywhere
         tz, suffix = event.tz, ""
@@ -30,6 +35,10 @@ def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collec
     now = timezone.now()
     schedule = format_schedule(event.without_dates(declined_dates), tz, now)
     exceptions = format_series_exceptions(event, tz, now)
+    declined_values = {day.isoformat() for day in declined_dates}
+    dates = get_upcoming_dates(event, tz, now) if declined_dates else []
+    if labels := [day.label for day in dates if day.has_meeting and day.value in declined_values]:
+        exceptions.append(gettext("Without you: %(dates)s") % {"dates": join_words(labels)})
     return "\n".join([f"{schedule}{suffix}", *exceptions])
 
 

@@ -5,7 +5,7 @@ Unless noted otherwise, times are minutes since the Unix epoch.
 
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum, StrEnum, auto
 from typing import Any, Self
 
@@ -34,6 +34,7 @@ class CancellationReason(StrEnum):
 
     CANCELED = ""  # for everyone
     DECLINED = "declined"  # by the recipient
+    MOVED = "moved"  # to a time at which the recipient is busy
     UNINVITED = "uninvited"  # the meeting takes place without the recipient
 
 
@@ -176,6 +177,7 @@ class Notification(Meeting):
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, in one or more lines.
         previous_time: If the meeting was rescheduled since then, the formatted time that it had.
+        postscript: The text of further notifications in the same `Email`. It is never stored.
         is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
             For a `WITHDRAWAL`, the participant has undone their decline.
         absences: For `ABSENCES`, what the email reports. It is None if an earlier release sent the email.
@@ -201,6 +203,7 @@ class Notification(Meeting):
     previous_details: MeetingDetails | None = None
     change_summary: str = ""
     previous_time: str = ""
+    postscript: str = ""
     is_attending: bool = False
     cancellation_reason: CancellationReason = CancellationReason.CANCELED
     absences: Absences | None = None
@@ -257,6 +260,23 @@ class Notification(Meeting):
 
 
 Notifications = Mapping[NotificationKey, Notification]
+
+
+@dataclass(frozen=True, slots=True)
+class Email:
+    """Notifications that one recipient gets together. The first is the main one, and the others add their text."""
+
+    parts: Notifications
+
+    @property
+    def key(self) -> NotificationKey:
+        return next(iter(self.parts))
+
+    @property
+    def notification(self) -> Notification:
+        """The main notification, with the text of the others."""
+        main, *others = self.parts.values()
+        return replace(main, postscript="\n".join(other.text for other in others))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

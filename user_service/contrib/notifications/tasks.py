@@ -27,8 +27,20 @@ from user_service.contrib.events.audit import identify_booking_id, identify_even
 from user_service.contrib.events.exceptions import LeaseLost
 from user_service.contrib.events.models import EventAggregate, EventKind
 from user_service.contrib.notifications import clients, emails, store
-from user_service.contrib.notifications.models import DeliveryLog, Lease, Notification, NotificationKey, Roster
-from user_service.contrib.notifications.services.pending import MAX_DELIVERY_ATTEMPTS, get_pending_notifications
+from user_service.contrib.notifications.models import (
+    DeliveryLog,
+    Email,
+    Lease,
+    Notification,
+    NotificationKey,
+    Notifications,
+    Roster,
+)
+from user_service.contrib.notifications.services.pending import (
+    MAX_DELIVERY_ATTEMPTS,
+    get_pending_notifications,
+    group_into_emails,
+)
 from user_service.contrib.notifications.services.roster import get_roster
 
 POLL_SECONDS = 1.0
@@ -116,7 +128,7 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
 
     unsent = {}
     for key, notification in due.items():
-        if notification.is_sent:  # it needs no email, and only has to be deleted from the delivery log
+        if notification.is_sent:  # it needs no email, and only has to be updated or deleted in the delivery log
             store.save_delivery_state(lease, key, notification)
         else:
             unsent[key] = notification
@@ -124,9 +136,9 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
         invitees = [key.recipient for key, notification in unsent.items() if notification.is_invitation]
         roster = get_roster(lease.event_id, aggregate, invitees) if invitees else Roster()
         with clients.connect() as smtp:
-            for key, notification in unsent.items():
+            for email in group_into_emails(unsent):
                 if not stop.is_set():
-                    _send(smtp, lease, key, notification, roster, _identify(lease, aggregate, notification))
+                    _send(smtp, lease, email, roster, _identify(lease, aggregate, email.notification))
     return now  # the same recipients may have further notifications, such as an invitation after a cancellation
 
 
@@ -151,42 +163,49 @@ def _identify(lease: Lease, aggregate: EventAggregate | None, notification: Noti
     return identify_booking_id(booking_id) if booking_id else identify_event_id(lease.event_id)
 
 
-def _send(
-    smtp: smtplib.SMTP,
-    lease: Lease,
-    key: NotificationKey,
-    notification: Notification,
-    roster: Roster,
-    audit_name: AuditObject,
-) -> None:
-    """Send one email. It is stored as a failed attempt first, so that it is retried if this process dies."""
-    delay_minutes = min(2**notification.failed_attempts, MAX_RETRY_DELAY_MINUTES)
-    now = int(time.time())
-    attempt = replace(notification, attempted_at=now, rejection="")
-    retry = replace(attempt, failed_attempts=notification.failed_attempts + 1, retry_at=now + 60 * delay_minutes)
+def _send(smtp: smtplib.SMTP, lease: Lease, email: Email, roster: Roster, audit_name: AuditObject) -> None:
+    """Send one email. Its parts are stored as failed attempts first, so that they are retried if this process dies."""
+    key, now = email.key, int(time.time())
+    attempts = {other: replace(part, attempted_at=now, rejection="") for other, part in email.parts.items()}
+    retries = {other: _schedule_retry(attempt) for other, attempt in attempts.items()}
     # Until the server replies, the recipient may have either the previous details or the new ones.
-    in_flight = replace(retry, may_be_in_calendar=notification.is_invitation, previous_details=None)
-    store.save_attempt(lease, key, in_flight)
+    in_flight = {
+        other: replace(retry, may_be_in_calendar=retry.is_invitation, previous_details=None)
+        for other, retry in retries.items()
+    }
+    for other, part in in_flight.items():
+        store.save_attempt(lease, other, part)
+
+    def save(parts: Notifications, **values: Any) -> None:
+        for other, part in parts.items():
+            store.save_delivery_state(lease, other, replace(part, **values))
+
     try:
-        message = emails.build_message(lease.event_id, key, notification, roster)
-        with _renew_lease(lease, key, in_flight):
+        message = emails.build_message(lease.event_id, key, email.notification, roster)
+        with _renew_lease(lease, key, in_flight[key]):
             clients.send_message(smtp, message, emails.get_address(lease.event_id, key))
     except clients.MESSAGE_ERRORS as exc:
         logger.warning("The mail server rejected an email about %s: %s", audit_name, clients.format_error(exc))
-        if not key.is_opt_in:  # the reply may reveal something about a person who has not consented
-            retry = replace(retry, rejection=clients.format_reply(exc))
+        rejection = "" if key.is_opt_in else clients.format_reply(exc)  # that person has not consented to storing it
         if clients.is_unknown_mailbox(exc):
-            retry = replace(retry, failed_attempts=MAX_DELIVERY_ATTEMPTS)  # give up
-        store.save_delivery_state(lease, key, retry)
+            save(retries, rejection=rejection, failed_attempts=MAX_DELIVERY_ATTEMPTS)  # give up
+        else:
+            save(retries, rejection=rejection)
         smtp.rset()  # smtplib omits this after a rejected DATA, so the next message would be a "nested MAIL command"
     except smtplib.SMTPSenderRefused:
         # This affects every message, so it is an outage. Undo the failed attempt that was stored above.
-        store.save_delivery_state(lease, key, notification)
+        save(email.parts)
         raise
     else:
         logger.info("The mail server accepted an email about %s: %s", audit_name, message["Message-ID"])
-        sent = replace(attempt, is_sent=True, may_be_in_calendar=notification.is_invitation)
-        store.save_delivery_state(lease, key, sent)
+        for other, attempt in attempts.items():
+            save({other: attempt}, is_sent=True, may_be_in_calendar=attempt.is_invitation)
+
+
+def _schedule_retry(attempt: Notification) -> Notification:
+    delay_minutes = min(2**attempt.failed_attempts, MAX_RETRY_DELAY_MINUTES)
+    retry_at = attempt.attempted_at + 60 * delay_minutes
+    return replace(attempt, failed_attempts=attempt.failed_attempts + 1, retry_at=retry_at)
 
 
 @contextmanager

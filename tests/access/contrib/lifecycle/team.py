@@ -1,6 +1,7 @@
 """Users and meetings that refer to Bob in every possible way."""
 
 import re
+from datetime import date
 from typing import Any
 from urllib.parse import urlencode
 
@@ -79,7 +80,7 @@ class Team:
     def decline_as_bob(self) -> None:
         self.send("DELETE", f"{self.declined}/people/{BOB_NAME}", token=self.bob)
         credentials = Credentials(notification_email=BOB)
-        attendance.set_absence(self.by_ann.rpartition("/")[2], BOB_NAME, "2030-01-14", credentials, is_absent=True)
+        attendance.set_absence(self.by_ann.rpartition("/")[2], BOB_NAME, date(2030, 1, 14), credentials, is_absent=True)
 
     def send(self, method: str, path: str, body: Any = None, token: str | None = None) -> Any:
         """Send a request that must succeed, by default as the administrator."""

@@ -141,8 +141,9 @@ class ActivityBuilder:
 
         if not declines and not undos:
             # The log needs the notification while one of its absences is upcoming, and until it has been sent.
+            # It forgets the absences that have ended with a change by the organizer, so that none counts as undone.
             if logged and (absences or not logged.is_sent):
-                yield key, logged
+                yield key, replace(logged, absences=absences)
             return
 
         absence_lines = format_absences(replace(self.aggregate, participants=others), self.event.tz, self.now)

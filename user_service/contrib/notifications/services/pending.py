@@ -30,6 +30,7 @@ from user_service.contrib.notifications.formatting import (
 )
 from user_service.contrib.notifications.models import (
     CancellationReason,
+    Email,
     Notification,
     NotificationKey,
     NotificationKind,
@@ -41,6 +42,7 @@ from user_service.store import users
 
 MAX_DELIVERY_ATTEMPTS = 55  # the last one is after four days (RFC 5321, section 4.5.4.1)
 MAX_OPT_IN_ATTEMPTS = 5  # the address may be mistyped
+_COMBINABLE_KINDS = (NotificationKind.INVITATION, NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES)
 
 
 def get_pending_notifications(
@@ -48,8 +50,8 @@ def get_pending_notifications(
 ) -> dict[NotificationKey, Notification]:
     """Return pending notifications by key, including opt-in emails. `aggregate` is None if the event was deleted.
 
-    A result that `is_finished` needs no email, and only has to be removed from the delivery log. It is an expired
-    opt-in, or the cancellation of something that is not in the recipient's calendar.
+    A result that `is_sent` needs no email, and only changes the delivery log. It is an expired opt-in, the cancellation
+    of something that is not in the recipient's calendar, or a shorter list of absences.
     """
     now = int(time.time())
     # What the log should contain. Opt-in emails do not depend on the state of the event.
@@ -66,7 +68,7 @@ def get_pending_notifications(
         # canceled, and another one was made under the same id.
         if previous and (notification is None or notification.uid != previous.uid):
             notification = _build_cancellation(key, previous, aggregate, now)
-        elif notification is None or notification.is_sent:
+        elif notification is None or (notification.is_sent and not _has_other_absences(notification, previous)):
             continue
 
         if notification.is_finished or not is_expired(key, notification, previous, now):
@@ -76,6 +78,15 @@ def get_pending_notifications(
             # notifications stay in the log, so that they are not built again.
             pending[key] = replace(notification, is_sent=True)
     return pending
+
+
+def group_into_emails(unsent: Notifications) -> list[Email]:
+    """Add the declines that an organizer learns of to their other email, so that one change sends them one email."""
+    groups: dict[str | NotificationKey, dict[NotificationKey, Notification]] = {}
+    for key, notification in unsent.items():  # an invitation precedes the other notifications of its recipient
+        is_combinable = key.kind in _COMBINABLE_KINDS and not notification.is_canceled
+        groups.setdefault(key.recipient if is_combinable else key, {})[key] = notification
+    return [Email(parts) for parts in groups.values()]
 
 
 def build_invitations(log: Notifications, aggregate: EventAggregate) -> dict[NotificationKey, Notification]:
@@ -92,6 +103,10 @@ def is_expired(key: NotificationKey, notification: Notification, previous: Notif
     if notification.failed_attempts >= max_attempts:
         return True
     return notification.expires_at <= now and (previous is None or previous.expires_at <= now)
+
+
+def _has_other_absences(notification: Notification, previous: Notification | None) -> bool:
+    return previous is not None and notification.absences != previous.absences
 
 
 def _build_cancellation(
@@ -124,7 +139,10 @@ def _get_cancellation_reason(
     # A current participant only gets a cancellation after declining every date of a series.
     participants = [*aggregate.participants.values(), *aggregate.declined_participants.values()]
     has_declined = any(participant.notification_email == key.recipient for participant in participants)
-    return CancellationReason.DECLINED if has_declined else CancellationReason.UNINVITED
+    if not has_declined:
+        return CancellationReason.UNINVITED
+    has_moved = (previous.start, previous.end) not in aggregate.event.all_occurrences.values()
+    return CancellationReason.MOVED if has_moved else CancellationReason.DECLINED
 
 
 class _InvitationBuilder:
