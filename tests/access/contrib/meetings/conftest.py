@@ -1,0 +1,23 @@
+"""Fixtures: a mail server, a moved clock, and the people who meet."""
+
+from urllib.parse import urlsplit
+
+import pytest
+from cryptography.fernet import Fernet
+
+from tests.access.contrib.meetings.office import Office
+from tests.support.mail_server import MailServer
+
+
+@pytest.fixture
+def open_office(settings, time_machine, api_request, create_user, create_token):
+    """Return a function that empties Redis, resets the clock, and returns a new Office."""
+    with MailServer() as mail_server:
+        settings.MAIL_URL, settings.MAIL_FROM = urlsplit(mail_server.url), "W2Meet <meetings@example.org>"
+        settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+        yield lambda: Office(api_request, create_user, create_token, mail_server, time_machine)
+
+
+@pytest.fixture
+def office(open_office):
+    return open_office()

@@ -1,0 +1,371 @@
+"""Random sequences of changes to a page booking, an API booking and a poll, through the real routes, Redis and sender.
+
+After each step, these invariants hold:
+
+1. The dates on which a person is expected are those on which they are busy, those in their calendar after replaying
+   their emails, and those that their feed and `list_meetings` show.
+2. Nobody is expected at two meetings at once, unless a caller forced it.
+3. A change that takes no busy person's time is not rejected, and a rejected change changes nothing.
+4. A decline holds while the meeting overlaps the declined time. A skipped week does not return unasked.
+5. Each person whom a change concerns gets exactly one email, and nobody else gets any.
+6. All of this holds after `change_email`. After `delete_user`, no export or page names the user.
+
+The reference model decides who is expected when, and so checks 3 and 4.
+"""
+
+from collections import Counter
+from dataclasses import replace
+from itertools import combinations
+
+import pytest
+from hypothesis import settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
+
+from common.domain.timezones import from_epoch_minutes
+from tests.access.contrib.meetings.office import GUEST, USERS, format_schedule, local
+from tests.support import commands
+from tests.support.meeting_model import TIMEZONE, Meeting, Time, minutes, periods, repeats, times
+
+attendees = st.sampled_from(["Ben", "Ben", "Cleo", GUEST])
+buffers = st.sampled_from([0, 0, 15])
+kinds = st.sampled_from(["page", "page", "api", "poll"])
+kinds_with_pages = st.sampled_from(["page", "page", "poll"])
+
+
+class MeetingMachine(RuleBasedStateMachine):
+    """`meetings` has the model of each kind of meeting that is scheduled."""
+
+    def __init__(self, open_office):
+        super().__init__()
+        self.office = open_office()
+        self.users = set(USERS)
+        self.meetings, self.paths = {}, {"poll": self.office.create_poll()}
+        self.titles = {"page": "Planning", "api": "Interview", "poll": "Choir"}
+        self.blocked = {name: {} for name in USERS}  # the minutes of each override, by date
+        self.sick = {name: set() for name in USERS}
+        self.forced = set()  # the minutes at which a caller has booked someone anyway
+        self.renames = 0
+
+    @initialize(page_repeat=repeats, api_repeat=repeats, poll_repeat=repeats, buffer=buffers, period=periods)
+    def schedule_all(self, page_repeat, api_repeat, poll_repeat, buffer, period):
+        poll = self.build("poll", poll_repeat, Time(1, 180, 60), {"Ben", "Cleo", GUEST})
+        assert self.office.put_slot(self.paths["poll"], poll).status_code == 200
+        self.expect("poll", poll)
+        self.call_in_sick("Ben", "poll", period)
+        self.book_in_browser(page_repeat, Time(0, 0, 60), buffer)
+        self.book_with_api(api_repeat, Time(0, 180, 60), buffer)
+
+    def build(self, kind, repeat, at, invited, buffer=0):
+        def is_busy(name, time, buffer_time):
+            if name == GUEST:
+                return False
+            others = [slot for other, model in self.meetings.items() if other != kind for slot in model.slots(name)]
+            appointments = self.sick[name].union(*map(minutes, others))
+            return bool(appointments & (time | buffer_time) or set().union(*self.blocked[name].values()) & time)
+
+        organizer = "Ann" if kind == "page" else ""
+        return Meeting(
+            is_busy=is_busy,
+            kind=kind,
+            repeat=repeat,
+            time=at,
+            buffer=buffer,
+            organizer=organizer,
+            invited=frozenset(invited),
+            now=self.office.now,
+        )
+
+    def get_upcoming(self, kind):
+        model = self.meetings.get(kind)
+        return model if model and model.upcoming else None
+
+    # What the organizer does
+
+    @precondition(lambda self: "page" not in self.meetings)
+    @rule(repeat=repeats, at=times, buffer=buffers)
+    def book_in_browser(self, repeat, at, buffer):
+        requested = self.build("page", repeat, at, self.users, buffer)
+        if requested.upcoming:
+            expected = self.decide_on_page(replace(requested, invited=frozenset()), requested)
+            self.paths["page"] = self.office.book(requested, *self.users - {"Ann"}, title=self.titles["page"])
+            assert bool(self.paths["page"]) == bool(expected)
+            self.expect("page", expected)
+
+    @precondition(lambda self: "api" not in self.meetings)
+    @rule(repeat=repeats, at=times, buffer=buffers)
+    def book_with_api(self, repeat, at, buffer):
+        requested = self.build("api", repeat, at, {"Ann", "Ben"}, buffer)
+        if requested.upcoming:
+            self.put_booking(replace(requested, invited=frozenset()), requested)
+
+    @rule(kind=kinds, at=times, insists=st.booleans())
+    def move(self, kind, at, insists):
+        if old := self.get_upcoming(kind):
+            self.change_schedule(old, old.move(at), insists=insists)
+
+    @rule(kind=kinds, last=periods)
+    def change_the_last_date(self, kind, last):
+        old = self.get_upcoming(kind)
+        if old and old.repeat and replace(old, last=last).upcoming:
+            self.change_schedule(old, replace(old, last=last), insists=False)
+
+    @rule(kind=kinds, period=periods, insists=st.booleans())
+    def skip_or_restore(self, kind, period, insists):
+        old = self.get_upcoming(kind)
+        new = old and replace(old, skipped=old.skipped ^ {period})
+        if not (old and old.repeat and period <= old.last and new.upcoming and old.slot(period)[0] > old.now):
+            return
+        if kind == "api":
+            self.put_booking(old, new, if_free=not insists)
+            return
+        url = f"{self.paths[kind]}/slot"
+        response = self.office.organize(url, **{"skip" if period in new.skipped else "hold": old.date(period)})
+        conflicts = old.conflicts(new)
+        assert response.status_code == (200 if conflicts else 302)
+        if conflicts and insists:
+            assert self.office.confirm(url, response).status_code == 302
+            absent = set() if kind == "poll" else conflicts.keys() - {"Ann"}
+            new = replace(new, declined=new.declined | {(name, period) for name in absent})
+            self.force(new, {name: conflicts[name] for name in conflicts.keys() - absent})
+        self.expect(kind, new if insists or not conflicts else None)
+
+    @rule(kind=kinds)
+    def rename(self, kind):
+        if not (model := self.get_upcoming(kind)):
+            return
+        self.renames += 1
+        title = f"{self.titles[kind].split()[0]} {self.renames}"
+        if kind == "api":
+            assert self.office.put_booking(model, title=title).status_code == 200
+        else:
+            token = self.office.poll_key if kind == "poll" else self.office.get_token("Ann")
+            self.office.call("PATCH", self.paths[kind].replace("event", "events"), {"title": title}, token)
+        self.expect(kind, model, title=title)
+
+    @rule(kind=st.sampled_from(["page", "api"]), name=st.sampled_from(["Ben", "Cleo"]))
+    def add_or_remove(self, kind, name):
+        old = self.get_upcoming(kind)
+        if not old or name not in self.users:
+            return
+        is_removed = name in old.invited - old.left
+        new = old.remove(name) if is_removed else old.add(name)
+        if kind == "api":
+            self.put_booking(old, new)
+            return
+        if is_removed:
+            response = self.office.organize(f"{self.paths[kind]}/people", remove=name, sure="remove")
+        else:
+            response = self.office.organize(f"{self.paths[kind]}/invite", email=self.office.emails[name])
+        expected = old.decline_if_busy(new)
+        assert response.status_code == (302 if expected else 409)
+        self.expect(kind, expected, reports=bool(expected) and expected != new)
+
+    @rule(kind=st.sampled_from(["page", "api"]))
+    def cancel(self, kind):
+        if not (old := self.get_upcoming(kind)):
+            return
+        if kind == "api":
+            self.office.call("DELETE", "/bookings/interview")
+        else:
+            assert self.office.organize(f"{self.paths[kind]}/change", delete="1", sure="delete").status_code == 302
+        self.expect(kind, replace(old, skipped=frozenset(range(4))))
+        del self.meetings[kind]
+
+    @rule(repeat=repeats, at=times)
+    def reopen_and_schedule_the_poll(self, repeat, at):
+        old = self.meetings["poll"]
+        new = self.build("poll", repeat, at, old.invited - old.left)
+        if not (old.upcoming and new.upcoming):
+            return
+        self.office.call("DELETE", f"{self.paths['poll'].replace('event', 'events')}/slot", token=self.office.poll_key)
+        self.expect("poll", replace(old, skipped=frozenset(range(4))))
+        assert self.office.put_slot(self.paths["poll"], new).status_code == 200
+        self.force(new, self.meetings["poll"].conflicts(new))
+        self.expect("poll", replace(new, unsubscribed=old.unsubscribed))
+
+    def change_schedule(self, old, new, *, insists):
+        if old.kind == "api":
+            self.put_booking(old, new, if_free=not insists)
+        elif old.kind == "poll":
+            self.reschedule_poll(old, new, insists=insists)
+        else:
+            expected = self.decide_on_page(old, new, without_blockers=insists)
+            response = self.office.reschedule(self.paths["page"], new, without_blockers=insists)
+            assert response.status_code == (302 if expected else 409)
+            self.expect("page", expected)
+
+    def decide_on_page(self, old, new, *, without_blockers=False):
+        """Skip the dates on which Ann is busy, and decline those on which others are."""
+        skipping = replace(new, skipped=new.skipped | old.conflicts(new).get("Ann", set()))
+        new = skipping if skipping.upcoming else new
+        if without_blockers:
+            for name in sorted(new.invited - {"Ann"}):
+                if old.decline_if_busy(replace(new, invited=frozenset([name]))) is None:
+                    new = new.decline(name)
+        return old.decline_if_busy(new)
+
+    def put_booking(self, old, new, *, if_free=True):
+        is_unchanged = (format_schedule(old), old.invited) == (format_schedule(new), new.invited)
+        conflicts = (
+            replace(old, invited=frozenset()).conflicts(replace(new, buffer=0)) if is_unchanged else old.conflicts(new)
+        )
+        response = self.office.put_booking(new, title=self.titles["api"], if_free=if_free)
+        if conflicts and if_free:
+            assert response.json()["people"] == [self.office.emails[name] for name in sorted(conflicts)]
+            self.expect("api", None)
+        else:
+            assert response.status_code < 300, response.content
+            self.force(new, conflicts)
+            self.expect("api", new)
+
+    def reschedule_poll(self, old, new, *, insists):
+        """Type a time on the page. The length of a poll's meeting can only be changed through the API."""
+        conflicts, url = old.conflicts(new), f"{self.paths['poll']}/slot"
+        if new.time.length != 60:
+            assert self.office.put_slot(self.paths["poll"], new).status_code == 200
+            insists = True
+        else:
+            begin = f"{local(new.slot(new.periods[0])[0]):%Y-%m-%dT%H:%M}"
+            series = {"repeat": new.repeat, "until": new.date(new.last)} if new.repeat else {}
+            response = self.office.organize(url, begin=begin, timezone=TIMEZONE, **series)
+            if response.status_code == 200:  # "Change the time?"
+                response = self.office.confirm(url, response)
+            assert response.status_code == (200 if conflicts else 302), response.text
+            if conflicts and insists:
+                assert self.office.confirm(url, response).status_code == 302
+        if insists:
+            self.force(new, conflicts)
+        self.expect("poll", new if insists or not conflicts else None)
+
+    def force(self, model, conflicts):
+        for period in set().union(*conflicts.values()):
+            self.forced |= minutes(model.slot(period))
+
+    # What attendees do, with the link in their first email
+
+    def get_link_holder(self, kind, name):
+        """Return the model of a meeting to which this person is invited, and has a link."""
+        model = self.get_upcoming(kind)
+        return model if model and name in model.invited and (name, self.paths[kind]) in self.office.links else None
+
+    @rule(kind=kinds_with_pages, name=attendees)
+    def decline_or_undo(self, kind, name):
+        if old := self.get_link_holder(kind, name):
+            has_left = name in old.left
+            expected = old.decline_if_busy(replace(old, left=old.left ^ {name}))
+            response = self.office.use_link(name, self.paths[kind], **{"rejoin" if has_left else "remove": name})
+            assert response.status_code == (200 if expected else 409)
+            self.expect(kind, expected, reports=True)
+
+    @rule(kind=kinds_with_pages, name=attendees, period=periods)
+    def decline_or_accept_date(self, kind, name, period):
+        old = self.get_link_holder(kind, name)
+        if old and old.repeat and name not in old.left and period in old.upcoming:
+            expected = old.reject_if_busy(replace(old, declined=old.declined ^ {(name, period)}))
+            action = "come" if (name, period) in old.declined else "miss"
+            response = self.office.use_link(name, self.paths[kind], person=name, **{action: old.date(period)})
+            assert response.status_code == (200 if expected else 409)
+            self.expect(kind, expected, reports=True)
+
+    @rule(kind=kinds_with_pages, name=attendees)
+    def unsubscribe(self, kind, name):
+        if old := self.get_link_holder(kind, name):
+            assert self.office.use_link(name, self.paths[kind]).status_code == 200
+            self.expect(kind, replace(old, unsubscribed=old.unsubscribed | {name}))
+
+    @rule(name=st.sampled_from(USERS), kind=kinds, period=periods, at=times)
+    def block_hours(self, name, kind, period, at):
+        if name in self.users and (model := self.meetings.get(kind)):
+            self.office.block(name, model.slot(period, at))
+            self.blocked[name][model.date(period, at)] = minutes(model.slot(period, at))
+
+    @rule(name=st.sampled_from(USERS), kind=kinds, period=periods)
+    def call_in_sick(self, name, kind, period):
+        if name in self.users and (model := self.meetings.get(kind)):
+            self.sick[name] |= minutes(self.office.call_in_sick(name, model.date(period)))
+            self.check([])
+
+    # What time and operators do
+
+    @precondition(lambda self: local(self.office.now).month == 3)
+    @rule()
+    def let_two_weeks_pass(self):
+        self.office.time_machine.move_to(from_epoch_minutes(self.office.now + 14 * 24 * 60))
+        self.meetings = {kind: replace(model, now=self.office.now) for kind, model in self.meetings.items()}
+        self.check([])
+
+    @rule(name=st.sampled_from(USERS))
+    def change_email(self, name):
+        if name in self.users:
+            old_email = self.office.emails[name]
+            self.office.emails[name] = old_email.replace("@", ".new@")
+            assert commands.call("change_email", old_email, self.office.emails[name]).code == 0
+            self.office.log_in(name)
+            self.check([])
+            assert f'"{old_email}"' not in commands.call("export_users").out
+
+    @precondition(lambda self: "Cleo" in self.users and self.renames)  # late, so that most steps have her
+    @rule()
+    def delete_user(self):
+        assert commands.call("delete_user", self.office.emails["Cleo"], "--yes").code == 0
+        self.users.remove("Cleo")
+        reported = [
+            "Ann"
+            for kind, model in self.meetings.items()
+            if kind != "api" and model.upcoming and "Cleo" in model.invited - model.left
+        ]
+        self.meetings = {kind: model.remove("Cleo") for kind, model in self.meetings.items()}
+        self.check(reported)
+        pages = [self.office.browsers["Ann"].get(self.paths[kind]).text for kind in self.meetings if kind != "api"]
+        for text in (commands.call("export_users").out, *pages):
+            assert "Cleo" not in text
+            assert self.office.emails["Cleo"] not in text
+
+    # The invariants
+
+    def get_expected(self, kind, name):
+        """Return the title and slot of each meeting that belongs in a person's calendar."""
+        model = self.meetings.get(kind)
+        if model is None:
+            return set()
+        slots = map(model.slot, model.upcoming) if (kind, name) == ("poll", "Ann") else model.slots(name)
+        return {(self.titles[kind], slot) for slot in slots}
+
+    def expect(self, kind, new, *, title=None, reports=False):
+        """Record a change, or None for a rejected one. With `reports`, the organizer hears of it."""
+        if new is None:
+            self.check([])
+            return
+        before = {name: self.get_expected(kind, name) for name in self.office.emails}
+        self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
+        concerned = {name for name in before if before[name] != self.get_expected(kind, name)} - new.unsubscribed
+        self.check(concerned | {"Ann"} if reports else concerned)
+
+    def check(self, recipients):
+        office = self.office
+        assert Counter(email.name for email in office.receive()) == Counter(recipients)
+        for name in [*self.users, GUEST]:
+            silent_kinds = [kind for kind, model in self.meetings.items() if name in model.unsubscribed]
+            expected = {kind: self.get_expected(kind, name) for kind in self.titles}
+            for kind in silent_kinds:
+                office.forget(name, self.titles[kind].split()[0])
+            assert office.read_calendar(name) == set().union(*(expected[k] for k in expected if k not in silent_kinds))
+            if name == GUEST:
+                continue
+
+            slots = {kind: model.slots(name) for kind, model in self.meetings.items()}
+            times_taken = [minutes(slot) for own in slots.values() for slot in own]
+            sick = {minute for minute in self.sick[name] if minute >= office.now}
+            assert set().union(*map(minutes, office.read_busy(name))) == sick.union(*times_taken)
+            assert office.read_feed(name) == expected["page"] | expected["api"]
+            assert office.list_meetings(name) == {(self.titles[kind], own[0]) for kind, own in slots.items() if own}
+            assert all(one & other <= self.forced for one, other in combinations(times_taken, 2))
+
+
+@pytest.mark.hypothesis
+def test_meetings_keep_their_invariants(open_office):
+    examples = max(2, settings().max_examples // 5)  # each takes a second or two
+    run_state_machine_as_test(
+        lambda: MeetingMachine(open_office), settings=settings(max_examples=examples, stateful_step_count=25)
+    )
