@@ -11,12 +11,14 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
+from common.api.exceptions import DeniedForEveryAccount
 from common.audit import add_request_object
 from common.domain.timezones import DEFAULT_TIMEZONE
 from common.web.i18n import get_language_tag
 from user_service import exceptions
 from user_service.access.models import Caller
 from user_service.contrib.bookings.models import BookingInput
+from user_service.contrib.events import store as event_store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import (
@@ -80,11 +82,18 @@ def save_booking(booking: EventAggregate) -> None:
 
     Raises:
         NotFree: The organizer is busy, or an attendee is busy on every date. Other conflicts decline those dates.
+        PermissionDenied: The form has a key that was revoked or replaced since it booked this meeting.
     """
     event = booking.event
     add_request_object(identify_event(event))
+    canceled = event_store.get_canceled_meeting(event.id)
 
     def edit(stored: EventAggregate) -> EventAggregate:
+        earlier = stored.event if stored.is_saved else canceled
+        if earlier and earlier.key_digest and earlier.key_digest != event.key_digest:
+            raise DeniedForEveryAccount(
+                gettext("Only the organizer can do this. If that is you, open your personal link first.")
+            )
         if not stored.is_saved:
             return booking
         return stored.with_event(replace(stored.event, title=event.title, place=event.place))

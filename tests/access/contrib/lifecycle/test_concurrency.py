@@ -341,6 +341,31 @@ def test_write_that_is_under_way_is_kept_or_rejected(
 
 
 @pytest.mark.long
+def test_move_that_is_under_way_cannot_double_book_the_new_address(
+    office: Office, primaries: Primaries, run_worker: Any
+) -> None:
+    """In a page booking, an attendee keeps their name when their email changes."""
+    browser, url = browse(office.root), f"/event/book?{urlencode({'attendees': BOB, **at(9)})}"
+    path = browser.post(url, read_form(browser.get(url)))["Location"].replace("event", "events")
+    restore = primaries.snapshot()
+
+    def change_and_book() -> None:
+        change_email()
+        office.book("talk", ROBERT, 10)
+
+    for step in count(1):
+        restore()
+        response, has_paused = run_with_pause(
+            partial(office.send, "PUT", f"{path}/slot", at(10)), step, change_and_book
+        )
+        if not has_paused:
+            break
+        run_worker()
+        assert get_reserved_hours(ROBERT) == ([10] if response.status_code == 200 else [9, 10]), f"round trip {step}"
+    assert response.status_code == 200
+
+
+@pytest.mark.long
 def test_page_booking_that_is_under_way_does_not_name_a_deleted_user(
     office: Office, primaries: Primaries, run_worker: Any
 ) -> None:

@@ -4,10 +4,11 @@ import json
 from functools import partial
 from itertools import count
 from typing import Any
+from urllib.parse import urlencode
 
 import pytest
 
-from tests.access.contrib.lifecycle.team import BOB_NAME, CYD, ROOM, Team, at, read_comparable_data
+from tests.access.contrib.lifecycle.team import BOB_NAME, CYD, ROOM, Team, at, browse, read_comparable_data
 from tests.support.access import ANN, BOB, ROOT
 from tests.support.commands import call, get_audit_lines
 from tests.support.crashes import Primaries, run_until_write, run_with_pause
@@ -150,6 +151,40 @@ def test_series_continues_but_the_id_of_its_organizer_stops_working(team: Team, 
     assert team.busy(ROOM) == busy
     new_key = json.loads(call("show_event", id_of(team.by_bob), "--new-key", "--json").out)["key"]
     team.send("DELETE", team.by_bob, token=new_key)
+
+
+@pytest.mark.parametrize("is_canceled", [False, True])
+def test_revoked_key_does_not_work_in_the_booking_form(team: Team, api_request: Any, is_canceled: bool) -> None:
+    """The form's key determines the id of the event, so that submitting the form twice books one meeting."""
+    delete_by_command(team)
+    if is_canceled:
+        assert call("delete_event", id_of(team.by_bob), "--yes").code == 0
+    before = api_request("GET", team.by_bob).json().get("title")
+
+    url = f"/event/book?{urlencode({'attendees': ROOM, **at(18)})}"
+    response = browse(team.ann).post(url, {"key": team.bob_key, "title": "Mine"})
+
+    assert response.status_code == 403
+    assert api_request("GET", team.by_bob).json().get("title") == before
+
+
+def test_generated_title_loses_a_removed_attendee_without_an_email_to_the_others(
+    team: Team, primaries: Primaries, receive_emails: Any
+) -> None:
+    team.send("DELETE", f"{team.by_ann}/people/{BOB_NAME}", token=team.ann)
+
+    assert team.get(team.by_ann)["title"] == "Ann and Room"
+    assert [recipient for recipient, _, _ in receive_emails()] == [BOB]
+    delete_by_command(team)
+    assert primaries.find(BOB_NAME) == []
+
+
+def test_typed_title_keeps_a_removed_attendee(team: Team) -> None:
+    team.send("PATCH", team.by_ann, {"title": f"Farewell, {BOB_NAME}"}, team.ann)
+
+    team.send("DELETE", f"{team.by_ann}/people/{BOB_NAME}", token=team.ann)
+
+    assert team.get(team.by_ann)["title"] == f"Farewell, {BOB_NAME}"
 
 
 def test_command_prints_the_events_that_lose_their_organizer(team: Team, api_request: Any) -> None:

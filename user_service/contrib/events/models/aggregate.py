@@ -158,8 +158,12 @@ class EventAggregate:
 class CanceledMeeting(NamedTuple):
     """What remains of a scheduled event that was deleted, until the event would have expired.
 
-    `creator_id` is the user who booked it. It is empty for a poll, and if the organizer was not logged in.
+    Attributes:
+        creator_id: The user who booked it. Empty for a poll, if the organizer was not logged in, and if an operator
+            canceled it.
+        key_digest: The digest of the organizer's key. Earlier releases did not store it.
     """
 
     revision: int
     creator_id: str
+    key_digest: str

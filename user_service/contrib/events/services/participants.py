@@ -35,6 +35,7 @@ from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.events.services.attendance import check_can_decline
 from user_service.contrib.events.services.changes import change_meeting
 from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.contrib.events.services.users import remove_from_generated_title
 from user_service.contrib.events.services.validation import SERIES_NOT_CHECKED_MESSAGE, build_field_error
 from user_service.models import SharingRule, User
 from user_service.services.sharing import get_sharing_or_default
@@ -132,16 +133,21 @@ def remove_participant(event_id: str, name: str, credentials: Credentials) -> No
 
     Raises the same errors as `get_participant`, and PreconditionFailed and OrganizerCannotDecline.
     """
+    removed_name = ""
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
+        nonlocal removed_name
         participant = _get_permitted_participant(aggregate, name, credentials)
         credentials.precondition(participant.etag)
         if aggregate.event.slot is None or credentials.is_organizer(aggregate.event):
+            removed_name = participant.name
             return changes.remove(aggregate, participant)
         check_can_decline(aggregate.event, participant, credentials)
         return changes.decline(aggregate, participant, timezone.now())
 
-    change_meeting(event_id, edit, IfBusy.BOOK)
+    aggregate = change_meeting(event_id, edit, IfBusy.BOOK)
+    if removed_name and aggregate.event.is_booking:
+        remove_from_generated_title(event_id, removed_name)
 
 
 def get_organizer(aggregate: EventAggregate) -> Participant | None:

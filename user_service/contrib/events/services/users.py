@@ -70,6 +70,23 @@ def remove_from_all_events(
             report(organizer.email, build_event_url(event))
 
 
+def remove_from_generated_title(event_id: str, name: str) -> None:
+    """Take a former attendee out of the default title of a booking, where a later deletion could not find them.
+
+    The delivery log changes too, so the others get no email about the new title.
+    """
+
+    def edit(aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+        event = aggregate.event
+        title = _replace_names_in_title(event.title, {name: None}, aggregate.participants.values())
+        names = [participant.name for participant in _get_all_participants(aggregate)]
+        if title == event.title or name in names or not _is_generated_title(event.title, [name, *names]):
+            return aggregate, UserChange(emails={})
+        return aggregate.with_event(replace(event, title=title)), UserChange(emails={}, titles={event.title: title})
+
+    _update_event(event_id, edit)
+
+
 def change_email_in_meetings(*, old_user: User, new_user: User, **kwargs: Any) -> None:
     """Change a user's email in all events in which they have a reservation."""
     for event_id in get_reserved_events([old_user.email, new_user.email], 0, FOREVER):
@@ -229,10 +246,8 @@ def _apply_change(
             new_names[old_name] = new_name
 
     title = event.title
-    if event.kind is EventKind.PAGE_BOOKING and participants:
-        for name, replacement in change.names.items():
-            title = replace_name_in_title(title, name, replacement)
-        title = title or format_truncated_list([participant.name for participant in participants.values()])
+    if event.kind is EventKind.PAGE_BOOKING:
+        title = _replace_names_in_title(title, change.names, participants.values())
 
     new_event = replace(
         event,
@@ -256,6 +271,22 @@ def _apply_change(
 
 def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str | None]) -> dict[str, _Value]:
     return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
+
+
+def _is_generated_title(title: str, names: Collection[str]) -> bool:
+    """Return whether a title only lists some of these names, and perhaps counts the others as in `and 2 more`."""
+    for name in sorted(names, key=len, reverse=True):  # a name can contain a comma and another name
+        title = replace_name_in_title(title, name, None)
+    return re.fullmatch(r"(\d+ \D+)?", title) is not None
+
+
+def _replace_names_in_title(title: str, names: Mapping[str, str | None], participants: Collection[Participant]) -> str:
+    """Return the title with these names replaced. If nothing remains of it, it lists the `participants`."""
+    if not participants:
+        return title
+    for name, replacement in names.items():
+        title = replace_name_in_title(title, name, replacement)
+    return title or format_truncated_list([participant.name for participant in participants])
 
 
 def replace_name_in_title(title: str, name: str, replacement: str | None) -> str:

@@ -6,12 +6,16 @@ from user_service.store import keys
 from user_service.store.connection import Command, command
 
 _CREATOR_FIELD = "creator"
+_KEY_FIELD = "key"
 
 
 def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
     """Return what remains of an event if it was deleted while it was scheduled."""
     [fields] = fetch_hashes(keys.canceled_meeting(event_id))
-    return CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode()) if fields else None
+    if not fields:
+        return None
+    key_digest = fields.get(_KEY_FIELD, b"").decode()
+    return CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode(), key_digest)
 
 
 def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) -> list[Command]:
@@ -23,5 +27,6 @@ def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) ->
     canceled_by = event.creator_id if event.is_booking and by_organizer else None
     return [
         command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, canceled_by or ""),
+        command("HSET", key, _KEY_FIELD, event.key_digest),
         command("EXPIREAT", key, compute_expiry(event, aggregate.changed_at)),
     ]
