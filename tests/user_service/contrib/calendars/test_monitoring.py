@@ -173,3 +173,19 @@ def test_single_run_is_not_a_running_worker() -> None:
 
     assert (checked.code, get_metric("worker_up")) == (1, 0)
     assert "No worker has sent a heartbeat in the last 120 seconds." in checked.err
+
+
+@pytest.mark.usefixtures("broken_feed")
+def test_full_redis_stops_neither_the_heartbeat_nor_the_repair() -> None:
+    redis = django_redis.get_redis_connection()
+    heartbeat.record()
+    redis.expire(keys.WORKER_HEARTBEAT, 60)
+    redis.config_set("maxmemory", 1)
+    try:
+        heartbeat.record()
+        repaired = call("run_worker", "--once")
+    finally:
+        redis.config_set("maxmemory", 0)
+
+    assert redis.ttl(keys.WORKER_HEARTBEAT) > 60
+    assert repaired.code == 0
