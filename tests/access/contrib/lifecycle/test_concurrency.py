@@ -147,6 +147,16 @@ def test_writes_that_name_either_address_get_503_and_change_nothing(
     assert read_comparable_data(primaries) == before
 
 
+def test_page_tells_the_visitor_to_try_again(office: Office) -> None:
+    browser, url = browse(office.root), f"/event/book?{urlencode({'attendees': BOB, **at(9)})}"
+    interrupt_change()
+
+    response = browser.post(url, read_form(browser.get(url)))
+
+    assert response.status_code == 503
+    assert "updating an account that this change concerns. Try again in 5 seconds." in response.text
+
+
 def test_others_keep_working_during_a_change(team: Team, api_request: Any) -> None:
     def work() -> None:
         team.send("PUT", "/bookings/late", {"title": "Late", "attendees": [CYD, ROOM], **at(15)})  # Cyd lists Bob
