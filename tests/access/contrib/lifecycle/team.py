@@ -127,7 +127,8 @@ def decrypt_calendar(email: str) -> tuple[str, dict[str, str]]:
 def read_comparable_data(primaries: Primaries) -> dict[str, str]:
     """Return all data, without the times, counters and random values that differ between two equal runs."""
     replaced_at = r"\d{10}\]"  # the end of a `FormerEmail`
-    varying = r"(\"(updated_at|change|as_of|generation|secret|progress|next_read)\":|b'(changed_at|used_at)', )[^,})]+"
+    fields = "updated_at|change|as_of|generation|secret|progress|next_read|next_sync"
+    varying = rf"(\"({fields})\":|b'(changed_at|used_at)', )[^,}})]+"
     return {
         key: re.sub(f"{varying}|{replaced_at}", "", str(sorted(value.items()) if isinstance(value, dict) else value))
         if not isinstance(value, set)

@@ -236,10 +236,13 @@ def test_interrupted_change_must_be_finished_first(team: Team, api_request: Any)
 
 
 @pytest.mark.extended
-def test_change_that_is_killed_at_any_step_is_completed_by_repeating_it(team: Team, primaries: Primaries) -> None:
+def test_change_that_is_killed_at_any_step_is_completed_by_repeating_it(
+    team: Team, primaries: Primaries, time_machine: Any
+) -> None:
     restore = primaries.snapshot()
     change_email()
     expected = read_comparable_data(primaries)
+    time_machine.shift(60)  # the comparison must not depend on the minute
 
     for step in count(1):
         restore()
