@@ -290,10 +290,9 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
         re.compile(r"^Scheduled: Mon .+, 10:00 to 11:00, then every week until Mon ")
     )
     assert "RRULE:FREQ=WEEKLY" in download.value.path().read_text()
-    page.get_by_text("Leave out a date").click()
-    page.get_by_role("button", name=f"{monday + timedelta(days=7):%a %-d %b}", exact=True).click()
+    page.get_by_role("button", name=f"Cancel this date: {monday + timedelta(days=7):%a %-d %b}").click()
     expect(page.get_by_text(f"No meeting on {monday + timedelta(days=7):%a %-d %b}")).to_be_visible()
-    page.get_by_role("button", pressed=True).click()  # the dates stay open
+    page.get_by_role("button", name="Restore").click()
     expect(page.get_by_text("No meeting on")).to_have_count(0)
 
 

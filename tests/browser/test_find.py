@@ -52,7 +52,7 @@ def test_time_is_found_on_a_phone_and_can_be_booked(find_url: str, open_page: Op
     expect(first_suggestion(page)).to_be_in_viewport()
     expect(page.get_by_role("link", name="Add to my calendar")).to_have_count(0)
     page.get_by_role("link", name="Book").first.tap()
-    expect(page.get_by_role("heading", name="Mon 7 Jan, 10:00 to 11:00")).to_be_visible()
+    expect(page.locator(".summary .when")).to_have_text("Mon 7 Jan, 10:00 to 11:00")
 
 
 def test_selected_start_is_used_for_the_booking(find_url: str, open_page: OpenPage) -> None:
@@ -60,7 +60,7 @@ def test_selected_start_is_used_for_the_booking(find_url: str, open_page: OpenPa
     page.get_by_label("Start, Mon 7 Jan").select_option("10:45")
 
     page.get_by_role("link", name="Book").tap()
-    expect(page.get_by_role("heading", name="Mon 7 Jan, 10:45 to 11:45")).to_be_visible()
+    expect(page.locator(".summary .when")).to_have_text("Mon 7 Jan, 10:45 to 11:45")
 
 
 def test_url_contains_the_query_and_the_form_keeps_it(find_url: str, open_page: OpenPage) -> None:

@@ -13,6 +13,7 @@ from icalendar import Calendar
 from playwright.sync_api import Browser, Page, expect
 
 from tests.support import commands
+from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, TIMEZONE, OpenPage, weekly_interval
 from tests.support.factories import email
 from tests.support.mail_server import MailServer
@@ -231,3 +232,52 @@ def test_colleagues_book_decline_reschedule_find_and_cancel(
     expect(devices[CYD].locator("#upcoming")).to_have_count(0)
     assert "This meeting was canceled" in devices[CYD].request.get(urls[SERIES]).text()
     assert mail_server.take() == []
+
+
+def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: MailServer, log_in: LogIn) -> None:
+    ann = log_in(ANN)
+    ann.goto(f"{system.suggestions}/find?{SEARCH_WINDOW}&repeat=weekly")
+    ann.get_by_role("textbox", name="Who must come?").fill(f"{BOB}, {CYD}")  # the page adds Ann
+    series_url = book(ann, SERIES)
+    expect(ann.get_by_role("status")).to_have_text("Booked. The invitations were sent by email.")
+
+    ann.get_by_role("link", name="Move: Mon 14 Jan").tap()
+    expect(ann.locator(".summary")).to_have_text(f"{SERIES} Currently: Mon 14 Jan, 09:00 to 10:00")
+    ann.get_by_role("link", name="Move here: Tue 15 Jan").tap()
+    ann.get_by_role("button", name="Move this date").tap()
+
+    expect(ann.get_by_role("status")).to_contain_text("Moved.")
+    expect(ann.locator(".agreed .time")).to_have_text("Tue 15 Jan, 09:00 to 10:00")
+    expect_attendees(ann, "Ann (you) Organizer", "Bob Invited", "Cyd Invited")
+
+    def has_invitation() -> bool:
+        starts = [get_method_and_start(message) for message in list(mail_server.mails) if BOB in message["To"]]
+        return any(method == "REQUEST" and start.startswith("2030-01-15") for method, start in starts)
+
+    eventually(has_invitation, "Bob's invitation to the new time")
+    ann.goto(series_url)
+    expect(ann.locator("#date-2030-01-14")).to_have_text("Mon 14 Jan No meeting Restore")
+    assert_accessible(ann)
+
+
+def test_creator_manages_a_poll_from_a_second_device(system: System, log_in: LogIn) -> None:
+    first_device = log_in(ANN)
+    first_device.locator("[name=dates]").nth(3).check()
+    first_device.get_by_label("Title").fill("Lunch")
+    first_device.get_by_role("button", name="Create the link").tap()
+    expect(first_device.get_by_text("Your event is ready.")).to_be_visible()
+    first_device.locator("[data-painter] td[tabindex]").first.tap()
+    expect(first_device.locator("#people li")).to_have_count(1)
+
+    ann = log_in(ANN)
+    ann.get_by_role("link", name="Lunch").tap()
+    expect_attendees(ann, "Ann (you)")
+    ann.get_by_role("link", name="Edit event").tap()
+    ann.get_by_label("Title").fill("Long lunch")
+    ann.get_by_role("button", name="Save").tap()
+    ann.get_by_role("button", name="Schedule", exact=True).first.tap()
+    expect(ann.locator(".agreed .time")).to_contain_text("Scheduled:")
+
+    first_device.reload()
+    expect(first_device.get_by_role("heading", name="Long lunch")).to_be_visible()
+    expect(first_device.locator(".agreed .time")).to_contain_text("Scheduled:")

@@ -1,5 +1,6 @@
 """Book, move and decline meetings through the pages."""
 
+import re
 from datetime import datetime
 from typing import Any
 from urllib.parse import urlencode
@@ -54,3 +55,10 @@ def decline(browser: Client, path: str, name: str) -> None:
     confirmation = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": name})
     assert ">Decline</button>" in confirmation.text
     assert browser.post(f"{path}/people", read_form(confirmation)).status_code == 302
+
+
+def read_dates(page: Any) -> list[str]:
+    """Return the text of each row in the list of a series' dates, with its buttons."""
+    lists = re.findall(r'<ul class="series-dates">(.*?)</ul>', page.text, re.DOTALL)
+    rows = re.findall(r"<li.*?</li>", "".join(lists), re.DOTALL)
+    return [" ".join(re.sub("<.*?>", " ", row).split()) for row in rows]

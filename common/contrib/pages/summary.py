@@ -10,7 +10,7 @@ class MeetingSummary:
 
     Attributes:
         day: The date on the card's calendar sheet.
-        time: The formatted time, with the rule of a series.
+        time: The formatted time. For a series, it ends with how that repeats.
         timezone: The time zone of `time`. A whole day has none.
         place: Text, or safe HTML with links.
     """
@@ -18,6 +18,7 @@ class MeetingSummary:
     title: str = ""
     day: date | None = None
     time: str = ""
+    is_series: bool = False
     timezone: str = ""
     place: str = ""
     organizer: str = ""

@@ -52,6 +52,11 @@ def is_key(text: str) -> bool:
     return len(text) == KEY_LENGTH and set(text) <= set(_ALPHABET)
 
 
+def derive_event_id(key: str) -> str:
+    """Return the id of the page booking with this organizer's key. It is a hash, so it does not reveal the key."""
+    return derive_key(key, name="")[:ID_LENGTH]
+
+
 def hash_key(key: str) -> str:
     """Return the digest that is stored instead of a key. Random keys of this length need no slow hash."""
     return hashlib.sha256(key.encode()).hexdigest()[:32]

@@ -1,5 +1,6 @@
 """Paths of the pages, for links, redirects and cookies."""
 
+from datetime import date
 from urllib.parse import quote, urlencode
 
 from common.web.links import NEXT_PARAM
@@ -7,6 +8,11 @@ from common.web.links import NEXT_PARAM
 
 def event_path(event_id: str) -> str:
     return f"/event/{event_id}"
+
+
+def series_date_path(event_id: str, day: date) -> str:
+    """Return the path of an event's page, with the row of this date expanded and in view."""
+    return f"{event_path(event_id)}?date={day}#date-{day}"
 
 
 def week_path(email: str, next_url: str = "") -> str:

@@ -22,10 +22,9 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import (
-    ID_LENGTH,
     NO_KEY,
     choose_unique_name,
-    derive_key,
+    derive_event_id,
     hash_key,
     normalize_name,
 )
@@ -60,7 +59,7 @@ def build_booking(booking: BookingInput, *, caller: Caller, visitor_email: str, 
     names = [participant.name for participant in participants.values()]
     default_title = format_truncated_list(names)[:TITLE_MAX_LENGTH]
     event = Event(
-        id=derive_key(key, name="")[:ID_LENGTH],  # a hash, so the public id does not reveal the key
+        id=derive_event_id(key),
         created_at=now,
         key_digest=hash_key(key),
         title=booking.title or default_title,

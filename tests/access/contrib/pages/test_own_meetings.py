@@ -10,6 +10,8 @@ from django.test import Client
 from common.api import authentication
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.pages import read_form
+from user_service.contrib.events import store as event_store
+from user_service.store import users
 
 EVE = "eve@example.org"
 
@@ -199,3 +201,29 @@ def test_saving_an_absence_names_the_meetings_in_it(ann: str, bob: str, root: st
     assert save(first="2030-01-20", last="2030-01-22") == ["Sync · Mon 14 Jan and Mon 21 Jan"]
     assert f'href="{series}"' in browser.get(url).text
     assert series not in browse(root).get(url).text
+
+
+def test_polls_are_listed_for_their_creator_on_any_device(ann: str, bob: str, api_request: APIRequest) -> None:
+    poll = {"title": "Tea", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "11:00"}
+    laptop = browse(ann)
+    lunch, deleted = create_poll(laptop), create_poll(laptop, "Deleted")
+    tea = api_request("POST", "/events", ann, poll).json()["id"]
+    api_request("DELETE", deleted.replace("event", "events"), ann)
+    laptop.get(lunch)
+
+    def list_polls(browser: Client) -> list[str]:
+        return re.findall(r'<li><a href="(/event/\w+)"', browser.get("/start").text)
+
+    assert list_polls(browse(ann)) == [f"/event/{tea}", lunch]
+    assert list_polls(laptop) == [lunch, f"/event/{tea}"]
+    assert list_polls(browse(bob)) == []
+
+
+def test_deleting_a_user_deletes_the_index_of_their_polls(ann: str, root: str, api_request: APIRequest) -> None:
+    create_poll(browse(ann))
+    user_id = users.get(ANN).id
+    assert event_store.get_created_poll_ids(user_id)
+
+    assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
+
+    assert event_store.get_created_poll_ids(user_id) == []

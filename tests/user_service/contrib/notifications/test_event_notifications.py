@@ -225,7 +225,7 @@ def test_link_in_the_email_declines_only_after_confirmation(
 
     page = Client().get(link)
 
-    assert "Tue 8 Jan, 12:00 to 13:00" in page.content.decode()
+    assert "Tue 8 Jan, 12:00 to 13:00" in re.sub("<.*?>", "", page.text)
     assert re.findall(r"<button[^>]*>([^<]+)</button>", page.content.decode()) == ["Decline", "Unsubscribe"]
     assert api_request("GET", lunch.path)["ETag"] == before
     assert Client().post(link, {"remove": "Cleo"}).status_code != 200

@@ -64,8 +64,9 @@ def test_query_prefills_title_and_place_and_the_form_overrides_them(
 def test_opening_the_link_books_nothing(organizer: Client, attendees: Any, api_request: Any) -> None:
     page = read_markup(organizer.get(booking_url(attendees)))
 
-    assert f"<h1>{SHOWN}</h1>" in page
-    assert "For Ann, Ben and Cleo. Everyone is invited, and can decline." in page
+    assert SHOWN in page
+    assert "Ann, Ben and Cleo</span>" in page
+    assert "Everyone is invited, and can decline." in page
     assert get_busy_times(api_request, ANN) == []
     assert organizer.get("/event/book")["Location"] == "/start"
 

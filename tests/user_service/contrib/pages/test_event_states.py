@@ -214,9 +214,10 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
     assert ">Decline</button>" in fetch_page(guest, path)
     assert "Answers are closed. Want to come, too? Tell the organizer." in fetch_page(Client(), path)
 
-    for browser, title in ((guest, "Decline Lunch?"), (organizer, "Remove Ben?")):
+    for browser, title in ((guest, "Decline this meeting?"), (organizer, "Remove Ben?")):
         prompt = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": "Ben"})
         assert f"<h1>{title}</h1>" in prompt.text
+        assert "<bdi>Lunch</bdi>" in prompt.text
         assert ("the organizer sees it" if browser is guest else "The answer of Ben is deleted") in prompt.text
     confirm(guest, f"{path}/people", remove="Ben")
 

@@ -161,9 +161,16 @@ class CanceledMeeting(NamedTuple):
     Attributes:
         creator_id: The user who booked it. Empty for a poll, if the organizer was not logged in, and if an operator
             canceled it.
-        key_digest: The digest of the organizer's key. Earlier releases did not store it.
+        key_digest: The digest of the organizer's key.
+        title: Empty if it named a participant, who may be deleted later.
+        slot: The meeting that was next, in `timezone`.
+
+    Earlier releases stored only `revision` and `creator_id`.
     """
 
     revision: int
     creator_id: str
     key_digest: str
+    title: str = ""
+    slot: Slot | None = None
+    timezone: str = ""

@@ -69,15 +69,15 @@ def preview_booking(
     )
 
 
-def compute_search_dates(event: Event, now: datetime) -> tuple[date, date]:
+def compute_search_dates(event: Event, now: datetime, single_period: str = FORTNIGHTLY) -> tuple[date, date]:
     """Return the first and the exclusive last date on which to search for a new time.
 
-    The search begins in the week of the next meeting, and covers two weeks. For a series, it covers the weeks or months
-    that remain, so that every suggestion has as many meetings as the series has left.
+    The search begins in the week of the next meeting, and covers one `single_period`. For a series, it covers the weeks
+    or months that remain, so that every suggestion has as many meetings as the series has left.
     """
     today = now.astimezone(event.tz).date()
     dates = [to_local(start, event.tz).date() for start, _ in event.upcoming_meetings(now)] or [today]
-    repeat = event.series.repeat if event.series else FORTNIGHTLY
+    repeat = event.series.repeat if event.series else single_period
     start, _ = get_period(dates[0], dates[0], repeat)
     _, end = get_period(dates[-1], dates[0], repeat)
     start = max(start, today)

@@ -50,9 +50,11 @@ class UserChange:
 
 
 def remove_from_meetings(*, user: User, **kwargs: Any) -> None:
-    """Remove a user from all events in which they have a reservation."""
+    """Remove a user from all events in which they have a reservation, and delete the index of their polls."""
     for event_id in get_reserved_events([user.email], 0, FOREVER):
         _update_event(event_id, partial(_remove_users, {user.email: user}))
+    if user.id:
+        store.delete_created_polls(user.id)
 
 
 def remove_from_all_events(
@@ -80,7 +82,7 @@ def remove_from_generated_title(event_id: str, name: str) -> None:
         event = aggregate.event
         title = _replace_names_in_title(event.title, {name: None}, aggregate.participants.values())
         names = [participant.name for participant in _get_all_participants(aggregate)]
-        if title == event.title or name in names or not _is_generated_title(event.title, [name, *names]):
+        if title == event.title or name in names or not is_generated_title(event.title, [name, *names]):
             return aggregate, UserChange(emails={})
         return aggregate.with_event(replace(event, title=title)), UserChange(emails={}, titles={event.title: title})
 
@@ -273,7 +275,7 @@ def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str |
     return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
 
 
-def _is_generated_title(title: str, names: Collection[str]) -> bool:
+def is_generated_title(title: str, names: Collection[str]) -> bool:
     """Return whether a title only lists some of these names, and perhaps counts the others as in `and 2 more`."""
     for name in sorted(names, key=len, reverse=True):  # a name can contain a comma and another name
         title = replace_name_in_title(title, name, None)

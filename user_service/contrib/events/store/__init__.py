@@ -16,6 +16,7 @@ from user_service.contrib.events.store.leases import (
     get_stalled_event_ids,
     release_lease,
 )
+from user_service.contrib.events.store.polls import add_created_poll, delete_created_polls, get_created_poll_ids
 from user_service.contrib.events.store.reads import (
     find_containing,
     get,
@@ -31,11 +32,14 @@ __all__ = [
     "LEASE_SECONDS",
     "Lease",
     "acquire_lease",
+    "add_created_poll",
     "delete",
+    "delete_created_polls",
     "extend_lease",
     "find_containing",
     "get",
     "get_canceled_meeting",
+    "get_created_poll_ids",
     "get_events",
     "get_many",
     "get_or_none",

@@ -1,5 +1,8 @@
 """Canceled meetings: a small hash that outlives a deleted event, so that its page can show the cancellation."""
 
+import orjson
+from django.utils import timezone
+
 from user_service.contrib.events.models import CanceledMeeting, EventAggregate, EventKind, compute_expiry
 from user_service.contrib.events.store.hashes import REVISION_FIELD, fetch_hashes
 from user_service.store import keys
@@ -7,6 +10,7 @@ from user_service.store.connection import Command, command
 
 _CREATOR_FIELD = "creator"
 _KEY_FIELD = "key"
+_MEETING_FIELD = "meeting"
 
 
 def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
@@ -15,7 +19,11 @@ def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
     if not fields:
         return None
     key_digest = fields.get(_KEY_FIELD, b"").decode()
-    return CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode(), key_digest)
+    canceled = CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode(), key_digest)
+    if _MEETING_FIELD not in fields:
+        return canceled
+    meeting = orjson.loads(fields[_MEETING_FIELD])
+    return canceled._replace(title=meeting["title"], slot=tuple(meeting["slot"]), timezone=meeting["timezone"])
 
 
 def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) -> list[Command]:
@@ -25,8 +33,21 @@ def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) ->
         return []
     key = keys.canceled_meeting(event.id)
     canceled_by = event.creator_id if event.is_booking and by_organizer else None
+    meeting = {
+        "title": _get_anonymous_title(aggregate),
+        "slot": event.next_meeting(timezone.now()),
+        "timezone": event.timezone,
+    }
     return [
         command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, canceled_by or ""),
         command("HSET", key, _KEY_FIELD, event.key_digest),
+        command("HSET", key, _MEETING_FIELD, orjson.dumps(meeting)),
         command("EXPIREAT", key, compute_expiry(event, aggregate.changed_at)),
     ]
+
+
+def _get_anonymous_title(aggregate: EventAggregate) -> str:
+    """Return the title, unless it names a participant, as a default title does. Deleting a user does not edit it."""
+    participants = [*aggregate.participants.values(), *aggregate.event.declined_participants]
+    title = aggregate.event.title
+    return "" if any(participant.name in title for participant in participants) else title

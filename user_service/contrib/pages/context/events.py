@@ -31,21 +31,21 @@ from common.web.formatting import format_day_and_time, format_duration
 from common.web.i18n import get_catalog_language
 from common.web.links import get_public_url
 from user_service.contrib.events.formatting import (
-    SeriesDate,
-    format_absences,
     format_days,
     format_schedule,
     format_series_exceptions,
     format_truncated_list,
-    get_upcoming_dates,
 )
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, EventState, Participant
 from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.attendance import get_attendee_conflicts
 from user_service.contrib.events.services.participants import get_organizer
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication, cookies, grid
+from user_service.contrib.pages.context.dates import build_date_list
 from user_service.contrib.pages.context.participants import build_participant_rows
+from user_service.contrib.pages.context.schedule import format_conflicts
 from user_service.contrib.pages.forms.participants import ResponseFormState
 
 
@@ -65,7 +65,6 @@ class ScheduleSummary:
     time: str
     is_all_day: bool
     exceptions: Sequence[str]
-    upcoming_dates: Sequence[SeriesDate]
     share_text: str
     google_calendar_url: str
 
@@ -126,6 +125,7 @@ class EventPageContext:
             **self._build_header_context(),
             **self._build_response_context(),
             **self._build_participants_context(),
+            **self._build_dates_context(),
             **self._build_personal_link_context(),
             **self._build_subscription_context(),
         }
@@ -163,7 +163,6 @@ class EventPageContext:
             "show_response_form": bool(self.grid.rows) and (is_open or self.is_editing_other),
             "was_saved": cookies.get_flash(self.request) is cookies.Flash.SAVED,
             "is_empty_response": participant and not participant.is_user and not self.grid.has_selected_cells,
-            "declined_dates": [str(day) for day in participant.absences] if participant else [],
         }
         if not self.is_editing_other:
             names = authentication.get_other_identities(self.request, self.aggregate, self.credentials.caller)
@@ -201,8 +200,19 @@ class EventPageContext:
             "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
             "declined_visitor": declined_visitor,
             "withdrawn_names": withdrawn_names if self.is_organizer else [],
-            "absences": format_absences(aggregate, self.tz, self.now) if self.is_organizer else [],
         }
+
+    def _build_dates_context(self) -> dict[str, Any]:
+        """The dates of a series, and who is expected although they are no longer free."""
+        aggregate = self.aggregate
+        if not self.event.upcoming_meetings(self.now):
+            return {}
+        conflicts = get_attendee_conflicts(aggregate, self.credentials)
+        changed_date = self.request.GET.get("date", "")
+        dates = build_date_list(
+            aggregate, self.participant, conflicts, self.tz, is_organizer=self.is_organizer, changed_date=changed_date
+        )
+        return {"dates": dates, "conflicts": format_conflicts(self.event, conflicts, self.tz)}
 
     def _build_personal_link_context(self) -> dict[str, Any]:
         """The visitor's personal link. They need none if their login identifies them."""
@@ -267,7 +277,6 @@ class EventPageContext:
             time=format_schedule(event, tz, now),
             is_all_day=all_day_date is not None,
             exceptions=format_series_exceptions(event, tz, now),
-            upcoming_dates=get_upcoming_dates(event, tz, now),
             share_text="\n".join(share_lines),
             google_calendar_url=google_url,
         )

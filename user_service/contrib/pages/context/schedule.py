@@ -1,6 +1,7 @@
 """The warnings that an organizer confirms before a series is booked or changed."""
 
 from collections.abc import Mapping, Sequence
+from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext
 
@@ -22,11 +23,11 @@ def format_warnings(preview: BookingPreview) -> list[str]:
     return warnings + format_dropped_meetings(event, preview.dropped)
 
 
-def format_conflicts(event: Event, conflicts: Mapping[str, Sequence[Slot]]) -> list[str]:
+def format_conflicts(event: Event, conflicts: Mapping[str, Sequence[Slot]], tz: ZoneInfo | None = None) -> list[str]:
     """Return a sentence for each group of participants who are not free on the same dates."""
     names_by_dates: dict[str, list[str]] = {}
     for name, meetings in conflicts.items():
-        names_by_dates.setdefault(_format_dates(event, meetings), []).append(name)
+        names_by_dates.setdefault(_format_dates(event, meetings, tz), []).append(name)
     return [
         gettext("Not free on %(dates)s: %(names)s.") % {"dates": dates, "names": format_truncated_list(names)}
         for dates, names in names_by_dates.items()
@@ -40,5 +41,6 @@ def format_dropped_meetings(event: Event, meetings: Sequence[Slot]) -> list[str]
     return [gettext("The series loses %(dates)s.") % {"dates": _format_dates(event, meetings)}]
 
 
-def _format_dates(event: Event, meetings: Sequence[Slot]) -> str:
-    return join_words([format_day(to_local(start, event.tz)) for start, _ in meetings])
+def _format_dates(event: Event, meetings: Sequence[Slot], tz: ZoneInfo | None = None) -> str:
+    """Return the dates in `tz`, by default the event's time zone."""
+    return join_words([format_day(to_local(start, tz or event.tz)) for start, _ in meetings])

@@ -6,11 +6,9 @@ from typing import Any
 
 from django.http import HttpRequest
 from django.utils import timezone
-from django.utils.translation import gettext_lazy
 
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
-from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_slot
 from user_service.access.models import Caller
@@ -20,15 +18,11 @@ from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX
 from user_service.contrib.events.models import Event
 from user_service.contrib.events.services.meetings import get_logged_in_user, get_user_meetings
 from user_service.contrib.pages import cookies
+from user_service.contrib.pages.context.summary import REPEAT_LABELS
 from user_service.contrib.pages.paths import event_path
 from user_service.models import User
 
 MAX_UPCOMING_MEETINGS = 50
-_REPEAT_LABELS = {
-    WEEKLY: gettext_lazy("Every week"),
-    FORTNIGHTLY: gettext_lazy("Every two weeks"),
-    MONTHLY: gettext_lazy("Every month"),
-}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -46,12 +40,13 @@ class EventRow:
 
 
 def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str, Any]:
-    """Return the upcoming meetings of a logged-in user, and the other events that this browser has opened."""
+    """Return the upcoming meetings of a logged-in user, and the other events: those opened here, then their own."""
     now = timezone.now()
     user = get_logged_in_user(caller)
     meetings = _build_meeting_rows(request, user, now) if user else []
     listed_paths = {row.path for row in meetings}
-    event_ids = cookies.get_recent_event_ids(request)
+    created_ids = event_store.get_created_poll_ids(user.id) if user and user.id else []
+    event_ids = dict.fromkeys([*cookies.get_recent_event_ids(request), *created_ids])
     events = event_store.get_events([event_id for event_id in event_ids if event_path(event_id) not in listed_paths])
     return {
         "upcoming_meetings": meetings[:MAX_UPCOMING_MEETINGS],
@@ -80,7 +75,7 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
                 when=format_slot(slots[0], tz),
                 day=to_local(start, tz).date(),
                 path=get_page_path(event),
-                repeat_label=str(_REPEAT_LABELS[event.series.repeat]) if event.series else "",
+                repeat_label=str(REPEAT_LABELS[event.series.repeat]) if event.series else "",
             )
         )
     return rows

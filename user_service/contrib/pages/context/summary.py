@@ -3,14 +3,23 @@
 from dataclasses import replace
 
 from django.utils import timezone
+from django.utils.translation import gettext_lazy
 
 from common.contrib.pages.summary import MeetingSummary
 from common.domain import timezones
+from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.domain.timezones import to_local
+from common.web.formatting import format_slot
 from user_service.contrib.events.formatting import format_days, format_schedule
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.models import CanceledMeeting, EventAggregate
 from user_service.contrib.events.services.participants import get_organizer
 from user_service.contrib.events.templatetags.places import linkify
+
+REPEAT_LABELS = {
+    WEEKLY: gettext_lazy("Every week"),
+    FORTNIGHTLY: gettext_lazy("Every two weeks"),
+    MONTHLY: gettext_lazy("Every month"),
+}
 
 
 def build_summary(aggregate: EventAggregate, timezone_name: str = "") -> MeetingSummary:
@@ -30,5 +39,23 @@ def build_summary(aggregate: EventAggregate, timezone_name: str = "") -> Meeting
         summary,
         day=to_local(start, tz).date(),
         time=format_schedule(event, tz, now),
+        is_series=event.series is not None,
+        timezone="" if is_all_day else tz.key,
+    )
+
+
+def build_canceled_summary(canceled: CanceledMeeting, timezone_name: str) -> MeetingSummary | None:
+    """Like `build_summary`. Return None if an earlier release has canceled the meeting."""
+    if canceled.slot is None:
+        return None
+    start, _ = canceled.slot
+    tz = timezones.get_timezone(canceled.timezone)
+    is_all_day = canceled.slot == timezones.get_day_bounds(to_local(start, tz).date(), tz)
+    if timezone_name and not is_all_day:
+        tz = timezones.get_timezone(timezone_name)
+    return MeetingSummary(
+        title=canceled.title,
+        day=to_local(start, tz).date(),
+        time=format_slot(canceled.slot, tz),
         timezone="" if is_all_day else tz.key,
     )

@@ -17,8 +17,9 @@ from common.web.links import get_public_origins
 from common.web.views import PageView
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
+from user_service.contrib.events.models import CanceledMeeting
 from user_service.contrib.pages.authentication import parse_personal_link
-from user_service.contrib.pages.context.summary import build_summary
+from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
 from user_service.contrib.pages.paths import event_path
 
 # A path, followed by text that chat apps take for part of the link: punctuation, a no-break space, or the next word.
@@ -44,9 +45,10 @@ class EventPageView(PageView):
             return HttpResponseRedirect(f"{url}#{parse_personal_link(fragment)}" if fragment else url)
 
         response = super().dispatch(request, *args, **kwargs)
-        if response.status_code == HTTPStatus.NOT_FOUND and _was_canceled(kwargs["event_id"]):
+        if response.status_code == HTTPStatus.NOT_FOUND and (canceled := _get_canceled(kwargs["event_id"])):
             with activate_language(request):
-                response = render(request, "user_service/event_canceled.html", status=HTTPStatus.NOT_FOUND)
+                context = {"summary": build_canceled_summary(canceled, get_visitor_timezone(request))}
+                response = render(request, "user_service/event_canceled.html", context, status=HTTPStatus.NOT_FOUND)
         origins = " ".join(get_public_origins(request))
         set_security_headers(response, images=origins, connections=origins)
         response.headers["X-Robots-Tag"] = "noindex"
@@ -58,11 +60,11 @@ class EventPageView(PageView):
         return HttpResponseRedirect(event_path(event_id))
 
 
-def _was_canceled(event_id: str) -> bool:
+def _get_canceled(event_id: str) -> CanceledMeeting | None:
     try:
-        return event_store.get_canceled_meeting(event_id) is not None
+        return event_store.get_canceled_meeting(event_id)
     except ServiceUnavailable:
-        return False
+        return None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -7,18 +7,21 @@ from urllib.parse import urlencode
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
+from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
-from common.web.formatting import join_words
+from common.contrib.pages.summary import MeetingSummary
+from common.domain.timezones import to_local
+from common.web.formatting import format_slot, join_words
 from common.web.links import START_PATH
-from common.web.views import CSRF_FAILURE_MESSAGE, PageView
+from common.web.views import CSRF_FAILURE_MESSAGE, PageView, format_exception
 from user_service.access.permissions import get_caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.formatting import format_schedule, format_slot_value
+from user_service.contrib.events.formatting import format_slot_value
 from user_service.contrib.events.identifiers import generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
@@ -27,6 +30,7 @@ from user_service.contrib.events.services.rescheduling import BookingPreview, pr
 from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
+from user_service.contrib.pages.context.summary import REPEAT_LABELS
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.serializers import PageBookingSerializer
@@ -49,7 +53,10 @@ class BookingCreateView(PageView):
         key = request.POST.get("key", "")
         if not is_key(key):
             raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
-        booking = self._build_booking(key)
+        try:
+            booking = self._build_booking(key, until=request.POST.get("until", ""))
+        except ValidationError as exc:  # if the link itself is invalid, this raises again
+            return self._render(self._build_booking(key), key, error=format_exception(exc), status=exc.status_code)
         # Limit by user if possible, because a whole company may share one IP address.
         rate_limit_key = get_caller(request).email or get_client_address(request)
         Credentials(rate_limit_key=rate_limit_key).check_rate_limit(RateLimit.EMAIL)
@@ -62,9 +69,11 @@ class BookingCreateView(PageView):
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         response = HttpResponseRedirect(event_path(booking.event.id))
         cookies.set_key(request, response, booking.event.id, key)
+        cookies.set_flash(request, response, booking.event.id, cookies.Flash.BOOKED)
         return response
 
-    def _build_booking(self, key: str) -> EventAggregate:
+    def _build_booking(self, key: str, until: str = "") -> EventAggregate:
+        """Return the booking in the link. `until` replaces the last date of its series."""
         request = self.request
         caller = get_caller(request)
         check_can_create(caller)
@@ -74,6 +83,8 @@ class BookingCreateView(PageView):
         data = request.GET.copy()
         data["title"] = title or "-"  # the serializer requires a title; this placeholder is removed below
         data["place"] = form_data.get("place", "")
+        if until:
+            data["until"] = until
         serializer = PageBookingSerializer(data=data)
         serializer.is_valid(raise_exception=True)
         booking = serializer.save()
@@ -92,6 +103,7 @@ class BookingCreateView(PageView):
         key: str,
         preview: BookingPreview | None = None,
         conflict: str = "",
+        error: str = "",
         status: int = HTTPStatus.OK,
     ) -> HttpResponse:
         event = booking.event
@@ -104,7 +116,8 @@ class BookingCreateView(PageView):
             find_query["repeat"] = event.series.repeat
         context = {
             "event": event,
-            "meeting_time": format_schedule(event, event.tz, timezone.now()),
+            "summary": _build_summary(booking),
+            "names": [participant.name for participant in participants],
             "participant_names": join_words([participant.name for participant in participants]),
             "form_data": self.request.POST or self.request.GET,
             "title_max_length": TITLE_MAX_LENGTH,
@@ -112,11 +125,25 @@ class BookingCreateView(PageView):
             "key": key,
             "sends_invitations": any(participant.notification_email for participant in participants),
             "conflict": conflict,
+            "error": error,
             "warnings": format_warnings(preview) if preview else [],
             "skipped_values": _get_skipped_values(preview) if preview else [],
             "query_string": urlencode(find_query, doseq=True),
         }
         return self.render_to_response(context, status=status)
+
+
+def _build_summary(booking: EventAggregate) -> MeetingSummary:
+    """Return the time of the first meeting, and how it repeats. The rest is in the fields of the form."""
+    event = booking.event
+    start, _ = meeting = event.upcoming_meetings(timezone.now())[0]
+    time = format_slot(meeting, event.tz)
+    return MeetingSummary(
+        day=to_local(start, event.tz).date(),
+        time=f"{time}, {REPEAT_LABELS[event.series.repeat]}" if event.series else time,
+        is_series=event.series is not None,
+        timezone=event.timezone,
+    )
 
 
 def _preview(booking: EventAggregate) -> BookingPreview | None:

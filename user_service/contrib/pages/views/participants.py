@@ -20,7 +20,7 @@ from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.pages import authentication, cookies
 from user_service.contrib.pages.forms.schedule import parse_series_date
-from user_service.contrib.pages.paths import event_path
+from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
 
@@ -79,7 +79,7 @@ class ManageParticipantsView(ConfirmView):
 
 def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) -> Confirmation:
     if is_visitor and event.slot:
-        title = gettext("Decline %(title)s?") % {"title": event.title}
+        title = gettext("Decline this meeting?")
         confirm_label = gettext("Decline all dates") if event.series else gettext("Decline")
         text = gettext("You are free again then, and the organizer sees it.")
     elif is_visitor:
@@ -92,7 +92,14 @@ def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) ->
             text = gettext("%(name)s is free again then.") % {"name": name}
         else:
             text = gettext("The answer of %(name)s is deleted, and can’t be brought back.") % {"name": name}
-    return Confirmation(action="remove", title=title, text=text, confirm_label=confirm_label)
+    return Confirmation(
+        action="remove",
+        title=title,
+        text=text,
+        confirm_label=confirm_label,
+        cancel_label=gettext("Go back"),
+        is_destructive=True,
+    )
 
 
 class AbsenceView(ConfirmView):
@@ -109,8 +116,7 @@ class AbsenceView(ConfirmView):
             if not self.is_confirmed("skip"):
                 return self.render_confirmation(_build_skip_confirmation(aggregate.event, day))
             skip_date(event_id, day, credentials)
-            return HttpResponseRedirect(f"{event_path(event_id)}#dates")
-        return HttpResponseRedirect(f"{event_path(event_id)}#absences")
+        return HttpResponseRedirect(series_date_path(event_id, day))
 
 
 def _build_skip_confirmation(event: Event, day: date) -> Confirmation:
@@ -120,6 +126,7 @@ def _build_skip_confirmation(event: Event, day: date) -> Confirmation:
         text=gettext("You organize “%(title)s”, so it can’t take place without you.") % {"title": event.title},
         confirm_label=gettext("Cancel this date"),
         cancel_label=gettext("Go back"),
+        is_destructive=True,
     )
 
 

@@ -1,35 +1,50 @@
 """Move a booking to a time that *Find a time* has suggested, or that the organizer has typed."""
 
 import hashlib
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import date
 from http import HTTPStatus
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 from django.shortcuts import render
 from django.utils import timezone
+from django.utils.translation import gettext
 
+from common.api.exceptions import InvalidRequest
 from common.api.fields import MAX_DURATION_MINUTES
 from common.contrib.pages.queries import encode_params, pack_emails
 from common.domain import timezones
+from common.domain.recurrence import FORTNIGHTLY, WEEKLY
 from common.web.formatting import join_words
 from common.web.links import get_page_url
+from common.web.views import CSRF_FAILURE_MESSAGE
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
+from user_service.contrib.events.identifiers import derive_event_id, generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants
 from user_service.contrib.events.services.changes import check_outcome
+from user_service.contrib.events.services.occurrences import extract_date, move_date, resume_move
 from user_service.contrib.events.services.rescheduling import BookingPreview, compute_search_dates, preview_booking
 from user_service.contrib.events.services.schedule import build_rescheduled, reschedule_booking
+from user_service.contrib.pages import cookies
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
+from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.forms.reschedule import RescheduleForm
+from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import EventPageView
 
 
 class RescheduleView(EventPageView):
-    """Redirect to *Find a time*, show one of its suggestions (`?start=&end=`), or show the form alone (`?manual`)."""
+    """Redirect to *Find a time*, show one of its suggestions (`?start=&end=`), or show the form alone (`?manual`).
+
+    With `?date=`, only that date of a series is moved.
+    """
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         aggregate = event_store.get(event_id)
@@ -37,6 +52,9 @@ class RescheduleView(EventPageView):
         require_organizer(request, event)
         if not event.is_booking:
             return HttpResponseRedirect(f"{event_path(event_id)}?another#agree")
+        if day := _get_moved_date(request):
+            aggregate = extract_date(aggregate, day)
+            event = aggregate.event
         if "start" in request.GET:
             form = RescheduleForm.from_suggestion(event, request.GET)
             if preview := _preview(request, aggregate, form):
@@ -52,11 +70,53 @@ class RescheduleView(EventPageView):
         require_organizer(request, aggregate.event)
         if not aggregate.event.is_booking:
             return HttpResponseRedirect(event_path(event_id))
+        if day := _get_moved_date(request):
+            return _move_date(request, aggregate, day)
         return submit_reschedule_form(request, aggregate)
 
 
 def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> HttpResponse:
-    """Move the booking, or show the form again: with its errors, or with warnings that the organizer has not seen."""
+    """Move the whole booking."""
+    event_id = aggregate.event.id
+
+    def save(preview: BookingPreview) -> HttpResponse:
+        slot, series = preview.event.slot, preview.event.series
+        reschedule_booking(event_id, slot, series, get_credentials(request), preview.dispensable_names)
+        response = HttpResponseRedirect(event_path(event_id))
+        cookies.set_flash(request, response, event_id, cookies.Flash.RESCHEDULED)
+        return response
+
+    return _submit(request, aggregate, save)
+
+
+def _move_date(request: HttpRequest, series: EventAggregate, day: date) -> HttpResponse:
+    """Move one date, and show the meeting that it becomes. Submitting the form twice books one meeting."""
+    key, credentials = request.POST.get("key", ""), get_credentials(request)
+    if not is_key(key):
+        raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
+    meeting_id = derive_event_id(key)
+    response = HttpResponseRedirect(event_path(meeting_id))
+    cookies.set_key(request, response, meeting_id, key)
+    cookies.set_flash(request, response, meeting_id, cookies.Flash.DATE_MOVED)
+    if resume_move(series.event.id, day, key, credentials):
+        return response
+
+    def save(preview: BookingPreview) -> HttpResponse:
+        [slot] = preview.event.meetings
+        move_date(series.event.id, day, slot, key, credentials, preview.dispensable_names)
+        return response
+
+    return _submit(request, extract_date(series, day), save)
+
+
+def _get_moved_date(request: HttpRequest) -> date | None:
+    return parse_series_date(request.GET["date"]) if "date" in request.GET else None
+
+
+def _submit(
+    request: HttpRequest, aggregate: EventAggregate, save: Callable[[BookingPreview], HttpResponse]
+) -> HttpResponse:
+    """Call `save`, or show the form again: with its errors, or with warnings that the organizer has not seen."""
     event = aggregate.event
     form = RescheduleForm(event, {name: request.POST.get(name, "") for name in RescheduleForm.base_fields})
     preview = _preview(request, aggregate, form)
@@ -64,10 +124,7 @@ def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> H
         return _render(request, aggregate, form, status=form.status)
     if preview.needs_confirmation and _fingerprint(preview) not in request.POST.getlist("sure"):
         return _render(request, aggregate, form, preview, status=_report_conflicts(form, preview))
-    slot, series, without = preview.event.slot, preview.event.series, preview.dispensable_names
-    if form.save(lambda: reschedule_booking(event.id, slot, series, get_credentials(request), without)):
-        return HttpResponseRedirect(event_path(event.id))
-    return _render(request, aggregate, form, status=form.status)
+    return form.save(lambda: save(preview)) or _render(request, aggregate, form, status=form.status)
 
 
 def _preview(request: HttpRequest, aggregate: EventAggregate, form: RescheduleForm) -> BookingPreview | None:
@@ -102,7 +159,8 @@ def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> Que
     current = event.next_meeting(now)
     if not (current and required):
         return None
-    start, end = compute_search_dates(event, now)
+    day = _get_moved_date(request)
+    start, end = compute_search_dates(event, now, single_period=WEEKLY if day else FORTNIGHTLY)
     params = QueryDict(mutable=True)
     params.setlist("attendees", pack_emails(required))
     params.setlist("optional_attendees", pack_emails(optional))
@@ -113,9 +171,11 @@ def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> Que
         "start": start,
         "end": end,
         "timezone": event.timezone,
+        "title": event.title,
         "reschedule": event.id,
         "current_start": current[0],
         "current_end": current[1],
+        "current_date": day,
     }
     params.update({name: str(value) for name, value in values.items() if value})
     return params
@@ -130,11 +190,17 @@ def _render(
 ) -> HttpResponse:
     event, now = aggregate.event, timezone.now()
     tz = timezones.get_timezone(form.cleaned_data["timezone"] if preview else event.timezone)
-    context = {
+    summary = build_summary(aggregate, tz.key)
+    day = _get_moved_date(request)
+    path = f"{event_path(event.id)}/reschedule"
+    context: dict[str, Any] = {
         "event": event,
         "form": form,
-        "timezone_name": tz.key,
-        "current_time": format_schedule(event, tz, now),
+        "summary": replace(
+            summary, time=gettext("Currently: %(time)s") % {"time": summary.time}, place="", organizer=""
+        ),
+        "form_url": f"{path}?date={day}" if day else path,
+        "key": generate_key() if day else "",  # of the meeting that the date becomes
     }
     if preview and preview.dispensable_names:
         context.update(

@@ -28,7 +28,7 @@ from user_service.contrib.events.services.validation import check_within_hours
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
-from user_service.contrib.pages.paths import event_path
+from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
 from user_service.contrib.pages.views.reschedule import submit_reschedule_form
@@ -115,7 +115,7 @@ class ScheduleView(ConfirmView):
                 restore_date(event.id, day, credentials, despite_conflicts=self.is_confirmed(_RESTORE_ANYWAY))
         except NotFree as exc:
             return self.render_confirmation(_build_restore_confirmation(event, day, exc.extra["people"]))
-        return HttpResponseRedirect(f"{event_path(event.id)}#dates")  # browsers expand the <details> around the anchor
+        return HttpResponseRedirect(series_date_path(event.id, day))
 
     def _get_series_confirmation(
         self, old: EventAggregate, new: EventAggregate, needed_names: Sequence[str]
@@ -160,7 +160,12 @@ class ScheduleView(ConfirmView):
         dropped = compute_dropped_meetings(event, new_event)
         text = " ".join([text, *format_dropped_meetings(event, dropped)])
         return Confirmation(
-            action=action, title=title, text=text, confirm_label=confirm_label, cancel_label=gettext("Keep it")
+            action=action,
+            title=title,
+            text=text,
+            confirm_label=confirm_label,
+            cancel_label=gettext("Keep it"),
+            is_destructive=not new_event.slot,
         )
 
     def _format_schedule(self, event: Event) -> str:

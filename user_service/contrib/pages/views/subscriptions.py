@@ -103,6 +103,9 @@ class SubscriptionView(ConfirmView):
             subscriptions.request_subscription(event, subscription)
         else:  # an unidentified visitor of a booking, who may be an attendee without the link to decline
             subscriptions.resend_unsubscribe_link(aggregate, email)
+            # The message is the same for every address, so that it does not reveal who is invited.
+            text = gettext("If %(email)s is invited, we have sent it the link again. Nobody else gets an email.")
+            return self._render_message(gettext("Invited? Check your inbox"), text % {"email": email})
 
         text = gettext("Open the link in our email to %(email)s. Check your spam folder, too: we only ask once a day.")
         return self._render_message(gettext("Check your inbox"), text % {"email": email})

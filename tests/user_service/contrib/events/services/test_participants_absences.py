@@ -9,6 +9,7 @@ from django.test import Client
 from icalendar import Calendar
 
 from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
+from tests.support.page_bookings import read_dates
 from tests.support.pages import read_form
 from user_service.contrib.events.models import Participant
 
@@ -41,7 +42,7 @@ def visit(choir):
 def press(browser, path, text):
     """Press the button that declines a date, or accepts it again."""
     page = browser.get(path)
-    button = re.search(rf'name="(come|miss)" [^>]*value="([^"]+)">{text}</button>', page.content.decode())
+    button = re.search(rf'name="(come|miss)" value="([^"]+)" aria-label="\w+: {text}"', page.content.decode())
     assert button, text
     form = {"person": re.search('name="person" value="([^"]+)"', page.content.decode())[1], button[1]: button[2]}
     assert browser.post(f"{path}/absences", read_form(page) | form).status_code == 302
@@ -61,7 +62,7 @@ def test_declining_a_date_frees_the_user_and_is_shown_to_the_organizer(choir, vi
     press(ann, path, SECOND)
 
     assert busy_starts(api_request) == [MEETINGS[0], *MEETINGS[2:]]
-    assert f"Without Ann: {SECOND}" in organizer.get(path).content.decode()
+    assert re.fullmatch(f"{SECOND} .* Without Ann", read_dates(organizer.get(path))[1])
     assert starts(ann.get(f"{path}/calendar")) == [MEETINGS[0], *MEETINGS[2:]]
     assert starts(organizer.get(f"{path}/calendar")) == MEETINGS
 
@@ -78,9 +79,8 @@ def test_guests_can_decline_a_date_and_only_the_organizer_sees_who_did(choir, vi
     press(ann, path, SECOND)
     press(ben, path, THIRD)
 
-    shown = organizer.get(path).content.decode()
-    assert f"Without Ann and Ben: {SECOND}" in shown
-    assert f"Without Ben: {THIRD}" in shown
+    shown = [row.partition("Cancel this date")[2].strip() for row in read_dates(organizer.get(path))]
+    assert list(filter(None, shown)) == ["Without Ann and Ben", "Without Ben"]
     assert "Without Ann" not in ann.get(path).content.decode()
 
 

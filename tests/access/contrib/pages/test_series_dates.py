@@ -1,0 +1,173 @@
+"""The list of a series' dates, moving one of them, and what the pages confirm."""
+
+import re
+from typing import Any
+from urllib.parse import parse_qs, urlencode, urlsplit
+
+import pytest
+from django.test import Client
+
+from common.api import authentication
+from tests.support.access import ANN, BOB, APIRequest
+from tests.support.page_bookings import read_dates, submit
+from tests.support.pages import read_form, read_markup
+
+# Ann and Bob are free on Mondays from 9 to 12 in UTC.
+SERIES = {
+    "attendees": BOB,
+    "timezone": "UTC",
+    "start": "2030-01-07T09:00:00Z",
+    "end": "2030-01-07T10:00:00Z",
+    "repeat": "weekly",
+    "until": "2030-01-21",
+}
+BOOK_URL = f"/event/book?{urlencode(SERIES)}"
+SECOND = "2030-01-14"
+
+
+def browse(token: str | None = None) -> Client:
+    browser = Client(headers={"Sec-Fetch-Site": "same-origin", "Accept-Language": "en-GB"})
+    browser.cookies["w2meet_zone"] = "UTC"
+    if token:
+        browser.cookies[authentication.SESSION_COOKIE] = token
+    return browser
+
+
+def read_text(page: Any) -> str:
+    return " ".join(re.sub("<.*?>", " ", read_markup(page)).split())
+
+
+def list_meetings(token: str) -> list[str]:
+    return re.findall(r"<bdi>(.*?)</bdi> <span class=.when.>([^<·]*\d)", browse(token).get("/start").text)
+
+
+def build_move_form(browser: Client, series: str, begin: str) -> tuple[str, dict[str, Any]]:
+    url = f"{series}/reschedule?date={SECOND}"
+    return url, read_form(browser.get(f"{url}&manual")) | {"begin": begin}
+
+
+@pytest.fixture
+def series(ann: str, bob: str) -> str:
+    """The path of Ann's series with Bob, on three Mondays at 9."""
+    return str(submit(browse(ann), BOOK_URL, title="Sync", place="Room 5")["Location"])
+
+
+def test_each_visitor_has_their_own_view_of_the_dates(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
+    browse(bob).post(f"{series}/absences", {"person": "Bob", "miss": "2030-01-07"})
+    browse(ann).post(f"{series}/slot", {"skip": SECOND})
+    assert api_request("PUT", f"/users/{BOB}/overrides/2030-01-21", bob, {"intervals": []}).status_code < 300
+
+    assert read_dates(browse(ann).get(series)) == [
+        "Mon 7 Jan 09:00 Move Cancel this date Without Bob",
+        "Mon 14 Jan No meeting Restore",
+        "Mon 21 Jan 09:00 Move Cancel this date Conflict: Bob",
+    ]
+    assert read_dates(browse(bob).get(series)) == [
+        "Mon 7 Jan Declined Undo",
+        "Mon 14 Jan No meeting",
+        "Mon 21 Jan 09:00 Decline You have a conflict",
+    ]
+    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan No meeting", "Mon 21 Jan 09:00"]
+
+    api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
+    assert read_dates(browse(ann).get(series))[2] == "Mon 21 Jan 09:00 Move Cancel this date"
+
+
+def test_conflict_in_a_single_meeting_is_named(ann: str, bob: str, api_request: APIRequest) -> None:
+    single = {name: value for name, value in SERIES.items() if name not in ("repeat", "until")}
+    path = submit(browse(ann), f"/event/book?{urlencode(single)}")["Location"]
+    api_request("PUT", f"/users/{BOB}/overrides/2030-01-07", bob, {"intervals": []})
+
+    assert "Not free on Mon 7 Jan: Bob." in browse(ann).get(path).text
+    assert "Not free" not in read_text(browse().get(path))
+
+
+def test_organizer_chooses_the_last_date(ann: str, bob: str) -> None:
+    browser = browse(ann)
+    rejected = submit(browser, BOOK_URL, title="Sync", until="2029-01-01")
+    assert (rejected.status_code, read_form(rejected)["title"]) == (400, ["Sync"])
+
+    page = browser.get(submit(browser, BOOK_URL, until="2030-02-11")["Location"])
+
+    assert "Booked." in read_text(page)
+    assert read_dates(page)[-1].startswith("Mon 11 Feb")
+    assert "<details>\n    <summary>Later dates" in page.text
+    changed = browser.post(f"{page.wsgi_request.path}/slot", {"skip": "2030-02-11"}, follow=True)
+    assert "<details open>\n    <summary>Later dates" in changed.text
+
+
+def test_move_searches_the_week_of_that_date(series: str, ann: str, bob: str, settings: Any) -> None:
+    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example.org"}
+    browse(bob).post(f"{series}/absences", {"person": "Bob", "miss": SECOND})
+
+    query = parse_qs(urlsplit(browse(ann).get(f"{series}/reschedule?date={SECOND}")["Location"]).query)
+
+    assert (query["attendees"], query["optional_attendees"], query["title"]) == ([ANN], [BOB], ["Sync"])
+    assert (query["start"], query["end"], query["current_date"]) == ([SECOND], ["2030-01-21"], [SECOND])
+    assert "repeat" not in query
+
+
+@pytest.mark.parametrize("time", ["09:30", "11:00"], ids=["overlapping", "apart"])
+def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann: str, bob: str, time: str) -> None:
+    browser = browse(ann)
+    url, form = build_move_form(browser, series, f"{SECOND}T{time}")
+
+    [path] = {browser.post(url, form)["Location"] for _ in range(2)}
+
+    assert all(text in read_text(browser.get(path)) for text in ("Room 5", "Organized by Ann", "Bob Invited"))
+    assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
+    assert read_dates(browse(bob).get(series))[1] == "Mon 14 Jan No meeting"
+    assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
+
+
+@pytest.mark.parametrize("begin", ["2030-01-14T13:00", "2030-01-21T09:30"], ids=["not free", "another date"])
+def test_rejected_move_keeps_the_date(series: str, ann: str, bob: str, begin: str) -> None:
+    browser = browse(ann)
+
+    assert browser.post(*build_move_form(browser, series, begin)).status_code == 409
+
+    assert read_dates(browse(bob).get(series))[1] == "Mon 14 Jan 09:00 Decline"
+    assert len(list_meetings(bob)) == 1
+
+
+def test_date_can_move_without_a_busy_attendee(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
+    api_request("PUT", f"/users/{BOB}/overrides/{SECOND}", bob, {"intervals": []})
+    browser = browse(ann)
+    url, form = build_move_form(browser, series, f"{SECOND}T11:00")
+    sure = re.search(r'name="sure" value="(\w+)">Move without Bob', browser.post(url, form).text)[1]
+
+    page = browser.post(url, form | {"sure": sure}, follow=True)
+
+    assert "Moved." in read_text(page)
+    assert "Bob Declined" in read_text(page)
+    assert len(list_meetings(bob)) == 1
+
+
+def test_default_title_of_a_moved_date_omits_who_has_left(ann: str, bob: str) -> None:
+    browser = browse(ann)
+    series = submit(browser, BOOK_URL)["Location"]
+    browse(bob).post(f"{series}/people", {"remove": "Bob", "sure": "remove"})
+
+    page = browser.post(*build_move_form(browser, series, f"{SECOND}T11:00"), follow=True)
+
+    assert "<h1><bdi>Ann</bdi></h1>" in page.text
+    assert "Bob" not in page.text
+
+
+def test_only_the_organizer_moves_a_date(series: str, ann: str, bob: str) -> None:
+    url, form = build_move_form(browse(ann), series, f"{SECOND}T11:00")
+
+    assert [browse(token).post(url, form).status_code for token in (bob, None)] == [403, 403]
+    dates = ["2030-01-15", "soon"]
+    assert [browse(ann).get(f"{series}/reschedule?date={day}").status_code for day in dates] == [409, 400]
+
+
+@pytest.mark.parametrize(("title", "shown"), [("Sync", "Sync Mon 7 Jan"), ("", "canceled Mon 7 Jan")])
+def test_canceled_page_names_the_meeting_but_no_attendee(ann: str, bob: str, title: str, shown: str) -> None:
+    browser = browse(ann)
+    path = submit(browser, BOOK_URL, title=title)["Location"]
+
+    page = browser.post(f"{path}/change", {"delete": "1", "sure": "delete"}, follow=True)
+
+    assert f"{shown}, 09:00 to 10:00 UTC time" in read_text(page)
+    assert "Bob" not in page.text

@@ -1,0 +1,112 @@
+"""Move one date of a booked series: book it as a meeting of its own, and only then skip it in the series."""
+
+from collections.abc import Collection
+from dataclasses import replace
+from datetime import date
+
+from django.utils import timezone
+from django.utils.translation import gettext
+
+from common.api.exceptions import Conflict
+from common.audit import add_request_object
+from common.domain.intervals import clip
+from user_service.contrib.events import store
+from user_service.contrib.events.audit import identify_event
+from user_service.contrib.events.identifiers import derive_event_id, hash_key
+from user_service.contrib.events.models import EventAggregate, Participant, Slot, changes
+from user_service.contrib.events.models.changes import IfBusy
+from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
+from user_service.contrib.events.services.booking import check_can_book, with_booking_time
+from user_service.contrib.events.services.changes import change_meeting, check_outcome, preview_change
+from user_service.contrib.events.services.schedule import build_rescheduled, skip_date
+from user_service.contrib.events.services.users import is_generated_title, replace_name_in_title
+
+
+def extract_date(series: EventAggregate, day: date) -> EventAggregate:
+    """Return one date of a series as a single meeting with the same id, so that the rules of rescheduling apply to it.
+
+    Those who have declined the date have declined that meeting. Those who have left the series are not part of it.
+
+    Raises:
+        Conflict: The series has no upcoming meeting on this date, or no other date.
+    """
+    event, now = series.event, timezone.now()
+    slot = event.occurrences.get(day)
+    if event.series is None or slot is None or slot not in event.upcoming_meetings(now):
+        raise Conflict(gettext("There is no upcoming meeting on this date. It may have been moved or canceled."))
+    if event.meetings == [slot]:
+        raise Conflict(gettext("This is the only date of the series. Reschedule the meeting instead."))
+    single_event = replace(with_booking_time(event, slot, None), withdrawn_names=(), declined_participants=())
+    meeting = series.with_event(single_event).map_participants(lambda participant: replace(participant, absences=()))
+    for name, participant in series.participants.items():
+        if day in participant.absences:
+            meeting = changes.decline(meeting, meeting.participants[name], now)
+    return meeting
+
+
+def move_date(
+    event_id: str, day: date, slot: Slot, key: str, credentials: Credentials, without: Collection[str] = ()
+) -> None:
+    """Book one date of a series at `slot`, as a new meeting with the organizer's `key`. Then skip that date.
+
+    The meeting is declined for the attendees in `without`. Raises the errors of `extract_date` and of
+    `schedule.reschedule_booking`, and Conflict if the series has another meeting at that time.
+    """
+    series = store.get(event_id)
+    old = extract_date(series, day)
+    new = build_rescheduled(old, slot, None, credentials, without)
+    check_can_create(credentials.caller)
+    check_can_book(credentials.caller, new)
+    credentials.check_rate_limit(RateLimit.EMAIL)
+    # The checks below ignore the reservations of the whole series.
+    if clip([other for other in series.event.meetings if other != old.event.slot], *slot):
+        raise Conflict(gettext("The series already has a meeting at this time. Choose another one."))
+    outcome = preview_change(old, new, IfBusy.DECLINE)
+    check_outcome(outcome)
+
+    booking = _copy_with_key(_with_own_title(outcome.aggregate, series), key)
+    add_request_object(identify_event(booking.event))
+    change_meeting(
+        booking.event.id,
+        lambda stored: stored if stored.is_saved else booking,
+        IfBusy.REJECT,
+        default=EventAggregate(booking.event),
+        ignored_booking=series,
+    )
+    skip_date(event_id, day, credentials)
+
+
+def resume_move(event_id: str, day: date, key: str, credentials: Credentials) -> bool:
+    """Return whether `move_date` has already booked the meeting with this key, and if so, complete the move."""
+    if store.get_or_none(derive_event_id(key)) is None:
+        return False
+    skip_date(event_id, day, credentials)
+    return True
+
+
+def _with_own_title(meeting: EventAggregate, series: EventAggregate) -> EventAggregate:
+    """Take those who have left the series out of a default title, because deleting them would not find the meeting."""
+    title, left_names = series.event.title, [participant.name for participant in series.declined_participants.values()]
+    if is_generated_title(title, [*left_names, *(participant.name for participant in series.participants.values())]):
+        for name in left_names:
+            title = replace_name_in_title(title, name, None)
+    return meeting.with_event(replace(meeting.event, title=title or gettext("Meeting")))
+
+
+def _copy_with_key(meeting: EventAggregate, key: str) -> EventAggregate:
+    """Return an unsaved copy with its own id, and without the history of the original."""
+    event = meeting.event
+
+    def rekey(participant: Participant) -> Participant:
+        is_organizer = participant.key_digest == event.key_digest
+        return replace(participant, key_digest=hash_key(key)) if is_organizer else participant
+
+    copy = replace(
+        event,
+        id=derive_event_id(key),
+        created_at=timezone.now(),
+        key_digest=hash_key(key),
+        past_schedules=(),
+        deleted_attendee_count=0,
+    )
+    return EventAggregate(copy, meeting.participants).map_participants(rekey)
