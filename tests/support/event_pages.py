@@ -51,8 +51,8 @@ def press(browser: Client, action: str, page: Any, text: str) -> None:
 
 
 def click(browser: Client, action: str, page: Any, text: str) -> Any:
-    """Press the button with this text, and return the response."""
-    button = re.search(rf'<button[^>]* name="([^"]+)" value="([^"]+)"[^>]*>{text}</button>', page.content.decode())
+    """Press the button with this text, or that in the row of this date, and return the response."""
+    button = re.search(rf'<button[^>]* name="([^"]+)" value="([^"]+)"[^>]*(>{text}</button>|: {text}">)', page.text)
     assert button, text
     return browser.post(action, read_form(page) | {button[1]: button[2]})
 
