@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 from contextlib import suppress
-from functools import partial
+from functools import lru_cache, partial
 from itertools import chain
 from typing import Any
 
@@ -91,7 +91,6 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
     cells = cells + [""] * (len(layout.columns) - len(cells))
     data: dict[str, Any] = {kind: cells[column.index] for kind, column in layout.fields.items() if cells[column.index]}
     availability = data.pop("availability", "")
-    validate_decoded("".join(data.values()))
 
     def is_labeled_private(column: Column) -> bool:
         """In an address book, "E-mail 1 - Label" precedes "E-mail 1 - Value"."""
@@ -99,14 +98,12 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
         return label.header.kind == "email" and not label.holds_emails and is_secondary(cells[label.index])
 
     if emails := extract_emails(cells[column.index] for column in sorted(layout.person.emails, key=is_labeled_private)):
-        validate_decoded(emails[0])
         data["email"] = emails[0]
     if name := layout.person.name.build(cells):
         data["name"] = normalize_name(name)
-    if len(words := data.get("timezone", "").split()) > 1:  # a Windows time zone name
-        with suppress(ValueError):
-            data["timezone"] = resolve_timezone(" ".join(words))
-    validate_new_timezone(data)  # rejects legacy names such as EST, which the serializer accepts for JSON exports
+    validate_decoded(data.values())
+    if "timezone" in data:
+        data["timezone"] = _parse_timezone(data["timezone"])
 
     warnings: list[str] = []
     if intervals := data.pop("intervals", "" if skips_availability else availability):
@@ -115,3 +112,14 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
         except ValueError as exc:
             raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
     return ParsedRow(data, emails[1:], warnings)
+
+
+@lru_cache(maxsize=1024)  # a file has few time zones, in every row
+def _parse_timezone(text: str) -> str:
+    if len(words := text.split()) > 1:  # a Windows time zone name
+        with suppress(ValueError):
+            return resolve_timezone(" ".join(words))
+    validate_new_timezone(
+        {"timezone": text}
+    )  # rejects names such as EST, which the serializer accepts for JSON exports
+    return text

@@ -1,6 +1,7 @@
 """Select the columns of a CSV table to import: those that the user has chosen, or else those that are detected."""
 
 import shlex
+from contextlib import suppress
 from typing import NamedTuple
 
 from rest_framework.exceptions import ValidationError
@@ -89,8 +90,10 @@ def _select_fields(columns: list[Column], person: Person, names: list[Name]) -> 
         fields.pop("availability", None)
     for column in columns:
         field = column.header.text.lower()
-        if field in _EXPORT_FIELDS and column.values and _is_valid(field, column.values[0]):
-            fields[field] = column
+        if field in _EXPORT_FIELDS and column.values:
+            with suppress(ValidationError):
+                UserImportSerializer().fields[field].run_validation(column.values[0])
+                fields[field] = column
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
     if _find_by_header(columns, "Join hour"):
         fields.pop("timezone", None)
@@ -103,14 +106,6 @@ def _looks_like_intervals(value: str) -> bool:
         return bool(parse_ranges(value))
     except ValueError as exc:
         return isinstance(exc, AmbiguousRangeError)
-
-
-def _is_valid(field: str, value: str) -> bool:
-    try:
-        UserImportSerializer().fields[field].run_validation(value)
-    except ValidationError:
-        return False
-    return True
 
 
 def _format_candidates(columns: list[Column], emails: list[Column], names: list[Name]) -> str:

@@ -14,7 +14,9 @@ from typing import NamedTuple
 from user_service.contrib.bulk.exceptions import ColumnError
 from user_service.contrib.bulk.readers.columns import MOST, Column, Name
 from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, is_secondary, normalize_header
-from user_service.contrib.bulk.readers.values import is_opaque_address, is_usual
+from user_service.contrib.bulk.readers.values import is_usual
+
+_OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  # s1234567@, ab123@
 
 
 class Person(NamedTuple):
@@ -101,7 +103,7 @@ def _find_owner_by_headers(email: Column, emails: list[Column], names: list[Name
             return namesakes[0]
 
     # Student numbers and the like can neither support nor contradict a name, but each belongs to one person.
-    is_opaque = email.distinct_count == len(email.values) and is_usual(map(is_opaque_address, email.values))
+    is_opaque = email.distinct_count == len(email.values) and is_usual(map(_OPAQUE_ADDRESS.match, email.values))
     if header.role == Role.PLAIN:
         taken = [other.header.qualifiers for other in emails]
         free = [name for name in labeled if name.qualifiers not in taken or name.role == Role.SUBJECT]

@@ -75,7 +75,6 @@ def _assign_headers(header: CSVRow, rows: Iterator[CSVRow]) -> Iterator[tuple[CS
 
 
 def _read_first_header(lines: Iterator[str], first_line_number: int) -> tuple[CSVRow, Iterator[CSVRow]]:
-    """Return the first header of a file and all rows below it. Raise FileFormatError if there is no header."""
     head = list(islice(lines, _HEADER_SEARCH_ROWS + _SAMPLE_ROWS))
     delimiters = _DELIMITERS
     if match := _DELIMITER_LINE.fullmatch(head[0]):

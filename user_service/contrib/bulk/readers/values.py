@@ -12,7 +12,6 @@ _MAILBOX = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # A
 _ENTRA_GUEST = re.compile(r"(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
 _ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
 _IDENTIFIER = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}", re.IGNORECASE)
-_OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  # s1234567@, ab123@
 _UMLAUT = re.compile("(?<=[aou])e")  # addresses spell ü as u or as ue
 
 
@@ -24,26 +23,22 @@ def extract_emails(values: Iterable[str]) -> list[str]:
     parts = (part.strip() for value in values for part in _EMAIL_SEPARATOR.split(INVISIBLE_CHARACTERS.sub("", value)))
     candidates = [part for part in parts if part]
     mailboxes = map(_MAILBOX.fullmatch, [part for part in candidates if "@" in part] or candidates[:1])
-    return [_ENTRA_GUEST.sub(r"\1@\2", mailbox[1].strip()) for mailbox in mailboxes if mailbox]
+    emails = [mailbox[1].strip() for mailbox in mailboxes if mailbox]
+    return [_ENTRA_GUEST.sub(r"\1@\2", email) if "#" in email else email for email in emails]
 
 
 def is_email_list(value: str) -> bool:
     """Return whether a value consists of one or more email addresses and nothing else."""
-    if "@" not in value:
-        return False
-    parts = [part for part in _EMAIL_SEPARATOR.split(value) if part.strip()]
-    return all(any(map(_ADDRESS.fullmatch, extract_emails([part]))) for part in parts)
+    parts = filter(None, map(str.strip, _EMAIL_SEPARATOR.split(value)))
+    return "@" in value and all(
+        _ADDRESS.fullmatch(part) or any(map(_ADDRESS.fullmatch, extract_emails([part]))) for part in parts
+    )
 
 
-def is_usual(matches: Iterable[bool]) -> bool:
+def is_usual(matches: Iterable[object]) -> bool:
     """Return whether more than half of the values are true."""
-    results = list(matches)
+    results = list(map(bool, matches))
     return sum(results) > len(results) / 2
-
-
-def is_opaque_address(value: str) -> bool:
-    """Return whether an address is a number with a few letters, and so says nothing about its owner's name."""
-    return bool(_OPAQUE_ADDRESS.match(value))
 
 
 def resembles(name: str, address: str) -> bool:
@@ -72,15 +67,10 @@ def is_identifier(value: str) -> bool:
 
 
 def normalize_name(name: str) -> str:
-    """Collapse whitespace and compose accents, which macOS exports as separate characters.
-
-    Raises:
-        UnicodeEncodeError: The name contains bytes that could not be decoded.
-    """
-    validate_decoded(name)
+    """Collapse whitespace and compose accents, which macOS exports as separate characters."""
     return unicodedata.normalize("NFC", " ".join(name.split()))
 
 
-def validate_decoded(text: str) -> None:
-    """Raise UnicodeEncodeError if `text` contains the lone surrogates that stand for undecodable bytes."""
-    text.encode()
+def validate_decoded(values: Iterable[str]) -> None:
+    """Raise UnicodeEncodeError if a value contains the lone surrogates that stand for undecodable bytes."""
+    "".join(values).encode()

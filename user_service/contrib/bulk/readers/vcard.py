@@ -11,7 +11,7 @@ from typing import NamedTuple
 from common.domain import timezones
 from user_service.contrib.bulk.models import ImportFile
 from user_service.contrib.bulk.readers.rows import ParsedRow, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.values import extract_emails, normalize_name
+from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.components import unfold
 
@@ -94,6 +94,7 @@ def _parse_card(properties: list[Property]) -> ParsedRow:
     if timezone not in timezones.get_timezone_names():  # many cards have a UTC offset instead
         timezone = ""
     data = {"name": _parse_name(first_values), "email": email, "timezone": timezone}
+    validate_decoded(data.values())
     return ParsedRow({field: value for field, value in data.items() if value}, other_emails)
 
 
