@@ -71,6 +71,19 @@ def test_move_invites_someone_again_unless_they_have_unsubscribed(office, has_un
     assert office.read_busy("Ben") == ([] if has_unsubscribed else [ONCE.slot(0, AFTERNOON)])
 
 
+@pytest.mark.parametrize("decline", [{"remove": "Ben"}, {"person": "Ben", "miss": WEEKLY.date(0)}])
+def test_someone_who_declined_everything_does_not_block_a_move(office, decline):
+    series = replace(WEEKLY, last=0)
+    path = book(office, series)
+    office.use_link("Ben", path, **decline)
+    office.receive()
+    office.block("Ben", series.slot(0, AFTERNOON))
+
+    assert office.reschedule(path, at(series, AFTERNOON)).status_code == 302
+
+    assert (get_recipients(office), office.read_busy("Ben")) == (["Ann"], [])
+
+
 @pytest.mark.parametrize("action", ["undo", "invite"])
 def test_returning_after_unsubscribing_brings_no_emails_back(office, action):
     path = book(office, ONCE)

@@ -90,6 +90,11 @@ class ChangeMachine(RuleBasedStateMachine):
         for period in busy_periods:
             self.busy[name] |= minutes(self.model.slot(period, at))
 
+    @rule(name=attendees, at=times)
+    def move_to_a_busy_time(self, name, at):
+        self.become_busy(name, self.model.periods, at)
+        self.move(at, IfBusy.DECLINE)
+
     @precondition(lambda self: len(self.model.upcoming) > 1)
     @rule()
     def let_one_meeting_pass(self):
