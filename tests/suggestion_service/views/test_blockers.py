@@ -50,3 +50,24 @@ def test_reason_is_about_the_whole_meeting(users: Service, store_user: StoreUser
 
     assert suggest(ann, bob, duration=15, **DAY)["because"] == {bob: "date"}
     assert suggest(ann, bob, duration=60, **DAY)["because"] == {bob: "week"}
+
+
+def test_attendee_without_free_time_does_not_hide_the_other_blockers(
+    trio: list[str], store_user: StoreUser, suggest: SendQuery
+) -> None:
+    ann, bob, cyd = trio
+    dee = store_user("dee", "tuesday 09-12")
+
+    result = suggest(*trio, dee, duration=45, **DAY)
+
+    assert (result["empty_reason"], result["blockers"]) == ("no_availability", [cyd, dee])
+    assert suggest(ann, bob, dee, duration=45, **DAY)["blockers"] == [dee]
+
+
+def test_reason_of_an_attendee_without_free_time_is_about_the_whole_window(
+    users: Service, store_user: StoreUser, suggest: SendQuery
+) -> None:
+    ann, bob = store_user("ann", "monday 09-10"), store_user("bob", "monday 14-15")
+    put_resource(users, bob, f"overrides/{MONDAY}", {"intervals": []})
+
+    assert suggest(ann, bob, **DAY)["because"] == {bob: "date"}
