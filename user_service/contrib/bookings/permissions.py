@@ -49,17 +49,23 @@ def check_booking(caller: Caller, booking: EventAggregate) -> None:
         require_any_scope(caller, _AVAILABILITY_SCOPES)
     if not may_access_booking(caller, booking):
         raise PermissionDenied(
-            "This booking has an attendee who does not share their availability with you. "
+            "This booking names a user who does not share their availability with you. "
             "Use a token with the scope users:write."
         )
 
 
 def may_access_booking(caller: Caller, booking: EventAggregate) -> bool:
-    """Return whether no attendee of an API booking is hidden from the caller. This checks no scope."""
+    """Return whether an API booking reveals no user who is hidden from the caller. This checks no scope.
+
+    An address in `invite` or `reply_to` is only what a client has sent, unless `change_email` has replaced it.
+    """
     if caller.has_scope(Scope.WRITE_USERS):
         return True
-    attendees, _ = get_availabilities([participant.email for participant in booking.user_participants])
-    return all(is_visible(caller, attendee) for attendee in attendees)
+    event = booking.event
+    new_emails = {former.current_email for former in event.former_emails} & {*event.subscribers, event.reply_to}
+    attendee_emails = {participant.email for participant in booking.user_participants}
+    named_users, _ = get_availabilities(list(attendee_emails | new_emails))
+    return all(is_visible(caller, user) for user in named_users)
 
 
 def get_meetings_owner(caller: Caller, email: str) -> User:

@@ -3,15 +3,17 @@
 import logging
 from collections.abc import Callable
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 
 from tests.support.access import ANN, BOB, QUERY_PATHS, RELAYING_SERVICES, APIRequest, CreateToken, http_get
+from tests.support.commands import call
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
 
 BOT, NOBODY = "bot@example.org", "nobody@example.org"
-HIDDEN_ATTENDEE = "This booking has an attendee who does not share"
+HIDDEN_ATTENDEE = "This booking names a user who does not share"
 
 
 def build_booking(*attendees: str, hour: int = 9, **fields: Any) -> dict[str, Any]:
@@ -148,6 +150,33 @@ def test_query_ignores_only_a_booking_that_the_token_may_read(
     assert query(booking="public").json()["empty_reason"] is None
     assert_problem(query(booking="private"), 403, HIDDEN_ATTENDEE)
     assert_problem(query(booking="other"), 404, code="unknown-booking")
+
+
+@pytest.mark.parametrize("fields", [{"invite": [BOB]}, {"reply_to": BOB}])
+@pytest.mark.parametrize(("rule", "status"), [("everyone", 200), ("nobody", 403)])
+def test_booking_does_not_reveal_the_new_email_of_a_hidden_user(
+    fields: dict[str, Any],
+    rule: str,
+    status: int,
+    *,
+    bot: str,
+    root: str,
+    share: Any,
+    api_request: APIRequest,
+    settings: Any,
+) -> None:
+    settings.MAIL_URL = urlsplit("smtp://127.0.0.1:1")  # no worker runs, so nothing is sent
+    robert = "robert@example.org"
+    share(rule)
+    assert api_request("PUT", "/bookings/talk", bot, build_booking(ANN, **fields)).status_code == 201
+    assert api_request("GET", "/bookings/talk", bot).status_code == 200  # like any address of a guest
+
+    assert call("change_email", BOB, robert).code == 0
+
+    assert api_request("GET", "/bookings/talk", bot).status_code == status
+    assert (robert in api_request("GET", f"/bookings?attendees={ANN}", bot).text) == (status == 200)
+    assert api_request("PUT", "/bookings/talk", root, build_booking(ANN)).status_code == 200
+    assert api_request("GET", "/bookings/talk", bot).status_code == 200
 
 
 def test_scope_does_not_reach_polls(bot: str, bob: str, api_request: APIRequest) -> None:
