@@ -65,7 +65,8 @@ def sync_calendar(claim: store.Claim) -> None:
 def resume_abandoned_calendars(users: Iterable[User]) -> None:
     """Reschedule calendars that releases up to 1.2 stopped syncing after a single bad response."""
     for email in [user.email for user in users if user.sync_status.get("is_stale")]:
-        with suppress(exceptions.UnknownUser, UnknownCalendar):  # deleted in the meantime
+        # An error would restart the whole repair, and the lock of an interrupted change_email can last for days.
+        with suppress(exceptions.UnknownUser, UnknownCalendar, exceptions.UserLocked):
             _, calendars = store.get_user_calendars(email)
             for name, calendar in calendars.items():
                 is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
@@ -90,6 +91,8 @@ def repair_sync_statuses(users: Iterable[User]) -> None:
         and not user.sync_status.get("until")  # no calendar has been synced, so `as_of` may come from a booking
         and NEXT_SYNC_KEY not in user.sync_status  # later releases always store this key
     ]
-    if emails:
+    if not emails:
+        return
+    with suppress(exceptions.UserLocked):  # the other users are still saved
         # Saving any calendar, even unchanged, computes the status again.
         store.change_calendars(emails, RESERVATIONS_CALENDAR, lambda _, calendars: calendars.get(RESERVATIONS_CALENDAR))

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import Context
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from itertools import count
@@ -27,9 +28,12 @@ from tests.support.pages import read_form
 from tests.support.servers import eventually
 from user_service import signals
 from user_service.access.models import ALL_SCOPES
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.calendars.models import CalendarState
 from user_service.contrib.events.services.reservations import get_reserved_events
 from user_service.contrib.events.store import LEASE_SECONDS, get_stalled_event_ids
 from user_service.contrib.events.tasks import sync_stalled_reservations
+from user_service.contrib.lib import worker
 from user_service.store import locks, users
 
 FIRST_HOUR = datetime(2030, 1, 7, tzinfo=UTC)
@@ -170,6 +174,18 @@ def test_others_keep_working_during_a_change(team: Team, api_request: Any) -> No
 
     assert team.names(team.open_poll) == [BOB_NAME, "Cyd"]
     assert team.get(f"/users/{CYD}/sharing")["people"] == [ROBERT, ROOT]
+
+
+def test_worker_does_not_take_a_locked_user_for_an_outage(team: Team) -> None:
+    """An error from the repair would restart it forever, and keep the worker from its periodic tasks."""
+    calendar_store.change_calendar(
+        BOB, "work", lambda user, calendar: replace(calendar, state=CalendarState.REFUSED, next_sync=None)
+    )
+    interrupt_change()
+
+    worker.repair_due.send(worker.Worker, page=users.get_page("", 10))
+
+    assert team.get(f"/users/{BOB}/calendars/work")["state"] == "refused"
 
 
 def test_interrupted_change_is_audited_reported_by_health_and_resumed(office: Office, caplog: Any) -> None:
