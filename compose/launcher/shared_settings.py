@@ -100,7 +100,7 @@ def _write_privately(path: Path, text: str) -> None:
 
 
 def _read_settings(external_redis_url: str) -> dict[str, str]:
-    """Return the settings of a system, or {} if it is not running."""
+    """Return the settings of a system that is running or was killed, or else {}."""
     # RuntimeError: there is no home directory.
     with suppress(FileNotFoundError, NotADirectoryError, RuntimeError):
         path = _get_path(external_redis_url)
