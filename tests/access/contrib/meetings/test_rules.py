@@ -7,7 +7,9 @@ import pytest
 from tests.access.contrib.meetings.office import local
 from tests.support.meeting_model import FIRST_TIME, TIMEZONE, Meeting, Time
 from tests.support.pages import read_markup
-from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.identifiers import generate_key, hash_key
+from user_service.contrib.events.models import changes
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription
 
@@ -329,3 +331,94 @@ def test_rejected_email_is_retried_with_all_its_parts(office):
     [email] = office.receive(seconds=61)
 
     assert "Ben declined Mon 18 Mar." in email.text
+
+
+def test_moving_without_someone_does_not_hide_their_appointment(office):
+    path, moved = book(office, ONCE), at(ONCE, AFTERNOON)
+    office.push_calendar("Ben", "work", [moved.slot(0)])
+    assert office.reschedule(path, moved, without_blockers=True).status_code == 302
+
+    assert office.use_link("Ben", path, rejoin="Ben").status_code == 409
+    office.organize(f"{path}/invite", email=office.emails["Ben"])
+
+    assert get_attended(office, "Ben") == []
+
+
+def test_moving_a_series_back_does_not_hide_an_appointment_on_a_declined_date(office):
+    office.push_calendar("Ben", "work", [WEEKLY.slot(1)])
+    path = book(office, WEEKLY, "Ben", "Cleo")
+    office.push_calendar("Cleo", "work", slots(WEEKLY, 0, 1, 2, 3))  # the copy of her invitation
+    office.reschedule(path, at(WEEKLY, AFTERNOON))
+
+    office.reschedule(path, WEEKLY)
+
+    assert get_attended(office, "Ben") == slots(WEEKLY, 0, 2, 3)
+    assert get_attended(office, "Cleo") == slots(WEEKLY, 0, 1, 2, 3)
+
+
+def test_organizer_who_declined_in_an_earlier_release_does_not_block_a_move(office):
+    path, moved = book(office, ONCE), at(ONCE, AFTERNOON)
+    event_store.update(
+        path.rpartition("/")[2], lambda old: changes.decline(old, old.get_participant("Ann"), local(office.now))
+    )
+    office.block("Ann", moved.slot(0))
+
+    assert office.reschedule(path, moved).status_code == 302
+
+    assert (get_attended(office, "Ann"), get_attended(office, "Ben")) == ([], [moved.slot(0)])
+
+
+def test_unsubscribing_right_after_declining_stops_the_cancellation(office):
+    path = book(office, ONCE)
+    office.use_link("Ben", path, remove="Ben")
+
+    office.use_link("Ben", path)
+
+    assert get_recipients(office) == ["Ann"]
+
+
+def test_declined_date_of_a_former_series_does_not_remove_an_attendee(office):
+    path = office.create_poll()
+    office.put_slot(path, WEEKLY)
+    office.receive()
+    office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(0))
+    office.use_link("Ben", path, remove="Ben")
+    office.put_slot(path, ONCE)
+    assert office.use_link("Ben", path, rejoin="Ben").status_code == 200
+
+    office.put_slot(path, at(ONCE, SHORTER))
+
+    assert office.read_busy("Ben") == [ONCE.slot(0, SHORTER)]
+
+
+def test_moving_one_date_checks_only_gained_time(office):
+    path = book(office, replace(WEEKLY, buffer=15))
+    office.push_calendar("Ben", "work", [WEEKLY.slot(1, Time(0, -30, 30))])  # fills the buffer
+    start, end = WEEKLY.slot(1, LONGER)
+    fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start, "key": generate_key()}
+
+    assert office.organize(f"{path}/reschedule?date={WEEKLY.date(1)}", **fields).status_code == 302
+
+    assert get_attended(office, "Ben") == sorted([(start, end), *slots(WEEKLY, 0, 2, 3)])
+
+
+def test_only_remaining_date_is_not_restored_without_an_attendee(office):
+    path = book(office, replace(WEEKLY, last=1, skipped=frozenset([1])))
+    office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
+    office.block("Ben", WEEKLY.slot(1))
+
+    response = office.confirm(f"{path}/slot", office.organize(f"{path}/slot", hold=WEEKLY.date(1)))
+
+    assert (response.status_code, "Restore the date anyway" in response.text) == (409, False)
+
+
+def test_shortening_one_date_does_not_make_its_copy_a_conflict(office):
+    path, (start, end) = book(office, WEEKLY), WEEKLY.slot(1, SHORTER)
+    fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start, "key": generate_key()}
+    moved_path = office.organize(f"{path}/reschedule?date={WEEKLY.date(1)}", **fields)["Location"]
+    office.push_calendar("Ben", "work", [(start, end)])
+    query = {"emails": [office.emails["Ben"]], "start": start, "end": end, "booking": moved_path.rpartition("/")[2]}
+
+    busy = office.call("POST", "/users/availability/query", query).json().get("busy", {})
+
+    assert busy.get(office.emails["Ben"], []) == []

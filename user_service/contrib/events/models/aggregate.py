@@ -116,15 +116,24 @@ class EventAggregate:
         }
 
     def with_past_schedule(self, previous: Self, now: int) -> Self:
-        """Return the aggregate with a record of the meetings that `previous` had, and that it no longer has.
+        """Return the aggregate with a record of the meetings that users had in `previous`, and that it no longer has.
 
-        `now` is in minutes since the epoch.
+        Dates that a user had declined are omitted, because their calendar may have another appointment then. `now` is
+        in minutes since the epoch.
         """
-        removed = sorted(set(previous.event.meetings) - set(self.event.meetings))
+        removed = set(previous.event.meetings) - set(self.event.meetings)
         if not removed:
             return self
-        user_ids = tuple(participant.user_id for participant in previous.user_participants)
-        return self.with_vacated_slots(PastSchedule(now, user_ids, tuple(removed)))
+        user_ids_by_slots: dict[tuple[Slot, ...], list[str]] = {}
+        for participant in previous.user_participants:
+            attended = previous.event.without_dates(participant.absences).meetings
+            if slots := tuple(slot for slot in attended if slot in removed):
+                user_ids_by_slots.setdefault(slots, []).append(participant.user_id)
+        aggregate = self
+        # Only the last records are kept, so the largest group comes last.
+        for slots, user_ids in sorted(user_ids_by_slots.items(), key=lambda item: len(item[1])):
+            aggregate = aggregate.with_vacated_slots(PastSchedule(now, tuple(user_ids), slots))
+        return aggregate
 
     def with_vacated_slots(self, vacated: PastSchedule) -> Self:
         """Return the aggregate with a record of meetings that the users' external calendars may still show."""

@@ -128,7 +128,7 @@ def resolve(old: EventAggregate, new: EventAggregate, busy: Conflicts, if_busy: 
     """Decide about the participants who are `busy` during their gains.
 
     The organizer of a booking cannot decline, so their conflicts block. Someone who had declined everything never
-    blocks a new schedule: they stay declined.
+    blocks a new schedule: they stay declined. That includes an organizer, who could decline in earlier releases.
     """
     if if_busy is not IfBusy.DECLINE:
         return Outcome(new, blocking=busy if if_busy is IfBusy.REJECT else {}, declined={})
@@ -142,13 +142,13 @@ def resolve(old: EventAggregate, new: EventAggregate, busy: Conflicts, if_busy: 
         has_dates_left = bool(set(get_attended_meetings(new, participant, now)) - set(slots))
         had_declined = _has_declined_all_dates(old, previous, now) if previous else name in declined_names
         stays_declined = had_declined and is_rescheduled
-        if new.event.is_booking and new.event.is_organized_by(participant):
+        if new.event.is_booking and new.event.is_organized_by(participant) and not stays_declined:
             blocking[name] = slots
         elif has_dates_left or (stays_declined and previous and new.event.series):
             new = _with_absences(new, participant, {*participant.absences, *(dates[slot] for slot in slots)})
             declined[name] = slots
         elif stays_declined:
-            new = _withdraw(new, participant)
+            new = withdraw(new, participant)
         else:
             blocking[name] = slots
     return Outcome(new, blocking, declined)
@@ -183,7 +183,8 @@ def reschedule(
     def carry_absences(participant: Participant) -> Participant:
         if not participant.absences:
             return participant
-        days = {day for old_date in participant.absences for day in get_overlapping_dates(old_date)}
+        old_dates = participant.absences if old.event.series else ()  # a single meeting has no declined dates
+        days = {day for old_date in old_dates for day in get_overlapping_dates(old_date)}
         return replace(participant, absences=tuple(sorted(days)))
 
     new = old.with_event(event).map_participants(carry_absences)
@@ -192,7 +193,7 @@ def reschedule(
         has_declined_only_meeting = bool(participant.absences) and event.series is None
         has_left = participant.has_unsubscribed and _has_declined_all_dates(old, old.participants[key], now)
         if has_declined_only_meeting or (has_left and has_moved):
-            new = _withdraw(new, replace(participant, absences=()))
+            new = withdraw(new, replace(participant, absences=()))
 
     if has_moved:
         for participant in reinvitable:
@@ -308,10 +309,21 @@ def remove(old: EventAggregate, participant: Participant) -> EventAggregate:
     return old.with_event(event).without_participant(old.resolve_name(participant.name))
 
 
-def decline(old: EventAggregate, participant: Participant, now: datetime) -> EventAggregate:
+def withdraw(old: EventAggregate, participant: Participant) -> EventAggregate:
     """Take a participant out of all meetings. Their record is kept, so that they can undo that."""
+    new = remove(old, participant)
+    event = replace(
+        new.event,
+        withdrawn_names=(*new.event.withdrawn_names, participant.name),
+        declined_participants=(*new.event.declined_participants, participant)[-MAX_PARTICIPANTS:],
+    )
+    return new.with_event(event)
+
+
+def decline(old: EventAggregate, participant: Participant, now: datetime) -> EventAggregate:
+    """Like `withdraw`, for someone who was invited to these times, and whose calendar may still show them."""
     meetings = old.event.without_dates(participant.absences).meetings
-    return _with_vacated_slots(_withdraw(old, participant), participant, meetings, now)
+    return _with_vacated_slots(withdraw(old, participant), participant, meetings, now)
 
 
 def undo_decline(old: EventAggregate, declined: Participant) -> EventAggregate:
@@ -336,16 +348,6 @@ def accept_date(old: EventAggregate, participant: Participant, day: date) -> Eve
 
 def _has_declined_all_dates(aggregate: EventAggregate, participant: Participant, now: datetime) -> bool:
     return bool(aggregate.event.upcoming_meetings(now)) and not get_attended_meetings(aggregate, participant, now)
-
-
-def _withdraw(old: EventAggregate, participant: Participant) -> EventAggregate:
-    new = remove(old, participant)
-    event = replace(
-        new.event,
-        withdrawn_names=(*new.event.withdrawn_names, participant.name),
-        declined_participants=(*new.event.declined_participants, participant)[-MAX_PARTICIPANTS:],
-    )
-    return new.with_event(event)
 
 
 def _with_absences(old: EventAggregate, participant: Participant, days: Collection[date]) -> EventAggregate:

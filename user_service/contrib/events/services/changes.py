@@ -60,7 +60,7 @@ def change_meeting(
         old = store.get(event_id, default)
         new = edit(old)
         gains = get_gains(old, new, now)
-        find_conflicts = partial(_find_conflicts, old, new, ignored_booking)
+        find_conflicts = partial(_find_conflicts, old, new, ignored_booking=ignored_booking)
         busy = find_conflicts(gains)
         check_outcome(changes.resolve(old, new, busy, if_busy, now))
 
@@ -75,12 +75,10 @@ def change_meeting(
     raise TooManyEventChanges
 
 
-def preview_change(
-    old: EventAggregate, new: EventAggregate, if_busy: IfBusy, ignored_booking: EventAggregate | None = None
-) -> Outcome:
+def preview_change(old: EventAggregate, new: EventAggregate, if_busy: IfBusy) -> Outcome:
     """Return what `change_meeting` would make of an edit, without saving it."""
     now = timezone.now()
-    busy = _find_conflicts(old, new, ignored_booking, changes.get_gains(old, new, now))
+    busy = _find_conflicts(old, new, changes.get_gains(old, new, now))
     return changes.resolve(old, new, busy, if_busy, now)
 
 
@@ -91,7 +89,7 @@ def check_outcome(outcome: Outcome) -> None:
 
 
 def _find_conflicts(
-    old: EventAggregate, new: EventAggregate, ignored_booking: EventAggregate | None, gains: Gains
+    old: EventAggregate, new: EventAggregate, gains: Gains, ignored_booking: EventAggregate | None = None
 ) -> Conflicts:
     return get_gain_conflicts(old, {name: new.get_participant(name) for name in gains}, gains, ignored_booking)
 

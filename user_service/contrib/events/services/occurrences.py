@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 from dataclasses import replace
-from datetime import date
+from datetime import date, datetime
 
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -14,7 +14,7 @@ from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.identifiers import derive_event_id, hash_key
 from user_service.contrib.events.models import EventAggregate, Participant, Slot, changes
-from user_service.contrib.events.models.changes import IfBusy
+from user_service.contrib.events.models.changes import Gain, Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.services.booking import check_can_book, with_booking_time
 from user_service.contrib.events.services.changes import change_meeting, check_outcome, preview_change
@@ -40,7 +40,7 @@ def extract_date(series: EventAggregate, day: date) -> EventAggregate:
     meeting = series.with_event(single_event).map_participants(lambda participant: replace(participant, absences=()))
     for name, participant in series.participants.items():
         if day in participant.absences:
-            meeting = changes.decline(meeting, meeting.participants[name], now)
+            meeting = changes.withdraw(meeting, meeting.participants[name])
     return meeting
 
 
@@ -64,12 +64,21 @@ def move_date(
     outcome = preview_change(old, new, IfBusy.DECLINE)
     check_outcome(outcome)
 
+    def get_gains(stored: EventAggregate, meeting: EventAggregate, now: datetime) -> Gains:
+        """Check only the time that the series does not have. An empty gain makes sure that the rest is held too."""
+        if stored.is_saved:
+            return {}
+        gains = changes.get_gains(extract_date(store.get(event_id), day), meeting, now)
+        empty_gain = Gain(slot, time=(), buffered_time=())
+        return {other.name: gains.get(other.name, (empty_gain,)) for other in meeting.participants.values()}
+
     booking = _copy_with_key(_with_own_title(outcome.aggregate, series), key)
     add_request_object(identify_event(booking.event))
     change_meeting(
         booking.event.id,
         lambda stored: stored if stored.is_saved else booking,
         IfBusy.REJECT,
+        get_gains=get_gains,
         default=EventAggregate(booking.event),
         ignored_booking=series,
     )

@@ -46,11 +46,9 @@ class BookingPreview:
         return [] if any(map(self.event.is_organized_by, blocking)) else [other.name for other in blocking]
 
 
-def preview_booking(
-    old: EventAggregate, new: EventAggregate, ignored_booking: EventAggregate | None = None
-) -> BookingPreview:
+def preview_booking(old: EventAggregate, new: EventAggregate) -> BookingPreview:
     """Return the consequences of an edit of a page booking. An organizer cannot decline, so their dates are skipped."""
-    outcome = preview_change(old, new, IfBusy.DECLINE, ignored_booking)
+    outcome = preview_change(old, new, IfBusy.DECLINE)
     organizer_names = [other.name for other in new.participants.values() if new.event.is_organized_by(other)]
     busy = {slot for name in organizer_names for slot in outcome.blocking.get(name, ())}
     remaining = new.event.without_dates([day for day, slot in new.event.occurrences.items() if slot in busy])
@@ -58,7 +56,7 @@ def preview_booking(
     if remaining.slot and remaining != new.event and remaining.upcoming_meetings(timezone.now()):
         skipped = sorted(busy)
         event = with_booking_time(remaining, remaining.slot, remaining.series)
-        outcome = preview_change(old, new.with_event(event), IfBusy.DECLINE, ignored_booking)
+        outcome = preview_change(old, new.with_event(event), IfBusy.DECLINE)
 
     participants = outcome.aggregate.participants
     return BookingPreview(

@@ -120,17 +120,16 @@ def build_rescheduled(
 ) -> EventAggregate:
     """Return a poll or a page booking with this schedule, without checking who is free."""
     credentials.check_can_change(aggregate)
-    now = timezone.now()
     if aggregate.event.is_booking:
         new = build_rescheduled_booking(aggregate, slot, series, credentials.caller)
     else:
         event = replace(aggregate.event, slot=slot, series=series)
         validate_series(event)
-        new = changes.reschedule(aggregate, event, now)
+        new = changes.reschedule(aggregate, event, timezone.now())
     for name in without:
         if participant := new.get_participant(name):
             check_can_decline(new.event, participant, credentials)
-            new = changes.decline(new, participant, now)
+            new = changes.withdraw(new, participant)
     return new
 
 

@@ -10,6 +10,7 @@ from django.conf import settings
 from common.clock import current_minute
 from common.domain.group import name_sort_key
 from user_service.contrib.events.exceptions import LeaseLost, TooManyEventChanges, TooManyParticipants
+from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate, EventKind, Slot
 from user_service.contrib.events.store.canceled import build_canceled_commands, get_canceled_meeting
 from user_service.contrib.events.store.hashes import (
@@ -229,7 +230,8 @@ def _get_addresses(aggregate: EventAggregate) -> set[str]:
 def _remove_unsubscribed_from_log(old: EventAggregate, new: EventAggregate) -> None:
     """Remove unsubscribed addresses from the delivery log, so that they get no cancellation.
 
-    Removed participants, and invitees who are removed from an API booking, do get one.
+    That includes someone who has declined, if their cancellation is still queued. Removed participants, and invitees
+    who are removed from an API booking, do get one.
     """
     if new.event.kind is EventKind.API_BOOKING:
         return
@@ -239,7 +241,13 @@ def _remove_unsubscribed_from_log(old: EventAggregate, new: EventAggregate) -> N
         for name, participant in old.participants.items()
         if name not in new.participants and participant.user_id not in remaining_user_ids
     }
-    if unsubscribed := old.recipients.keys() - new.recipients.keys() - removed:
+    unsubscribed_digests = {participant.unsubscribed_digest for participant in new.event.declined_participants}
+    declined = {
+        participant.notification_email
+        for participant in old.event.declined_participants
+        if hash_key(participant.notification_email) in unsubscribed_digests
+    }
+    if unsubscribed := {*old.recipients, *declined} - new.recipients.keys() - removed:
         write(command("HDEL", keys.delivery_log(old.event.id), *unsubscribed))
 
 

@@ -108,12 +108,15 @@ class ScheduleView(ConfirmView):
         """Skip or restore one date."""
         data, credentials = self.request.POST, get_credentials(self.request)
         day = parse_series_date(data.get("skip") or data.get("hold", ""))
+        is_confirmed = self.is_confirmed(_RESTORE_ANYWAY)
         try:
             if data.get("skip"):
                 skip_date(event.id, day, credentials)
             else:
-                restore_date(event.id, day, credentials, despite_conflicts=self.is_confirmed(_RESTORE_ANYWAY))
+                restore_date(event.id, day, credentials, despite_conflicts=is_confirmed)
         except NotFree as exc:
+            if is_confirmed:  # an attendee would have no date left
+                raise
             return self.render_confirmation(_build_restore_confirmation(event, day, exc.extra["people"]))
         return HttpResponseRedirect(series_date_path(event.id, day))
 
