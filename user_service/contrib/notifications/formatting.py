@@ -72,11 +72,12 @@ def format_changes(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> st
 
 
 def format_previous_time(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:
-    """Return when the next meeting would have been, or "" unless it was rescheduled."""
+    """Return when the next meeting that has changed would have been, or "" unless it was rescheduled."""
     if not new.is_rescheduled_from(old):
         return ""
     now = current_minute()
-    next_start = next((start for start in old.starts if start > now), old.start)
+    unchanged_starts = new.starts if new.duration == old.duration else ()
+    next_start = next((start for start in old.starts if start > now and start not in unchanged_starts), old.start)
     return format_slot(move_slot((old.start, old.end), next_start, tz), tz)
 
 

@@ -11,6 +11,7 @@ from typing import Any, Self
 
 import orjson
 
+from common.domain.timezones import DAY_MINUTES
 from user_service.contrib.events.models import Meeting, Recurrence
 
 # The dates of a series that participants miss, as pairs of (ISO date, digest). The digest is computed from the
@@ -108,7 +109,10 @@ class MeetingDetails:
 
     def is_rescheduled_from(self, old: Self) -> bool:
         """Return whether the meeting has another time, as opposed to a series that has gained or lost some dates."""
-        return set(old.starts).isdisjoint(self.starts) or old.duration != self.duration
+        removed, added = set(old.starts) - set(self.starts), set(self.starts) - set(old.starts)
+        # A new time zone can shift only some meetings: those between the DST changes of the two zones.
+        has_shifted = any(abs(start - old_start) < DAY_MINUTES for start in added for old_start in removed)
+        return set(old.starts).isdisjoint(self.starts) or old.duration != self.duration or has_shifted
 
 
 # Attribute -> key in the stored JSON, in the stored order.

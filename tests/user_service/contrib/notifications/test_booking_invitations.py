@@ -52,6 +52,23 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
     assert sequences[0] < sequences[1]
 
 
+def test_new_time_zone_that_shifts_some_dates_is_a_change_of_time(book: Any, receive_emails: Any) -> None:
+    book("seminar", FIRST, **SEMINAR, invite=[EVE])
+    receive_emails()
+
+    # The first meeting stays, but DST begins three weeks earlier in New York than in Berlin.
+    first = {"start": "2030-03-04T04:00", "end": "2030-03-04T05:00", "timezone": "America/New_York"}
+    book("seminar", first, **SEMINAR, invite=[EVE], if_free=False)
+
+    [(_, text)] = receive_emails()
+    assert text.splitlines() == [
+        "What changed: time",
+        "",
+        "Mon 4 Mar, 04:00 to 05:00, then every week until Mon 15 Apr (America/New_York)",
+        "Previously: Mon 11 Mar, 05:00 to 06:00",
+    ]
+
+
 def test_booking_canceled_before_delivery_sends_nothing(api_request: Any, book: Any, send_emails: Any) -> None:
     book("one", hour(10), invite=[ANN])
     api_request("DELETE", "/bookings/one")
