@@ -120,10 +120,10 @@ def save_booking(
     unsaved = _build_unsaved_booking(booking_event_id(booking_id), now)
     ignored = get_booking(caller, booking.ignored_booking_id) if booking.ignored_booking_id else None
     dates = _get_utc_dates(booking.slot)
-    created = False
+    created = is_already_saved = False
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        nonlocal created
+        nonlocal created, is_already_saved
         created = not aggregate.participants  # not saved yet, or all its attendees were deleted
         check_booking(caller, aggregate)
         precondition(*get_etags(aggregate), exists=not created)
@@ -150,7 +150,9 @@ def save_booking(
         if from_epoch_minutes(last_end) <= cutoff:
             raise ValidationError({"end": ["This time has passed."]}, code="past")
         participants = _build_participants(attendees, dates, aggregate.participants, now)
-        return replace(aggregate, event=event, participants=participants)
+        edited = replace(aggregate, event=event, participants=participants)
+        is_already_saved = edited == aggregate
+        return edited
 
     if_busy = IfBusy.REJECT if booking.if_free else IfBusy.BOOK
     try:
@@ -161,7 +163,8 @@ def save_booking(
         if created:
             raise
         # The client may be retrying a request whose response it never got.
-        raise NotFree(f"{exc.detail} The existing booking is unchanged.", **exc.extra) from None
+        state = "booking is already saved as you sent it" if is_already_saved else "existing booking is unchanged"
+        raise NotFree(f"{exc.detail} The {state}.", **exc.extra) from None
     return saved, created
 
 
