@@ -1,5 +1,6 @@
 """Change the email of a user."""
 
+import shlex
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -32,7 +33,11 @@ class Command(ServiceCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         change = _get_unfinished_change(options) if options["resume"] else _get_requested_change(options)
         self.log_change("started", identify_user(change.user_id))  # a command that is killed cannot log afterwards
-        change_email(change, track=self.track_pages)
+        with self.warn_if_interrupted(
+            "The change is not undone: writes that name either email may return 503 until you finish it with: "
+            + shlex.join(["change_email", change.old_email, change.new_email])
+        ):
+            change_email(change, track=self.track_pages)
         self.log_change("changed", identify_user(change.user_id))
         if options["json"]:
             self.write_json({"old": change.old_email, "new": change.new_email})

@@ -39,19 +39,20 @@ class Command(ServiceCommand):
         users_by_email = get_users_to_delete(emails)
         for user in users_by_email.values():  # a command that is killed cannot log afterwards
             self.log_change("started", identify_user(user.id if user else ""))
-        remove_references(users_by_email, track=self.track_pages, report=self._report_orphaned_event)
 
         deleted = []
         unknown = []
-        for email in emails:
-            try:
-                deleted_user = delete_user(email)
-            except UnknownUser:
-                unknown.append(email)
-                self.log_change("removed the references to an unknown user")
-            else:
-                deleted.append(email)
-                self.log_change("deleted", identify_user(deleted_user.id))
+        with self.warn_if_interrupted("Some data may already be deleted. Run this command again to finish."):
+            remove_references(users_by_email, track=self.track_pages, report=self._report_orphaned_event)
+            for email in emails:
+                try:
+                    deleted_user = delete_user(email)
+                except UnknownUser:
+                    unknown.append(email)
+                    self.log_change("removed the references to an unknown user")
+                else:
+                    deleted.append(email)
+                    self.log_change("deleted", identify_user(deleted_user.id))
 
         if self.as_json:
             organized = [{"organizer": email, "url": url} for url, email in self.organizers_by_url.items()]

@@ -17,7 +17,9 @@ from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
 import pytest
+from django.core.management import CommandError, call_command
 
+from common.api.exceptions import ServiceUnavailable
 from common.domain.intervals import FOREVER
 from tests.access.contrib.lifecycle.team import BOB_NAME, CYD, ROBERT, ROOM, Team, at, browse, read_comparable_data
 from tests.support.access import ANN, BOB, ROOT
@@ -121,6 +123,19 @@ def interrupt_change() -> None:
 
 def get_warnings(api_request: Any) -> list[dict[str, str]]:
     return api_request("GET", "/health").json()["warnings"]
+
+
+@pytest.mark.parametrize("cause", [KeyboardInterrupt, ServiceUnavailable])
+def test_interrupted_change_tells_the_operator_how_to_finish_it(team, capsys, cause):
+    def interrupt():
+        raise cause
+
+    with during_scan(interrupt), pytest.raises((KeyboardInterrupt, CommandError)):
+        call_command("change_email", BOB, ROBERT)
+
+    warning = capsys.readouterr().err
+    assert "return 503" in warning
+    assert f"change_email {BOB} {ROBERT}\n" in warning
 
 
 def test_writes_that_name_either_address_get_503_and_change_nothing(

@@ -7,6 +7,7 @@ from typing import Any
 from urllib.parse import urlencode
 
 import pytest
+from django.core.management import call_command
 
 from tests.access.contrib.lifecycle.team import BOB_NAME, CYD, ROOM, Team, at, browse, read_comparable_data
 from tests.support.access import ANN, BOB, ROOT
@@ -113,14 +114,15 @@ def test_command_for_an_unknown_email_changes_nothing(team: Team, primaries: Pri
     assert primaries.read_all() == before
 
 
-def test_interrupted_command_has_written_an_audit_line(team: Team, caplog: Any) -> None:
+def test_interrupted_command_has_written_an_audit_line_and_the_remedy(team: Team, caplog: Any, capsys: Any) -> None:
     def press_ctrl_c() -> None:
         raise KeyboardInterrupt
 
     caplog.clear()
     with pytest.raises(KeyboardInterrupt):
-        run_with_pause(partial(delete_by_command, team), 12, press_ctrl_c)
+        run_with_pause(partial(call_command, "delete_user", BOB, "--yes"), 12, press_ctrl_c)
 
+    assert "Run this command again" in capsys.readouterr().err
     assert get_audit_lines(caplog) == [f"command delete_user started object user:{team.bob_id}"]
 
 
