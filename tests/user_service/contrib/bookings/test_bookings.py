@@ -487,7 +487,7 @@ def test_series_is_booked_on_all_dates_or_none(api_request: Any, book: Any) -> N
 
     rejected = book("seminar", FIRST, **SEMINAR)
 
-    assert_problem(rejected, 409, "ben@example.org is not free on all dates.", code="not-free")
+    assert_problem(rejected, 409, "ben@example.org is not free on some dates of the series.", code="not-free")
     assert (rejected.json()["people"], rejected.json()["absences"]) == ([BEN], {BEN: ["2030-03-11", "2030-04-08"]})
     assert get_busy_starts(api_request, ANN) == []
     assert book("seminar", FIRST, **SEMINAR, skipped=rejected.json()["absences"][BEN]).status_code == 201

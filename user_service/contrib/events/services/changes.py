@@ -124,4 +124,4 @@ def _build_not_free_error(event: Event, conflicts: Conflicts) -> NotFree:
         return NotFree(f"{subject} not free at this time.", people=names)
     dates = {slot: day.isoformat() for day, slot in event.occurrences.items()}
     absences = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
-    return NotFree(f"{subject} not free on all dates.", people=names, absences=absences)
+    return NotFree(f"{subject} not free on some dates of the series.", people=names, absences=absences)
