@@ -127,6 +127,8 @@ def test_other_delimiters_encodings_and_line_ends_give_the_same_users(delimiter,
         ("Host name,Email,Guest name", "Hal,hal@example.org,{name}", "belong to a host"),
         ("Name,Buddy name,Buddy email", "Hal {last},{name},{email}", "belong to a host or a third party"),
         ("Name,Host email,Guest email", "Kick-off,hal@example.org,{email}", NO_OWNER),
+        ("Name,Account name,Account email", "Kid {last},{name},{email}", "belong to a host or a third party"),
+        ("Name,Account holder email", "{name},hal.{last}@example.org", NO_OWNER),
         ("Name,Manager", "{name},hal@example.org", NO_OWNER),
         ("Name,Host email", "{name},hal@example.org", NO_OWNER),
         ("Name,Coach's address", "{name},hal@example.org", NO_OWNER),
@@ -181,6 +183,10 @@ def test_file_without_a_header_is_rejected():
         ("User name,Email,Last login", "{name},fish@example.org,Jan 2"),
         ("Nickname,Student name,Email", "Sunny,{name},fish@example.org"),
         ("Name,Sähköposti", "{name},s1234@example.org"),
+        ("Name,Gmail", "{name},fish@example.org"),
+        ("Name,Google Account Email", "{name},fish@example.org"),
+        ("Name,Current email", "{name},fish@example.org"),
+        ("Name,Email for invitations", "{name},fish@example.org"),
     ],
 )
 def test_address_need_not_resemble_the_name(header, row):
@@ -188,6 +194,19 @@ def test_address_need_not_resemble_the_name(header, row):
 
     assert user["name"] == "Ann Albers"
     assert user["email"] in ("fish@example.org", "s1234@example.org")
+
+
+@pytest.mark.parametrize("name", ["101", "4.01", "2nd floor"])
+@pytest.mark.parametrize("other_header", ["Building", "Building name", "Owner"])
+def test_names_of_rooms_may_start_with_a_digit(name, other_header):
+    file = f"Name,Email,{other_header}\n{name},r1@example.org,Old Mill\n"
+
+    assert read_users(file) == [{"email": "r1@example.org", "name": name}]
+
+
+@pytest.mark.parametrize("header", ["Name,Email,Billing name", "Name,Email,Jäsen"])
+def test_number_is_not_the_name_of_a_row_with_a_person(header):
+    assert read_users(fill(header, "1001,{email},{name}")) == [ANN, BOB]
 
 
 def test_guest_without_an_email_does_not_get_the_hosts():

@@ -25,6 +25,7 @@ class Column:
         self.distinct_count = len({value.casefold() for value in self.values})
         self.is_constant = len(self.values) > 1 and self.distinct_count == 1
         self.has_several_words = is_usual(" " in value for value in self.values)
+        self.starts_with_digits = is_usual(value[0].isdigit() for value in self.values)
         # Below a header such as "Email", one address is enough. The other values are errors of their rows.
         is_enough = any if parse_header(text).kind in ("email", "login") else is_usual
         self.holds_emails = is_enough(map(is_email_list, self.values))
@@ -111,9 +112,13 @@ def find_names(columns: list[Column]) -> list[Name]:
         # Beside "Student name", a nickname is no second person.
         names = [name for name in names if name.has_several_words or name.parts.keys() != {"display_name"}]
     emails = [column for column in columns if column.holds_emails]
+    has_resemblance = any(name.compute_resemblance(email) > MOST for name in names for email in emails)
+    numbered = [column for column in columns if column.header.text.lower() == "name" and column.starts_with_digits]
+    if numbered and not has_resemblance and all(name.role >= Role.UNKNOWN for name in names):
+        return [Name({"name": numbered})]  # a list of rooms, such as 101
     if any(name.is_labeled and any(name.cells) for name in names):
         return [name for name in names if any(name.cells)]
-    if logins and not groups and all(name.compute_resemblance(email) <= MOST for name in names for email in emails):
+    if logins and not groups and not has_resemblance:
         return [Name({"display_name": logins})]  # better than no name
     return names
 

@@ -119,7 +119,5 @@ def _parse_timezone(text: str) -> str:
     if len(words := text.split()) > 1:  # a Windows time zone name
         with suppress(ValueError):
             return resolve_timezone(" ".join(words))
-    validate_new_timezone(
-        {"timezone": text}
-    )  # rejects names such as EST, which the serializer accepts for JSON exports
+    validate_new_timezone({"timezone": text})  # the serializer accepts names such as EST, for JSON exports
     return text

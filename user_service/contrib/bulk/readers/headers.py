@@ -101,6 +101,8 @@ _EMAIL_FILLER = re.compile(
     "(?:geschaftlich|dienstlich|schulisch|schul)e?|firm(?:a|en)|buro|arbeit|travail|laboral|trabajo|"
     "best|where|which|can|should|we|use|reach|you|at"
 )
+# Qualifiers that describe an address, such as the "G" of "Gmail". A name with the same qualifier still comes first.
+_ADDRESS_WORD = re.compile("g|google|zoom|slack|account|login|current|valid|registered|for|(?:notific|invit)ations?")
 _SECONDARY = re.compile(rf"\b(?:{_PRIVATE})\b|recovery|alternat|se[ck][ou]nd|backup|\bother|additional")
 _REMARK = re.compile(r"\[.*?\]|\(.*?\)")
 _NEGATION = re.compile(r"\b(?:not?|nicht|pas)\b")
@@ -117,7 +119,7 @@ class Header:
     Attributes:
         kind: A key of KIND_PATTERNS, or "".
         qualifiers: The stems of the words that say whose data it is, and any numbers.
-        is_bare: Whether it has no qualifiers outside of brackets, where they may be just a remark.
+        is_bare: Whether its qualifiers may be just a remark: each is in brackets, or describes an address.
     """
 
     text: str
@@ -147,7 +149,9 @@ def parse_header(text: str, *, holds_emails: bool = False) -> Header:
         qualifiers = remarks  # "Email (in case of emergency)" may or may not be someone else's
     role = role or (Role.PLAIN if all(map(str.isdigit, qualifiers)) else Role.UNKNOWN)
     stems = frozenset(_INFLECTION.sub("", word) for word in qualifiers)
-    return Header(text, kind, stems, role, is_bare=not _find_qualifiers(outside, kind, is_email=is_email))
+    outer_qualifiers = _find_qualifiers(outside, kind, is_email=is_email)
+    is_bare = all(is_email and _ADDRESS_WORD.fullmatch(word) for word in outer_qualifiers)
+    return Header(text, kind, stems, role, is_bare)
 
 
 def _find_kind(words: str) -> str:
