@@ -88,7 +88,7 @@ class Replica(Service):
         return self
 
 
-@pytest.fixture(params=["e898f72", "f66af603"])
+@pytest.fixture(params=["e898f72", "f66af603", "eea8721f"])
 def source(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
     """The files of the older version."""
     archive = tmp_path / "source.tar"

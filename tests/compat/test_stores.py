@@ -20,7 +20,7 @@ CORRECTED = {
 }
 # This address now belongs to the user both@bücher.example, so only the list shows both users.
 AMBIGUOUS = "both@xn--bcher-kva.example"
-NEWEST = "f66af603"
+NEWEST = "eea8721f"
 
 
 def correct(value: Any) -> Any:
