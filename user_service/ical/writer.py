@@ -15,7 +15,7 @@ from icalendar import Availability, Available, Calendar, vCalAddress, vRecur
 from common import ical
 from common.domain import timezones, week
 from common.domain.timezones import DAY, to_epoch_minutes
-from common.domain.window import LAST_YEAR
+from common.domain.window import END_OF_LAST_YEAR
 from common.vtimezone import build_vtimezones
 from user_service.exceptions import TooManyIntervals
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY
@@ -27,7 +27,6 @@ MAX_OVERRIDE_INTERVALS = 1500
 FIRST_MONDAY = datetime(2024, 1, 1)  # noqa: DTZ001
 
 _FIRST_MINUTE = to_epoch_minutes(FIRST_MONDAY.replace(tzinfo=UTC) - DAY)
-_LAST_MINUTE = to_epoch_minutes(datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC))
 _QUARTER = timedelta(minutes=week.QUARTER_MINUTES)
 
 
@@ -39,13 +38,13 @@ def validate_size(overrides: Overrides) -> None:
 
 def build_calendar(user: User) -> Calendar:
     """Return the weekly availability, the overrides and the time zone of a user, or raise TooManyIntervals."""
-    availability = user.to_availability(0, _LAST_MINUTE)  # minute 0 is the start of 1970, the first valid year
+    availability = user.to_availability(0, END_OF_LAST_YEAR)  # minute 0 is the start of 1970, the first valid year
     overrides = availability.decode_overrides()
     validate_size(overrides)
     tz = timezones.get_timezone(user.timezone)
     has_early_overrides = any(day < FIRST_MONDAY.date() for day in overrides)
     first_minute = 0 if has_early_overrides else _FIRST_MINUTE
-    vtimezones = build_vtimezones(tz, first_minute, _LAST_MINUTE)
+    vtimezones = build_vtimezones(tz, first_minute, END_OF_LAST_YEAR)
     weekly = _build_week(user, tz, week.from_hex(availability.week))
     dated = [_build_overrides(user, tz, overrides, dates) for dates in group_consecutive_dates(overrides)]
     calendar = ical.build_calendar(*vtimezones, weekly, *dated)

@@ -2,7 +2,6 @@
 
 from contextlib import suppress
 from dataclasses import replace
-from datetime import UTC, datetime
 from typing import Any
 
 from django import forms
@@ -12,8 +11,8 @@ from django.utils.translation import gettext, gettext_lazy
 
 from common.api.fields import EVENT_ID_PATTERN, MAX_DURATION_MINUTES
 from common.contrib.pages.queries import AvailabilityQueryForm
-from common.domain.timezones import next_full_hour, to_epoch_minutes
-from common.domain.window import LAST_YEAR
+from common.domain.timezones import next_full_hour
+from common.domain.window import END_OF_LAST_YEAR
 from common.scheduling.models import AvailabilityQuery
 from common.web.formatting import format_duration
 from suggestion_service.models import RequestedCriteria
@@ -39,7 +38,6 @@ REPEAT_CHOICES = [
     ("fortnightly", gettext_lazy("Every second week")),
     ("monthly", gettext_lazy("Every month")),
 ]
-_LAST_MINUTE = to_epoch_minutes(datetime(LAST_YEAR + 1, 1, 1, tzinfo=UTC))
 COMMON_DURATIONS = (15, 30, 45, 60, 90, 120)
 # Fields of the page that are not parameters of the API.
 RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end", "current_date")
@@ -80,8 +78,10 @@ class FindForm(AvailabilityQueryForm):
     title = forms.CharField(required=False, widget=forms.HiddenInput)
     # The event id of a booking that is being moved, and its next meeting in minutes since the epoch.
     reschedule = forms.RegexField(rf"^{EVENT_ID_PATTERN}\Z", required=False, widget=forms.HiddenInput)
-    current_start = forms.IntegerField(min_value=0, max_value=_LAST_MINUTE, required=False, widget=forms.HiddenInput)
-    current_end = forms.IntegerField(min_value=0, max_value=_LAST_MINUTE, required=False, widget=forms.HiddenInput)
+    current_start = forms.IntegerField(
+        min_value=0, max_value=END_OF_LAST_YEAR, required=False, widget=forms.HiddenInput
+    )
+    current_end = forms.IntegerField(min_value=0, max_value=END_OF_LAST_YEAR, required=False, widget=forms.HiddenInput)
     # If only one meeting of a series is being moved, its ISO date.
     current_date = forms.RegexField(r"^\d{4}-\d\d-\d\d\Z", required=False, widget=forms.HiddenInput)
 

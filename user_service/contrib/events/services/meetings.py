@@ -9,6 +9,7 @@ from common.clock import current_minute
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER, compute_available, subtract
 from common.domain.timezones import to_epoch_minutes
+from common.domain.window import END_OF_LAST_YEAR
 from common.domain.yielding import yield_often
 from user_service.access.models import Caller, Scope
 from user_service.contrib.events import store
@@ -71,18 +72,20 @@ def get_meeting_page(user: User, start: int, end: int, after: str, limit: int | 
 
 def get_meetings_during_overrides(user: User) -> list[UserMeeting]:
     """Return the upcoming meetings that the user attends although an override says that they are not free."""
-    if not user.overrides:
+    now = current_minute()
+    overrides = user.to_availability(now, END_OF_LAST_YEAR).decode_overrides()
+    if not overrides:
         return []
     tz = timezones.get_timezone(user.timezone)
     every_day = [week.ALL_DAY] * len(week.DAYS)  # so that only the overrides restrict the time
 
     def is_free(slot: Slot) -> bool:
-        return not subtract([slot], compute_available(tz, *slot, every_day, user.overrides))
+        return not subtract([slot], compute_available(tz, *slot, every_day, overrides))
 
-    _, end = timezones.get_day_bounds(max(user.overrides), tz)
+    _, end = timezones.get_day_bounds(max(overrides), tz)
     return [
         UserMeeting(aggregate, missed)
-        for aggregate, slots in get_user_meetings(user, current_minute(), end)
+        for aggregate, slots in get_user_meetings(user, now, end)
         if (missed := [slot for slot in slots if not is_free(slot)])
     ]
 
