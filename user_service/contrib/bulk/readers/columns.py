@@ -25,16 +25,13 @@ class Column:
         self.distinct_count = len({value.casefold() for value in self.values})
         self.is_constant = len(self.values) > 1 and self.distinct_count == 1
         self.has_several_words = is_usual(" " in value for value in self.values)
-        self.starts_with_digits = is_usual(value[0].isdigit() for value in self.values)
+        self.starts_with_digits = is_usual(value[0].isdigit() and not is_identifier(value) for value in self.values)
         # Below a header such as "Email", one address is enough. The other values are errors of their rows.
         is_enough = any if parse_header(text).kind in ("email", "login") else is_usual
         self.holds_emails = is_enough(map(is_email_list, self.values))
         self.header = parse_header(text, holds_emails=self.holds_emails)
-        self.may_hold_names = not self.values or (not self.holds_emails and any(map(_may_be_name, self.values)))
-
-
-def _may_be_name(value: str) -> bool:
-    return any(map(str.isalpha, value)) and not value[0].isdigit() and not is_identifier(value)
+        texts = [value for value in self.values if any(map(str.isalpha, value)) and not value[0].isdigit()]
+        self.may_hold_names = not self.values or not (self.holds_emails or all(map(is_identifier, texts)))
 
 
 @dataclass(frozen=True, eq=False)

@@ -99,7 +99,7 @@ _EMAIL_FILLER = re.compile(
     "primar(?:[ey]|i[ao])|preferred|premiere|principale?|work|business|company|corporat(?:e|ivo)|office|official|"
     "school|uni(?:versity)?|college|campus|institu[ct]ional|pro(?:fessionnel(?:le)?)?|"
     "(?:geschaftlich|dienstlich|schulisch|schul)e?|firm(?:a|en)|buro|arbeit|travail|laboral|trabajo|"
-    "best|where|which|can|should|we|use|reach|you|at"
+    "best|where|which|can|should|we|to|use|reach|you|at"
 )
 # Qualifiers that describe an address, such as the "G" of "Gmail". A name with the same qualifier still comes first.
 _ADDRESS_WORD = re.compile("g|google|zoom|slack|account|login|current|valid|registered|for|(?:notific|invit)ations?")

@@ -7,7 +7,6 @@
 """
 
 import re
-from collections import defaultdict
 from itertools import combinations
 from typing import NamedTuple
 
@@ -17,6 +16,7 @@ from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, is_secon
 from user_service.contrib.bulk.readers.values import is_usual
 
 _OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  # s1234567@, ab123@
+_FULL_NAME_ADDRESS = re.compile(r"[a-z]+[._-][a-z]{2,}\d*@", re.IGNORECASE)  # pia.albers@, p.albers@
 
 
 class Person(NamedTuple):
@@ -42,11 +42,9 @@ def find_email_columns(columns: list[Column]) -> list[Column]:
 def select_person(columns: list[Column], emails: list[Column], names: list[Name]) -> Person:
     """Return the person whom the rows are about. Raise ColumnError if there is doubt."""
     owners = {email: find_owner(email, emails, names) for email in emails}
-    emails_by_owner = defaultdict(list)
-    for email, owner in owners.items():
-        if owner:
-            emails_by_owner[owner].append(email)
-    people = [Person(name, sorted(own_emails, key=_rank_email)) for name, own_emails in emails_by_owner.items()]
+    ranked_emails = sorted(emails, key=_rank_email)
+    distinct_owners = dict.fromkeys(filter(None, owners.values()))
+    people = [Person(name, [email for email in ranked_emails if owners[email] is name]) for name in distinct_owners]
     if not people:
         raise ColumnError("No column for the name was found that clearly belongs to the email.")
     person, *others = sorted(people, key=lambda person: (person.name.role, -person.distinct_count))
@@ -103,16 +101,20 @@ def _find_owner_by_headers(email: Column, emails: list[Column], names: list[Name
             return namesakes[0]
 
     # Student numbers and the like can neither support nor contradict a name, but each belongs to one person.
-    is_opaque = email.distinct_count == len(email.values) and is_usual(map(_OPAQUE_ADDRESS.match, email.values))
+    is_distinct = email.distinct_count == len(email.values)
+    is_opaque = is_distinct and is_usual(map(_OPAQUE_ADDRESS.match, email.values))
     if header.role == Role.PLAIN:
         taken = [other.header.qualifiers for other in emails]
         free = [name for name in labeled if name.qualifiers not in taken or name.role == Role.SUBJECT]
         return _find_owner_of_plain_email(email, free, is_opaque=is_opaque)
 
+    # Below "Sähköposti", addresses such as fish@ belong to the only person. A full name has to resemble theirs.
+    is_alone = is_distinct and sum(name.is_labeled or name.role != Role.UNKNOWN for name in names) == len(emails) == 1
+    is_own = is_alone and not header.kind and not is_usual(map(_FULL_NAME_ADDRESS.match, email.values))
     other_roles = {other.header.role for other in emails if other is not email} - {Role.THIRD_PARTY}
     is_plausible = (
         (header.role < Role.UNKNOWN and other_roles <= {Role.UNKNOWN})
-        or (header.role == Role.UNKNOWN and not other_roles and (header.is_bare or is_opaque))
+        or (header.role == Role.UNKNOWN and not other_roles and (header.is_bare or is_opaque or is_own))
         or (header.role == Role.SUBJECT and is_opaque)
     )
     subjects = [name for name in labeled if name.role <= Role.SUBJECT]
