@@ -169,5 +169,5 @@ def test_canceled_page_names_the_meeting_but_no_attendee(ann: str, bob: str, tit
 
     page = browser.post(f"{path}/change", {"delete": "1", "sure": "delete"}, follow=True)
 
-    assert f"{shown}, 09:00 to 10:00 UTC time" in read_text(page)
+    assert f"{shown}, 09:00 to 10:00, every week UTC time" in read_text(page)
     assert "Bob" not in page.text

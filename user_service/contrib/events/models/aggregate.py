@@ -173,6 +173,7 @@ class CanceledMeeting(NamedTuple):
         key_digest: The digest of the organizer's key.
         title: Empty if it named a participant, who may be deleted later.
         slot: The meeting that was next, in `timezone`.
+        repeat: How the series repeated. Empty for a single meeting.
 
     Earlier releases stored only `revision` and `creator_id`.
     """
@@ -183,3 +184,4 @@ class CanceledMeeting(NamedTuple):
     title: str = ""
     slot: Slot | None = None
     timezone: str = ""
+    repeat: str = ""

@@ -23,7 +23,9 @@ def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
     if _MEETING_FIELD not in fields:
         return canceled
     meeting = orjson.loads(fields[_MEETING_FIELD])
-    return canceled._replace(title=meeting["title"], slot=tuple(meeting["slot"]), timezone=meeting["timezone"])
+    return canceled._replace(
+        title=meeting["title"], slot=tuple(meeting["slot"]), timezone=meeting["timezone"], repeat=meeting["repeat"]
+    )
 
 
 def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) -> list[Command]:
@@ -37,6 +39,7 @@ def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) ->
         "title": _get_anonymous_title(aggregate),
         "slot": event.next_meeting(timezone.now()),
         "timezone": event.timezone,
+        "repeat": event.series.repeat if event.series else "",
     }
     return [
         command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, canceled_by or ""),

@@ -1,6 +1,7 @@
 """The card that names an event and its time."""
 
 from dataclasses import replace
+from zoneinfo import ZoneInfo
 
 from django.utils import timezone
 from django.utils.translation import gettext_lazy
@@ -11,7 +12,7 @@ from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.domain.timezones import to_local
 from common.web.formatting import format_slot
 from user_service.contrib.events.formatting import format_days, format_schedule
-from user_service.contrib.events.models import CanceledMeeting, EventAggregate
+from user_service.contrib.events.models import CanceledMeeting, EventAggregate, Slot
 from user_service.contrib.events.services.participants import get_organizer
 from user_service.contrib.events.templatetags.places import linkify
 
@@ -56,6 +57,16 @@ def build_canceled_summary(canceled: CanceledMeeting, timezone_name: str) -> Mee
     return MeetingSummary(
         title=canceled.title,
         day=to_local(start, tz).date(),
-        time=format_slot(canceled.slot, tz),
+        time=format_repeating_slot(canceled.slot, tz, canceled.repeat),
+        is_series=bool(canceled.repeat),
         timezone="" if is_all_day else tz.key,
     )
+
+
+def format_repeating_slot(slot: Slot, tz: ZoneInfo, repeat: str) -> str:
+    """Return a meeting and, unless `repeat` is empty, how it repeats. `format_schedule` also has the last date."""
+    time = format_slot(slot, tz)
+    if not repeat:
+        return time
+    label = str(REPEAT_LABELS[repeat])
+    return f"{time}, {label[0].lower()}{label[1:]}"

@@ -14,7 +14,7 @@ from common.api.exceptions import InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
 from common.contrib.pages.summary import MeetingSummary
 from common.domain.timezones import to_local
-from common.web.formatting import format_slot, join_words
+from common.web.formatting import join_words
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView, format_exception
 from user_service.access.permissions import get_caller
@@ -30,7 +30,7 @@ from user_service.contrib.events.services.rescheduling import BookingPreview, pr
 from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
-from user_service.contrib.pages.context.summary import REPEAT_LABELS
+from user_service.contrib.pages.context.summary import format_repeating_slot
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.serializers import PageBookingSerializer
@@ -137,10 +137,9 @@ def _build_summary(booking: EventAggregate) -> MeetingSummary:
     """Return the time of the first meeting, and how it repeats. The rest is in the fields of the form."""
     event = booking.event
     start, _ = meeting = event.upcoming_meetings(timezone.now())[0]
-    time = format_slot(meeting, event.tz)
     return MeetingSummary(
         day=to_local(start, event.tz).date(),
-        time=f"{time}, {REPEAT_LABELS[event.series.repeat]}" if event.series else time,
+        time=format_repeating_slot(meeting, event.tz, event.series.repeat if event.series else ""),
         is_series=event.series is not None,
         timezone=event.timezone,
     )
