@@ -130,3 +130,11 @@ def test_creating_users_needs_the_scope_users_write(
 
     assert_problem(api_request("POST", "/users", ann, body), 403, "This needs a token with the scope users:write.")
     assert api_request("POST", "/users", root, body).status_code == 201
+
+
+@pytest.mark.parametrize("email", [ANN, "nobody@example.org"])
+def test_mistyped_path_below_a_user_is_not_blamed_on_the_scopes(api_request: APIRequest, ann: str, email: str) -> None:
+    response = api_request("GET", f"/users/{email}/availabilty", ann)
+
+    assert_problem(response, 403, code="permission-denied")
+    assert response.json()["detail"].startswith("Unknown path below a user: availabilty. Known paths: availability")

@@ -6,6 +6,7 @@ from urllib.parse import quote
 from django.conf import settings
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import status
+from rest_framework.exceptions import PermissionDenied
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.schemas.generators import EndpointEnumerator
@@ -125,7 +126,7 @@ class UserDetailView(ServiceView):
         """Explain an unknown path below a user, which this view's route takes for the end of the email."""
         _, at_sign, rest = self.kwargs["email"].rpartition("@")
         _, _, subpath = rest.partition("/")
-        if isinstance(exc, UnknownUser) and at_sign and subpath:
+        if isinstance(exc, (UnknownUser, PermissionDenied)) and at_sign and subpath:
             detail = f"Unknown path below a user: {subpath}. Known paths: {', '.join(_list_subpaths())}."
             exc = APIProblem(detail, exc.default_code, exc.status_code)  # clients of earlier releases expect this type
         return super().handle_exception(exc)
