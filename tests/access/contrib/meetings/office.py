@@ -229,12 +229,10 @@ class Office:
         return self._filter_upcoming(expand(Calendar.from_ical(response.content)))
 
     def read_busy(self, name):
-        query = urlencode({"start": local(self.now).isoformat(), "end": (START + timedelta(days=92)).isoformat()})
-        later = urlencode({"start": (START + timedelta(days=92)).isoformat(), "end": END.isoformat()})
-        path = f"/users/{self.emails[name]}/busy"
-        return [
-            parse_slot(item) for part in (query, later) for item in self.call("GET", f"{path}?{part}").json()["busy"]
-        ]
+        """Return the busy time that queries get for a user, from now on."""
+        query = {"emails": [self.emails[name]], "start": self.now, "end": to_epoch_minutes(END)}
+        busy = self.call("POST", "/users/availability/query", query).json().get("busy", {})
+        return [tuple(interval) for interval in busy.get(self.emails[name], [])]
 
     def list_meetings(self, name):
         """Return the title and the next slot of each of a user's meetings."""

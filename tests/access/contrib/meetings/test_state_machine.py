@@ -365,7 +365,6 @@ class MeetingMachine(RuleBasedStateMachine):
 
 @pytest.mark.hypothesis
 def test_meetings_keep_their_invariants(open_office):
-    examples = max(2, settings().max_examples // 5)  # each takes a second or two
-    run_state_machine_as_test(
-        lambda: MeetingMachine(open_office), settings=settings(max_examples=examples, stateful_step_count=25)
-    )
+    is_quick = settings().max_examples < 10  # a step takes a tenth of a second
+    budget = settings(max_examples=2 if is_quick else 40, stateful_step_count=15 if is_quick else 30)
+    run_state_machine_as_test(lambda: MeetingMachine(open_office), settings=budget)
