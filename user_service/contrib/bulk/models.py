@@ -13,15 +13,24 @@ CalendarsByName = dict[str, PushedCalendar | None]
 
 
 @dataclass(frozen=True, slots=True)
+class ColumnSelection:
+    """The headers of a CSV table: those that are `used`, by field, and those that are `ignored`."""
+
+    used: dict[str, list[str]]
+    ignored: list[str]
+
+
+@dataclass(frozen=True, slots=True)
 class ImportRow:
     """One user in a file: either the validated `values` or the validation `errors`.
 
-    A row that is skipped has neither: a heading, which has a warning, or a contact without an email.
+    A row that is skipped has neither: a CSV header, a heading, which has a warning, or a contact without an email.
 
     Attributes:
         line: The number of the row's first line.
         other_emails: Further addresses of the same person, best first.
         warnings: Messages that do not count as errors.
+        columns: Only for a CSV header: how the rows below it are read.
     """
 
     line: int
@@ -29,6 +38,7 @@ class ImportRow:
     errors: list[dict[str, str]] = field(default_factory=list)
     other_emails: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    columns: ColumnSelection | None = None
 
     @property
     def email(self) -> str:
@@ -47,13 +57,11 @@ class ImportRow:
 class ImportFile:
     """A file that is being imported. `rows` reads it lazily.
 
-    Only CSV files have `used_columns`, which are headers by field, and `ignored_columns`. JSON `is_exact`: it names
-    each field and each user's email, so nothing is detected, and a later row may update the user of an earlier one.
+    JSON `is_exact`: it names each field and each user's email, so nothing is detected, and a later row may update the
+    user of an earlier one.
     """
 
     rows: Iterator[ImportRow]
-    used_columns: dict[str, list[str]] = field(default_factory=dict)
-    ignored_columns: list[str] = field(default_factory=list)
     is_exact: bool = False
 
 

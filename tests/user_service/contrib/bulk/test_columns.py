@@ -77,7 +77,7 @@ TABLES = {
 def read(file, **choices):
     content = file.encode() if isinstance(file, str) else file
     text = decode_file(io.BufferedReader(io.BytesIO(content)))
-    return list(read_file(text, ColumnChoices(**choices) if choices else None).rows)
+    return [row for row in read_file(text, ColumnChoices(**choices) if choices else None).rows if not row.columns]
 
 
 def read_users(file, **choices):

@@ -456,3 +456,20 @@ def test_later_section_in_doubt_is_an_error(import_lines):
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
     assert get_line_errors(result)[0].startswith("line 3: This section is skipped. No column for the name")
+    assert "--email-column" not in result.err  # the first section would reject it
+    assert "a file of its own" in result.err
+
+
+def test_columns_and_first_users_are_shown_again_when_a_section_has_other_columns(import_lines):
+    result = import_lines(
+        *("Name,Email", *(f"Host {number},host{number}@example.org" for number in range(4))),
+        *("Email,Name", "hal@example.org,Hal"),
+        *("First name,Last name,Email,Joined", "Bob,Baker,bob@example.org,9:00"),
+    )
+
+    assert result.err.splitlines()[3:] == [
+        "Read from line 4: Host 2 <host2@example.org>",
+        "Columns used from line 8: email: Email; name: First name, Last name.",
+        "Columns left out: Joined.",
+        "Read from line 9: Bob Baker <bob@example.org>",
+    ]

@@ -21,7 +21,8 @@ NOT_UTF_8 = "This is not UTF-8. Save the file as CSV UTF-8, or specify its encod
 
 def read_rows(file: str | bytes, encoding: str | None = None) -> list[ImportRow]:
     content = file.encode() if isinstance(file, str) else file
-    return list(read_file(decode_file(io.BufferedReader(io.BytesIO(content)), encoding)).rows)
+    rows = read_file(decode_file(io.BufferedReader(io.BytesIO(content)), encoding)).rows
+    return [row for row in rows if not row.columns]
 
 
 def read_users(file: str | bytes, encoding: str | None = None) -> list[dict[str, Any]]:
@@ -186,7 +187,7 @@ def test_columns_that_are_not_used_are_named() -> None:
 
     import_file = read_file(decode_file(file))
 
-    assert import_file.ignored_columns == ["Shoe size", "Created at"]
+    assert next(import_file.rows).columns.ignored == ["Shoe size", "Created at"]
     assert [row.values for row in import_file.rows] == [ANN | {"name": "Ann"}]
 
 

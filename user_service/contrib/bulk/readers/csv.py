@@ -12,7 +12,7 @@ from rest_framework.exceptions import ParseError, ValidationError
 from common.api.exceptions import format_error
 from common.api.validators import validate_new_timezone
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.models import ColumnChoices, ImportFile, ImportRow
+from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, ImportFile, ImportRow
 from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.headers import Role, is_secondary
 from user_service.contrib.bulk.readers.layout import Layout, select_layout
@@ -34,13 +34,7 @@ def read_csv(lines: Iterator[str], first_line_number: int, choices: ColumnChoice
         table = next(tables, table)
     layout = select_layout(table, choices)
     later_rows = chain.from_iterable(_read_later_table(table, choices) for table in tables)
-    used = {"email": layout.person.emails, "name": layout.person.name.columns}
-    used |= {kind: [column] for kind, column in layout.fields.items()}
-    return ImportFile(
-        chain(_read_table(table, layout), later_rows),
-        {field: [column.header.text for column in columns] for field, columns in used.items()},
-        [column.header.text for column in layout.columns if column.header.text and column not in chain(*used.values())],
-    )
+    return ImportFile(chain(_read_table(table, layout), later_rows))
 
 
 def _may_be_summary(table: Table, choices: ColumnChoices) -> bool:
@@ -56,10 +50,17 @@ def _read_later_table(table: Table, choices: ColumnChoices) -> Iterator[ImportRo
     except FileFormatError as exc:
         if not any(row.has_email for row in table.first_rows):  # such as the participants who dialed in
             return iter([ImportRow(table.header.line, warnings=["This section has no emails, and is skipped."])])
-        return iter([build_error_row(table.header.line, ParseError(f"This section is skipped. {exc}"))])
+        reason = str(exc).partition("\n")[0]  # without the options, which would apply to the other sections too
+        message = f"This section is skipped. {reason} To choose its columns, import it as a file of its own."
+        return iter([build_error_row(table.header.line, ParseError(message))])
 
 
 def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
+    used = {"email": layout.person.emails, "name": layout.person.name.columns}
+    used |= {kind: [column] for kind, column in layout.fields.items()}
+    headers = {field: [column.header.text for column in columns] for field, columns in used.items()}
+    ignored = [column.header.text for column in layout.columns if column not in chain(*used.values())]
+    yield ImportRow(table.header.line, columns=ColumnSelection(headers, list(filter(None, ignored))))
     # A display name or nickname is often left empty.
     requires_name = layout.person.name.parts.keys() != {"display_name"}
     serializer = UserImportSerializer() if requires_name else OptionalNameImportSerializer()

@@ -65,7 +65,7 @@ def _get_column(columns: list[Column], choice: str) -> Column:
     if len(matches) > 1:
         raise ColumnError(f"Several columns have the header {choice!r}. Use the column's number.")
     if not matches:
-        raise ColumnError(f"There is no column {choice!r}.")
+        raise ColumnError(f"There is no column {choice!r}. If the file has several sections, each one needs it.")
     return matches[0]
 
 

@@ -21,7 +21,7 @@ from common.management.base import ServiceCommand
 from user_service.contrib.bulk import services
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.matching import match_users
-from user_service.contrib.bulk.models import ColumnChoices, DryRunState, ImportRow, Rename
+from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, DryRunState, ImportRow, Rename
 from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
@@ -102,14 +102,7 @@ class Command(ServiceCommand):
 
     def _import_file(self, file: TextIOWrapper, choices: ColumnChoices | None) -> None:
         import_file = read_file(file, choices)
-        if import_file.used_columns:
-            used = "; ".join(f"{field}: {', '.join(headers)}" for field, headers in import_file.used_columns.items())
-            self.warn(f"Columns used: {used}.")
-        self.ignored_columns = import_file.ignored_columns
-        if self.ignored_columns and not self.as_json:
-            self.warn(f"Columns left out: {', '.join(self.ignored_columns)}.")
-
-        rows = import_file.rows if import_file.is_exact else self._show_first_users(match_users(import_file.rows))
+        rows = import_file.rows if import_file.is_exact else self._show_guesses(match_users(import_file.rows))
         now = timezone.now()
         dry_run_state = DryRunState() if self.dry_run else None
         file_status = os.fstat(file.fileno())
@@ -136,14 +129,30 @@ class Command(ServiceCommand):
             # would also grant access to whoever gets one of these emails in the future.
             edit_all_sharing_lists(bind_to_current_users, self.track_pages)
 
-    def _show_first_users(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
-        """Pass the rows on. Print the first users, so that a wrong choice of columns is noticed."""
+    def _show_guesses(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
+        """Pass on all rows but headers. Print each choice of columns and its first users, so that a wrong one shows."""
+        used_columns = None
         shown = 0
         for row in rows:
+            if row.columns:
+                if row.columns.used != used_columns:
+                    self._show_columns(row.columns, row.line, is_first=used_columns is None)
+                    used_columns, shown = row.columns.used, 0
+                continue
             if row.values and shown < USERS_SHOWN:
                 shown += 1
                 self.warn(f"Read from line {row.line}: {row.values.get('name', '(no name)')} <{row.email}>")
             yield row
+
+    def _show_columns(self, columns: ColumnSelection, line: int, *, is_first: bool) -> None:
+        used = "; ".join(f"{field}: {', '.join(headers)}" for field, headers in columns.used.items())
+        if is_first:
+            self.ignored_columns = columns.ignored
+            self.warn(f"Columns used: {used}.")
+        else:
+            self.warn(f"Columns used from line {line}: {used}.")
+        if columns.ignored and not self.as_json:
+            self.warn(f"Columns left out: {', '.join(columns.ignored)}.")
 
     def _filter_valid_rows(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
         """Yield the rows to import. Report or count the others."""
