@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.access.contrib.meetings.office import local
+from tests.support import commands
 from tests.support.meeting_model import FIRST_TIME, TIMEZONE, Meeting, Time
 from tests.support.pages import read_markup
 from user_service.contrib.events import store as event_store
@@ -422,3 +423,13 @@ def test_shortening_one_date_does_not_make_its_copy_a_conflict(office):
     busy = office.call("POST", "/users/availability/query", query).json().get("busy", {})
 
     assert busy.get(office.emails["Ben"], []) == []
+
+
+def test_invitation_that_bounced_is_sent_to_the_corrected_address(office):
+    office.mail_server.replies["RCPT TO:<ben@"] = "550 5.1.1 No such mailbox"
+    book(office, ONCE)
+    office.emails["Ben"] = "benjamin@example.org"
+
+    assert commands.call("change_email", "ben@example.org", office.emails["Ben"]).code == 0
+
+    assert get_recipients(office) == ["Ben"]

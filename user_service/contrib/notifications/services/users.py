@@ -50,6 +50,8 @@ def _apply(change: UserChange, key: NotificationKey, notification: Notification)
     if recipient is None or detail is None:
         return None
 
+    if recipient != key.recipient and not notification.is_sent:  # the old address may have been the reason
+        notification = replace(notification, failed_attempts=0, retry_at=0, rejection="")
     if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES):
         notification = replace(notification, text=_replace_names(notification.text, key.kind, change.names))
     if change.names or change.titles:  # the subject may contain either, and an email without one uses the title
