@@ -1,16 +1,26 @@
 """The list of a series' dates, moving one of them, and what the pages confirm."""
 
+import os
 import re
+from collections.abc import Iterator
+from datetime import timedelta
+from functools import partial
+from itertools import count
 from typing import Any
 from urllib.parse import parse_qs, urlencode, urlsplit
 
 import pytest
+import redis
 from django.test import Client
+from django.utils import timezone
 
 from common.api import authentication
 from tests.support.access import ANN, BOB, APIRequest
+from tests.support.crashes import Primaries, run_until_write, run_with_pause
 from tests.support.page_bookings import read_dates, submit
 from tests.support.pages import read_form, read_markup
+from user_service.contrib.events import store
+from user_service.contrib.events.services.reservations import sync_reservations
 
 # Ann and Bob are free on Mondays from 9 to 12 in UTC.
 SERIES = {
@@ -50,6 +60,12 @@ def build_move_form(browser: Client, series: str, begin: str) -> tuple[str, dict
 def series(ann: str, bob: str) -> str:
     """The path of Ann's series with Bob, on three Mondays at 9."""
     return str(submit(browse(ann), BOOK_URL, title="Sync", place="Room 5")["Location"])
+
+
+@pytest.fixture
+def primaries() -> Iterator[Primaries]:
+    with redis.Redis.from_url(os.environ["REDIS_URL"]) as client:
+        yield Primaries([client])
 
 
 def test_each_visitor_has_their_own_view_of_the_dates(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
@@ -118,6 +134,77 @@ def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann
     assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
     assert read_dates(browse(bob).get(series))[1] == "Mon 14 Jan No meeting"
     assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
+
+
+def list_times_on_second_date(token: str) -> list[str]:
+    """Return when the user's meetings on the second date start, whether they are part of the series or not."""
+    query = {"start": SECOND, "end": "2030-01-15"}
+    response = Client().get(f"/users/{BOB}/meetings", query, headers={"Authorization": f"Bearer {token}"})
+    return [meeting["start"][11:16] for meeting in response.json()["results"]]
+
+
+def test_two_tabs_that_move_a_date_at_once_book_one_meeting(
+    series: str, ann: str, bob: str, primaries: Primaries
+) -> None:
+    moves = {
+        time: partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T{time}"))
+        for time in ("10:00", "11:00")
+    }
+    restore = primaries.snapshot()
+    for round_trip in count(1, 2):
+        restore()
+        statuses = {}
+
+        def move(time: str, statuses: dict[str, int] = statuses) -> None:
+            statuses[time] = moves[time]().status_code
+
+        _, has_paused = run_with_pause(partial(move, "10:00"), round_trip, partial(move, "11:00"))
+        if not has_paused:
+            break
+
+        assert sorted(statuses.values()) == [302, 409], round_trip
+        assert list_times_on_second_date(bob) == [time for time in statuses if statuses[time] == 302], round_trip
+
+
+def test_interrupted_move_is_not_doubled_by_a_new_form(
+    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any
+) -> None:
+    interrupted = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T10:00"))
+    retry = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T11:00"))
+    restore = primaries.snapshot()
+    time_machine.move_to(timezone.now())
+    for write in count(1):
+        restore()
+        if not run_until_write(interrupted, write):
+            break
+        time_machine.shift(timedelta(minutes=1))
+        for event_id in store.get_stalled_event_ids():
+            sync_reservations(event_id)
+        assert list_times_on_second_date(bob), write
+
+        retry()
+
+        assert list_times_on_second_date(bob) in (["10:00"], ["11:00"]), write
+
+
+def test_old_form_does_not_skip_a_restored_date_again(series: str, ann: str, bob: str) -> None:
+    browser = browse(ann)
+    url, form = build_move_form(browser, series, f"{SECOND}T11:00")
+    browser.post(url, form)
+    browser.post(f"{series}/slot", {"hold": SECOND})
+
+    browser.post(url, form)
+    assert list_times_on_second_date(bob) == ["09:00", "11:00"]
+
+    browser.post(*build_move_form(browser, series, f"{SECOND}T10:00"))
+    assert list_times_on_second_date(bob) == ["10:00", "11:00"]
+
+
+def test_form_keeps_its_key_after_an_error(series: str, ann: str) -> None:
+    browser = browse(ann)
+    url, form = build_move_form(browser, series, f"{SECOND}T13:00")
+
+    assert read_form(browser.post(url, form))["key"] == form["key"]
 
 
 @pytest.mark.parametrize("begin", ["2030-01-14T13:00", "2030-01-21T09:30"], ids=["not free", "another date"])

@@ -1,5 +1,6 @@
 """Move one date of a booked series: book it as a meeting of its own, and only then skip it in the series."""
 
+import time
 from collections.abc import Collection
 from dataclasses import replace
 from datetime import date, datetime
@@ -20,6 +21,9 @@ from user_service.contrib.events.services.booking import check_can_book, with_bo
 from user_service.contrib.events.services.changes import change_meeting, check_outcome, preview_change
 from user_service.contrib.events.services.schedule import build_rescheduled, skip_date
 from user_service.contrib.events.services.users import is_generated_title, replace_name_in_title
+
+# A move that has booked nothing after this long has failed, and another request may claim its date.
+MOVE_TIMEOUT_SECONDS = 30
 
 
 def extract_date(series: EventAggregate, day: date) -> EventAggregate:
@@ -50,7 +54,8 @@ def move_date(
     """Book one date of a series at `slot`, as a new meeting with the organizer's `key`. Then skip that date.
 
     The meeting is declined for the attendees in `without`. Raises the errors of `extract_date` and of
-    `schedule.reschedule_booking`, and Conflict if the series has another meeting at that time.
+    `schedule.reschedule_booking`, and Conflict if the series has another meeting at that time, or if another request
+    is moving the date.
     """
     series = store.get(event_id)
     old = extract_date(series, day)
@@ -74,6 +79,7 @@ def move_date(
 
     booking = _copy_with_key(_with_own_title(outcome.aggregate, series), key)
     add_request_object(identify_event(booking.event))
+    claim = _claim_date(event_id, day, booking.event.id)
     change_meeting(
         booking.event.id,
         lambda stored: stored if stored.is_saved else booking,
@@ -82,15 +88,33 @@ def move_date(
         default=EventAggregate(booking.event),
         ignored_booking=series,
     )
-    skip_date(event_id, day, credentials)
+    _complete_move(event_id, day, claim, credentials)
 
 
-def resume_move(event_id: str, day: date, key: str, credentials: Credentials) -> bool:
-    """Return whether `move_date` has already booked the meeting with this key, and if so, complete the move."""
-    if store.get_or_none(derive_event_id(key)) is None:
-        return False
+def resume_move(event_id: str, day: date, credentials: Credentials) -> None:
+    """Skip a date if an interrupted `move_date` has already booked its new meeting."""
+    claim = store.get_move_claim(event_id, day)
+    if claim and store.get_or_none(claim.meeting_id):
+        _complete_move(event_id, day, claim, credentials)
+
+
+def _claim_date(event_id: str, day: date, meeting_id: str) -> store.MoveClaim:
+    """Claim a date for a meeting. Raise Conflict if it is being moved to another one."""
+    previous = store.get_move_claim(event_id, day)
+    is_available = previous is None or previous.meeting_id == meeting_id or _is_abandoned(previous)
+    if is_available and (claim := store.claim_move(event_id, day, meeting_id, previous)):
+        return claim
+    raise Conflict(gettext("This date is already being moved. Wait a minute, and reload the page."))
+
+
+def _is_abandoned(claim: store.MoveClaim) -> bool:
+    has_timed_out = time.time() - claim.claimed_at > MOVE_TIMEOUT_SECONDS
+    return has_timed_out and store.get_or_none(claim.meeting_id) is None
+
+
+def _complete_move(event_id: str, day: date, claim: store.MoveClaim, credentials: Credentials) -> None:
     skip_date(event_id, day, credentials)
-    return True
+    store.release_move(event_id, day, claim)
 
 
 def _with_own_title(meeting: EventAggregate, series: EventAggregate) -> EventAggregate:

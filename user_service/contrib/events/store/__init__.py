@@ -16,6 +16,7 @@ from user_service.contrib.events.store.leases import (
     get_stalled_event_ids,
     release_lease,
 )
+from user_service.contrib.events.store.moves import MoveClaim, claim_move, get_move_claim, release_move
 from user_service.contrib.events.store.polls import add_created_poll, delete_created_polls, get_created_poll_ids
 from user_service.contrib.events.store.reads import (
     find_containing,
@@ -31,8 +32,10 @@ from user_service.contrib.events.store.writes import delete, update, update_for_
 __all__ = [
     "LEASE_SECONDS",
     "Lease",
+    "MoveClaim",
     "acquire_lease",
     "add_created_poll",
+    "claim_move",
     "delete",
     "delete_created_polls",
     "extend_lease",
@@ -42,11 +45,13 @@ __all__ = [
     "get_created_poll_ids",
     "get_events",
     "get_many",
+    "get_move_claim",
     "get_or_none",
     "get_revisions",
     "get_stalled_event_ids",
     "iter_id_pages",
     "release_lease",
+    "release_move",
     "update",
     "update_for_user_change",
 ]

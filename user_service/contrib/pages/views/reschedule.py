@@ -71,7 +71,7 @@ class RescheduleView(EventPageView):
         if not aggregate.event.is_booking:
             return HttpResponseRedirect(event_path(event_id))
         if day := _get_moved_date(request):
-            return _move_date(request, aggregate, day)
+            return _move_date(request, event_id, day)
         return submit_reschedule_form(request, aggregate)
 
 
@@ -89,7 +89,7 @@ def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> H
     return _submit(request, aggregate, save)
 
 
-def _move_date(request: HttpRequest, series: EventAggregate, day: date) -> HttpResponse:
+def _move_date(request: HttpRequest, event_id: str, day: date) -> HttpResponse:
     """Move one date, and show the meeting that it becomes. Submitting the form twice books one meeting."""
     key, credentials = request.POST.get("key", ""), get_credentials(request)
     if not is_key(key):
@@ -98,15 +98,16 @@ def _move_date(request: HttpRequest, series: EventAggregate, day: date) -> HttpR
     response = HttpResponseRedirect(event_path(meeting_id))
     cookies.set_key(request, response, meeting_id, key)
     cookies.set_flash(request, response, meeting_id, cookies.Flash.DATE_MOVED)
-    if resume_move(series.event.id, day, key, credentials):
+    resume_move(event_id, day, credentials)
+    if event_store.get_or_none(meeting_id):
         return response
 
     def save(preview: BookingPreview) -> HttpResponse:
         [slot] = preview.event.meetings
-        move_date(series.event.id, day, slot, key, credentials, preview.dispensable_names)
+        move_date(event_id, day, slot, key, credentials, preview.dispensable_names)
         return response
 
-    return _submit(request, extract_date(series, day), save)
+    return _submit(request, extract_date(event_store.get(event_id), day), save)
 
 
 def _get_moved_date(request: HttpRequest) -> date | None:
@@ -200,8 +201,9 @@ def _render(
             summary, time=gettext("Currently: %(time)s") % {"time": summary.time}, place="", organizer=""
         ),
         "form_url": f"{path}?date={day}" if day else path,
-        "key": generate_key() if day else "",  # of the meeting that the date becomes
     }
+    if day:  # the key of the meeting that the date becomes. After an error it stays, so that a retry finds that meeting
+        context["key"] = request.POST.get("key") or generate_key()
     if preview and preview.dispensable_names:
         context.update(
             blocking_names=format_truncated_list(preview.dispensable_names),
