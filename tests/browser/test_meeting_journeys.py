@@ -166,9 +166,10 @@ def reschedule_in_three_taps(page: Page, url: str) -> str:
 def cancel_from_start_page(page: Page, title: str) -> None:
     start_url = page.url
     page.get_by_role("link", name=title).tap()
-    page.get_by_role("button", name="Cancel meeting").tap()
-    expect(page.get_by_role("link", name="Keep meeting")).to_be_visible()
-    page.get_by_role("button", name="Cancel meeting").tap()
+    kind = "series" if title == SERIES else "meeting"
+    page.get_by_role("button", name=f"Cancel {kind}").tap()
+    expect(page.get_by_role("link", name=f"Keep {kind}")).to_be_visible()
+    page.get_by_role("button", name=f"Cancel {kind}").tap()
     expect(page.get_by_role("heading", name="This meeting was canceled")).to_be_visible()
     page.get_by_role("navigation").get_by_role("link", name="Meetings").tap()
     page.wait_for_url(start_url)
@@ -256,7 +257,7 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
 
     eventually(has_invitation, "Bob's invitation to the new time")
     ann.goto(series_url)
-    expect(ann.locator("#date-2030-01-14")).to_have_text("Mon 14 Jan No meeting Restore")
+    expect(ann.locator("#date-2030-01-14")).to_have_text("Mon 14 Jan Canceled or moved Restore")
     assert_accessible(ann)
 
 

@@ -35,7 +35,7 @@ ALIGN_CHOICES = [
 REPEAT_CHOICES = [
     ("", gettext_lazy("Once")),
     ("weekly", gettext_lazy("Every week")),
-    ("fortnightly", gettext_lazy("Every second week")),
+    ("fortnightly", gettext_lazy("Every two weeks")),
     ("monthly", gettext_lazy("Every month")),
 ]
 COMMON_DURATIONS = (15, 30, 45, 60, 90, 120)

@@ -5,7 +5,7 @@ from datetime import date
 from zoneinfo import ZoneInfo
 
 from django.utils import timezone
-from django.utils.translation import gettext, ngettext, pgettext
+from django.utils.translation import gettext, pgettext
 
 from common.clock import current_minute
 from common.domain import timezones
@@ -63,11 +63,9 @@ def format_changes(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> st
         lines.append(gettext("What changed: %(details)s") % {"details": join_words(names)})
     if not is_rescheduled:
         if removed := _format_missing_days(old, new, tz):
-            line = ngettext("Date removed: %(days)s", "Dates removed: %(days)s", len(removed))
-            lines.append(line % {"days": format_truncated_list(removed)})
+            lines.append(gettext("Removed from your calendar: %(days)s") % {"days": format_truncated_list(removed)})
         if added := _format_missing_days(new, old, tz):
-            line = ngettext("Date added: %(days)s", "Dates added: %(days)s", len(added))
-            lines.append(line % {"days": format_truncated_list(added)})
+            lines.append(gettext("Added to your calendar: %(days)s") % {"days": format_truncated_list(added)})
     return "\n".join(lines)
 
 

@@ -201,14 +201,14 @@ def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, 
         assert [is_reserved(path, day) for day in (7, 14, 21)] == [True, False, True]
         assert summarize(receive()) == {
             ANN: ("Bob declined: Planning, Mon 14 Jan", "Bob declined Mon 14 Jan."),
-            BOB: ("Changed: Planning", "Date removed: Mon 14 Jan"),
+            BOB: ("Changed: Planning", "Removed from your calendar: Mon 14 Jan"),
         }
 
         Client().post(link, {"person": "Bob", "come": "2030-01-14"})
         assert is_reserved(path, 14)
         assert summarize(receive()) == {
             ANN: ("Bob is attending again: Planning, Mon 14 Jan", "Bob is attending again on Mon 14 Jan."),
-            BOB: ("Changed: Planning", "Date added: Mon 14 Jan"),
+            BOB: ("Changed: Planning", "Added to your calendar: Mon 14 Jan"),
         }
 
 

@@ -75,15 +75,15 @@ def test_each_visitor_has_their_own_view_of_the_dates(series: str, ann: str, bob
 
     assert read_dates(browse(ann).get(series)) == [
         "Mon 7 Jan 09:00 Move Cancel this date Without Bob",
-        "Mon 14 Jan No meeting Restore",
+        "Mon 14 Jan Canceled or moved Restore",
         "Mon 21 Jan 09:00 Move Cancel this date Conflict: Bob",
     ]
     assert read_dates(browse(bob).get(series)) == [
         "Mon 7 Jan Declined Undo",
-        "Mon 14 Jan No meeting",
+        "Mon 14 Jan Canceled or moved",
         "Mon 21 Jan 09:00 Decline You have a conflict",
     ]
-    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan No meeting", "Mon 21 Jan 09:00"]
+    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan Canceled or moved", "Mon 21 Jan 09:00"]
 
     api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
     assert read_dates(browse(ann).get(series))[2] == "Mon 21 Jan 09:00 Move Cancel this date"
@@ -132,7 +132,7 @@ def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann
 
     assert all(text in read_text(browser.get(path)) for text in ("Room 5", "Organized by Ann", "Bob Invited"))
     assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
-    assert read_dates(browse(bob).get(series))[1] == "Mon 14 Jan No meeting"
+    assert read_dates(browse(bob).get(series))[1] == "Mon 14 Jan Canceled or moved"
     assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
 
 

@@ -81,10 +81,10 @@ def test_consecutively_skipped_dates_are_debounced_into_one_email(
         assert receive_emails(1) == []
 
     assert summarize(receive_emails()) == [
-        ("ben@example.org", "Changed: Choir", "Dates removed: Tue 19 Mar and Tue 2 Apr")
+        ("ben@example.org", "Changed: Choir", "Removed from your calendar: Tue 19 Mar and Tue 2 Apr")
     ]
     schedule(choir, SERIES | {"skipped": ["2030-03-26", "2030-04-02"]})
-    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Date added: Tue 19 Mar")]
+    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Added to your calendar: Tue 19 Mar")]
 
 
 def test_debounce_ends_after_a_minute_of_continuous_changes(
@@ -274,7 +274,7 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
     messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
         ("ann@example.org", ["Ben declined Tue 19 Mar and Tue 2 Apr.", ""]),
-        ("ben@example.org", ["Dates removed: Tue 19 Mar and Tue 2 Apr", ""]),
+        ("ben@example.org", ["Removed from your calendar: Tue 19 Mar and Tue 2 Apr", ""]),
     ]
     assert messages[0][0]["Subject"] == "Ben declined: Choir, Tue 19 Mar and Tue 2 Apr"
     assert len(get_vevent(messages[1][0])["EXDATE"]) == 3

@@ -42,7 +42,7 @@ DURATIONS = (15, 30, 45, 60, 90, 120, 180, 240, 360, 480, 1440)
 
 _TIME_INPUT = forms.TimeInput({"type": "time", "step": 900})  # the browser shows it in the visitor's format
 _DATETIME_INPUT = forms.DateTimeInput({"type": "datetime-local"}, "%Y-%m-%dT%H:%M")
-_COLLAPSED_FIELDS = {"place", "weekend_start", "timezone", "closes_at", "min_attendees"}
+_COLLAPSED_FIELDS = {"place", "weekend_start", "weekend_end", "timezone", "closes_at", "min_attendees"}
 _WEEKEND = ("saturday", "sunday")
 
 

@@ -26,7 +26,9 @@ def render_attendance(
     request: HttpRequest, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
 ) -> HttpResponse:
     context = build_attendance_context(event_store.get(event_id), email, request.POST.get("come", ""))
-    context.update(back_url=event_path(event_id), unsubscribe_text=format_unsubscribe_text(email), **extra_context)
+    context.update(
+        back_url=event_path(event_id), email=email, unsubscribe_text=format_unsubscribe_text(email), **extra_context
+    )
     return render(request, "user_service/event_attendance.html", context, status=status)
 
 

@@ -159,10 +159,10 @@ class EventUpdateView(ConfirmView):
                 text = gettext("This cancels all dates of the series.") + f" {text}"
             confirmation = Confirmation(
                 action="delete",
-                title=gettext("Cancel this meeting?"),
+                title=gettext("Cancel this series?") if event.series else gettext("Cancel this meeting?"),
                 text=text,
-                confirm_label=gettext("Cancel meeting"),
-                cancel_label=gettext("Keep meeting"),
+                confirm_label=gettext("Cancel series") if event.series else gettext("Cancel meeting"),
+                cancel_label=gettext("Keep series") if event.series else gettext("Keep meeting"),
                 is_destructive=True,
             )
             return self.render_confirmation(confirmation)

@@ -158,7 +158,7 @@ class ScheduleView(ConfirmView):
             text = gettext("You have scheduled %(agreed)s. Change it to %(time)s?")
         else:
             title, confirm_label = gettext("Cancel the scheduled time?"), gettext("Cancel it")
-            text = gettext("Calendars that follow this event lose %(agreed)s, and people can answer again.")
+            text = gettext("%(agreed)s will be removed from subscribed calendars, and people can answer again.")
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
         text = " ".join([text, *format_dropped_meetings(event, dropped)])
