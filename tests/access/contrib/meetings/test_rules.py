@@ -263,6 +263,14 @@ def test_meeting_cannot_grow_into_its_filled_buffer(office):
     assert office.put_booking(at(ONCE, LONGER)).status_code == 409
 
 
+def test_buffer_of_a_poll_is_checked_even_if_its_time_stays(office):
+    path = office.create_poll()
+    office.put_booking(at(ONCE, NEXT_HOUR))
+    assert office.put_slot(path, ONCE, if_free=["Ben"]).status_code == 200
+
+    assert office.put_slot(path, ONCE, if_free=["Ben"], buffer=15).status_code == 409
+
+
 def test_larger_buffer_is_checked(office):
     office.put_booking(ONCE)
     office.push_calendar("Ben", "work", [ONCE.slot(0, NEXT_HOUR)])

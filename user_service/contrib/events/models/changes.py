@@ -101,10 +101,10 @@ def get_gains(old: EventAggregate | None, new: EventAggregate, now: datetime, bu
 def get_gains_or_all(old: EventAggregate, new: EventAggregate, now: datetime, buffer: int | None = None) -> Gains:
     """Like `get_gains`, but a request that changes nothing checks everyone. API clients detect absences with it.
 
-    That check omits the buffer, which later meetings may fill.
+    That check omits a booking's buffer, which later meetings may fill. A poll never had the `buffer` of a request.
     """
     if (old.event, old.participants) == (new.event, new.participants):
-        return get_gains(None, new, now, buffer=0)
+        return get_gains(None, new, now, buffer or 0)
     return get_gains(old, new, now, buffer)
 
 
