@@ -27,9 +27,9 @@ class Time(NamedTuple):
 
 
 FIRST_TIME = Time(0, 0, 60)
-times = st.builds(Time, st.sampled_from([0, 0, 0, 1]), st.sampled_from([0, 15, 60, 180]), st.sampled_from([30, 60, 90]))
+times = st.builds(Time, st.sampled_from([0, 0, 0, 1]), st.sampled_from([15, 0, 60, 180]), st.sampled_from([30, 60, 90]))
 periods = st.sampled_from(PERIODS)
-repeats = st.sampled_from([None, "weekly", "weekly", "fortnightly", "monthly"])
+repeats = st.sampled_from(["weekly", "weekly", None, "fortnightly", "monthly"])
 
 
 def minutes(slot, buffer=0):

@@ -47,14 +47,27 @@ class MeetingMachine(RuleBasedStateMachine):
         self.forced = set()  # the minutes at which a caller has booked someone anyway
         self.renames = 0
 
-    @initialize(page_repeat=repeats, api_repeat=repeats, poll_repeat=repeats, buffer=buffers, period=periods)
-    def schedule_all(self, page_repeat, api_repeat, poll_repeat, buffer, period):
+    @initialize(
+        page_repeat=repeats,
+        api_repeat=repeats,
+        poll_repeat=repeats,
+        buffer=buffers,
+        period=periods,
+        kind=kinds_with_pages,
+        at=times,
+    )
+    def schedule_all(self, *, page_repeat, api_repeat, poll_repeat, buffer, period, kind, at):
         poll = self.build("poll", poll_repeat, Time(1, 180, 60), {"Ben", "Cleo", GUEST})
         assert self.office.put_slot(self.paths["poll"], poll).status_code == 200
         self.expect("poll", poll)
-        self.call_in_sick("Ben", "poll", period)
-        self.book_in_browser(page_repeat, Time(0, 0, 60), buffer)
         self.book_with_api(api_repeat, Time(0, 180, 60), buffer)
+        self.call_in_sick("Ben", "api", (period + 1) % 4)
+        self.book_in_browser(page_repeat, Time(0, 0, 60), buffer)
+        # Most faults need a decline or a skipped date, and then a change. Random steps alone rarely get there.
+        self.skip_or_restore(kind, (period + 2) % 4, insists=False)
+        self.decline_or_accept_date(kind, "Ben", period)
+        self.decline_or_undo(kind, "Cleo")
+        self.move(kind, at, insists=False)
 
     def build(self, kind, repeat, at, invited, buffer=0):
         def is_busy(name, time, buffer_time):
@@ -366,5 +379,5 @@ class MeetingMachine(RuleBasedStateMachine):
 @pytest.mark.hypothesis
 def test_meetings_keep_their_invariants(open_office):
     is_quick = settings().max_examples < 10  # a step takes a tenth of a second
-    budget = settings(max_examples=2 if is_quick else 40, stateful_step_count=15 if is_quick else 30)
+    budget = settings(max_examples=2 if is_quick else 40, stateful_step_count=12 if is_quick else 30)
     run_state_machine_as_test(lambda: MeetingMachine(open_office), settings=budget)
