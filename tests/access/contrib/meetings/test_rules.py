@@ -185,6 +185,18 @@ def test_busy_dates_of_a_series_are_declined_and_reported(office, joins_later):
     ]
 
 
+def test_undo_that_leaves_a_busy_date_declined_sends_the_organizer_one_email(office):
+    path = book(office, WEEKLY)
+    office.use_link("Ben", path, remove="Ben")
+    office.receive()
+    office.block("Ben", WEEKLY.slot(1))
+
+    office.use_link("Ben", path, rejoin="Ben")
+
+    ann, _ben = office.receive()
+    assert ann.text.splitlines()[:2] == ["Ben is attending again.", "Ben declined Mon 18 Mar."]
+
+
 def test_series_is_rejected_if_someone_has_no_date_left(office):
     for period in range(4):
         office.block("Ben", WEEKLY.slot(period))

@@ -252,8 +252,9 @@ def test_organizer_is_notified_of_each_withdrawal(
 
     for name in ("Ben", "Cleo"):
         api_request("DELETE", f"{lunch.path}/people/{name}", key=keys[name])
-    [(_, text)] = receive_emails()
-    assert text.splitlines()[:2] == [f"{name} declined this meeting." for name in ("Ben", "Cleo")]
+    assert [line for _, _, line in summarize(receive_emails())] == [
+        f"{name} declined this meeting." for name in ("Ben", "Cleo")
+    ]
     api_request("DELETE", f"{lunch.path}/people/Dee", key=lunch.key)
     assert receive_emails() == [], "organizers know whom they remove"
 

@@ -42,7 +42,6 @@ from user_service.store import users
 
 MAX_DELIVERY_ATTEMPTS = 55  # the last one is after four days (RFC 5321, section 4.5.4.1)
 MAX_OPT_IN_ATTEMPTS = 5  # the address may be mistyped
-_COMBINABLE_KINDS = (NotificationKind.INVITATION, NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES)
 
 
 def get_pending_notifications(
@@ -81,12 +80,23 @@ def get_pending_notifications(
 
 
 def group_into_emails(unsent: Notifications) -> list[Email]:
-    """Add the declines that an organizer learns of to their other email, so that one change sends them one email."""
-    groups: dict[str | NotificationKey, dict[NotificationKey, Notification]] = {}
-    for key, notification in unsent.items():  # an invitation precedes the other notifications of its recipient
-        is_combinable = key.kind in _COMBINABLE_KINDS and not notification.is_canceled
-        groups.setdefault(key.recipient if is_combinable else key, {})[key] = notification
+    """Combine notifications so that one change sends an organizer one email.
+
+    A change that updates their invitation can decline the meeting or its dates for others. So can undoing a decline.
+    """
+    groups = {key: {key: notification} for key, notification in unsent.items()}
+    for key in [key for key in unsent if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES)]:
+        # An invitation precedes the other notifications of its recipient.
+        if host := next((other for other in groups if _can_include(other, unsent[other], key)), None):
+            groups[host].update(groups.pop(key))
     return [Email(parts) for parts in groups.values()]
+
+
+def _can_include(key: NotificationKey, notification: Notification, decline: NotificationKey) -> bool:
+    if key.recipient != decline.recipient or notification.is_canceled:
+        return False
+    is_undo = key.kind is NotificationKind.WITHDRAWAL and notification.is_attending
+    return notification.is_invitation or (is_undo and decline.kind is NotificationKind.ABSENCES)
 
 
 def build_invitations(log: Notifications, aggregate: EventAggregate) -> dict[NotificationKey, Notification]:
