@@ -185,6 +185,7 @@ class Notification(Meeting):
         is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
             For a `WITHDRAWAL`, the participant has undone their decline.
         absences: For `ABSENCES`, what the email reports. It is None if an earlier release sent the email.
+        declining_names: For `ABSENCES`, whose declined dates are new to the organizer. It is never stored.
     """
 
     start: int = 0
@@ -211,6 +212,7 @@ class Notification(Meeting):
     is_attending: bool = False
     cancellation_reason: CancellationReason = CancellationReason.CANCELED
     absences: Absences | None = None
+    declining_names: frozenset[str] = frozenset()
 
     @property
     def is_invitation(self) -> bool:

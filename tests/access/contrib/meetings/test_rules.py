@@ -197,6 +197,17 @@ def test_undo_that_leaves_a_busy_date_declined_sends_the_organizer_one_email(off
     assert ann.text.splitlines()[:2] == ["Ben is attending again.", "Ben declined Mon 18 Mar."]
 
 
+def test_undo_and_a_decline_of_someone_else_are_separate_emails(office):
+    path = book(office, WEEKLY, "Ben", "Cleo")
+    office.use_link("Ben", path, remove="Ben")
+    office.receive()
+
+    office.use_link("Ben", path, rejoin="Ben")
+    office.use_link("Cleo", path, person="Cleo", miss=WEEKLY.date(1))
+
+    assert get_recipients(office) == ["Ann", "Ann", "Ben", "Cleo"]
+
+
 def test_series_is_rejected_if_someone_has_no_date_left(office):
     for period in range(4):
         office.block("Ben", WEEKLY.slot(period))

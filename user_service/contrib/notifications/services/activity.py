@@ -155,7 +155,8 @@ class ActivityBuilder:
             subject = self._format_subject(declines or undos, is_attending=not declines)
             lines = [gettext("%(name)s is attending again on %(day)s.") % undo._asdict() for undo in undos]
             lines += self._format_declined_dates(others)
-            yield key, replace(self._build_notification(subject, lines), absences=absences)
+            names = frozenset(decline.name for decline in declines)
+            yield key, replace(self._build_notification(subject, lines), absences=absences, declining_names=names)
 
     def _compare_absences(
         self, participants: Mapping[str, Participant], reported: Absences

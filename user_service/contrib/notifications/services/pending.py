@@ -87,16 +87,16 @@ def group_into_emails(unsent: Notifications) -> list[Email]:
     groups = {key: {key: notification} for key, notification in unsent.items()}
     for key in [key for key in unsent if key.kind in (NotificationKind.WITHDRAWAL, NotificationKind.ABSENCES)]:
         # An invitation precedes the other notifications of its recipient.
-        if host := next((other for other in groups if _can_include(other, unsent[other], key)), None):
+        if host := next((other for other in groups if _can_include(unsent, other, key)), None):
             groups[host].update(groups.pop(key))
     return [Email(parts) for parts in groups.values()]
 
 
-def _can_include(key: NotificationKey, notification: Notification, decline: NotificationKey) -> bool:
-    if key.recipient != decline.recipient or notification.is_canceled:
+def _can_include(unsent: Notifications, host: NotificationKey, decline: NotificationKey) -> bool:
+    if host.recipient != decline.recipient or unsent[host].is_canceled:
         return False
-    is_undo = key.kind is NotificationKind.WITHDRAWAL and notification.is_attending
-    return notification.is_invitation or (is_undo and decline.kind is NotificationKind.ABSENCES)
+    is_undo = host.kind is NotificationKind.WITHDRAWAL and unsent[host].is_attending
+    return unsent[host].is_invitation or (is_undo and unsent[decline].declining_names == {host.detail})
 
 
 def build_invitations(log: Notifications, aggregate: EventAggregate) -> dict[NotificationKey, Notification]:
