@@ -10,7 +10,7 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from tests.support.access import ANN, APIRequest
 from tests.support.commands import call, get_audit_lines
-from tests.support.login import log_in, submit_form
+from tests.support.login import log_in
 from user_service.access.services.tokens import RECENT_ANCESTORS, issue_token, revoke_descendants, verify_token
 from user_service.store import tokens, users
 
@@ -43,24 +43,6 @@ def test_rotation_works_and_both_steps_are_audited(
         f"token revoked by token {get_id(new)} object {user} token:{old_id}",
     ]
     assert are_valid(ann, new) == [False, True]
-
-
-def test_chain_leads_through_a_browser_session(ann: str, are_valid, caplog: pytest.LogCaptureFixture) -> None:
-    caplog.set_level(logging.INFO)
-    first_id = get_id(ann)
-    browser = log_in(ann)
-    page = submit_form(browser, "/login/tokens", name="Backup", days=365, scopes=["self"])
-    [child] = re.findall(r'value="(w2m_\w+)"', page.text)
-    [session_id] = [token.id for token in tokens.get_all(ANN) if token.is_session]
-    submit_form(browser, "/login/tokens", revoke=session_id)
-
-    assert [re.sub(r" object user:\S+", "", line) for line in get_audit_lines(caplog)] == [
-        f"token created by token {first_id} token:{session_id}",
-        f"token created by token {session_id} token:{get_id(child)}",
-        f"token revoked by token {session_id} token:{session_id}",
-    ]
-    call("revoke_token", ANN, first_id, "--with-descendants")
-    assert are_valid(ann, child) == [False, False]
 
 
 def test_list_shows_the_creator(ann: str, create_child) -> None:

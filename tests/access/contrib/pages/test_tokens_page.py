@@ -1,12 +1,16 @@
 """The page Tokens and sessions."""
 
+import logging
 import re
 
 import pytest
 from django.test import Client
 
 from tests.support.access import ANN, APIRequest
+from tests.support.commands import call, get_audit_lines
 from tests.support.login import log_in, submit_form
+from user_service.access.services.tokens import verify_token
+from user_service.store import tokens
 
 PATH = "/login/tokens"
 
@@ -67,3 +71,22 @@ def test_nobody_can_grant_scopes_that_they_do_not_have(ann: str, bob: str, api_r
     (foreign,) = api_request("GET", "/tokens", bob).json()["results"]
     assert submit_form(browser, PATH, revoke=foreign["id"]).status_code == 404
     assert api_request("GET", "/me", bob).status_code == 200
+
+
+def test_chain_of_tokens_leads_through_a_browser_session(
+    ann: str, api_request: APIRequest, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level(logging.INFO)
+    first_id = verify_token(ann).token_id
+    browser = log_in(ann)
+    child = create(browser, days=365)
+    [session_id] = [token.id for token in tokens.get_all(ANN) if token.is_session]
+    submit_form(browser, PATH, revoke=session_id)
+
+    assert [re.sub(r" object user:\S+", "", line) for line in get_audit_lines(caplog)] == [
+        f"token created by token {first_id} token:{session_id}",
+        f"token created by token {session_id} token:{verify_token(child).token_id}",
+        f"token revoked by token {session_id} token:{session_id}",
+    ]
+    call("revoke_token", ANN, first_id, "--with-descendants")
+    assert [api_request("GET", "/me", secret).status_code for secret in (ann, child)] == [401, 401]
