@@ -228,7 +228,7 @@ def test_scheduled_time_stays_until_another_is_confirmed(
     expect(page.locator(".agreed .time")).to_contain_text("15:00 to 16:00")
     page.get_by_role("link", name="Choose another time").click()
     page.get_by_role("button", name="Cancel the scheduled time").click()
-    expect(page.get_by_role("main")).to_contain_text("15:00 to 16:00, and people can answer again.")
+    expect(page.get_by_role("main")).to_contain_text("15:00 to 16:00 will be removed from subscribed calendars")
     page.get_by_role("button", name="Cancel it").click()
     expect(page.get_by_text("Remind those who are missing:")).to_be_visible()
     assert requests.get(event.api, timeout=30).json()["state"] == "open"
