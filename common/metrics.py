@@ -2,13 +2,17 @@
 
 import functools
 import os
+from collections.abc import Iterator
+from contextlib import suppress
 
 from django.conf import settings
 from django.utils.module_loading import import_string
-from prometheus_client import CollectorRegistry, Counter, Histogram, Info, generate_latest
+from prometheus_client import CollectorRegistry, Counter, Histogram, Info, Metric, generate_latest
 from prometheus_client.multiprocess import MultiProcessCollector
+from prometheus_client.registry import Collector
 
 from common import __version__
+from common.api.exceptions import ServiceUnavailable
 
 _BUCKETS = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
 
@@ -38,6 +42,15 @@ request_duration = functools.cache(_request_seconds.labels)
 downstream_duration = functools.cache(_downstream_seconds.labels)
 
 
+class _ServiceCollector(Collector):
+    """Runs the METRICS_COLLECTORS. Their metrics are absent while Redis is down."""
+
+    def collect(self) -> Iterator[Metric]:
+        with suppress(ServiceUnavailable):  # stop at the first failure, so that a scrape waits for one timeout only
+            for path in settings.METRICS_COLLECTORS:
+                yield from import_string(path)().collect()
+
+
 def render_metrics() -> bytes:
     """Return the metrics of all workers in the Prometheus text format."""
     registry = CollectorRegistry()
@@ -46,6 +59,5 @@ def render_metrics() -> bytes:
     else:
         registry.register(_process_registry)
     Info("w2meet", "The version that runs.", registry=registry).info({"version": __version__})
-    for path in settings.METRICS_COLLECTORS:
-        registry.register(import_string(path)())
+    registry.register(_ServiceCollector())
     return generate_latest(registry)

@@ -5,21 +5,17 @@ from collections.abc import Iterator
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from common.api.exceptions import ServiceUnavailable
 from user_service.health import get_redis_status
 from user_service.store import users
 from user_service.store.errors import RedisWarning
 
 
 class RedisMetrics(Collector):
-    """The number of users and the status of Redis. These metrics are absent while Redis is down."""
+    """The number of users and the status of Redis."""
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
-        try:
-            status = get_redis_status()
-            user_count = users.count()
-        except ServiceUnavailable:
-            return
+        status = get_redis_status()
+        user_count = users.count()
         yield GaugeMetricFamily("w2meet_users_stored", "Number of users.", value=user_count)
         if status.used_memory is not None:
             yield GaugeMetricFamily("w2meet_redis_memory_bytes", "Memory that Redis uses.", value=status.used_memory)
