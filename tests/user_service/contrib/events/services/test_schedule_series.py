@@ -261,7 +261,7 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
     assert organizer.post(f"{path}/slot", read_form(confirmation)).status_code == 302
     press(organizer, f"{path}/slot", before, "Mon 11 Mar")  # an older tab changes this date alone
     older_tab = organizer.post(f"{path}/slot", read_form(before) | {"drop": "1"})
-    assert "lose Mon 18 Mar, 09:00 to 10:00, then every week until Mon 25 Mar" in older_tab.text
+    assert "Mon 18 Mar, 09:00 to 10:00, then every week until Mon 25 Mar will be removed" in older_tab.text
     scheduled = api_request("GET", event).json()
     assert (scheduled["slot"]["start"][:10], scheduled["series"]["skipped"]) == (
         "2030-03-18",
