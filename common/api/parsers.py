@@ -28,7 +28,8 @@ class JSONParser(parsers.JSONParser):
             data = orjson.loads(body)
         except orjson.JSONDecodeError as exc:
             raise ParseError(f"Invalid JSON: {exc}.") from None
-        _validate_depth(data)
+        if body.count(b"[") + body.count(b"{") > MAX_DEPTH:  # most bodies have too few brackets to be nested deeply
+            _validate_depth(data)
         # orjson keeps the last of two values with the same key. Only the standard parser exposes both.
         _DUPLICATE_KEY_CHECKER.decode(body.decode())
         return data
