@@ -72,7 +72,7 @@ def format_series_attendance(series: SeriesSummary) -> str:
     if series.complete_count == series.meetings_count:
         return gettext("Everyone can come each time.")
     counts = {"complete": series.complete_count, "count": series.meetings_count}
-    return gettext("Everyone can come %(complete)s of %(count)s times.") % counts
+    return gettext("Everyone can come on %(complete)s of %(count)s dates.") % counts
 
 
 def format_local_times(series: SeriesSummary, query_tz: ZoneInfo) -> list[str]:

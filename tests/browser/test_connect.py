@@ -30,7 +30,7 @@ def test_google_calendar_is_connected_with_two_clicks(browser: Browser, tmp_path
             page.get_by_text("Google Calendar", exact=True).click()
             page.get_by_role("button", name="Connect", exact=True).click()
 
-            expect(page.get_by_role("status")).to_contain_text("It takes a few seconds to sync a calendar.")
+            expect(page.get_by_role("status")).to_have_text("Your calendars are saved.")
             expect(page.get_by_text(f"Google Calendar {ACCOUNT}")).to_be_visible()
             context.close()
     assert watch.errors == []

@@ -82,7 +82,7 @@ def test_change_to_a_large_response_fits_the_keepalive_limit(open_page: OpenPage
     page.on("request", lambda request: sent.append(request.post_data) if request.method == "POST" else None)
     name(page).fill("Ben")
     page.get_by_label("If needed").check()
-    page.get_by_role("button", name="All", exact=True).click()
+    page.get_by_role("button", name="Select all").click()
     expect(state(page)).to_have_text("Saved")
 
     paint(page, "10:00", "12:00")
@@ -107,7 +107,7 @@ def test_following_a_link_saves_the_last_stroke_without_a_prompt(page: Page, eve
 def test_draft_without_a_name_survives_navigation(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.link, timezone_id=TIMEZONE)
     page.on("dialog", lambda dialog: dialog.accept())
-    page.get_by_label("Rows of").select_option("30 min")
+    page.get_by_label("Time steps").select_option("30 min")
     hour_cell(page, "10:30").click()
 
     page.get_by_role("link", name="W2Meet").click()

@@ -32,7 +32,7 @@ def test_participants_subscribe_to_emails_and_unsubscribe(browser: Browser, tmp_
         event = Event(system)
         page = browser.new_page(**PHONE, locale="en-GB")
         page.goto(event.organizer_link)
-        page.get_by_text("Get the time by email").click()
+        page.get_by_text("Email me when it’s scheduled").click()
         assert_accessible(page)
         page.get_by_label("Your email").fill("ann@example.org")
         page.get_by_role("button", name="Email me").click()

@@ -24,7 +24,7 @@ def marked(page: Page) -> Any:
 
 def test_first_drag_on_a_phone_paints(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system, start="18:00", end="23:00").link, timezone_id=TIMEZONE, **PHONE)
-    expect(page.get_by_text("Drag across the hours to paint them.")).to_be_visible()
+    expect(page.get_by_text("Drag across the hours to mark them.")).to_be_visible()
     start, end = get_center(hour_cell(page, "18:00")), get_center(hour_cell(page, "20:00"))
     fingers = Touchscreen(page)
 
@@ -124,7 +124,7 @@ def test_unseen_days_stay_unanswered(open_page: OpenPage, system: System) -> Non
     respond(page, "Ben", "10:00")
     expect(page.get_by_text("days or hours that you haven’t answered yet")).to_be_visible()
 
-    page.locator("#answer").get_by_role("button", name="All", exact=True).click()
+    page.locator("#answer").get_by_role("button", name="Select all").click()
     page.get_by_role("button", name="Save", exact=True).click()
     expect(page.get_by_text("days or hours that you haven’t answered yet")).to_have_count(0)
     last = page.locator("#answer").get_by_role("button", name="Later days")

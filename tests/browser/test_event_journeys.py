@@ -101,7 +101,7 @@ def test_six_participants_schedule_a_dinner_and_add_it_to_their_calendars(
     ann.drag(*(ann.page.get_by_label(f"{day:%A %-d %B}") for day in (DAY, DAY + timedelta(days=2))))
     assert ann.page.locator("[name=dates]:checked").count() == 3
     ann.write("Title", "Dinner")
-    ann.press("Evening")
+    ann.press("Use evening hours")
     ann.press("Create the link")
     link = ann.page.get_by_label("Link for everyone").input_value()
     ann.press("Copy link")
@@ -197,7 +197,7 @@ def test_event_of_ten_days_shows_one_week_at_a_time(
     expect(hour_cell(ben.page, "10:00", days[9])).to_be_hidden()
 
     ben.write("Your name", "Ben")
-    ben.press("All")
+    ben.press("Select all")
     while not hour_cell(ben.page, "10:00", days[9]).is_visible():
         ben.tap(ben.page.locator("#answer").get_by_role("button", name="Later days"))
     expect(hour_cell(ben.page, "10:00", days[9])).to_have_attribute("aria-selected", "true")

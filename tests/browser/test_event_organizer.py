@@ -230,7 +230,7 @@ def test_scheduled_time_stays_until_another_is_confirmed(
     page.get_by_role("button", name="Cancel the scheduled time").click()
     expect(page.get_by_role("main")).to_contain_text("15:00 to 16:00 will be removed from subscribed calendars")
     page.get_by_role("button", name="Cancel it").click()
-    expect(page.get_by_text("Remind those who are missing:")).to_be_visible()
+    expect(page.get_by_text("Send this link to anyone who hasn’t answered:")).to_be_visible()
     assert requests.get(event.api, timeout=30).json()["state"] == "open"
 
 
@@ -291,9 +291,9 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
     )
     assert "RRULE:FREQ=WEEKLY" in download.value.path().read_text()
     page.get_by_role("button", name=f"Cancel this date: {monday + timedelta(days=7):%a %-d %b}").click()
-    expect(page.get_by_text(f"No meeting on {monday + timedelta(days=7):%a %-d %b}")).to_be_visible()
+    expect(page.locator(f"#date-{monday + timedelta(days=7)}")).to_contain_text("No meeting")
     page.get_by_role("button", name="Restore").click()
-    expect(page.get_by_text("No meeting on")).to_have_count(0)
+    expect(page.get_by_text("No meeting")).to_have_count(0)
 
 
 def test_organizer_chooses_the_first_date_of_a_series(open_page: OpenPage, practice: Event, monday: date) -> None:
@@ -346,7 +346,7 @@ def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: Sys
 
     page.get_by_role("button", name="Schedule", exact=True).click()
 
-    expect(page.locator(".agreed")).to_contain_text(f"No meeting on {away:%a %-d %b}")
+    expect(page.locator(f"#date-{away}")).to_contain_text(f"{away:%a %-d %b} No meeting")
 
 
 def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> None:
@@ -459,7 +459,7 @@ def test_csv_escapes_names_that_look_like_formulas(open_page: OpenPage, event: E
     )
     page.emulate_media(media="print")
     expect(page.get_by_role("button", name="Print")).to_be_hidden()
-    expect(page.get_by_text("Remind those who are missing:")).to_be_hidden()
+    expect(page.get_by_text("Send this link to anyone who hasn’t answered:")).to_be_hidden()
 
 
 def test_participant_table_stays_open_when_responses_arrive(open_page: OpenPage, event: Event) -> None:

@@ -37,7 +37,7 @@ def test_guest_can_mark_every_hour_of_sixty_days(open_page: OpenPage, system: Sy
 
     ben = open_page(ann.get_by_label("Link for everyone").input_value(), timezone_id=tz_name, **PHONE)
     ben.get_by_label("Your name", exact=True).fill("Ü" * 100)
-    ben.get_by_role("button", name="All", exact=True).click()
+    ben.get_by_role("button", name="Select all").click()
     save(ben)
 
     expect(ben.locator("#answer [name=free]:checked")).to_have_count(24 * len(DATES))

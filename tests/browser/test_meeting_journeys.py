@@ -205,7 +205,7 @@ def test_colleagues_book_decline_reschedule_find_and_cancel(
     ann.goto(urls[SINGLE])
     expect_attendees(ann, "Ann (you) Organizer", "Cyd Invited", "Bob Declined")
     ann.goto(urls[SERIES])
-    expect(ann.locator("#people li").nth(1)).to_contain_text(re.compile("Bob Declined .* 2[89] Jan"))
+    expect(ann.locator("#people li").nth(1)).to_contain_text(re.compile("Bob Not attending .* 2[89] Jan"))
 
     # Ann moves each meeting to a free time in three taps. That invites Bob again.
     new_times = {}
@@ -256,13 +256,16 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
         return any(method == "REQUEST" and start.startswith("2030-01-15") for method, start in starts)
 
     eventually(has_invitation, "Bob's invitation to the new time")
-    ann.goto(series_url)
-    expect(ann.locator("#date-2030-01-14")).to_have_text("Mon 14 Jan Canceled or moved Restore")
+    assert_accessible(ann)
+    ann.get_by_role("link", name="All dates of this series").tap()
+    expect(ann).to_have_url(series_url)
+    expect(ann.locator("#date-2030-01-14")).to_have_text("Tue 15 Jan 09:00 View Moved from Mon 14 Jan, 09:00")
     assert_accessible(ann)
 
 
 def test_creator_manages_a_poll_from_a_second_device(system: System, log_in: LogIn) -> None:
     first_device = log_in(ANN)
+    first_device.locator("summary", has_text="New event").tap()
     first_device.locator("[name=dates]").nth(3).check()
     first_device.get_by_label("Title").fill("Lunch")
     first_device.get_by_role("button", name="Create the link").tap()

@@ -112,8 +112,7 @@ def test_calendar_file_is_uploaded_and_removed(
     expect_saved(page)
 
     wait_for_sync_state(system, ann, "ok")
-    page.get_by_role("link", name="Check again").tap()
-    expect(page.get_by_text("Uploaded file")).to_be_visible()
+    expect(page.get_by_text("Imported.")).to_be_visible(timeout=60_000)  # without a reload
     page.get_by_label("Remove: Old file", exact=True).tap()
     expect(page.get_by_text("This removes its busy time too.")).to_be_visible()
     assert [item["name"] for item in fetch(system, ann, "calendars")] == ["Old file"]

@@ -30,7 +30,7 @@ def test_meeting_moves_to_a_free_time_in_three_taps(
 
     page.goto(f"{event_url}/reschedule")
     page.get_by_role("link", name="Move here").first.tap()
-    expect(page.get_by_text("New time: Mon 7 Jan, 11:00 to 12:00")).to_be_visible()
+    expect(page.locator(".summary .when")).to_contain_text("Mon 7 Jan, 11:00 to 12:00")
     page.get_by_role("button", name="Reschedule").tap()
     page.wait_for_url(event_url)
     assert fetch_slot() == ["2030-01-07T11:00", "2030-01-07T12:00"]
@@ -45,7 +45,7 @@ def test_meeting_moves_to_a_free_time_in_three_taps(
         expect(page.get_by_role("heading", name="Mondays, 10:15 to 11:45")).to_be_visible()
     assert_accessible(page)
     page.get_by_role("link", name="Move here").first.tap()
-    expect(page.get_by_text("New time: Mon 7 Jan, 10:15 to 11:45")).to_be_visible()
+    expect(page.locator(".summary .when")).to_contain_text("Mon 7 Jan, 10:15 to 11:45")
     assert_accessible(page)
     page.get_by_role("button", name="Reschedule").tap()
     page.wait_for_url(event_url)

@@ -76,9 +76,9 @@ def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: OpenPage, 
 def test_half_hours_and_quarters_can_be_painted(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week)
 
-    page.get_by_label("Rows of").select_option("30 min")
+    page.get_by_label("Time steps").select_option("30 min")
     drag(page, "Tuesday 08:30", "Tuesday 10:00")
-    page.get_by_label("Rows of").select_option("15 min")
+    page.get_by_label("Time steps").select_option("15 min")
     hour(page, "Monday 11:45").click()
     save(page)
 
@@ -88,7 +88,7 @@ def test_half_hours_and_quarters_can_be_painted(week: str, open_page: OpenPage, 
     ]
     # The page opens with the largest step that shows all boundaries.
     expect(hour(page, "Monday 11:45")).to_have_attribute("aria-selected", "false")
-    page.get_by_label("Rows of").select_option("60 min")
+    page.get_by_label("Time steps").select_option("60 min")
     expect(hour(page, "Monday 11:00, in part")).to_be_visible()
 
 

@@ -12,6 +12,7 @@ class MeetingSummary:
         day: The date on the card's calendar sheet.
         time: The formatted time. For a series, it ends with how that repeats.
         timezone: The time zone of `time`. A whole day has none.
+        current_time: If `time` is only proposed, the time that it would replace.
         place: Text, or safe HTML with links.
     """
 
@@ -20,5 +21,6 @@ class MeetingSummary:
     time: str = ""
     is_series: bool = False
     timezone: str = ""
+    current_time: str = ""
     place: str = ""
     organizer: str = ""

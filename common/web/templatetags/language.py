@@ -21,3 +21,9 @@ def phrases(text: str) -> SafeString:
     """Wrap the date and the times of a meeting in separate spans, so that a line only breaks between them."""
     parts = (part.strip() for part in re.split(r"(\d+:\d\d[^,]*,?)", text))
     return format_html_join(" ", '<span class="phrase">{}</span>', ((part,) for part in parts if part))
+
+
+@register.filter
+def unbroken_dates(text: str) -> str:
+    """Put no-break spaces around the number in each date, such as `Mon 7 Jan`."""
+    return re.sub(r" (\d{1,2}\.?) (?=[^\W\d])", "\N{NO-BREAK SPACE}\\1\N{NO-BREAK SPACE}", text)

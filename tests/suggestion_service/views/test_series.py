@@ -187,7 +187,7 @@ def test_command_prints_a_series_as_text(team):
 
     assert output.out.splitlines() == [
         "Tuesdays, 15:00 to 16:00 (Europe/Berlin)",
-        "  Everyone can come 7 of 8 times.",
+        "  Everyone can come on 7 of 8 dates.",
         "  Without ann@example.org: 5 Mar",
         "  New York 09:00, from 12 Mar 10:00, from 2 Apr 09:00",
     ]

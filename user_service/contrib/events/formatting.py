@@ -11,7 +11,14 @@ from django.utils.translation import gettext, gettext_noop
 from common.domain import week
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY
 from common.domain.timezones import format_rfc3339, from_epoch_minutes, to_local
-from common.web.formatting import format_day, format_slot, format_weekday, join_words
+from common.web.formatting import (
+    format_day,
+    format_day_and_time,
+    format_slot,
+    format_time_of_day,
+    format_weekday,
+    join_words,
+)
 from user_service.contrib.events.models import Event, EventAggregate, Slot
 
 MAX_ITEMS_SHOWN = 4  # dates or names in a list
@@ -72,17 +79,37 @@ def get_upcoming_dates(event: Event, tz: ZoneInfo, now: datetime) -> list[Series
     ]
 
 
-def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime) -> list[str]:
-    """Return a line for the skipped dates, and one for each date on which the local time in `tz` changes."""
+def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime, omitted: Collection[str] = ()) -> list[str]:
+    """Return a line for the skipped dates, and one for each date that was moved or has another local time in `tz`.
+
+    `omitted` has the ISO dates that the reader sees anyway. The lines do not say that those are skipped or moved.
+    """
     lines = []
-    skipped = [day.label for day in get_upcoming_dates(event, tz, now) if not day.has_meeting]
-    if skipped:
-        lines.append(gettext("No meeting on %(days)s") % {"days": format_truncated_list(skipped)})
+    skipped = {
+        date.fromisoformat(day.value): day.label
+        for day in get_upcoming_dates(event, tz, now)
+        if not day.has_meeting and day.value not in omitted
+    }
+    if canceled := [label for day, label in skipped.items() if day not in event.moved_dates]:
+        lines.append(gettext("No meeting on %(days)s") % {"days": format_truncated_list(canceled)})
+    lines += [format_move(event, day, tz) for day in skipped if day in event.moved_dates]
     for previous, meeting in pairwise(event.upcoming_meetings(now)):
         is_same_time = to_local(previous[0], tz).time() == to_local(meeting[0], tz).time()
         if not is_same_time and not event.all_day_date(meeting):
             lines.append(gettext("From %(time)s") % {"time": format_slot(meeting, tz)})
     return lines
+
+
+def format_move(event: Event, day: date, tz: ZoneInfo) -> str:
+    """Return where one of the `moved_dates` has gone, such as `Mon 14 Jan has moved to Tue 15 Jan, 09:00`."""
+    old_start, _ = event.all_occurrences[day]
+    old, new = to_local(old_start, tz), to_local(event.moved_dates[day].start, tz)
+    return gettext("%(day)s has moved to %(time)s") % {"day": format_day(old), "time": format_other_time(new, old)}
+
+
+def format_other_time(value: datetime, known: datetime) -> str:
+    """Return a time, and its date unless that is the date of a time that the reader already knows."""
+    return format_time_of_day(value) if value.date() == known.date() else format_day_and_time(value)
 
 
 def format_absences(aggregate: EventAggregate, tz: ZoneInfo, now: datetime) -> list[str]:

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext
 
+from common.web.formatting import join_words
 from user_service.contrib.notifications.formatting import format_attendees
 from user_service.contrib.notifications.models import (
     CancellationReason,
@@ -29,10 +30,12 @@ class Content:
 
     Attributes:
         summary: Why the recipient gets the email.
+        is_update: The first line of `summary` says what has changed, and is emphasized.
+        time_label: A heading for `time` in the HTML.
         time: The time of the meeting, followed by one line for each exception of a series.
         next_slot: The beginning of `time`, without the recurrence and the time zone.
         is_time_void: Whether the recipient no longer has a meeting at that time.
-        people: Pairs of a label and names.
+        facts: Pairs of a label and a text, such as the names of the attendees.
         buttons: The main action, then the others.
         unsubscribe_url: The recipient's personal link. A button may have it too.
     """
@@ -40,12 +43,14 @@ class Content:
     subject: str
     title: str
     summary: str = ""
+    is_update: bool = False
+    time_label: str = ""
     time: str = ""
     next_slot: str = ""
     is_time_void: bool = False
     previous_time: str = ""
     place: str | None = None
-    people: Sequence[tuple[str, str]] = ()
+    facts: Sequence[tuple[str, str]] = ()
     description: str = ""
     buttons: Sequence[Link] = ()
     footnote: str = ""
@@ -73,8 +78,8 @@ class Content:
 
     def _format_body(self) -> str:
         previous_time = self.previous_time and gettext("Previously: %(time)s") % {"time": self.previous_time}
-        people = [f"{label}: {names}" for label, names in self.people]
-        details = _join("\n", self.time, previous_time, self.place, *people)
+        facts = [f"{label}: {text}" for label, text in self.facts]
+        details = _join("\n", self.time, previous_time, self.place, *facts)
         return _join("\n\n", self.summary, details, self.description)
 
 
@@ -87,8 +92,10 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
         subject=notification.subject or notification.title,
         title=notification.title,
         summary=_join("\n", notification.text, notification.postscript),
+        time_label=gettext("Next date of the series") if key.kind is NotificationKind.ABSENCES else "",
         time=notification.meeting_time,
         next_slot=notification.next_slot,
+        is_update=key.kind is NotificationKind.ABSENCES,
         unsubscribe_url=personal_url,
     )
     if notification.button_label:
@@ -96,32 +103,48 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
         return replace(content, summary=summary, buttons=[Link(notification.button_label, url)], footnote=footnote)
     if not notification.link:  # an opt-in email that an earlier release has queued
         return content
-    is_about_poll = key.kind in (NotificationKind.RESPONSE_COUNT, NotificationKind.NEW_DATES)
-    label = gettext("View event") if is_about_poll else gettext("View meeting")
-    return replace(content, buttons=[Link(label, notification.link)])
+    if key.kind is NotificationKind.NEW_DATES:
+        summary, *days = notification.text.splitlines()
+        dates = join_words(days) if days else ""
+        button = Link(gettext("Mark when you’re free"), notification.link)
+        return replace(content, summary=summary, time_label=gettext("New times on"), time=dates, buttons=[button])
+    if key.kind is NotificationKind.RESPONSE_COUNT:
+        return replace(content, buttons=[Link(gettext("View event"), notification.link)])
+    attendees = format_attendees(roster) if key.kind is NotificationKind.WITHDRAWAL else ""
+    label = gettext("Attendees") if notification.is_attending else gettext("Remaining attendees")
+    facts = [(label, attendees)] if attendees else []
+    return replace(content, facts=facts, buttons=[Link(gettext("View meeting"), notification.link)])
 
 
 def _build_invitation(recipient: str, invitation: Notification, roster: Roster, personal_url: str) -> Content:
     """Return an invitation, an update or a cancellation."""
     is_organizer = recipient in roster.organizer_emails
-    summary = _format_summary(invitation, "" if is_organizer else roster.organizer_name)
+    summary = _format_summary(invitation, "" if is_organizer else roster.organizer_name, is_organizer=is_organizer)
+    buttons = _build_buttons(invitation, personal_url, is_organizer=is_organizer)
+    has_personal_button = any(button.url == personal_url for button in buttons)
+    warning = gettext("Don’t forward this email: anyone with the link can decline for you.")
     content = Content(
         subject=_format_subject(invitation),
         title=invitation.title,
         summary=_join("\n", summary, invitation.postscript),
-        time=invitation.text,
+        is_update=bool(invitation.change_summary),
+        time_label=gettext("Next date of the series") if invitation.recurrence and not invitation.is_canceled else "",
+        time="\n".join(line for line in invitation.text.splitlines() if f"{line}." not in summary.splitlines()),
         next_slot=invitation.next_slot,
         is_time_void=invitation.is_canceled,
         previous_time=invitation.previous_time,
         place=invitation.place,
-        buttons=_build_buttons(invitation, personal_url, is_organizer=is_organizer),
+        buttons=buttons,
+        footnote=warning if has_personal_button else "",
         unsubscribe_url=personal_url,
     )
+    if invitation.cancellation_reason is CancellationReason.UNINVITED and roster.organizer_name:
+        return replace(content, facts=[(gettext("Organizer"), roster.organizer_name)])
     if invitation.is_canceled:
         return content
     people = [(gettext("Organizer"), roster.organizer_name), (gettext("Attendees"), format_attendees(roster))]
-    people = [(label, names) for label, names in people if names]
-    return replace(content, people=people, description=invitation.description)
+    facts = [(label, names) for label, names in people if names]
+    return replace(content, facts=facts, description=invitation.description)
 
 
 def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer: bool) -> list[Link]:
@@ -133,20 +156,25 @@ def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer:
         return []
     if is_organizer:  # they cannot decline, and they reschedule or cancel on the event's page
         return [Link(gettext("View meeting"), invitation.link)]
-    return [Link(gettext("View meeting"), personal_url), Link(gettext("Decline"), personal_url)]
+    decline_label = gettext("Decline dates") if invitation.recurrence else gettext("Decline")
+    return [Link(gettext("View meeting"), personal_url), Link(decline_label, personal_url)]
 
 
 def _format_subject(invitation: Notification) -> str:
     if invitation.cancellation_reason is CancellationReason.DECLINED:
         return gettext("Declined: %(title)s") % {"title": invitation.title}
+    if invitation.cancellation_reason is CancellationReason.UNINVITED:
+        return gettext("No longer invited: %(title)s") % {"title": invitation.title}
     if invitation.is_canceled:
         return gettext("Canceled: %(title)s") % {"title": invitation.title}
     if invitation.change_summary:
-        return gettext("Changed: %(title)s") % {"title": invitation.title}
+        return invitation.subject or gettext("Changed: %(title)s") % {"title": invitation.title}
+    if invitation.previous_time:
+        return gettext("Moved: %(title)s") % {"title": invitation.title}
     return invitation.title
 
 
-def _format_summary(invitation: Notification, organizer_name: str) -> str:
+def _format_summary(invitation: Notification, organizer_name: str, *, is_organizer: bool) -> str:
     personal_reasons = {
         CancellationReason.DECLINED: gettext("You declined this meeting."),
         CancellationReason.MOVED: gettext("This meeting has a new time, and takes place without you."),
@@ -158,9 +186,17 @@ def _format_summary(invitation: Notification, organizer_name: str) -> str:
         return gettext("%(name)s canceled this meeting.") % {"name": organizer_name}
     if invitation.is_canceled:
         return gettext("This meeting was canceled.")
-    if invitation.change_summary or not organizer_name:
-        return invitation.change_summary
-    return gettext("%(name)s invites you to this meeting.") % {"name": organizer_name}
+    return invitation.change_summary or _format_first_summary(invitation, organizer_name, is_organizer=is_organizer)
+
+
+def _format_first_summary(invitation: Notification, organizer_name: str, *, is_organizer: bool) -> str:
+    if invitation.previous_time:
+        return gettext("This date of the series has a new time. The other dates stay.")
+    if is_organizer:
+        return gettext("Your meeting is scheduled.")
+    if organizer_name:
+        return gettext("%(name)s invites you to this meeting.") % {"name": organizer_name}
+    return gettext("This meeting is scheduled.") if invitation.link else ""  # an API booking has its own description
 
 
 def _format_links(links: Sequence[Link]) -> str:

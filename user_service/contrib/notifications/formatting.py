@@ -1,6 +1,7 @@
 """The text of invitations, in the active language and the recipient's time zone."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
+from dataclasses import replace
 from datetime import date
 from zoneinfo import ZoneInfo
 
@@ -12,13 +13,14 @@ from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, format_slot, join_words
 from user_service.contrib.events.formatting import (
+    format_move,
     format_schedule,
     format_series_exceptions,
     format_truncated_list,
     get_upcoming_dates,
 )
 from user_service.contrib.events.models import Event, move_slot
-from user_service.contrib.notifications.models import MeetingDetails, Roster
+from user_service.contrib.notifications.models import MeetingDetails, Notification, Roster
 
 MAX_ATTENDEES_SHOWN = 20
 
@@ -38,7 +40,7 @@ def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collec
     declined_values = {day.isoformat() for day in declined_dates}
     dates = get_upcoming_dates(event, tz, now) if declined_dates else []
     if labels := [day.label for day in dates if day.has_meeting and day.value in declined_values]:
-        exceptions.append(gettext("Without you: %(dates)s") % {"dates": join_words(labels)})
+        exceptions.append(gettext("You’re not attending: %(dates)s") % {"dates": join_words(labels)})
     return "\n".join([f"{schedule}{suffix}", *exceptions])
 
 
@@ -49,7 +51,16 @@ def format_next_slot(event: Event, timezone_name: str) -> str:
     return format_slot(slot, event.tz if event.all_day_date(slot) else timezones.get_timezone(timezone_name))
 
 
-def format_changes(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:
+def with_meeting_time(notification: Notification, event: Event) -> Notification:
+    """Add the time of a scheduled event, in its own time zone, to a notification that is not an invitation."""
+    return replace(
+        notification,
+        meeting_time=format_meeting_time(event, event.timezone),
+        next_slot=format_next_slot(event, event.timezone),
+    )
+
+
+def format_changes(old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo) -> str:
     """Return which details have changed, and which dates of a series. The email shows the new values below that."""
     is_rescheduled = new.is_rescheduled_from(old)
     changes = [
@@ -58,15 +69,28 @@ def format_changes(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> st
         (pgettext("what changed", "location"), old.place != new.place),
         (pgettext("what changed", "description"), old.description != new.description),
     ]
-    lines = []
-    if names := [name for name, is_changed in changes if is_changed]:
-        lines.append(gettext("What changed: %(details)s") % {"details": join_words(names)})
+    names = [name for name, is_changed in changes if is_changed]
+    if is_rescheduled and len(names) == 1:
+        return gettext("This meeting has a new time.")
+    lines = [gettext("What changed: %(details)s") % {"details": join_words(names)}] if names else []
     if not is_rescheduled:
-        if removed := _format_missing_days(old, new, tz):
-            lines.append(gettext("Removed from your calendar: %(days)s") % {"days": format_truncated_list(removed)})
-        if added := _format_missing_days(new, old, tz):
-            lines.append(gettext("Added to your calendar: %(days)s") % {"days": format_truncated_list(added)})
+        lines += _format_removed_dates(_get_missing_starts(old, new), event, tz)
+        if added := _get_missing_starts(new, old):
+            lines.append(gettext("Added to your calendar: %(days)s") % {"days": _format_days(added, tz)})
     return "\n".join(lines)
+
+
+def format_update_subject(old: MeetingDetails, new: MeetingDetails, event: Event) -> str:
+    """Return a subject if the recipient has only declined dates, so that it does not seem to be the organizer's change.
+
+    It avoids "Declined:", because Outlook can take the subject as the title of the whole series.
+    """
+    removed = set(old.starts) - set(new.starts)
+    has_only_declined = removed <= {start for start, _ in event.meetings} and set(new.starts) < set(old.starts)
+    is_same_otherwise = (old.title, old.place, old.duration) == (new.title, new.place, new.duration)
+    if has_only_declined and is_same_otherwise:
+        return gettext("Your dates: %(title)s") % {"title": new.title}
+    return ""
 
 
 def format_previous_time(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:
@@ -89,7 +113,26 @@ def format_attendees(roster: Roster) -> str:
     return join_words(names)
 
 
-def _format_missing_days(details: MeetingDetails, other: MeetingDetails, tz: ZoneInfo) -> list[str]:
-    """Return the upcoming dates of `details` that `other` does not have."""
+def _format_removed_dates(starts: Sequence[int], event: Event, tz: ZoneInfo) -> list[str]:
+    """Return why the recipient no longer has these dates of a series: they were moved, declined or canceled."""
+    moved_dates = {start: day for day, (start, _) in event.all_occurrences.items() if day in event.moved_dates}
+    meeting_starts = {start for start, _ in event.meetings}
+    lines = [f"{format_move(event, moved_dates[start], tz)}." for start in starts if start in moved_dates]
+    if lines:
+        lines.append(gettext("You get a separate invitation for a moved date."))
+    if declined := [start for start in starts if start in meeting_starts]:
+        text = gettext("You declined %(days)s. You are still invited to the other dates.")
+        lines.append(text % {"days": _format_days(declined, tz)})
+    if canceled := [start for start in starts if start not in moved_dates and start not in meeting_starts]:
+        lines.append(gettext("Removed from your calendar: %(days)s") % {"days": _format_days(canceled, tz)})
+    return lines
+
+
+def _get_missing_starts(details: MeetingDetails, other: MeetingDetails) -> list[int]:
+    """Return the upcoming starts of `details` that `other` does not have."""
     now = current_minute()
-    return [format_day(to_local(start, tz)) for start in details.starts if start > now and start not in other.starts]
+    return [start for start in details.starts if start > now and start not in other.starts]
+
+
+def _format_days(starts: Sequence[int], tz: ZoneInfo) -> str:
+    return format_truncated_list([format_day(to_local(start, tz)) for start in starts])

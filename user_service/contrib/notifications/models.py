@@ -168,8 +168,8 @@ class Notification(Meeting):
         link: The URL of the event's page, if it has one.
         reply_to: The `reply_to` of an API booking. It is stored, because a cancellation outlives the booking.
         booking_id: The id of an API booking, which names it in the worker's log. It is stored for the same reason.
-        subject: Replaces the title as the subject of an email that is not an invitation.
-        meeting_time: For a `WITHDRAWAL`, the formatted time of the meeting.
+        subject: Replaces the default subject.
+        meeting_time: For an email that is not an invitation, the formatted time of the meeting.
         next_slot: The beginning of the formatted time, which the email emphasizes.
         button_label: For `OPT_IN`, the label of its link, which is a paragraph of `text`.
         retry_at: The earliest time for the next attempt, in seconds since the epoch.
@@ -180,7 +180,8 @@ class Notification(Meeting):
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
         change_summary: What has changed since `previous_details`, in one or more lines.
-        previous_time: If the meeting was rescheduled since then, the formatted time that it had.
+        previous_time: If the meeting was rescheduled since then, the formatted time that it had. In the first
+            invitation to a moved date, its time in the series.
         postscript: The text of further notifications in the same `Email`. It is never stored.
         is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
             For a `WITHDRAWAL`, the participant has undone their decline.

@@ -33,6 +33,7 @@ from user_service.contrib.notifications.models import (
     Lease,
     Notification,
     NotificationKey,
+    NotificationKind,
     Notifications,
     Roster,
 )
@@ -134,7 +135,8 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
             unsent[key] = notification
     if unsent:
         invitees = [key.recipient for key, notification in unsent.items() if notification.is_invitation]
-        roster = get_roster(lease.event_id, aggregate, invitees) if invitees else Roster()
+        names_people = invitees or any(key.kind is NotificationKind.WITHDRAWAL for key in unsent)
+        roster = get_roster(lease.event_id, aggregate, invitees) if names_people else Roster()
         with clients.connect() as smtp:
             for email in group_into_emails(unsent):
                 if not stop.is_set():

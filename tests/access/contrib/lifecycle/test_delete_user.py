@@ -16,7 +16,7 @@ from tests.support.crashes import Primaries, run_until_write, run_with_pause
 from tests.support.events import MONDAY
 from user_service.store import users
 
-DELETED_TEXT = "An attendee or a room was deleted"
+DELETED_TEXT = "The account of an attendee or a room was deleted"
 
 
 def delete_by_command(team: Team) -> None:
@@ -59,6 +59,7 @@ def test_booking_without_attendees_is_canceled_and_organizer_is_notified_once(
     to_ann, to_cyd = receive_emails()
     assert to_ann[:2] == (ANN, "Attendee removed: Ann and Room")
     assert DELETED_TEXT in to_ann[2]
+    assert "Remaining attendees: Ann and Room" in to_ann[2].splitlines()
     assert to_cyd[:2] == (CYD, "Canceled: Focus")
     assert receive_emails() == []
 

@@ -178,7 +178,7 @@ def test_busy_dates_of_a_series_are_declined_and_reported(office, joins_later):
     ann, ben = office.receive()
 
     assert "Ben declined Mon 18 Mar." in ann.text
-    assert "Without you: Mon 18 Mar" in ben.text
+    assert "You’re not attending: Mon 18 Mar" in ben.text
     assert sorted(office.read_calendar("Ben")) == [
         ("Interview", WEEKLY.slot(1)),
         *(("Planning", slot) for slot in slots(WEEKLY, 0, 2, 3)),

@@ -18,6 +18,7 @@ from common.api import authentication
 from common.web.links import START_PATH
 from tests.support.access import ANN, BOB
 from tests.support.event_pages import extract_link_path
+from tests.support.events import ALWAYS
 from tests.support.mail_server import MailServer
 from tests.support.pages import read_form
 from user_service.contrib.events import store as event_store
@@ -51,22 +52,33 @@ class Email(NamedTuple):
 
 
 @pytest.fixture
-def receive(settings: Any, time_machine: Any) -> Iterator[Any]:
-    """Return a function that sends due notifications, and returns them by recipient. Nobody may get two."""
+def receive_all(settings: Any, time_machine: Any) -> Iterator[Any]:
+    """Return a function that sends due notifications, and returns them."""
 
-    def receive() -> dict[str, Email]:
+    def receive_all() -> list[Email]:
         time_machine.move_to(datetime.now(UTC) + timedelta(seconds=11))
         for _ in range(3):
             tasks.send_due(threading.Event())
         messages: list[Any] = server.take()
-        emails = {message["To"]: Email(message, message.get_body(("plain",)).get_content()) for message in messages}
-        assert len(emails) == len(messages)
-        return emails
+        return [Email(message, message.get_body(("plain",)).get_content()) for message in messages]
 
     with MailServer() as server:
         settings.MAIL_URL, settings.MAIL_FROM = urlsplit(server.url), "W2Meet <meetings@example.org>"
         settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
-        yield receive
+        yield receive_all
+
+
+@pytest.fixture
+def receive(receive_all: Any) -> Any:
+    """Like `receive_all`, but by recipient. Nobody may get two."""
+
+    def receive() -> dict[str, Email]:
+        emails = receive_all()
+        by_recipient = {email.message["To"]: email for email in emails}
+        assert len(by_recipient) == len(emails)
+        return by_recipient
+
+    return receive
 
 
 @pytest.fixture
@@ -119,7 +131,10 @@ def test_invitation_names_the_organizer_and_the_attendees(organizer: Client, rec
         "Attendees: Ann and Bob",
         "",
         f"View meeting / Decline / Unsubscribe: http://localhost:8001{invitation.link}",
+        "",
+        "Don’t forward this email: anyone with the link can decline for you.",
     ]
+    assert emails[ANN].summary == ("Planning", "Your meeting is scheduled.")
     assert f"View meeting: http://localhost:8001{path}" in emails[ANN].text.splitlines()
     assert (invitation.message["Reply-To"], emails[ANN].message["Reply-To"]) == (ANN, None)
     assert f'{invitation.link}"' in invitation.message.get_body(("html",)).get_content()
@@ -134,7 +149,44 @@ def test_organizer_is_not_named_without_logins(organizer: Client, receive: Any, 
     invitation = receive()[BOB]
 
     assert invitation.message["Reply-To"] is None
-    assert invitation.text.splitlines()[:2] == ["Mon 7 Jan, 09:00 to 10:00 (UTC)", "Attendees: Ann and Bob"]
+    assert invitation.text.splitlines()[:4] == [
+        "This meeting is scheduled.",
+        "",
+        "Mon 7 Jan, 09:00 to 10:00 (UTC)",
+        "Attendees: Ann and Bob",
+    ]
+
+
+def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, receive_all: Any) -> None:
+    url = f"{book(organizer, **MONDAYS)}/reschedule?date=2030-01-14"
+    receive_all()
+
+    organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})
+
+    emails = [email for email in receive_all() if email.message["To"] == BOB]
+    update, invitation = sorted(emails, key=lambda email: email.summary)
+    assert invitation.text.splitlines()[:4] == [
+        "This date of the series has a new time. The other dates stay.",
+        "",
+        "Mon 14 Jan, 11:00 to 12:00 (UTC)",
+        "Previously: Mon 14 Jan, 09:00 to 10:00",
+    ]
+    assert invitation.message["Subject"] == "Moved: Planning"
+    assert update.summary == ("Changed: Planning", "Mon 14 Jan has moved to 11:00.")
+    assert "No meeting" not in update.text
+
+
+def test_new_attendee_of_a_moved_date_gets_a_plain_invitation(
+    organizer: Client, receive_all: Any, create_user: Any
+) -> None:
+    create_user("cyd@example.org", availability=ALWAYS)
+    url = f"{book(organizer, **MONDAYS)}/reschedule?date=2030-01-14"
+    moved = organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})["Location"]
+    receive_all()
+
+    organizer.post(f"{moved}/invite", {"email": "cyd@example.org"})
+
+    assert [email.summary for email in receive_all()] == [("Planning", "Ann invites you to this meeting.")]
 
 
 def test_each_decline_and_undo_is_reported_once(organizer: Client, receive: Any) -> None:
@@ -193,7 +245,7 @@ def test_decline_cannot_be_undone_once_the_time_is_taken(organizer: Client, bob:
 def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, receive: Any) -> None:
     path = book(organizer, **MONDAYS)
     link = receive()[BOB].link
-    assert get_buttons(Client().get(link)) == ["Decline", "Decline", "Decline", "Decline all dates", "Unsubscribe"]
+    assert get_buttons(Client().get(link)) == ["Decline", "Decline", "Decline", "Decline series", "Unsubscribe"]
 
     for _ in range(2):
         page = Client().post(link, {"person": "Bob", "miss": "2030-01-14"})
@@ -201,7 +253,7 @@ def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, 
         assert [is_reserved(path, day) for day in (7, 14, 21)] == [True, False, True]
         assert summarize(receive()) == {
             ANN: ("Bob declined: Planning, Mon 14 Jan", "Bob declined Mon 14 Jan."),
-            BOB: ("Changed: Planning", "Removed from your calendar: Mon 14 Jan"),
+            BOB: ("Your dates: Planning", "You declined Mon 14 Jan. You are still invited to the other dates."),
         }
 
         Client().post(link, {"person": "Bob", "come": "2030-01-14"})
@@ -228,7 +280,7 @@ def test_removed_attendee_is_told_so_and_cannot_return(organizer: Client, receiv
     link = receive()[BOB].link
     organizer.post(f"{path}/people", {"remove": "Bob", "sure": "remove"})
 
-    assert summarize(receive()) == {BOB: ("Canceled: Planning", "You are no longer invited to this meeting.")}
+    assert summarize(receive()) == {BOB: ("No longer invited: Planning", "You are no longer invited to this meeting.")}
     assert Client().post(link, {"rejoin": "Bob"}).status_code == 404
 
 

@@ -74,16 +74,16 @@ def test_each_visitor_has_their_own_view_of_the_dates(series: str, ann: str, bob
     assert api_request("PUT", f"/users/{BOB}/overrides/2030-01-21", bob, {"intervals": []}).status_code < 300
 
     assert read_dates(browse(ann).get(series)) == [
-        "Mon 7 Jan 09:00 Move Cancel this date Without Bob",
-        "Mon 14 Jan Canceled or moved Restore",
+        "Mon 7 Jan 09:00 Move Cancel this date Not attending: Bob",
+        "Mon 14 Jan No meeting Restore",
         "Mon 21 Jan 09:00 Move Cancel this date Conflict: Bob",
     ]
     assert read_dates(browse(bob).get(series)) == [
-        "Mon 7 Jan Declined Undo",
-        "Mon 14 Jan Canceled or moved",
+        "Mon 7 Jan You’re not attending Undo",
+        "Mon 14 Jan No meeting",
         "Mon 21 Jan 09:00 Decline You have a conflict",
     ]
-    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan Canceled or moved", "Mon 21 Jan 09:00"]
+    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan No meeting", "Mon 21 Jan 09:00"]
 
     api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
     assert read_dates(browse(ann).get(series))[2] == "Mon 21 Jan 09:00 Move Cancel this date"
@@ -132,7 +132,7 @@ def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann
 
     assert all(text in read_text(browser.get(path)) for text in ("Room 5", "Organized by Ann", "Bob Invited"))
     assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
-    assert read_dates(browse(bob).get(series))[1] == "Mon 14 Jan Canceled or moved"
+    assert read_dates(browse(bob).get(series))[1] == f"Mon 14 Jan {time} View Moved from 09:00"
     assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
 
 
@@ -187,16 +187,140 @@ def test_interrupted_move_is_not_doubled_by_a_new_form(
         assert list_times_on_second_date(bob) in (["10:00"], ["11:00"]), write
 
 
-def test_old_form_does_not_skip_a_restored_date_again(series: str, ann: str, bob: str) -> None:
+def test_interrupted_move_is_not_doubled_by_canceling_and_restoring(
+    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any
+) -> None:
+    interrupted = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T10:00"))
+    restore = primaries.snapshot()
+    time_machine.move_to(timezone.now())
+    for write in count(1):
+        restore()
+        if not run_until_write(interrupted, write):
+            break
+        time_machine.shift(timedelta(minutes=1))
+        for event_id in store.get_stalled_event_ids():
+            sync_reservations(event_id)
+
+        for action in ("skip", "hold"):
+            browse(ann).post(f"{series}/slot", {action: SECOND})
+
+        assert list_times_on_second_date(bob) in (["09:00"], ["10:00"]), write
+
+
+def move_second_date(browser: Client, series: str, time: str = "11:00") -> str:
+    """Move the second date of the series, and return the path of its meeting."""
+    return str(browser.post(*build_move_form(browser, series, f"{SECOND}T{time}"))["Location"])
+
+
+def cancel(browser: Client, path: str) -> None:
+    assert browser.post(f"{path}/change", {"delete": "1", "sure": "delete"}).status_code == 302
+
+
+def test_series_and_moved_date_link_to_each_other(series: str, ann: str, bob: str) -> None:
+    moved = move_second_date(browse(ann), series)
+
+    for token in (ann, bob, None):
+        series_page = browse(token).get(series)
+        assert f'href="{moved}" aria-label="View: Mon 14 Jan"' in series_page.text
+        assert "No meeting" not in read_text(series_page)
+        assert "Previously: Mon 14 Jan, 09:00 to 10:00" in read_text(browse(token).get(moved))
+    assert [series in browse(token).get(moved).text for token in (ann, bob, None)] == [True, True, False]
+
+
+def test_moved_date_follows_its_week_and_its_meeting(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
+    week = {"intervals": [{"day": day, "start": "09:00", "end": "12:00"} for day in ("monday", "tuesday")]}
+    for email, token in ((ANN, ann), (BOB, bob)):
+        assert api_request("PUT", f"/users/{email}/availability", token, week).status_code == 200
+    browser = browse(ann)
+    moved = move_second_date(browser, series)
+
+    submit(browser, f"{series}/reschedule?manual", begin="2030-01-08T09:00", until="2030-01-22")
+    submit(browser, f"{moved}/reschedule?manual", begin=f"{SECOND}T10:00")
+
+    assert read_dates(browse().get(series)) == [
+        "Tue 8 Jan 09:00",
+        "Mon 14 Jan 10:00 View Moved from Tue 15 Jan, 09:00",
+        "Tue 22 Jan 09:00",
+    ]
+
+
+def test_moved_date_follows_its_fortnight(ann: str, bob: str) -> None:
+    browser = browse(ann)
+    fortnightly = SERIES | {"repeat": "fortnightly", "until": "2030-02-04"}
+    series = submit(browser, f"/event/book?{urlencode(fortnightly)}")["Location"]
+    submit(browser, f"{series}/reschedule?date=2030-01-21&manual", begin="2030-01-21T11:00")
+
+    submit(browser, f"{series}/reschedule?manual", begin=f"{SECOND}T09:00", until="2030-02-11")
+
+    assert read_dates(browse().get(series)) == [
+        "Mon 14 Jan 09:00",
+        "Mon 21 Jan 11:00 View Moved from Mon 28 Jan, 09:00",
+        "Mon 11 Feb 09:00",
+    ]
+
+
+def test_typed_start_does_not_restore_a_moved_date(series: str, ann: str) -> None:
+    browser = browse(ann)
+    submit(browser, f"{series}/reschedule?date=2030-01-07&manual", begin="2030-01-07T11:00")
+
+    submit(browser, f"{series}/reschedule?manual", begin="2030-01-07T10:00")
+
+    assert read_dates(browse().get(series)) == [
+        "Mon 7 Jan 11:00 View Moved from 10:00",
+        "Mon 14 Jan 10:00",
+        "Mon 21 Jan 10:00",
+    ]
+
+
+def test_meeting_that_is_moved_back_has_no_previous_time(series: str, ann: str) -> None:
+    browser = browse(ann)
+    moved = move_second_date(browser, series)
+
+    submit(browser, f"{moved}/reschedule?manual", begin=f"{SECOND}T09:00")
+
+    assert "Previously" not in read_text(browser.get(moved))
+
+
+def test_moved_date_is_restored_only_after_its_meeting_is_canceled(series: str, ann: str, bob: str) -> None:
+    browser = browse(ann)
+    moved = move_second_date(browser, series)
+    browser.post(f"{series}/slot", {"skip": SECOND})  # a page that was opened before the move
+
+    rejected = browser.post(f"{series}/slot", {"hold": SECOND})
+
+    assert (rejected.status_code, list_times_on_second_date(bob)) == (409, ["11:00"])
+    assert "cancel the moved meeting first" in rejected.text
+    assert "Restore" not in read_dates(browser.get(series))[1]
+
+    cancel(browser, moved)
+    assert read_dates(browser.get(series))[1] == "Mon 14 Jan No meeting Restore"
+    assert "has moved" not in browser.get(series).text
+    browser.post(f"{series}/slot", {"hold": SECOND})
+    assert list_times_on_second_date(bob) == ["09:00"]
+
+
+def test_moved_date_outlives_its_series(series: str, ann: str, bob: str) -> None:
+    browser = browse(ann)
+    moved = move_second_date(browser, series)
+
+    assert "Dates that were moved stay" in browser.post(f"{series}/change", {"delete": "1"}).text
+    cancel(browser, series)
+
+    assert list_times_on_second_date(bob) == ["11:00"]
+    assert "All dates of this series" not in read_text(browser.get(moved))
+
+
+def test_old_form_does_not_skip_a_restored_date_again(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
     browser = browse(ann)
     url, form = build_move_form(browser, series, f"{SECOND}T11:00")
     browser.post(url, form)
-    browser.post(f"{series}/slot", {"hold": SECOND})
+    all_dates = {name: SERIES[name] for name in ("start", "end", "repeat", "until")}
+    assert api_request("PUT", f"{series.replace('/event/', '/events/')}/slot", ann, all_dates).status_code == 200
 
     browser.post(url, form)
     assert list_times_on_second_date(bob) == ["09:00", "11:00"]
 
-    browser.post(*build_move_form(browser, series, f"{SECOND}T10:00"))
+    move_second_date(browser, series, "10:00")
     assert list_times_on_second_date(bob) == ["10:00", "11:00"]
 
 

@@ -42,7 +42,7 @@ def test_page_names_dates_that_attendees_miss_and_finds_others_for_them(team):
     page = find(attendees=team[:2], repeat="weekly", **WINTER)
 
     assert "Tuesdays, 16:00 to 17:00" in page
-    assert "Everyone can come 7 of 8 times." in page
+    assert "Everyone can come on 7 of 8 dates." in page
     (another,) = links(page, "5 Feb")
     assert "start=2030-02-04&end=2030-02-11" in another
     assert "repeat" not in another

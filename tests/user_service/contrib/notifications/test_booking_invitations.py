@@ -62,7 +62,7 @@ def test_new_time_zone_that_shifts_some_dates_is_a_change_of_time(book: Any, rec
 
     [(_, text)] = receive_emails()
     assert text.splitlines() == [
-        "What changed: time",
+        "This meeting has a new time.",
         "",
         "Mon 4 Mar, 04:00 to 05:00, then every week until Mon 15 Apr (America/New_York)",
         "Previously: Mon 11 Mar, 05:00 to 06:00",
@@ -89,7 +89,7 @@ def test_invitation_to_a_whole_day_has_its_date(api_request: Any, create_event: 
     [(message, text)] = receive_emails()
 
     calendar = message.get_body(("calendar",)).get_content()
-    assert text.splitlines()[0] == "Sat 12 Jan"
+    assert text.splitlines()[2] == "Sat 12 Jan"
     assert "DTSTART;VALUE=DATE:20300112\r\nDTEND;VALUE=DATE:20300113" in calendar
 
 

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 import pytest
 from django.test import Client
+from django.utils.html import strip_tags
 from icalendar import Calendar
 
 from tests.support.event_pages import extract_link_path
@@ -72,9 +73,8 @@ def test_consecutively_skipped_dates_are_debounced_into_one_email(
     choir = create_event(**CHOIR)
     subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
     schedule(choir, SERIES)
-    assert summarize(receive_emails()) == [
-        ("ben@example.org", "Choir", "Tue 12 Mar, 19:00 to 20:30, then every week until Tue 9 Apr (Europe/Berlin)")
-    ]
+    [(_, text)] = receive_emails()
+    assert text.splitlines()[2] == "Tue 12 Mar, 19:00 to 20:30, then every week until Tue 9 Apr (Europe/Berlin)"
 
     for skipped in (["2030-03-26", "2030-04-02"], ["2030-03-19", "2030-03-26", "2030-04-02"]):
         schedule(choir, SERIES | {"skipped": skipped})
@@ -187,7 +187,7 @@ def test_calendar_entry_has_the_body_and_the_link_to_decline(
     [(message, text)] = receive_emails()
 
     description = get_vevent(message)["DESCRIPTION"]
-    assert description.splitlines()[:-1] == text.splitlines()[:-1]
+    assert description.splitlines()[:-1] == text.splitlines()[:-3]  # without the links and the footnote
     [button_link] = re.findall(r'href="([^"]+)"[^>]*>View meeting<', message.get_body(("html",)).get_content())
     assert description.splitlines()[-1] == f"View meeting / Decline: {button_link}"
     assert 'name="remove" value="Ben"' in Client().get(extract_link_path(button_link)).text
@@ -206,7 +206,7 @@ def test_time_is_shown_in_the_time_zone_of_the_response(
     subscribe(lunch, lunch.key, "ann@example.org")
     api_request("PUT", f"{lunch.path}/slot", NOON, lunch.key)
 
-    assert {to: line for to, _, line in summarize(receive_emails())} == {
+    assert {message["To"]: text.splitlines()[2] for message, text in receive_emails()} == {
         "nia@example.org": "Tue 8 Jan, 06:00 to 07:00 (America/New_York)",
         "home@example.org": "Tue 8 Jan, 11:00 to 12:00 (Europe/London)",
         "ann@example.org": "Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)",
@@ -275,7 +275,7 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
     messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
         ("ann@example.org", ["Ben declined Tue 19 Mar and Tue 2 Apr.", ""]),
-        ("ben@example.org", ["Removed from your calendar: Tue 19 Mar and Tue 2 Apr", ""]),
+        ("ben@example.org", ["You declined Tue 19 Mar and Tue 2 Apr. You are still invited to the other dates.", ""]),
     ]
     assert messages[0][0]["Subject"] == "Ben declined: Choir, Tue 19 Mar and Tue 2 Apr"
     assert len(get_vevent(messages[1][0])["EXDATE"]) == 3
@@ -292,7 +292,8 @@ def test_email_emphasizes_the_next_date_that_its_recipient_attends(
     Client().post(extract_link_path(text), {"person": "Ben", "miss": "2030-03-12"})
 
     [(message, _)] = receive_emails()
-    assert re.findall(r"<div[^>]*>([^<\r\n]+)</div>", message.get_body(("html",)).get_content())[:2] == [
+    lines = re.findall(r"<div[^>]*>([^\r\n]+)</div>", message.get_body(("html",)).get_content())
+    assert [" ".join(strip_tags(line).split()) for line in lines[:2]] == [
         "Tue 19 Mar, 19:00 to 20:30",
         "then every week until Tue 9 Apr (Europe/Berlin)",
     ]
@@ -309,12 +310,12 @@ def test_participants_are_notified_once_of_new_dates(
 
     api_request("PATCH", lunch.path, {"dates": days}, lunch.key)
     [(message, text)] = receive_emails()
-    assert (message["To"], text.splitlines()[1]) == ("ben@example.org", "Thu 10 Jan")
+    assert (message["To"], text.splitlines()[2]) == ("ben@example.org", "Thu 10 Jan")
     api_request("PATCH", lunch.path, {"place": "Room 1"}, lunch.key)
     assert receive_emails() == []
     api_request("PATCH", lunch.path, {"dates": [*days, "2030-01-11"]}, lunch.key)
     [(second, text)] = receive_emails()
-    assert text.splitlines()[1:3] == ["Thu 10 Jan", "Fri 11 Jan"]
+    assert text.splitlines()[2] == "Thu 10 Jan and Fri 11 Jan"
     assert second["Message-ID"] != message["Message-ID"], "mailboxes drop duplicates"
     api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}, key)
     api_request("PATCH", lunch.path, {"dates": days}, lunch.key)

@@ -96,7 +96,7 @@ def test_email_uses_the_page_language_and_has_an_unsubscribe_link(
     [(message, text)] = receive_emails()
 
     weekday = ["Mo", "Di", "Mi", "Do", "Fr", "Sa", "So"][DAY.weekday()]
-    assert text.startswith(f"{weekday}"), text
+    assert text.splitlines()[2].startswith(f"{weekday}"), text
     assert "09:00 bis 10:00 (Europe/Berlin)" in text
     assert "Treffen ansehen / Absagen / E-Mails abbestellen: " in text
     [event] = Calendar.from_ical(message.get_body(("calendar",)).get_content()).events

@@ -76,7 +76,7 @@ def fetch_calendar(client: APIClient, name: str = "Work") -> dict[str, Any]:
 
 def get_row_texts(page: Any) -> list[str]:
     """Return the text of each calendar on the page, without its buttons."""
-    listed = re.findall(r"<li>\s*<div>(.*?)</div>", page.content.decode(), re.DOTALL)
+    listed = re.findall(r"<li [^>]*>\s*<div>(.*?)</div>", page.content.decode(), re.DOTALL)
     return [" ".join(html.unescape(re.sub("<[^>]*>", " ", line)).split()) for line in listed]
 
 
@@ -99,14 +99,14 @@ def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, clien
 
         assert (added.status_code, added["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
         assert get_row_texts(visitor.get(PAGE)) == [
-            f"Work Link to {HOST} Syncing. This takes a few seconds. You’re free during tentative events."
+            f"Work Link to {HOST} Syncing. This takes a few seconds. Check again You’re free during tentative events."
         ]
         sync_due()
 
     stored_calendar = fetch_calendar(client)
     page = visitor.get(PAGE)
     read, due = format_timestamp(stored_calendar["as_of"]), format_timestamp(stored_calendar["next_read"])
-    counts = "Busy times: 1. Events that couldn’t be read: 1. You’re free during tentative events."
+    counts = "1 busy time found. Events that couldn’t be read: 1. You’re free during tentative events."
     assert get_row_texts(page) == [f"Work Link to {HOST} Up to date. Last synced: {read}. Next: {due}. {counts}"]
     assert SECRET not in page.content.decode()
     assert "Times are in Europe/Berlin time." in page.content.decode()
@@ -125,12 +125,13 @@ def test_page_shows_the_sync_error_and_can_retry(visitor: Client, client: APICli
         ):
             feed.behave = respond_with(file(BUSY).read(), status, "text/calendar")
             assert submit(visitor, read="Work").status_code == HTTPStatus.FOUND
+            assert "Syncing." in get_row_texts(visitor.get(PAGE))[0]
             sync_due()
 
             (line,) = get_row_texts(visitor.get(PAGE))
             assert line.startswith(f"Work Link to {HOST} {state}")
             assert f"Last synced: {format_timestamp(fetch_calendar(client)['as_of'])}. " in line
-            assert "Busy times: 1." in line
+            assert "1 busy time found." in line
 
 
 def test_password_of_an_account_is_never_shown(visitor: Client, client: APIClient) -> None:
@@ -163,8 +164,9 @@ def test_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: A
         assert "operator has to set CALENDAR_KEYS" in feed.content.decode()
     sync_due()
 
-    as_of = format_timestamp(fetch_calendar(client, "Büro")["as_of"])
-    assert get_row_texts(visitor.get(PAGE)) == [f"Büro Uploaded file Imported. Last synced: {as_of}. Busy times: 1."]
+    assert get_row_texts(visitor.get(PAGE)) == [
+        "Büro Uploaded file Imported. 1 busy time found. A file doesn’t update. Upload it again after changes."
+    ]
 
 
 def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APIClient) -> None:
@@ -174,8 +176,8 @@ def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APICli
     sync_due()
 
     counted, ignored = get_row_texts(visitor.get(PAGE))
-    assert counted.endswith("Busy times: 1. You’re busy during events marked as free.")
-    assert ignored.endswith("Busy times: 0.")
+    assert "1 busy time found. You’re busy during events marked as free." in counted
+    assert "0 busy times found. A file" in ignored
     assert fetch_calendar(client, "Counted")["transparent"] == "busy"
 
 
@@ -194,7 +196,7 @@ def test_pushed_busy_times_can_be_removed(visitor: Client, client: APIClient) ->
     client.put(f"{CALENDARS}/Robot", body, format="json")
     page = visitor.get(PAGE)
     sent_at = format_timestamp(fetch_calendar(client, "Robot")["as_of"])
-    assert get_row_texts(page) == [f"Robot Sent by an app Up to date. Sent: {sent_at}. Busy times: 1."]
+    assert get_row_texts(page) == [f"Robot Sent by an app Up to date. Sent: {sent_at}. 1 busy time found."]
     text = page.content.decode()
     assert 'name="read"' not in text
     # The button is in a closed <details>, which asks for confirmation.

@@ -52,6 +52,19 @@ def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> N
     assert "Anyone who has it can change your answer." in page
 
 
+def test_organizer_who_has_not_responded_sees_the_results_first(organizer: Client, guest: Client) -> None:
+    def are_results_first(browser: Client) -> bool:
+        page = fetch_page(browser, path)
+        return page.index('id="group"') < page.index('id="answer"')
+
+    path = create(organizer)
+    assert not are_results_first(organizer)
+
+    save(guest, path, "Ben", f"{DAY}.09")
+
+    assert [are_results_first(browser) for browser in (organizer, guest, Client())] == [True, True, False]
+
+
 def test_share_text_names_the_participants(organizer: Client, guest: Client) -> None:
     path = create(organizer, title="Dinner")
     save(organizer, path, "Ann", f"{DAY}.09")

@@ -29,7 +29,7 @@ from common.domain.recurrence import (
 )
 from common.domain.timezones import DAY, from_local, to_epoch_minutes, to_local
 from user_service.contrib.events.models.aggregate import EventAggregate
-from user_service.contrib.events.models.event import Event, PastSchedule, Series
+from user_service.contrib.events.models.event import Event, MovedDate, PastSchedule, Series
 from user_service.contrib.events.models.participant import MAX_PARTICIPANTS, Participant
 from user_service.contrib.events.models.times import Slot, move_slot
 
@@ -187,7 +187,7 @@ def reschedule(
         days = {day for old_date in old_dates for day in get_overlapping_dates(old_date)}
         return replace(participant, absences=tuple(sorted(days)))
 
-    new = old.with_event(event).map_participants(carry_absences)
+    new = old.with_event(_carry_moved_dates(old.event, event)).map_participants(carry_absences)
     has_moved = not intersect(list(old.event.all_occurrences.values()), event.meetings)
     for key, participant in new.participants.items():
         has_declined_only_meeting = bool(participant.absences) and event.series is None
@@ -205,21 +205,24 @@ def reschedule(
 def carry_skipped_dates(old: Event, new: Event, *, keeps_first_date: bool = False) -> Event:
     """Return `new` without the weeks, fortnights or months that `old` skips, unless no meeting would remain.
 
-    `keeps_first_date` is for a start that the organizer has typed, and so asked for.
+    `keeps_first_date` is for a start that the organizer has typed, and so asked for. A date that was moved stays
+    skipped even then, because its meeting takes place.
     """
     if not (old.series and new.series):
         return new
-    old_first, new_first = min(old.occurrences), min(new.occurrences)
+    new_first = min(new.occurrences)
     days = {day for day in new.series.skipped if is_series_date(day, new_first, new.series.repeat)}
-    for skipped_date in old.series.skipped:
-        if is_series_date(skipped_date, old_first, old.series.repeat):
-            start, end = get_period(skipped_date, old_first, old.series.repeat)
-            period = (start + offset * DAY for offset in range((end - start).days))
-            days.update(day for day in period if is_series_date(day, new_first, new.series.repeat))
+    days.update(day for skipped_date in old.series.skipped for day in _get_counterparts(old, new, skipped_date))
     if keeps_first_date:
         days.discard(new_first)
+    days.update(day for moved_date in old.moved_dates for day in _get_counterparts(old, new, moved_date))
     remaining = replace(new, series=new.series._replace(skipped=())).without_dates(days)
     return remaining if remaining.slot else new
+
+
+def with_moved_date(event: Event, day: date, moved: MovedDate) -> Event:
+    """Record that a skipped date has become another meeting. Any other date changes nothing."""
+    return replace(event, moved_dates={**event.moved_dates, day: moved}) if day in event.skipped_dates else event
 
 
 def with_restored_date(event: Event, day: date) -> Event:
@@ -261,17 +264,17 @@ def change_timezone(aggregate: EventAggregate, old_timezone: str) -> EventAggreg
     old_dates = iter_series_dates(old_first, until, repeat)
     new_dates = iter_series_dates(new_first, until + _MAX_MEETING_SHIFT, repeat)
     omits_months = repeat == MONTHLY and max(map(weekday_ordinal, (old_first, new_first))) > MAX_WEEKDAY_ORDINAL
-    moved_dates = {} if omits_months else dict(zip(old_dates, new_dates, strict=False))
+    new_dates_by_old = {} if omits_months else dict(zip(old_dates, new_dates, strict=False))
 
     def move(day: date) -> date:
-        return moved_dates.get(day, day + (new_first - old_first))
+        return new_dates_by_old.get(day, day + (new_first - old_first))
 
     def move_all(days: Sequence[date]) -> tuple[date, ...]:
         return tuple(sorted({move(day) for day in days}))
 
-    keeps_meeting_count = len(list(iter_series_dates(new_first, until, repeat))) == len(moved_dates)
+    keeps_meeting_count = len(list(iter_series_dates(new_first, until, repeat))) == len(new_dates_by_old)
     if omits_months or not keeps_meeting_count:
-        until = max(moved_dates.values(), default=max(until, new_first))
+        until = max(new_dates_by_old.values(), default=max(until, new_first))
     aggregate = aggregate.with_event(replace(event, series=Series(repeat, until, move_all(skipped))))
     return aggregate.map_participants(lambda participant: replace(participant, absences=move_all(participant.absences)))
 
@@ -361,6 +364,25 @@ def _with_vacated_slots(
     if not (participant.is_user and slots):
         return old
     return old.with_vacated_slots(PastSchedule(to_epoch_minutes(now), (participant.user_id,), tuple(slots)))
+
+
+def _get_counterparts(old: Event, new: Event, day: date) -> list[date]:
+    """Return the dates of the new series in the week, fortnight or month of a date of the old one."""
+    old_first, new_first = min(old.occurrences), min(new.occurrences)
+    if not (old.series and new.series and is_series_date(day, old_first, old.series.repeat)):
+        return []
+    start, end = get_period(day, old_first, old.series.repeat)
+    period = (start + offset * DAY for offset in range((end - start).days))
+    return [other for other in period if is_series_date(other, new_first, new.series.repeat)]
+
+
+def _carry_moved_dates(old: Event, new: Event) -> Event:
+    """Give each moved meeting to the date that `new` skips in its place. If there is none, it is no longer linked."""
+    moved_dates = {}
+    for old_date, moved in old.moved_dates.items():
+        if days := [day for day in _get_counterparts(old, new, old_date) if day in new.skipped_dates]:
+            moved_dates[days[0]] = moved
+    return replace(new, moved_dates=moved_dates)
 
 
 def _get_slot_on(event: Event, day: date) -> Slot | None:

@@ -86,6 +86,21 @@ class FormerEmail(NamedTuple):
     replaced_at: int
 
 
+class MovedDate(NamedTuple):
+    """The meeting that a date of a series has become. Stored as a JSON array. Loading the series updates `start`."""
+
+    meeting_id: str
+    start: int
+
+
+class OriginalDate(NamedTuple):
+    """The series that a meeting was moved from, and its time there. Stored as a JSON array."""
+
+    series_id: str
+    start: int
+    end: int
+
+
 @lru_cache(maxsize=256)  # a request expands the same event once for each participant
 def _expand_series(slot: Slot, series: Series | None, timezone: str, all_day_date: date | None) -> Mapping[date, Slot]:
     tz = timezones.get_timezone(timezone)
@@ -129,6 +144,8 @@ _EVENT_KEYS = {
     "reply_to": "reply_to",
     "shown_in": "invitation_timezone",
     "former_emails": "former_emails",
+    "moved": "moved_dates",
+    "moved_from": "original_date",
 }
 
 
@@ -182,6 +199,8 @@ class Event(EventFields):
             only the names.
         deleted_attendee_count: How many users were deleted while they had an upcoming meeting of this event.
         former_emails: Oldest first. They keep the links in earlier invitations working.
+        moved_dates: The skipped dates of a series that have become meetings of their own.
+        original_date: For such a meeting, where it came from. That series may no longer exist.
         unknown_fields: Fields that a later release stored. They are written back, and never shown.
     """
 
@@ -206,6 +225,8 @@ class Event(EventFields):
     deleted_attendee_count: int = 0
     declined_participants: tuple[Participant, ...] = ()
     former_emails: tuple[FormerEmail, ...] = ()
+    moved_dates: Mapping[date, MovedDate] = field(default_factory=dict)
+    original_date: OriginalDate | None = None
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -216,6 +237,8 @@ class Event(EventFields):
         data["series"] = tuple(self.series) if self.series else None
         data["earlier"] = tuple(tuple(schedule) for schedule in self.past_schedules)
         data["former_emails"] = tuple(map(tuple, self.former_emails))
+        data["moved"] = {day.isoformat(): tuple(moved) for day, moved in self.moved_dates.items()}
+        data["moved_from"] = tuple(self.original_date or ())
         data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in self.declined_participants)
         non_empty = {key: value for key, value in data.items() if value not in (None, (), {})}
         return orjson.dumps(self.unknown_fields | non_empty)
@@ -238,6 +261,11 @@ class Event(EventFields):
             Participant.decode(orjson.dumps(stored)) for stored in values.get("declined_participants", ())
         )
         values["former_emails"] = tuple(map(FormerEmail._make, values.get("former_emails", ())))
+        values["moved_dates"] = {
+            date.fromisoformat(day): MovedDate(*moved) for day, moved in values.get("moved_dates", {}).items()
+        }
+        if "original_date" in values:
+            values["original_date"] = OriginalDate(*values["original_date"])
         if "series" in values:
             repeat, until, skipped = values["series"]
             values["series"] = Series(repeat, date.fromisoformat(until), tuple(map(date.fromisoformat, skipped)))
@@ -323,6 +351,14 @@ class Event(EventFields):
         """The occurrences that are not skipped, in order."""
         skipped = self.skipped_dates
         return [slot for day, slot in self.occurrences.items() if day not in skipped]
+
+    @property
+    def original_slot(self) -> Slot | None:
+        """The time that a moved date had in its series, unless it has that time again."""
+        original = self.original_date
+        if original is None or (original.start, original.end) == self.slot:
+            return None
+        return original.start, original.end
 
     def state(self, now: datetime) -> EventState:
         if self.slot:

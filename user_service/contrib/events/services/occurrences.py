@@ -14,7 +14,15 @@ from common.domain.intervals import clip
 from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.identifiers import derive_event_id, hash_key
-from user_service.contrib.events.models import EventAggregate, Participant, Slot, changes
+from user_service.contrib.events.models import (
+    Event,
+    EventAggregate,
+    MovedDate,
+    OriginalDate,
+    Participant,
+    Slot,
+    changes,
+)
 from user_service.contrib.events.models.changes import Gain, Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.services.booking import check_can_book, with_booking_time
@@ -40,7 +48,13 @@ def extract_date(series: EventAggregate, day: date) -> EventAggregate:
         raise Conflict(gettext("There is no upcoming meeting on this date. It may have been moved or canceled."))
     if event.meetings == [slot]:
         raise Conflict(gettext("This is the only date of the series. Reschedule the meeting instead."))
-    single_event = replace(with_booking_time(event, slot, None), withdrawn_names=(), declined_participants=())
+    single_event = replace(
+        with_booking_time(event, slot, None),
+        withdrawn_names=(),
+        declined_participants=(),
+        moved_dates={},
+        original_date=OriginalDate(event.id, *slot),
+    )
     meeting = series.with_event(single_event).map_participants(lambda participant: replace(participant, absences=()))
     for name, participant in series.participants.items():
         if day in participant.absences:
@@ -80,7 +94,7 @@ def move_date(
     booking = _copy_with_key(_with_own_title(outcome.aggregate, series), key)
     add_request_object(identify_event(booking.event))
     claim = _claim_date(event_id, day, booking.event.id)
-    change_meeting(
+    meeting = change_meeting(
         booking.event.id,
         lambda stored: stored if stored.is_saved else booking,
         IfBusy.REJECT,
@@ -88,14 +102,25 @@ def move_date(
         default=EventAggregate(booking.event),
         ignored_booking=series,
     )
-    _complete_move(event_id, day, claim, credentials)
+    _complete_move(event_id, day, claim, meeting.event, credentials)
 
 
 def resume_move(event_id: str, day: date, credentials: Credentials) -> None:
     """Skip a date if an interrupted `move_date` has already booked its new meeting."""
     claim = store.get_move_claim(event_id, day)
-    if claim and store.get_or_none(claim.meeting_id):
-        _complete_move(event_id, day, claim, credentials)
+    if claim and (meeting := store.get_or_none(claim.meeting_id)):
+        _complete_move(event_id, day, claim, meeting.event, credentials)
+
+
+def get_original_series(meeting: Event, credentials: Credentials) -> Event | None:
+    """Return the series that a meeting was moved from, if the visitor is the organizer or attends that series.
+
+    Its id is a credential, which someone who was invited only to the meeting must not get.
+    """
+    series = store.get_or_none(meeting.original_date.series_id) if meeting.original_date else None
+    if series and (credentials.is_organizer(meeting) or credentials.get_own_participant(series)):
+        return series.event
+    return None
 
 
 def _claim_date(event_id: str, day: date, meeting_id: str) -> store.MoveClaim:
@@ -112,8 +137,9 @@ def _is_abandoned(claim: store.MoveClaim) -> bool:
     return has_timed_out and store.get_or_none(claim.meeting_id) is None
 
 
-def _complete_move(event_id: str, day: date, claim: store.MoveClaim, credentials: Credentials) -> None:
-    skip_date(event_id, day, credentials)
+def _complete_move(event_id: str, day: date, claim: store.MoveClaim, meeting: Event, credentials: Credentials) -> None:
+    start, _ = meeting.meetings[0]
+    skip_date(event_id, day, credentials, MovedDate(meeting.id, start))
     store.release_move(event_id, day, claim)
 
 

@@ -9,9 +9,9 @@ from typing import Literal
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import InvalidRequest
+from common.api.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events import store
-from user_service.contrib.events.models import EventAggregate, Series, Slot, changes
+from user_service.contrib.events.models import EventAggregate, MovedDate, Series, Slot, changes
 from user_service.contrib.events.models.changes import Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import check_can_decline
@@ -71,8 +71,8 @@ def reschedule_booking(
     return change_meeting(event_id, edit, IfBusy.DECLINE)
 
 
-def skip_date(event_id: str, day: date, credentials: Credentials) -> None:
-    """Cancel one date of a series for everyone. Any other date changes nothing.
+def skip_date(event_id: str, day: date, credentials: Credentials, moved: MovedDate | None = None) -> None:
+    """Cancel one date of a series for everyone, or record that it was `moved`. Any other date changes nothing.
 
     Raises:
         UnknownEvent, KeyRequired, PermissionDenied, PreconditionFailed: See `schedule_event`.
@@ -83,7 +83,8 @@ def skip_date(event_id: str, day: date, credentials: Credentials) -> None:
         event = aggregate.event.without_dates({day} & aggregate.event.occurrences.keys())
         if aggregate.event.slot and not event.slot:
             raise InvalidRequest(gettext("This is the only date of the series. Cancel the meeting instead."))
-        return build_rescheduled(aggregate, event.slot, event.series, credentials)
+        new = build_rescheduled(aggregate, event.slot, event.series, credentials)
+        return new.with_event(changes.with_moved_date(new.event, day, moved)) if moved else new
 
     change_meeting(event_id, edit, IfBusy.BOOK)
 
@@ -94,10 +95,12 @@ def restore_date(event_id: str, day: date, credentials: Credentials, *, despite_
     `despite_conflicts` declines the date for the attendees of a booking who are busy, except for the organizer, who
     asked for it. A poll books its participants anyway.
 
-    Raises the errors of `schedule_event`.
+    Raises the errors of `schedule_event`, and Conflict if the date has become a meeting of its own.
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
+        if day in aggregate.event.moved_dates:
+            raise Conflict(gettext("This date was moved. To restore it, cancel the moved meeting first."))
         event = changes.with_restored_date(aggregate.event, day)
         return build_rescheduled(aggregate, event.slot, event.series, credentials)
 

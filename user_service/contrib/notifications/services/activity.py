@@ -18,7 +18,7 @@ from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, EventKind, EventState, Participant, compute_expiry
 from user_service.contrib.events.services.availability import get_outdated_names
-from user_service.contrib.notifications.formatting import format_meeting_time, format_next_slot
+from user_service.contrib.notifications.formatting import with_meeting_time
 from user_service.contrib.notifications.models import (
     Absences,
     Notification,
@@ -114,15 +114,17 @@ class ActivityBuilder:
         subject = self._format_subject([_Change(name, day)], is_attending=is_attending)
         text = gettext("%(name)s is attending again.") if is_attending else gettext("%(name)s declined this meeting.")
         notification = self._build_notification(subject, [text % {"name": name}])
-        return replace(self._with_meeting_time(notification), is_attending=is_attending)
+        return replace(with_meeting_time(notification, self.event), is_attending=is_attending)
 
     def _build_deletions(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
         if count := self.event.deleted_attendee_count:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
-            text = gettext("An attendee or a room was deleted, and is no longer part of this meeting.")
+            text = gettext(
+                "The account of an attendee or a room was deleted. Check that everyone you need is still listed."
+            )
             subject = gettext("Attendee removed: %(title)s") % {"title": self.event.title}
-            yield key, self.log.get(key) or self._with_meeting_time(self._build_notification(subject, [text]))
+            yield key, self.log.get(key) or with_meeting_time(self._build_notification(subject, [text]), self.event)
 
     def _build_absences(self, email: str) -> Iterator[_Entry]:
         """Send an organizer all absences from a series whenever one is added or undone.
@@ -156,7 +158,8 @@ class ActivityBuilder:
             lines = [gettext("%(name)s is attending again on %(day)s.") % undo._asdict() for undo in undos]
             lines += self._format_declined_dates(others)
             names = frozenset(decline.name for decline in declines)
-            yield key, replace(self._build_notification(subject, lines), absences=absences, declining_names=names)
+            notification = with_meeting_time(self._build_notification(subject, lines), self.event)
+            yield key, replace(notification, absences=absences, declining_names=names)
 
     def _compare_absences(
         self, participants: Mapping[str, Participant], reported: Absences
@@ -218,7 +221,9 @@ class ActivityBuilder:
                 continue
             seen_hours, _ = participant.resolve_seen_hours(self.event)
             with override(participant.language):
-                text = gettext("The organizer has added times. Until you respond, you count as not free for them.")
+                text = gettext(
+                    "The organizer has added new times. You’re shown as unavailable for them until you respond."
+                )
                 subject = gettext("New times: %(title)s") % {"title": self.event.title}
                 new_days = [format_day(day) for day in self.event.dates if str(day) not in seen_hours]
                 notification = self._build_notification(subject, [text, *new_days])
@@ -239,13 +244,6 @@ class ActivityBuilder:
             text="\n".join(lines),
             link=self.event_url,
             subject=subject,
-        )
-
-    def _with_meeting_time(self, notification: Notification) -> Notification:
-        return replace(
-            notification,
-            meeting_time=format_meeting_time(self.event, self.event.timezone),
-            next_slot=format_next_slot(self.event, self.event.timezone),
         )
 
 

@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.translation import override
 
 from common.domain import timezones
+from common.web.formatting import format_slot
 from common.web.i18n import get_language_tag
 from user_service.contrib.events.ical import build_meeting, get_uid
 from user_service.contrib.events.links import build_event_url
@@ -27,6 +28,7 @@ from user_service.contrib.notifications.formatting import (
     format_meeting_time,
     format_next_slot,
     format_previous_time,
+    format_update_subject,
 )
 from user_service.contrib.notifications.models import (
     CancellationReason,
@@ -198,14 +200,17 @@ class _InvitationBuilder:
             return replace(invitation, is_sent=True)
 
         timezone_name = self._get_timezone(email, participants)
+        tz = timezones.get_timezone(invitation.all_day_timezone or timezone_name)
         if delivered:
-            tz = timezones.get_timezone(invitation.all_day_timezone or timezone_name)
             invitation = replace(
                 invitation,
                 previous_details=delivered,
-                change_summary=format_changes(delivered, invitation.details, tz),
+                subject=format_update_subject(delivered, invitation.details, self.event),
+                change_summary=format_changes(delivered, invitation.details, self.event, tz),
                 previous_time=format_previous_time(delivered, invitation.details, tz),
             )
+        elif self.event.original_slot and self._is_first_news_of_move(participants, previous):
+            invitation = replace(invitation, previous_time=format_slot(self.event.original_slot, tz))
         return replace(
             invitation,
             # SEQUENCE is derived from the time, and the previous one may be from a server whose clock is ahead.
@@ -217,6 +222,11 @@ class _InvitationBuilder:
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
             is_attending=self._is_attending(participants, recipient_event),
         )
+
+    def _is_first_news_of_move(self, participants: Mapping[str, Participant], previous: Notification | None) -> bool:
+        """Return whether the recipient came with a moved date from its series, and has had no email about it."""
+        was_in_series = any(other.responded_at < self.event.created_at for other in participants.values())
+        return was_in_series and not (previous and previous.is_sent)
 
     def _format_time(self, timezone_name: str, declined_dates: frozenset[date]) -> str:
         key = (timezone_name, get_language_tag(), declined_dates)

@@ -19,6 +19,7 @@ from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Participant
 from user_service.contrib.events.services.users import get_current_email
 from user_service.contrib.notifications import emails, store, tokens
+from user_service.contrib.notifications.formatting import with_meeting_time
 from user_service.contrib.notifications.models import Notification
 from user_service.contrib.notifications.tokens import Subscription
 
@@ -35,9 +36,12 @@ def request_subscription(event: Event, subscription: Subscription) -> None:
     token = tokens.make_opt_in_token(event.id, subscription)
     notification = _build_opt_in(
         event,
-        title=gettext("Confirm your subscription"),
-        text=gettext("Confirm your address, and W2Meet will email you the time of the meeting and any changes."),
-        button_label=gettext("Confirm subscription"),
+        title=gettext("Confirm your email address"),
+        text=gettext(
+            "Someone entered this address on the page of a W2Meet event. "
+            "Confirm it to get the time of the meeting, and any changes."
+        ),
+        button_label=gettext("Confirm email address"),
         url=f"{build_event_url(event)}/mail?token={tokens.strip_padding(token)}",
     )
     # Participants who share an address each get their own email.
@@ -56,10 +60,18 @@ def resend_unsubscribe_link(aggregate: EventAggregate, email: str) -> None:
     notification = _build_opt_in(
         event,
         title=event.title,
-        text=gettext("Here is your personal link to view the meeting, decline it or unsubscribe."),
+        text="\n".join(
+            [
+                gettext("Here is your personal link to view the meeting, decline it or unsubscribe."),
+                gettext("Don’t forward this email: anyone with the link can decline for you."),
+            ]
+        ),
         button_label=gettext("View meeting"),
         url=emails.build_personal_url(event.id, build_event_url(event), email),
     )
+    notification = replace(notification, subject=gettext("Your link: %(title)s") % {"title": event.title})
+    if event.slot:
+        notification = with_meeting_time(notification, event)
     store.enqueue_opt_in(event.id, email, tokens.make_recipient_token(event.id, email), notification)
 
 

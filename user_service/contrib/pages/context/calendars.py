@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext, gettext_lazy
 
+from common.clock import current_minute
 from common.domain.timezones import to_local
 from user_service.contrib.calendars.connect.services import build_connect_path
 from user_service.contrib.calendars.models import (
@@ -45,6 +46,7 @@ class CalendarRow:
     calendar: Calendar
     source_label: str
     status_label: str
+    is_syncing: bool
     has_error: bool
     synced_at: datetime | None
     next_sync_at: datetime | None
@@ -66,13 +68,16 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     has_choices = is_oauth or (calendar.kind == CalendarKind.CALDAV and calendar.as_of is not None)
     can_choose = has_choices and is_owner and not needs_consent
 
+    is_due = can_sync and calendar.next_sync is not None and calendar.next_sync <= current_minute()
+    is_syncing = is_due or (calendar.state == CalendarState.WAITING and not needs_consent)
     next_sync_at = None
-    if can_sync and calendar.state != CalendarState.WAITING and calendar.next_sync is not None:
+    if can_sync and not is_syncing and calendar.next_sync is not None:
         next_sync_at = to_local(calendar.next_sync, tz)
     return CalendarRow(
         calendar=calendar,
         source_label=f"{_SOURCE_LABELS[calendar.kind]} {calendar.host or calendar.account}".strip(),
-        status_label=_get_status_label(calendar, needs_consent=needs_consent, is_owner=is_owner),
+        status_label=_get_status_label(calendar, needs_consent=needs_consent, is_owner=is_owner, is_syncing=is_syncing),
+        is_syncing=is_syncing,
         has_error=calendar.state in (CalendarState.FAILING, CalendarState.REFUSED),
         synced_at=None if calendar.as_of is None else to_local(calendar.as_of, tz),
         next_sync_at=next_sync_at,
@@ -83,10 +88,10 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     )
 
 
-def _get_status_label(calendar: Calendar, *, needs_consent: bool, is_owner: bool) -> str:
+def _get_status_label(calendar: Calendar, *, needs_consent: bool, is_owner: bool, is_syncing: bool) -> str:
     if needs_consent and is_owner:
         return gettext("Not connected")
     if needs_consent:
         return gettext("Not connected. Only its owner can connect it, on this page")
     labels = _UPLOAD_STATUS_LABELS if calendar.kind == CalendarKind.UPLOAD else _STATUS_LABELS
-    return str(labels[CalendarState(calendar.state)])
+    return str(labels[CalendarState.WAITING if is_syncing else CalendarState(calendar.state)])

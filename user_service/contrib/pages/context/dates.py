@@ -9,9 +9,10 @@ from django.utils import timezone
 
 from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_day, format_time_of_day
-from user_service.contrib.events.formatting import format_truncated_list
+from user_service.contrib.events.formatting import format_other_time, format_truncated_list
 from user_service.contrib.events.models import EventAggregate, Participant, Slot
 from user_service.contrib.events.models.changes import Conflicts
+from user_service.contrib.pages.paths import event_path
 
 EXPANDED_DATES = 4  # later dates are collapsed
 
@@ -22,6 +23,8 @@ class DateRow:
 
     Attributes:
         value: The ISO date in the event's time zone. `label` and `time` are in that of the visitor.
+        moved_path: If the date was moved, the page of its meeting. Then `label` and `time` are those of that meeting.
+        previous_time: When a moved date would have started.
         is_declined: The visitor has declined the date.
         is_conflict: The visitor is expected, but no longer free.
         declined_names: The others who have declined the date.
@@ -32,6 +35,8 @@ class DateRow:
     label: str
     time: str
     has_meeting: bool
+    moved_path: str
+    previous_time: str
     is_declined: bool
     is_conflict: bool
     declined_names: str
@@ -52,6 +57,10 @@ class DateList:
     @property
     def later_rows(self) -> Sequence[DateRow]:
         return self.rows[EXPANDED_DATES:]
+
+    @property
+    def has_moved_dates(self) -> bool:
+        return any(row.moved_path for row in self.rows)
 
     @property
     def has_later_conflicts(self) -> bool:
@@ -80,7 +89,8 @@ def build_date_list(
     meetings, now = set(event.meetings), to_epoch_minutes(timezone.now())
 
     def build_row(day: date, slot: Slot) -> DateRow:
-        start = to_local(slot[0], event.tz if is_all_day else tz)
+        moved = event.moved_dates.get(day)
+        start = to_local(moved.start if moved else slot[0], event.tz if is_all_day else tz)
         declined_names = [other.name for other in others if day in other.absences]
         conflict_names = [other.name for other in others if slot in conflicts.get(other.name, ())]
         return DateRow(
@@ -88,6 +98,8 @@ def build_date_list(
             label=format_day(start),
             time="" if is_all_day else format_time_of_day(start),
             has_meeting=slot in meetings,
+            moved_path=event_path(moved.meeting_id) if moved else "",
+            previous_time=format_other_time(to_local(slot[0], tz), start) if moved else "",
             is_declined=visitor is not None and day in visitor.absences,
             is_conflict=visitor is not None and slot in conflicts.get(visitor.name, ()),
             declined_names=format_truncated_list(declined_names) if declined_names else "",

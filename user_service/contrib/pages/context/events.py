@@ -27,7 +27,7 @@ from common.domain.timezones import (
     to_local,
 )
 from common.domain.window import MAX_SERIES_DAYS
-from common.web.formatting import format_day_and_time, format_duration
+from common.web.formatting import format_day_and_time, format_duration, format_slot
 from common.web.i18n import get_catalog_language
 from common.web.links import get_public_url
 from user_service.contrib.events.formatting import (
@@ -35,15 +35,17 @@ from user_service.contrib.events.formatting import (
     format_schedule,
     format_series_exceptions,
     format_truncated_list,
+    get_upcoming_dates,
 )
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, EventState, Participant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import get_attendee_conflicts
+from user_service.contrib.events.services.occurrences import get_original_series
 from user_service.contrib.events.services.participants import get_organizer
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication, cookies, grid
-from user_service.contrib.pages.context.dates import build_date_list
+from user_service.contrib.pages.context.dates import EXPANDED_DATES, build_date_list
 from user_service.contrib.pages.context.participants import build_participant_rows
 from user_service.contrib.pages.context.schedule import format_conflicts
 from user_service.contrib.pages.forms.participants import ResponseFormState
@@ -126,6 +128,7 @@ class EventPageContext:
             **self._build_response_context(),
             **self._build_participants_context(),
             **self._build_dates_context(),
+            **self._build_moved_date_context(),
             **self._build_personal_link_context(),
             **self._build_subscription_context(),
         }
@@ -188,12 +191,16 @@ class EventPageContext:
         shown_name = self.participant.name if self.participant else None
         declined_visitor = None if self.participant else self.credentials.get_own_declined_participant(aggregate)
         withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
+        is_response_outdated = any(row.is_outdated for row in rows if row.name == shown_name)
+        has_finished_response = self.participant is not None and not is_response_outdated
+        only_organizes = self.is_organizer and self.participant is None
         return {
             "participants": rows,
             "organizer": get_organizer(aggregate),
             "participant_names": format_truncated_list([row.name for row in rows]) if rows else "",
             "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
-            "is_response_outdated": any(row.is_outdated for row in rows if row.name == shown_name),
+            "is_response_outdated": is_response_outdated,
+            "shows_results_first": has_finished_response or (only_organizes and bool(rows)),
             # Nobody has responded, except perhaps the participant in the response form.
             "is_alone": len(rows) <= (1 if self.participant else 0),
             "is_below_quorum": len(rows) < (self.event.min_attendees or 0),
@@ -213,6 +220,14 @@ class EventPageContext:
             aggregate, self.participant, conflicts, self.tz, is_organizer=self.is_organizer, changed_date=changed_date
         )
         return {"dates": dates, "conflicts": format_conflicts(self.event, conflicts, self.tz)}
+
+    def _build_moved_date_context(self) -> dict[str, Any]:
+        """If the meeting was a date of a series: its time there, and the series."""
+        original_slot = self.event.original_slot
+        return {
+            "previous_time": format_slot(original_slot, self.tz) if original_slot else "",
+            "original_series": get_original_series(self.event, self.credentials),
+        }
 
     def _build_personal_link_context(self) -> dict[str, Any]:
         """The visitor's personal link. They need none if their login identifies them."""
@@ -271,12 +286,15 @@ class EventPageContext:
         google_url = ""
         if not event.series:  # such a link cannot skip dates
             google_url = links.build_google_calendar_url(event.title, start, end, self.event_url, event.place or "")
+        listed_dates = []
+        if event.upcoming_meetings(now):  # otherwise the page has no list of dates
+            listed_dates = [day.value for day in get_upcoming_dates(event, tz, now)[:EXPANDED_DATES]]
         next_start, _ = event.next_meeting(now) or event.slot
         return ScheduleSummary(
             day=to_local(next_start, tz).date(),
             time=format_schedule(event, tz, now),
             is_all_day=all_day_date is not None,
-            exceptions=format_series_exceptions(event, tz, now),
+            exceptions=format_series_exceptions(event, tz, now, omitted=listed_dates),
             share_text="\n".join(share_lines),
             google_calendar_url=google_url,
         )

@@ -57,7 +57,7 @@ def build_participant_rows(
         elif event.is_booking and not declined_dates and not is_visiting_organizer:
             labels.append(gettext("Invited"))
         if declined_dates:
-            labels.append(gettext("Declined %(dates)s") % {"dates": format_truncated_list(declined_dates)})
+            labels.append(gettext("Not attending %(dates)s") % {"dates": format_truncated_list(declined_dates)})
         if is_required:
             labels.append(gettext("must come"))
         if participant.is_user and not event.is_booking and not is_visitor:

@@ -19,7 +19,10 @@ def format_warnings(preview: BookingPreview) -> list[str]:
         dates = _format_dates(event, preview.skipped)
         warnings.append(gettext("You are not free on %(dates)s, so the series skips these dates.") % {"dates": dates})
     if declined := preview.outcome.declined:
-        warnings += [*format_conflicts(event, declined), gettext("The meeting will take place without them then.")]
+        warnings += [
+            *format_conflicts(event, declined),
+            gettext("They are invited to all other dates."),
+        ]
     return warnings + format_dropped_meetings(event, preview.dropped)
 
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from django.http import HttpRequest
 from django.utils import timezone
+from django.utils.translation import gettext
 
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
@@ -29,14 +30,14 @@ MAX_UPCOMING_MEETINGS = 50
 class EventRow:
     """An entry in a list of events. `path` is empty for an API booking, which has no page.
 
-    `day` is the date of the next meeting. A poll that is still open has none.
+    `day` is the date of the next meeting. A poll that is still open has none. `note` follows the time.
     """
 
     title: str
     when: str
     path: str
     day: date | None = None
-    repeat_label: str = ""
+    note: str = ""
 
 
 def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str, Any]:
@@ -51,6 +52,7 @@ def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str
     return {
         "upcoming_meetings": meetings[:MAX_UPCOMING_MEETINGS],
         "has_more_meetings": len(meetings) > MAX_UPCOMING_MEETINGS,
+        "are_all_unscheduled": not any(event.slot for event in events),
         "recent_events": [_build_recent_row(request, event, now) for event in events],
     }
 
@@ -75,10 +77,16 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
                 when=format_slot(slots[0], tz),
                 day=to_local(start, tz).date(),
                 path=get_page_path(event),
-                repeat_label=str(REPEAT_LABELS[event.series.repeat]) if event.series else "",
+                note=_format_note(event),
             )
         )
     return rows
+
+
+def _format_note(event: Event) -> str:
+    if event.series:
+        return str(REPEAT_LABELS[event.series.repeat])
+    return gettext("Moved date") if event.original_slot else ""
 
 
 def _build_recent_row(request: HttpRequest, event: Event, now: datetime) -> EventRow:

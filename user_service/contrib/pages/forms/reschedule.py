@@ -91,8 +91,8 @@ class RescheduleForm(SerializerForm):
             data.update(repeat=self.event.series.repeat, until=values["until"], skipped=skipped)
         if validated := self.validate_with(ScheduleSerializer, data):
             typed = replace(self.event, slot=to_slot(validated), series=to_series(validated))
-            self.slot = to_slot(validated)
-            self.series = changes.carry_skipped_dates(self.event, typed, keeps_first_date=True).series
+            carried = changes.carry_skipped_dates(self.event, typed, keeps_first_date=True)
+            self.slot, self.series = carried.meetings[0], carried.series
 
 
 def _to_form_data(event: Event) -> dict[str, str]:

@@ -57,4 +57,4 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
 
 
 def format_unsubscribe_text(email: str) -> str:
-    return gettext("We won’t email %(email)s again, even if the time changes.") % {"email": email}
+    return gettext("We won’t email %(email)s again, even if the meeting is moved or canceled.") % {"email": email}

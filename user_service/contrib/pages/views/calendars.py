@@ -20,7 +20,7 @@ from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.connect import services as connections
 from user_service.contrib.calendars.connect.providers import get_authorization_origins
 from user_service.contrib.calendars.connect.selection import has_list_permission, list_choices, select_calendars
-from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RESERVATIONS_CALENDAR
+from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RESERVATIONS_CALENDAR, CalendarKind
 from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN
 from user_service.contrib.pages.context.calendars import build_calendar_row
 from user_service.contrib.pages.context.week import build_navigation_context
@@ -97,14 +97,16 @@ class CalendarsPageView(PageView):
             user, calendars = calendar_store.get_user_calendars(email)
             tz = timezones.get_timezone(user.timezone)
             is_own_page = is_owner(self.request, email)
+            rows = [
+                build_calendar_row(email, calendar, tz, is_owner=is_own_page)
+                for calendar in calendars.values()
+                if calendar.name != RESERVATIONS_CALENDAR
+            ]
             context.update(
                 user=user,
                 timezone=user.timezone,
-                rows=[
-                    build_calendar_row(email, calendar, tz, is_owner=is_own_page)
-                    for calendar in calendars.values()
-                    if calendar.name != RESERVATIONS_CALENDAR
-                ],
+                rows=rows,
+                shows_times=any(row.calendar.kind != CalendarKind.UPLOAD for row in rows),
                 feed_url=build_feed_url(self.request, user),
             )
         # Render first: the Content-Security-Policy below only allows inline styles that have already been rendered.

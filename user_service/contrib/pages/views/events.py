@@ -78,8 +78,10 @@ class EventCreateView(PageView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         caller = self.caller if self.lists_meetings else None  # without a caller, the context has no meetings
         context = build_start_context(self.request, caller)
-        has_list = bool(context["recent_events"] or get_logged_in_user(caller))
-        return super().get_context_data(**context, is_meetings_page=self.lists_meetings and has_list, **kwargs)
+        is_logged_in = get_logged_in_user(caller) is not None
+        context["is_meetings_page"] = self.lists_meetings and (is_logged_in or bool(context["recent_events"]))
+        context["collapses_form"] = is_logged_in and self.request.method == "GET" and not self.request.GET
+        return super().get_context_data(**context, **kwargs)
 
     def _build_form(self, data: QueryDict | None) -> EventCreateForm:
         """Return the form. `?again=ID` fills it in from that event."""
@@ -154,9 +156,11 @@ class EventUpdateView(ConfirmView):
             return HttpResponseRedirect(event_path(event.id) if event.is_booking else START_PATH)
 
         if event.is_booking:
-            text = gettext("Everyone is free again, and those who got an invitation get a cancellation.")
+            text = gettext("Everyone will be free again, and those who got an invitation will get a cancellation.")
             if event.series:
                 text = gettext("This cancels all dates of the series.") + f" {text}"
+            if event.moved_dates:
+                text += " " + gettext("Dates that were moved stay: cancel them on their own pages.")
             confirmation = Confirmation(
                 action="delete",
                 title=gettext("Cancel this series?") if event.series else gettext("Cancel this meeting?"),

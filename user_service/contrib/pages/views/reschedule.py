@@ -21,7 +21,7 @@ from common.web.formatting import join_words
 from common.web.links import get_page_url
 from common.web.views import CSRF_FAILURE_MESSAGE
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.formatting import format_schedule, format_series_exceptions, format_truncated_list
+from user_service.contrib.events.formatting import format_series_exceptions, format_truncated_list
 from user_service.contrib.events.identifiers import derive_event_id, generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants
@@ -29,6 +29,7 @@ from user_service.contrib.events.services.changes import check_outcome
 from user_service.contrib.events.services.occurrences import extract_date, move_date, resume_move
 from user_service.contrib.events.services.rescheduling import BookingPreview, compute_search_dates, preview_booking
 from user_service.contrib.events.services.schedule import build_rescheduled, reschedule_booking
+from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
@@ -211,8 +212,11 @@ def _render(
             fingerprint=_fingerprint(preview),
         )
     elif preview and not preview.outcome.blocking:
+        new_summary = build_summary(preview.outcome.aggregate, tz.key)
         context.update(
-            new_time=format_schedule(preview.event, tz, now),
+            summary=replace(new_summary, current_time=summary.time, place="", organizer=""),
+            has_new_time=True,
+            sends_emails=subscriptions.is_available() and bool(aggregate.recipients),
             exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
             warnings=format_warnings(preview),

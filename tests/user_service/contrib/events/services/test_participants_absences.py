@@ -62,13 +62,13 @@ def test_declining_a_date_frees_the_user_and_is_shown_to_the_organizer(choir, vi
     press(ann, path, SECOND)
 
     assert busy_starts(api_request) == [MEETINGS[0], *MEETINGS[2:]]
-    assert re.fullmatch(f"{SECOND} .* Without Ann", read_dates(organizer.get(path))[1])
+    assert re.fullmatch(f"{SECOND} .* Not attending: Ann", read_dates(organizer.get(path))[1])
     assert starts(ann.get(f"{path}/calendar")) == [MEETINGS[0], *MEETINGS[2:]]
     assert starts(organizer.get(f"{path}/calendar")) == MEETINGS
 
     press(ann, path, SECOND)
     assert busy_starts(api_request) == MEETINGS
-    assert "Without Ann" not in organizer.get(path).content.decode()
+    assert "Not attending: Ann" not in organizer.get(path).content.decode()
 
 
 def test_guests_can_decline_a_date_and_only_the_organizer_sees_who_did(choir, visit):
@@ -80,8 +80,8 @@ def test_guests_can_decline_a_date_and_only_the_organizer_sees_who_did(choir, vi
     press(ben, path, THIRD)
 
     shown = [row.partition("Cancel this date")[2].strip() for row in read_dates(organizer.get(path))]
-    assert list(filter(None, shown)) == ["Without Ann and Ben", "Without Ben"]
-    assert "Without Ann" not in ann.get(path).content.decode()
+    assert list(filter(None, shown)) == ["Not attending: Ann and Ben", "Not attending: Ben"]
+    assert "Not attending: Ann" not in ann.get(path).content.decode()
 
 
 def test_declining_the_first_or_every_date_releases_those_reservations(choir, visit, api_request):
