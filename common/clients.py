@@ -13,6 +13,7 @@ import orjson
 import requests
 from django.conf import settings
 from requests.adapters import HTTPAdapter
+from urllib3.exceptions import IncompleteRead
 
 from common import downstream, request_context
 from common.api import authentication
@@ -136,7 +137,7 @@ class ServiceClient:
                 except requests.ConnectTimeout:
                     pass  # the replica may be gone; the retry can reach another one
                 except requests.RequestException as exc:
-                    if not _was_caused_by(exc, *_CONNECTION_CLOSED_ERRORS):
+                    if not _was_caused_by(exc, IncompleteRead, *_CONNECTION_CLOSED_ERRORS):
                         raise
                     self._adapter.close()  # the other pooled connections may be just as stale
                 return self._send_once(method, path, timeout, body, headers)

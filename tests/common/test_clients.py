@@ -183,11 +183,20 @@ def test_invalid_response_raises_bad_gateway(
     assert len(stub_server.received) == 1
 
 
-def test_truncated_response_raises_bad_gateway(client: ServiceClient, stub_server: StubServer) -> None:
-    def truncate_response(connection: socket.socket) -> None:
-        connection.sendall(HEAD + b"Content-Length: 100\r\n\r\n{}")
-        close_connection(connection)
+def truncate_response(connection: socket.socket) -> None:
+    connection.sendall(HEAD + b"Content-Length: 100\r\n\r\n{}")
+    close_connection(connection)
 
+
+def test_request_is_repeated_if_the_server_dies_during_its_response(
+    client: ServiceClient, stub_server: StubServer
+) -> None:
+    stub_server.behave = in_sequence(truncate_response, respond_with(OK_BODY))
+
+    assert query(client) == OK_BODY
+
+
+def test_truncated_response_raises_bad_gateway(client: ServiceClient, stub_server: StubServer) -> None:
     stub_server.behave = truncate_response
 
     with pytest.raises(BadGateway):
