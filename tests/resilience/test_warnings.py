@@ -125,7 +125,10 @@ def test_redis_that_may_delete_data(tmp_path: Path) -> None:
 def test_redis_that_denies_a_command(command: str, tmp_path: Path) -> None:
     account = ("--user", "w2meet", "on", ">secret", "~*", "&*", "+@all", f"-{command}")
     text = f"The Redis user has no permission to run {command.upper()}."
-    with Redis(tmp_path, None, *account) as redis:
+    with Redis(tmp_path, None, *account) as redis, redis.client() as client:
+        # SET is tried in a script, and before 7.2, Redis does not say which command of a script it has denied.
+        if command == "set" and client.info("server")["redis_version"].startswith(("6.", "7.0.")):
+            text = "The Redis user has no permission to run a required command."
         url = redis.url.replace("//", "//w2meet:secret@")
         env = {"REDIS_REPLICAS": "1"} if command == "wait" else {}
         with Service("user-service", REDIS_URL=url, WEB_CONCURRENCY="1", **env) as users:
