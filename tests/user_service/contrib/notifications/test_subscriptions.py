@@ -54,7 +54,7 @@ def test_subscription_is_confirmed_in_another_browser(
 
     [(opt_in, text)] = receive_emails()
 
-    assert (opt_in["To"], opt_in["Subject"]) == (EVE, "Bestätige dein Abo")
+    assert (opt_in["To"], opt_in["Subject"]) == (EVE, "Bestätige deine E-Mail-Adresse")
     assert not re.search("pills|Charly", opt_in.as_string())
     before = api_request("GET", path.replace("event", "events"))["ETag"]
     assert EVE in Client().get(extract_link_path(text)).content.decode()
