@@ -173,6 +173,7 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
     ]
     assert invitation.message["Subject"] == "Moved: Planning"
     assert update.summary == ("Changed: Planning", "Mon 14 Jan has moved to 11:00.")
+    assert "Mon 14 Jan has moved to 11:00" in update.text.splitlines()  # among the exceptions of the series
     assert "No meeting" not in update.text
 
 
