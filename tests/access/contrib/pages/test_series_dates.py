@@ -166,11 +166,15 @@ def test_two_tabs_that_move_a_date_at_once_book_one_meeting(
         assert list_times_on_second_date(bob) == [time for time in statuses if statuses[time] == 302], round_trip
 
 
-def test_interrupted_move_is_not_doubled_by_a_new_form(
-    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any
+@pytest.mark.parametrize("next_step", ["move again", "cancel and restore"])
+def test_interrupted_move_is_not_doubled(
+    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any, next_step: str
 ) -> None:
     interrupted = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T10:00"))
-    retry = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T11:00"))
+    if next_step == "move again":
+        requests, time_if_not_moved = [build_move_form(browse(ann), series, f"{SECOND}T11:00")], "11:00"
+    else:
+        requests, time_if_not_moved = [(f"{series}/slot", {action: SECOND}) for action in ("skip", "hold")], "09:00"
     restore = primaries.snapshot()
     time_machine.move_to(timezone.now())
     for write in count(1):
@@ -182,29 +186,10 @@ def test_interrupted_move_is_not_doubled_by_a_new_form(
             sync_reservations(event_id)
         assert list_times_on_second_date(bob), write
 
-        retry()
+        for url, form in requests:
+            browse(ann).post(url, form)
 
-        assert list_times_on_second_date(bob) in (["10:00"], ["11:00"]), write
-
-
-def test_interrupted_move_is_not_doubled_by_canceling_and_restoring(
-    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any
-) -> None:
-    interrupted = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T10:00"))
-    restore = primaries.snapshot()
-    time_machine.move_to(timezone.now())
-    for write in count(1):
-        restore()
-        if not run_until_write(interrupted, write):
-            break
-        time_machine.shift(timedelta(minutes=1))
-        for event_id in store.get_stalled_event_ids():
-            sync_reservations(event_id)
-
-        for action in ("skip", "hold"):
-            browse(ann).post(f"{series}/slot", {action: SECOND})
-
-        assert list_times_on_second_date(bob) in (["09:00"], ["10:00"]), write
+        assert list_times_on_second_date(bob) in (["10:00"], [time_if_not_moved]), write
 
 
 def move_second_date(browser: Client, series: str, time: str = "11:00") -> str:
