@@ -15,7 +15,7 @@ pytestmark = pytest.mark.extended
 
 ANN, BOB = "ann@example.org", "bob@example.org"
 WEEK = "start=2030-01-07&end=2030-01-14&timezone=Europe/Berlin"
-BOTH = "Mon 7 Jan, 10:00 to 12:00"
+BOTH = "Mon 7 Jan, between 10:00 and 12:00"
 
 
 @pytest.fixture
@@ -96,7 +96,7 @@ def test_times_are_in_the_time_zone_of_the_browser_by_default(find_url: str, ope
     query_string = f"attendees={ANN}&attendees={BOB}&start=2030-01-07&end=2030-01-14"
     page = open_page(f"{find_url}?{query_string}", timezone_id="America/New_York")
 
-    expect(first_suggestion(page)).to_have_text("Mon 7 Jan, 04:00 to 06:00")
+    expect(first_suggestion(page)).to_have_text("Mon 7 Jan, between 04:00 and 06:00")
     assert parse_qs(urlsplit(page.url).query)["timezone"] == ["America/New_York"]
 
 

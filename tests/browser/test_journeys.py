@@ -76,7 +76,7 @@ def test_shared_link_shows_the_local_time_of_each_visitor(
     query_url = f"{system.suggestions}/find?attendees={CYD}&attendees={DAN}&duration=30&start=2030-01-07&end=2030-01-14"
 
     cyd = open_page(query_url, **device, timezone_id="Asia/Kathmandu")
-    expect(cyd.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 18:00 to 19:45")
+    expect(cyd.locator(".meetings h2").first).to_have_text("Mon 7 Jan, between 18:00 and 19:45")
     link = cyd.get_by_label("Link to these times").input_value()
     # Some browsers deny all access to the clipboard.
     cyd.evaluate("navigator.clipboard.writeText = () => Promise.reject(); document.execCommand = () => false")
@@ -84,7 +84,7 @@ def test_shared_link_shows_the_local_time_of_each_visitor(
     expect(cyd.get_by_role("button", name="Not copied")).to_be_visible()
     dan = open_page(link, **device, timezone_id="America/New_York")
 
-    expect(dan.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 18:00 to 19:45")
+    expect(dan.locator(".meetings h2").first).to_have_text("Mon 7 Jan, between 18:00 and 19:45")
     expect(dan.locator("main b").get_by_text(re.compile("Asia/Kath?mandu"))).to_be_visible()
     expect(dan.locator(".meetings .help").first).to_have_text("Mon 7 Jan, 07:15 to 09:00 your time")
 
@@ -105,6 +105,6 @@ def test_team_of_six_finds_a_time_without_two_of_them(
     page.get_by_role("link", name=re.compile("^Without Fay: Mon")).click()
 
     expect(page.get_by_text("4 of 5 can come. Missing: Fay (optional)").first).to_be_visible()
-    expect(page.locator(".meetings h2").first).to_contain_text("18:00 to 20:00")
+    expect(page.locator(".meetings h2").first).to_contain_text("between 18:00 and 20:00")
     expect(page.get_by_role("link", name="Book").first).to_be_visible()
     assert_accessible(page)

@@ -150,6 +150,7 @@ def _build_range(
         "day": first_day,
         "start": format_minute(start),
         "end": format_minute(end) if last_day == first_day else f"{last_day}, {format_minute(end)}",
+        "has_spare_time": end - start > criteria.duration,
         "iso_start": format_rfc3339(start, tz),
         "iso_end": format_rfc3339(end, tz),
         "visitor_time": _format_visitor_time(time_range, query, visitor),

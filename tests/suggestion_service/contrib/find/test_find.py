@@ -86,9 +86,9 @@ def test_a_first_visit_shows_the_form_without_errors() -> None:
 def test_the_best_times_are_shown_in_the_chosen_time_zone(two_attendees: list[str], find: Find) -> None:
     page = find(attendees=f"Ann Albers <{ANN}>; {BOB}", duration=60, **WEEK)
 
-    assert rows(page) == [["Mon 7 Jan, 10:00 to 12:00", "Both can come"]]
+    assert rows(page) == [["Mon 7 Jan, between 10:00 and 12:00", "Both can come"]]
     assert re.findall(r"<option value=.2030.*?>(.*?)<", page.text) == ["10:00", "10:15", "10:30", "10:45", "11:00"]
-    assert "1 hour · Mon 7 Jan 2030 – Sun 13 Jan 2030 · Europe/Berlin" in page_text(page)
+    assert "1 hour · Mon 7 Jan – Sun 13 Jan 2030 · Europe/Berlin" in page_text(page)
 
 
 def test_times_near_a_dst_change_include_their_offset(store_user: StoreUser, availability: Service, find: Find) -> None:
@@ -96,7 +96,7 @@ def test_times_near_a_dst_change_include_their_offset(store_user: StoreUser, ava
     night = {"start": "2030-10-27", "last_day": "2030-10-27", "timezone": "Europe/Berlin"}
     page = find(attendees=ANN, duration=60, align=60, prefer="first", limit=8, **night)
 
-    assert [when for when, *_ in rows(page)] == ["Sun 27 Oct, 00:00 (UTC+02:00) to 06:00 (UTC+01:00)"]
+    assert [when for when, *_ in rows(page)] == ["Sun 27 Oct, between 00:00 (UTC+02:00) and 06:00 (UTC+01:00)"]
     assert re.findall(r"<option value=.2030-10.*?>(.*?)<", page.text) == [
         "00:00 (UTC+02:00)",
         "01:00 (UTC+02:00)",
@@ -130,7 +130,7 @@ def test_buffer_in_the_url_is_applied(two_attendees: list[str], users: Service, 
 
     page = find(attendees=two_attendees, duration=60, buffer=30, **WEEK)
 
-    assert rows(page) == [["Mon 7 Jan, 10:30 to 12:00", "Both can come"]]
+    assert rows(page) == [["Mon 7 Jan, between 10:30 and 12:00", "Both can come"]]
     assert "buffer=30" in query_string_of(page)
 
 
@@ -196,7 +196,7 @@ def test_each_suggestion_has_a_calendar_file_of_its_own(two_attendees: list[str]
         assert response["Content-Type"] == "text/calendar; charset=utf-8"
         (event,) = ical_parsers.parse_calendar(response.text).vevent_list
         start = event.dtstart.value.astimezone(ZoneInfo(WEEK["timezone"]))
-        assert row[0].startswith(f"{start:%a} 7 Jan, {start:%H:%M} to ")
+        assert re.match(f"{start:%a} 7 Jan, (between )?{start:%H:%M} ", row[0])
         assert event.dtend.value - event.dtstart.value == timedelta(hours=1)
 
 
@@ -206,7 +206,7 @@ def test_a_meeting_past_the_default_window_has_a_calendar_file(
     with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
         page = find(attendees=store_user("ann", "monday 09-11"), prefer="last", step=30, timezone="UTC", last_day="")
 
-        assert rows(page)[0][0] == "Mon 14 Jan, 09:00 to 10:30"
+        assert rows(page)[0][0] == "Mon 14 Jan, between 09:00 and 10:30"
         link = links(page, "Add to my calendar")[0]
         assert "DTSTART:20300114T090000Z" in Client().get(link).text
 
@@ -254,8 +254,8 @@ def test_page_offers_to_search_without_unknown_and_unavailable_attendees(
     (without_fay,) = links(page, "Without Fay: Mon 7 Jan, 10:00")
     actual = Client().get(f"/find{without_fay}")
     assert rows(actual)[:2] == [
-        ["Mon 7 Jan, 10:00 to 13:00", "4 of 5 can come. Missing: Fay (optional)"],
-        ["Tue 8 Jan, 10:00 to 13:00", "4 of 5 can come. Missing: Fay (optional)"],
+        ["Mon 7 Jan, between 10:00 and 13:00", "4 of 5 can come. Missing: Fay (optional)"],
+        ["Tue 8 Jan, between 10:00 and 13:00", "4 of 5 can come. Missing: Fay (optional)"],
     ]
     assert "BEGIN:VEVENT" in Client().get(links(actual, "Add to my calendar")[0]).text
 
@@ -263,9 +263,9 @@ def test_page_offers_to_search_without_unknown_and_unavailable_attendees(
 @pytest.mark.parametrize(
     ("language", "when"),
     [
-        ("de-DE,de;q=0.9,en-US;q=0.5", "Mo., 7. Jan., 13:00 bis 15:00"),
-        ("en-US,en", "Mon, Jan 7, 1:00 PM to 3:00 PM"),
-        ("en-AU", "Mon 7 Jan, 1:00 PM to 3:00 PM"),
+        ("de-DE,de;q=0.9,en-US;q=0.5", "Mo., 7. Jan., zwischen 13:00 und 15:00"),
+        ("en-US,en", "Mon, Jan 7, between 1:00 PM and 3:00 PM"),
+        ("en-AU", "Mon 7 Jan, between 1:00 PM and 3:00 PM"),
     ],
 )
 def test_times_follow_the_language_of_the_visitor(two_attendees: list[str], language: str, when: str) -> None:
@@ -344,7 +344,7 @@ def test_times_in_the_past_are_omitted(two_attendees: list[str], find: Find) -> 
     with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
         page = find(attendees=two_attendees, **WEEK)
         assert [row[0] for row in rows(page)] == ["Mon 7 Jan, 11:00 to 12:00"]
-        assert "Mon 7 Jan 2030 – Sun 13 Jan 2030" in page_text(page)
+        assert "Mon 7 Jan – Sun 13 Jan 2030" in page_text(page)
 
         over = find(400, attendees=two_attendees, **WEEK | {"start": "2030-01-01", "last_day": "2030-01-06"})
         assert "That day is over. Choose another one." in over.text
