@@ -29,12 +29,15 @@ class Content:
     """The parts of an email, in the order in which it shows them. Empty parts are omitted.
 
     Attributes:
+        headline: The news, if that is not the time of the meeting, such as which dates of a series were declined. The
+            HTML then emphasizes it instead of `time`, and `previous_time` belongs to it.
         summary: Why the recipient gets the email.
         is_update: The first line of `summary` says what has changed, and is emphasized.
         time_label: A heading for `time` in the HTML.
         time: The time of the meeting, followed by one line for each exception of a series.
         next_slot: The beginning of `time`, without the recurrence and the time zone.
         is_time_void: Whether the recipient no longer has a meeting at that time.
+        is_brief: The recipient knows the meeting, so the HTML omits `place`, `facts` and `description`.
         facts: Pairs of a label and a text, such as the names of the attendees.
         buttons: The main action, then the others.
         unsubscribe_url: The recipient's personal link. A button may have it too.
@@ -42,6 +45,7 @@ class Content:
 
     subject: str
     title: str
+    headline: str = ""
     summary: str = ""
     is_update: bool = False
     time_label: str = ""
@@ -50,6 +54,7 @@ class Content:
     is_time_void: bool = False
     previous_time: str = ""
     place: str | None = None
+    is_brief: bool = False
     facts: Sequence[tuple[str, str]] = ()
     description: str = ""
     buttons: Sequence[Link] = ()
@@ -79,8 +84,11 @@ class Content:
     def _format_body(self) -> str:
         previous_time = self.previous_time and gettext("Previously: %(time)s") % {"time": self.previous_time}
         facts = [f"{label}: {text}" for label, text in self.facts]
-        details = _join("\n", self.time, previous_time, self.place, *facts)
-        return _join("\n\n", self.summary, details, self.description)
+        if self.headline:
+            news, time = _join("\n", self.headline, previous_time, self.summary), self.time
+        else:
+            news, time = self.summary, _join("\n", self.time, previous_time)
+        return _join("\n\n", news, _join("\n", time, self.place, *facts), self.description)
 
 
 def build_content(key: NotificationKey, notification: Notification, roster: Roster, personal_url: str) -> Content:
@@ -92,10 +100,8 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
         subject=notification.subject or notification.title,
         title=notification.title,
         summary=_join("\n", notification.text, notification.postscript),
-        time_label=gettext("Next date of the series") if key.kind is NotificationKind.ABSENCES else "",
         time=notification.meeting_time,
         next_slot=notification.next_slot,
-        is_update=key.kind is NotificationKind.ABSENCES,
         unsubscribe_url=personal_url,
     )
     if notification.button_label:
@@ -103,17 +109,33 @@ def build_content(key: NotificationKey, notification: Notification, roster: Rost
         return replace(content, summary=summary, buttons=[Link(notification.button_label, url)], footnote=footnote)
     if not notification.link:  # an opt-in email that an earlier release has queued
         return content
+    return _add_activity(content, key, notification, roster)
+
+
+def _add_activity(content: Content, key: NotificationKey, notification: Notification, roster: Roster) -> Content:
+    """Complete an email about activity in an event, such as a decline."""
     if key.kind is NotificationKind.NEW_DATES:
         summary, *days = notification.text.splitlines()
         dates = join_words(days) if days else ""
         button = Link(gettext("Mark when you’re free"), notification.link)
         return replace(content, summary=summary, time_label=gettext("New times on"), time=dates, buttons=[button])
+    headline, _, explanation = content.summary.partition("\n")
     if key.kind is NotificationKind.RESPONSE_COUNT:
-        return replace(content, buttons=[Link(gettext("View event"), notification.link)])
+        return replace(
+            content,
+            headline=headline,
+            summary=explanation,
+            buttons=[Link(gettext("View responses"), notification.link)],
+        )
+    buttons = [Link(gettext("View meeting"), notification.link)]
+    if key.kind is NotificationKind.ABSENCES:
+        return replace(content, headline=content.summary, summary="", time_label=gettext("The series"), buttons=buttons)
+    if key.is_deletion:
+        content = replace(content, headline=headline, summary=explanation, time_label=gettext("When"))
     attendees = format_attendees(roster) if key.kind is NotificationKind.WITHDRAWAL else ""
     label = gettext("Attendees") if notification.is_attending else gettext("Remaining attendees")
     facts = [(label, attendees)] if attendees else []
-    return replace(content, facts=facts, buttons=[Link(gettext("View meeting"), notification.link)])
+    return replace(content, facts=facts, buttons=buttons)
 
 
 def _build_invitation(recipient: str, invitation: Notification, roster: Roster, personal_url: str) -> Content:
@@ -127,8 +149,8 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
         subject=_format_subject(invitation),
         title=invitation.title,
         summary=_join("\n", summary, invitation.postscript),
-        is_update=bool(invitation.change_summary),
-        time_label=gettext("Next date of the series") if invitation.recurrence and not invitation.is_canceled else "",
+        is_update=bool(invitation.change_summary) or invitation.is_canceled,
+        time_label=gettext("Next date") if invitation.recurrence and not invitation.is_canceled else "",
         time=invitation.text,
         next_slot=invitation.next_slot,
         is_time_void=invitation.is_canceled,
@@ -142,6 +164,17 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
         return replace(content, facts=[(gettext("Organizer"), roster.organizer_name)])
     if invitation.is_canceled:
         return content
+    if invitation.is_about_single_dates:
+        headline, _, explanation = invitation.change_summary.partition("\n\n")
+        explanation = _join(" ", explanation, gettext("The other dates stay as they are."))
+        content = replace(
+            content,
+            headline=headline,
+            summary=_join("\n", explanation, invitation.postscript),
+            is_update=False,
+            is_brief=True,
+            time_label=gettext("The series"),
+        )
     people = [(gettext("Organizer"), roster.organizer_name), (gettext("Attendees"), format_attendees(roster))]
     facts = [(label, names) for label, names in people if names]
     return replace(content, facts=facts, description=invitation.description)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext, pgettext
 from common.clock import current_minute
 from common.domain import timezones
 from common.domain.timezones import to_local
-from common.web.formatting import format_day, format_slot, join_words
+from common.web.formatting import format_day, format_day_and_time, format_slot, join_words
 from user_service.contrib.events.formatting import (
     format_move,
     format_schedule,
@@ -30,25 +30,21 @@ def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collec
 
     A series is shown from the next date that the reader has not declined, and names the dates that they miss.
     """
-    if event.slot and event.all_day_date(event.slot):  # an all-day meeting has the same date everywhere
-        tz, suffix = event.tz, ""
-    else:
-        tz, suffix = timezones.get_timezone(timezone_name), f" ({timezone_name})"
-    now = timezone.now()
-    schedule = format_schedule(event.without_dates(declined_dates), tz, now)
+    tz, now = _get_display_timezone(event, timezone_name), timezone.now()
+    schedule = _format_schedule(event.without_dates(declined_dates), timezone_name)
     exceptions = format_series_exceptions(event, tz, now)
     declined_values = {day.isoformat() for day in declined_dates}
     dates = get_upcoming_dates(event, tz, now) if declined_dates else []
     if labels := [day.label for day in dates if day.has_meeting and day.value in declined_values]:
         exceptions.append(gettext("You’re not attending: %(dates)s") % {"dates": join_words(labels)})
-    return "\n".join([f"{schedule}{suffix}", *exceptions])
+    return "\n".join([schedule, *exceptions])
 
 
 def format_next_slot(event: Event, timezone_name: str) -> str:
     """Return the time of the next meeting, with which `format_meeting_time` begins."""
     slot = event.next_meeting(timezone.now())
     assert slot, "the event is scheduled"
-    return format_slot(slot, event.tz if event.all_day_date(slot) else timezones.get_timezone(timezone_name))
+    return format_slot(slot, _get_display_timezone(event, timezone_name))
 
 
 def with_meeting_time(notification: Notification, event: Event) -> Notification:
@@ -72,11 +68,19 @@ def format_changes(old: MeetingDetails, new: MeetingDetails, event: Event, tz: Z
     names = [name for name, is_changed in changes if is_changed]
     if is_rescheduled and len(names) == 1:
         return gettext("This meeting has a new time.")
+    move_note = gettext("A moved date has its own invitation.")
+    if day := _get_only_moved_date(old, new, event):
+        time = format_day_and_time(to_local(event.moved_dates[day].start, tz))
+        news = gettext("One date has moved to %(time)s.") % {"time": time}
+        return f"{news}\n\n{move_note}"
     lines = [gettext("What changed: %(details)s") % {"details": join_words(names)}] if names else []
     if not is_rescheduled:
-        lines += _format_removed_dates(_get_missing_starts(old, new), event, tz)
+        removed = _get_missing_starts(old, new)
+        lines += _format_removed_dates(removed, event, tz)
         if added := _get_missing_starts(new, old):
             lines.append(gettext("Added to your calendar: %(days)s") % {"days": _format_days(added, tz)})
+        if not _get_moved_dates(event).keys().isdisjoint(removed):
+            lines += ["", move_note]
     return "\n".join(lines)
 
 
@@ -89,12 +93,14 @@ def format_update_subject(old: MeetingDetails, new: MeetingDetails, event: Event
     has_only_declined = removed <= {start for start, _ in event.meetings} and set(new.starts) < set(old.starts)
     is_same_otherwise = (old.title, old.place, old.duration) == (new.title, new.place, new.duration)
     if has_only_declined and is_same_otherwise:
-        return gettext("Your dates: %(title)s") % {"title": new.title}
+        return gettext("Your attendance: %(title)s") % {"title": new.title}
     return ""
 
 
-def format_previous_time(old: MeetingDetails, new: MeetingDetails, tz: ZoneInfo) -> str:
-    """Return when the next meeting that has changed would have been, or "" unless it was rescheduled."""
+def format_previous_time(old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo) -> str:
+    """Return when the next meeting that has changed would have been, or "" unless it was rescheduled or moved."""
+    if day := _get_only_moved_date(old, new, event):
+        return format_slot(event.all_occurrences[day], tz)
     if not new.is_rescheduled_from(old):
         return ""
     now = current_minute()
@@ -113,19 +119,43 @@ def format_attendees(roster: Roster) -> str:
     return join_words(names)
 
 
+def _is_all_day(event: Event) -> bool:
+    return event.slot is not None and event.all_day_date(event.slot) is not None
+
+
+def _get_display_timezone(event: Event, timezone_name: str) -> ZoneInfo:
+    """Return the reader's time zone, except for an all-day meeting, which has the same date everywhere."""
+    return event.tz if _is_all_day(event) else timezones.get_timezone(timezone_name)
+
+
+def _format_schedule(event: Event, timezone_name: str) -> str:
+    schedule = format_schedule(event, _get_display_timezone(event, timezone_name), timezone.now())
+    return schedule if _is_all_day(event) else f"{schedule} ({timezone_name})"
+
+
 def _format_removed_dates(starts: Sequence[int], event: Event, tz: ZoneInfo) -> list[str]:
     """Return why the recipient no longer has these dates of a series: they were moved, declined or canceled."""
-    moved_dates = {start: day for day, (start, _) in event.all_occurrences.items() if day in event.moved_dates}
+    moved_dates = _get_moved_dates(event)
     meeting_starts = {start for start, _ in event.meetings}
     lines = [f"{format_move(event, moved_dates[start], tz)}." for start in starts if start in moved_dates]
-    if lines:
-        lines.append(gettext("You get a separate invitation for a moved date."))
     if declined := [start for start in starts if start in meeting_starts]:
-        text = gettext("You declined %(days)s. You are still invited to the other dates.")
-        lines.append(text % {"days": _format_days(declined, tz)})
+        lines.append(gettext("You declined %(days)s.") % {"days": _format_days(declined, tz)})
     if canceled := [start for start in starts if start not in moved_dates and start not in meeting_starts]:
         lines.append(gettext("Removed from your calendar: %(days)s") % {"days": _format_days(canceled, tz)})
     return lines
+
+
+def _get_moved_dates(event: Event) -> dict[int, date]:
+    """Return the moved dates of a series, by the start that they had in it."""
+    return {start: day for day, (start, _) in event.all_occurrences.items() if day in event.moved_dates}
+
+
+def _get_only_moved_date(old: MeetingDetails, new: MeetingDetails, event: Event) -> date | None:
+    """Return a date of a series if nothing has changed except that it was moved."""
+    removed = _get_missing_starts(old, new)
+    if len(removed) != 1 or _get_missing_starts(new, old) or not new.differs_only_in_dates(old):
+        return None
+    return _get_moved_dates(event).get(removed[0])
 
 
 def _get_missing_starts(details: MeetingDetails, other: MeetingDetails) -> list[int]:

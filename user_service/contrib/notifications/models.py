@@ -59,6 +59,11 @@ class NotificationKey:
     def is_opt_in(self) -> bool:
         return self.kind is NotificationKind.OPT_IN
 
+    @property
+    def is_deletion(self) -> bool:
+        """Whether this `WITHDRAWAL` is about a deleted user. It has a number after a slash, which no name contains."""
+        return self.kind is NotificationKind.WITHDRAWAL and self.detail.startswith("/")
+
     def encode(self) -> str:
         """Return the name of the hash field in Redis, such as `ann@example.org -Ben` for the withdrawal of Ben."""
         match self.kind:
@@ -113,6 +118,11 @@ class MeetingDetails:
         # A new time zone can shift only some meetings: those between the DST changes of the two zones.
         has_shifted = any(abs(start - old_start) < DAY_MINUTES for start in added for old_start in removed)
         return set(old.starts).isdisjoint(self.starts) or old.duration != self.duration or has_shifted
+
+    def differs_only_in_dates(self, old: Self) -> bool:
+        """Return whether nothing has changed, except that a series may have gained or lost some dates."""
+        has_same_texts = (old.title, old.place, old.description) == (self.title, self.place, self.description)
+        return has_same_texts and not self.is_rescheduled_from(old)
 
 
 # Attribute -> key in the stored JSON, in the stored order.
@@ -179,9 +189,10 @@ class Notification(Meeting):
         is_sent: No email is left to send: the SMTP server has accepted it, or it is no longer needed.
         may_be_in_calendar: An earlier email may have added the meeting to the recipient's calendar.
         previous_details: The details that an earlier email has certainly delivered.
-        change_summary: What has changed since `previous_details`, in one or more lines.
+        change_summary: What has changed since `previous_details`, in one or more lines. An explanation may follow,
+            after an empty line.
         previous_time: If the meeting was rescheduled since then, the formatted time that it had. In the first
-            invitation to a moved date, its time in the series.
+            invitation to a moved date, and in the update of its series, its time in the series.
         postscript: The text of further notifications in the same `Email`. It is never stored.
         is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
             For a `WITHDRAWAL`, the participant has undone their decline.
@@ -232,6 +243,14 @@ class Notification(Meeting):
     def delivered_details(self) -> MeetingDetails | None:
         """The latest details that the recipient has certainly received."""
         return self.details if self.is_sent else self.previous_details
+
+    @property
+    def is_about_single_dates(self) -> bool:
+        """Whether this invitation reports no change other than to some dates of a series."""
+        previous = self.previous_details
+        if not (previous and self.recurrence and self.change_summary):
+            return False
+        return self.details.differs_only_in_dates(previous)
 
     @property
     def expires_at(self) -> int:

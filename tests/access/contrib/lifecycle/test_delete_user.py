@@ -16,7 +16,7 @@ from tests.support.crashes import Primaries, run_until_write, run_with_pause
 from tests.support.events import MONDAY
 from user_service.store import users
 
-DELETED_TEXT = "The account of an attendee or a room was deleted"
+DELETED_TEXT = "An attendee’s account was deleted"
 
 
 def delete_by_command(team: Team) -> None:

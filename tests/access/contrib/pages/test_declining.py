@@ -172,7 +172,7 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
         "Previously: Mon 14 Jan, 09:00 to 10:00",
     ]
     assert invitation.message["Subject"] == "Moved: Planning"
-    assert update.summary == ("Changed: Planning", "Mon 14 Jan has moved to 11:00.")
+    assert update.summary == ("Changed: Planning", "One date has moved to Mon 14 Jan, 11:00.")
     assert "Mon 14 Jan has moved to 11:00" in update.text.splitlines()  # among the exceptions of the series
     assert "No meeting" not in update.text
 
@@ -254,7 +254,7 @@ def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, 
         assert [is_reserved(path, day) for day in (7, 14, 21)] == [True, False, True]
         assert summarize(receive()) == {
             ANN: ("Bob declined: Planning, Mon 14 Jan", "Bob declined Mon 14 Jan."),
-            BOB: ("Your dates: Planning", "You declined Mon 14 Jan. You are still invited to the other dates."),
+            BOB: ("Your attendance: Planning", "You declined Mon 14 Jan."),
         }
 
         Client().post(link, {"person": "Bob", "come": "2030-01-14"})

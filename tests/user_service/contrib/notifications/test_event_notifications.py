@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 
 import pytest
 from django.test import Client
-from django.utils.html import strip_tags
 from icalendar import Calendar
 
 from tests.support.event_pages import extract_link_path
@@ -275,13 +274,13 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
     messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
         ("ann@example.org", ["Ben declined Tue 19 Mar and Tue 2 Apr.", ""]),
-        ("ben@example.org", ["You declined Tue 19 Mar and Tue 2 Apr. You are still invited to the other dates.", ""]),
+        ("ben@example.org", ["You declined Tue 19 Mar and Tue 2 Apr.", "The other dates stay as they are."]),
     ]
     assert messages[0][0]["Subject"] == "Ben declined: Choir, Tue 19 Mar and Tue 2 Apr"
     assert len(get_vevent(messages[1][0])["EXDATE"]) == 3
 
 
-def test_email_emphasizes_the_next_date_that_its_recipient_attends(
+def test_email_emphasizes_a_declined_date_and_names_the_next_one_that_its_recipient_attends(
     create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     choir = create_event(**CHOIR)
@@ -292,11 +291,9 @@ def test_email_emphasizes_the_next_date_that_its_recipient_attends(
     Client().post(extract_link_path(text), {"person": "Ben", "miss": "2030-03-12"})
 
     [(message, _)] = receive_emails()
-    lines = re.findall(r"<div[^>]*>([^\r\n]+)</div>", message.get_body(("html",)).get_content())
-    assert [" ".join(strip_tags(line).split()) for line in lines[:2]] == [
-        "Tue 19 Mar, 19:00 to 20:30",
-        "then every week until Tue 9 Apr (Europe/Berlin)",
-    ]
+    html = " ".join(message.get_body(("html",)).get_content().split())
+    assert re.findall(r"<div[^>]*font-weight:700[^>]*>(.*?)</div>", html) == ["You declined Tue 12 Mar."]
+    assert "Tue 19 Mar, 19:00 to 20:30, then every week until Tue 9 Apr (Europe/Berlin)" in html
 
 
 def test_participants_are_notified_once_of_new_dates(

@@ -119,12 +119,13 @@ class ActivityBuilder:
     def _build_deletions(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
         if count := self.event.deleted_attendee_count:
-            key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # no name contains a slash
-            text = gettext(
-                "The account of an attendee or a room was deleted. Check that everyone you need is still listed."
-            )
+            key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # see `is_deletion`
+            lines = [
+                gettext("An attendee’s account was deleted."),
+                gettext("Check that everyone you need, and any room, is still listed."),
+            ]
             subject = gettext("Attendee removed: %(title)s") % {"title": self.event.title}
-            yield key, self.log.get(key) or with_meeting_time(self._build_notification(subject, [text]), self.event)
+            yield key, self.log.get(key) or with_meeting_time(self._build_notification(subject, lines), self.event)
 
     def _build_absences(self, email: str) -> Iterator[_Entry]:
         """Send an organizer all absences from a series whenever one is added or undone.

@@ -207,7 +207,7 @@ class _InvitationBuilder:
                 previous_details=delivered,
                 subject=format_update_subject(delivered, invitation.details, self.event),
                 change_summary=format_changes(delivered, invitation.details, self.event, tz),
-                previous_time=format_previous_time(delivered, invitation.details, tz),
+                previous_time=format_previous_time(delivered, invitation.details, self.event, tz),
             )
         elif self.event.original_slot and self._is_first_news_of_move(participants, previous):
             invitation = replace(invitation, previous_time=format_slot(self.event.original_slot, tz))

@@ -38,8 +38,8 @@ def request_subscription(event: Event, subscription: Subscription) -> None:
         event,
         title=gettext("Confirm your email address"),
         text=gettext(
-            "Someone entered this address on the page of a W2Meet event. "
-            "Confirm it to get the time of the meeting, and any changes."
+            "Confirm your address to get a calendar invitation when the meeting is scheduled, "
+            "and updates if it changes."
         ),
         button_label=gettext("Confirm email address"),
         url=f"{build_event_url(event)}/mail?token={tokens.strip_padding(token)}",
