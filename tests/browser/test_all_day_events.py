@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import OpenPage
-from tests.support.event_page import DAY, Event
+from tests.support.event_page import DAY, Event, schedule_button
 from tests.support.servers import System
 
 WHOLE = {"start": "00:00", "end": "24:00", "duration": 1440}
@@ -42,7 +42,7 @@ def test_participants_in_different_time_zones_schedule_a_date(open_page: OpenPag
     expect(page.locator("#heatmap th")).to_have_text(
         [f"{DAY:%a}{DAY:%-d %b}", f"{DAYS[1]:%a}{DAYS[1]:%-d %b}", "All day"]
     )
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
 
     expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {NAMES[0]}")
     google = page.get_by_role("link", name="Google Calendar").get_attribute("href")

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.accessibility import assert_accessible, double_text_size
 from tests.support.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center
-from tests.support.event_page import DAY, Event, hour_cell, respond
+from tests.support.event_page import DAY, Event, hour_cell, respond, schedule_button
 from tests.support.servers import System
 
 
@@ -22,7 +22,7 @@ def test_two_guests_schedule_a_meeting(open_page: OpenPage, system: System) -> N
     respond(ben, "Ben", "11:00", "12:00")
     ann.reload()
     expect(ann.locator("#best li").first).to_contain_text("Both people who answered can come")
-    ann.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(ann).click()
 
     ben.reload()
     expect(ben.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, 11:00 to 12:00")
@@ -115,7 +115,7 @@ def test_every_state_of_an_event_is_accessible(open_page: OpenPage, system: Syst
     expect(page.locator("#heatmap button").first).to_be_visible()
     expect(page.locator("#best li").first).to_be_visible()
     assert_accessible(page)
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
     expect(page.locator(".agreed")).to_be_visible()
     assert_accessible(page)
 

@@ -127,6 +127,7 @@ def test_draft_belongs_to_one_time_zone_and_one_participant(open_page: OpenPage,
     event.respond("Ann", "12:00", "13:00")
     page = open_page(event.organizer_link, timezone_id="Europe/London")
     page.on("dialog", lambda dialog: dialog.accept())
+    page.get_by_text("Add my availability").click()
     hour_cell(page, "10:00").click()
 
     page.get_by_role("link", name=f"Show {TIMEZONE} time").click()

@@ -24,7 +24,7 @@ def marked(page: Page) -> Any:
 
 def test_first_drag_on_a_phone_paints(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system, start="18:00", end="23:00").link, timezone_id=TIMEZONE, **PHONE)
-    expect(page.get_by_text("Drag across the hours to mark them.")).to_be_visible()
+    expect(page.get_by_text("Tap or drag to mark when you’re free.")).to_be_visible()
     start, end = get_center(hour_cell(page, "18:00")), get_center(hour_cell(page, "20:00"))
     fingers = Touchscreen(page)
 

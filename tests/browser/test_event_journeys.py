@@ -12,7 +12,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.support import factories
 from tests.support.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center
-from tests.support.event_page import DAY, Event, at, choose_start, hour_cell
+from tests.support.event_page import DAY, Event, at, choose_start, hour_cell, schedule_button
 from tests.support.servers import System
 
 DESKTOP: dict[str, Any] = {"viewport": {"width": 1280, "height": 900}}
@@ -126,7 +126,7 @@ def test_six_participants_schedule_a_dinner_and_add_it_to_their_calendars(
     best = ann.page.locator("#best li").first
     expect(best).to_contain_text(f"{DAY:%a %-d %b}, 20:00 to 22:00")
     expect(best).to_contain_text("All 5 people who answered can come")
-    ann.press("Schedule")
+    ann.tap(schedule_button(ann.page))
     expect(ann.page.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, 20:00 to 21:00")
     ann.press("Tell everyone")
     dan = Person(open_page(link, timezone_id=TIMEZONE, **device))
@@ -181,7 +181,7 @@ def test_two_people_share_a_tablet(open_page: OpenPage, system: System, device: 
 
     assert event.participant_names == ["Ben", "Cleo"]
     organizer = Person(open_page(event.organizer_link, timezone_id=TIMEZONE, **device))
-    organizer.press("Schedule")
+    organizer.tap(schedule_button(organizer.page))
     tablet.page.reload()
     assert tablet.add_to_calendar(tmp_path)["DTSTART"].dt == at(DAY, "10:00")
 
@@ -224,6 +224,6 @@ def test_evening_past_midnight_is_one_column(
     expect(ben.page.locator("#heatmap").get_by_role("rowheader").first).to_have_text("21:00")
     organizer = Person(open_page(event.organizer_link, timezone_id=TIMEZONE, **device))
     choose_start(organizer.page, "23:30")
-    organizer.press("Schedule")
+    organizer.tap(schedule_button(organizer.page))
     expect(organizer.page.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, 23:30 to ")
     assert organizer.add_to_calendar(tmp_path)["DTSTART"].dt == at(DAY, "23:30")

@@ -11,7 +11,16 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.support import factories
 from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage, get_center
-from tests.support.event_page import DAY, Event, choose_start, install_fake_clock, now, respond, stop_updates
+from tests.support.event_page import (
+    DAY,
+    Event,
+    choose_start,
+    install_fake_clock,
+    now,
+    respond,
+    schedule_button,
+    stop_updates,
+)
 from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.extended
@@ -33,7 +42,7 @@ def test_new_responses_appear_without_a_reload(open_page: OpenPage, event: Event
 
     expect(page.get_by_role("heading", name="2 people have answered")).to_be_visible()
     expect(page.locator("#best li").first).to_contain_text("11:00 to 12:00")
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
     expect(page.locator(".agreed")).to_contain_text("11:00 to 12:00")
 
 
@@ -81,7 +90,7 @@ def test_new_responses_preserve_the_selected_start(open_page: OpenPage, event: E
     page.clock.fast_forward(90_000)
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
     expect(page.get_by_role("radio", name="11:15").first).to_be_checked()
-    page.get_by_role("button", name="Schedule", exact=True).click()
+    schedule_button(page).click()
 
     expect(page.locator(".agreed .time")).to_contain_text("11:15 to 12:15")
 
@@ -92,7 +101,7 @@ def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system
     event.respond("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
     first, second = (page.locator("#best li").nth(number) for number in range(2))
-    agree_button = page.get_by_role("button", name="Schedule", exact=True)
+    agree_button = page.get_by_role("button", name=re.compile(r"^Schedule \d"))
     expect(first.locator(agree_button)).to_be_visible()
     halves = ["18:00", "18:30", "19:00", "19:30", "20:00", "20:30", "21:00"]
     assert [name for name in first.locator("label").all_inner_texts() if name] == halves
@@ -108,10 +117,26 @@ def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system
     assert get_center(start)[1] == pytest.approx(height, abs=1)
     page.keyboard.press("ArrowRight")
     expect(second.get_by_role("radio", name="20:30")).to_be_checked()
+    expect(agree_button).to_have_text("Schedule 20:30 to 22:30")
     agree_button.click()
     expect(page.locator(".agreed .time")).to_have_text(
         f"Scheduled: {DAY + timedelta(days=1):%a %-d %b}, 20:30 to 22:30"
     )
+
+
+def test_organizer_expands_the_grid_to_respond_after_others(open_page: OpenPage, system: System) -> None:
+    days = [DAY + timedelta(days=number) for number in range(7)]
+    event = Event(system, dates=list(map(str, days)))
+    event.respond("Ben", "10:00", "12:00")
+    guest, organizer = (open_page(link, timezone_id=TIMEZONE) for link in (event.link, event.organizer_link))
+    expect(organizer.get_by_label("Your name", exact=True)).to_be_hidden()
+
+    organizer.get_by_text("Add my availability").click()
+
+    columns = "#answer thead th:visible"
+    expect(organizer.locator(columns)).to_have_count(guest.locator(columns).count())
+    respond(organizer, "Ann", "10:00")
+    expect(organizer.locator("#best li").first).to_contain_text("Both people who answered can come")
 
 
 def get_primary_buttons(page: Page) -> list[str]:
@@ -130,8 +155,8 @@ def test_only_the_next_step_is_a_primary_button(open_page: OpenPage, event: Even
 
     event.respond("Ben", "09:00", "17:00")
     page.reload()
-    eventually(lambda: get_primary_buttons(page) == ["Schedule"], "one blue button")
-    page.get_by_role("button", name="Schedule", exact=True).click()
+    eventually(lambda: get_primary_buttons(page) == ["Schedule 10:00 to 11:00"], "one blue button")
+    schedule_button(page).click()
     eventually(lambda: get_primary_buttons(page) == ["Tell everyone"], "one blue button")
 
 
@@ -140,7 +165,7 @@ def test_new_responses_preserve_unsaved_required_checkboxes(open_page: OpenPage,
         event.respond(name, "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     install_fake_clock(page)
-    page.get_by_text("Who must come", exact=True).click()
+    page.get_by_text("Choose who must come", exact=True).click()
     for name in ("Cleo", "Dan"):
         page.get_by_label(name, exact=True).check()
 
@@ -162,7 +187,7 @@ def test_section_in_use_delays_only_its_own_update_for_a_minute(open_page: OpenP
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     install_fake_clock(page)
     expect(page.locator("#best li").first).to_be_visible()
-    page.get_by_text("Who must come", exact=True).click()
+    page.get_by_text("Choose who must come", exact=True).click()
     page.get_by_label("Ann", exact=True).check()
 
     event.respond("Cleo", "11:00", "13:00")
@@ -186,7 +211,7 @@ def test_scheduling_needs_confirmation_if_a_response_was_not_shown(
     stop_updates(page, event)
     event.respond("Cleo", "14:00", "15:00", day)
 
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
 
     prompt = "Not everyone can come then" if is_weekly else "Cleo can’t come then"
     expect(page.get_by_role("heading", name=prompt)).to_be_visible()
@@ -200,7 +225,7 @@ def test_stale_tab_needs_confirmation_to_reschedule(open_page: OpenPage, event: 
     stop_updates(page, event)
     event.schedule("11:00", "12:00")
 
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
 
     expect(page.get_by_role("heading")).to_have_text("Reschedule this meeting?")
     page.get_by_role("link", name="Keep it").click()
@@ -217,10 +242,10 @@ def test_scheduled_time_stays_until_another_is_confirmed(
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **device)
 
     page.get_by_role("link", name="Choose another time").click()
-    expect(page.get_by_role("button", name="Schedule", exact=True)).to_be_in_viewport()
+    expect(schedule_button(page)).to_be_in_viewport()
     expect(page.locator("#best b")).to_be_visible()
     choose_start(page, "15:00")
-    page.get_by_role("button", name="Schedule", exact=True).click()
+    schedule_button(page).click()
     expect(page.get_by_role("heading")).to_have_text("Reschedule this meeting?")
     assert requests.get(event.api, timeout=30).json()["slot"] == slot
     page.get_by_role("button", name="Change it").click()
@@ -241,7 +266,7 @@ def test_organizer_is_warned_about_new_conflicts(open_page: OpenPage, event: Eve
     stop_updates(page, event)
     event.respond("Ben", "15:00", "16:00", key=key)
 
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
 
     expect(page.get_by_role("heading")).to_have_text("Ben can’t come then")
     page.get_by_role("button", name="Schedule anyway").click()
@@ -278,10 +303,10 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
         f"2 can come, but not Cleo\nNot each time: Bob ({monday:%a %-d %b})", use_inner_text=True
     )
     heads = page.get_by_role("columnheader")
-    expect(heads).to_have_text(["Mon", "Tue"] * 2)  # the response grid and the heat map
+    expect(heads).to_have_text(["Mon", "Tue"])  # the heat map, because the response grid is collapsed
     expect(page.get_by_text(f"The week from {monday:%a %-d %b}")).to_be_visible()
 
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
     page.get_by_role("button", name="Tell everyone").click()
     with page.expect_download() as download:
         page.get_by_role("link", name="Add to my calendar").click()
@@ -291,9 +316,9 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
     )
     assert "RRULE:FREQ=WEEKLY" in download.value.path().read_text()
     page.get_by_role("button", name=f"Cancel this date: {monday + timedelta(days=7):%a %-d %b}").click()
-    expect(page.locator(f"#date-{monday + timedelta(days=7)}")).to_contain_text("No meeting")
+    expect(page.locator(f"#date-{monday + timedelta(days=7)}")).to_contain_text("Canceled")
     page.get_by_role("button", name="Restore").click()
-    expect(page.get_by_text("No meeting")).to_have_count(0)
+    expect(page.get_by_text("Canceled")).to_have_count(0)
 
 
 def test_organizer_chooses_the_first_date_of_a_series(open_page: OpenPage, practice: Event, monday: date) -> None:
@@ -303,7 +328,7 @@ def test_organizer_chooses_the_first_date_of_a_series(open_page: OpenPage, pract
 
     page.get_by_label("Starting on").fill(str(later))
     expect(page.locator("#best li").first).to_contain_text(f"From {later:%a %-d %b}")
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
 
     expect(page.locator(".agreed .time")).to_contain_text(f"Scheduled: {later:%a %-d %b}")
 
@@ -327,7 +352,7 @@ def test_weekday_event_can_be_scheduled_as_a_single_meeting(open_page: OpenPage,
     expect(page.locator("#best li").first).to_have_text(re.compile(r"^Mon \d+ \w+, 10:30 to 12:00"))
     choose_start(page, "10:45")
 
-    page.get_by_role("button", name="Schedule", exact=True).first.click()
+    schedule_button(page).click()
 
     expect(page.locator(".agreed .time")).to_have_text(re.compile("^Scheduled: Mon .+, 10:45 to 11:45$"))
 
@@ -344,9 +369,9 @@ def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: Sys
     expect(page.locator("#best b")).to_have_text(["Sundays, 20:00 to 02:00"])
     choose_start(page, "00:30")
 
-    page.get_by_role("button", name="Schedule", exact=True).click()
+    schedule_button(page).click()
 
-    expect(page.locator(f"#date-{away}")).to_contain_text(f"{away:%a %-d %b} No meeting")
+    expect(page.locator(f"#date-{away}")).to_contain_text(f"{away:%a %-d %b} Canceled")
 
 
 def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> None:
@@ -359,7 +384,7 @@ def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> 
     expect(page.locator("#best b").first).to_be_visible()
 
     page.get_by_role("radio", name="All day").last.check()
-    page.get_by_role("button", name="Schedule", exact=True).click()
+    schedule_button(page).click()
 
     expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {days[1]:%a %-d %b}")
     weekly = Event(system, dates=None, weekdays=["saturday"], start="00:00", end="24:00", duration=1440)
@@ -407,7 +432,7 @@ def test_everyone_can_come_is_shown_once_all_required_participants_responded(
 def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "09:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    page.get_by_role("link", name="Edit event").click()
+    page.get_by_role("link", name="Edit poll").click()
     page.get_by_label("Title").fill("Long lunch")
     page.get_by_label("How long?").select_option("120")
     page.get_by_role("button", name="Save").click()
@@ -416,10 +441,10 @@ def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event
     changed = requests.get(event.api, timeout=30).json()
     assert (changed["title"], changed["duration"], changed["dates"]) == ("Long lunch", 120, [str(DAY)])
 
-    page.get_by_role("link", name="Edit event").click()
+    page.get_by_role("link", name="Edit poll").click()
     page.get_by_role("button", name="Delete", exact=True).click()
     expect(page.get_by_text("the answer of 1 person will be gone")).to_be_visible()
-    page.get_by_role("button", name="Delete the event").click()
+    page.get_by_role("button", name="Delete the poll").click()
     expect(page).to_have_url(re.compile("/start$"))
     assert requests.get(event.api, timeout=30).status_code == 404
 
@@ -498,7 +523,7 @@ def test_next_event_is_prefilled_from_the_previous_one(
     page.get_by_role("button", name="Create the link").click()
     link = page.get_by_label("Link for everyone").input_value()
     assert link != event.link
-    expect(page.get_by_text("Your event is ready.")).to_be_visible()
+    expect(page.get_by_text("Your poll is ready.")).to_be_visible()
     expect(page.get_by_text("Ben")).to_have_count(0)
     page.evaluate("""() => {
       navigator.share = undefined;

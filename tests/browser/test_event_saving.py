@@ -142,6 +142,7 @@ def test_different_name_never_overwrites_the_saved_participant(
 def test_organizer_does_not_replace_a_guest_of_the_same_name(open_page: OpenPage, event: Event) -> None:
     event.respond("Anna", "09:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    page.get_by_text("Add my availability").click()
     page.get_by_label("Your name", exact=True).fill("Anna")
     hour_cell(page, "15:00").click()
 
@@ -195,12 +196,12 @@ def test_personal_link_takes_precedence_over_the_browsers_previous_user(open_pag
     page.goto(f"{event.link}#{cleo}")
     expect(name).to_have_value("Cleo")
     page.goto(event.organizer_link)
-    expect(page.get_by_role("link", name="Edit event")).to_be_visible()
+    expect(page.get_by_role("link", name="Edit poll")).to_be_visible()
     expect(name).to_have_value("")
     page.get_by_role("button", name="I’m Ben").click()
 
     expect(name).to_have_value("Ben")
-    expect(page.get_by_role("link", name="Edit event")).to_have_count(0)
+    expect(page.get_by_role("link", name="Edit poll")).to_have_count(0)
     assert event.participant_names == ["Ben", "Cleo"]
 
 

@@ -64,5 +64,5 @@ def test_event_warns_about_an_empty_week_until_an_hour_is_marked(
 def test_organizer_sees_the_link_and_the_grid(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system).organizer_link, **SMALL_PHONE)
 
-    expect(page.get_by_text("Your event is ready.")).to_be_visible()
+    expect(page.get_by_text("Your poll is ready.")).to_be_visible()
     assert_first_row_is_visible(page)

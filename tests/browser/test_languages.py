@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from tests import texts
 from tests.support.accessibility import assert_accessible, double_text_size
 from tests.support.browser import PHONE, TIMEZONE, OpenPage, find_untranslated_messages
-from tests.support.event_page import DAY
+from tests.support.event_page import DAY, schedule_button
 from tests.support.servers import System
 
 GROUP = "attendees=ann@example.org&attendees=bob@example.org"
@@ -86,7 +86,7 @@ def test_guest_pages_are_fully_translated(open_page: OpenPage, system: System, l
 
     ann.reload()
     check(ann)
-    ann.get_by_role("button", name=translate("Schedule"), exact=True).first.click()
+    schedule_button(ann).click()
     with ann.expect_download() as download:
         ann.get_by_role("link", name=translate("Add to my calendar")).click()
     assert download.value.suggested_filename == f"{translate('Meeting')}.ics"

@@ -15,6 +15,7 @@ from playwright.sync_api import Browser, Page, expect
 from tests.support import commands
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, TIMEZONE, OpenPage, weekly_interval
+from tests.support.event_page import schedule_button
 from tests.support.factories import email
 from tests.support.mail_server import MailServer
 from tests.support.servers import System, eventually
@@ -160,7 +161,7 @@ def reschedule_in_three_taps(page: Page, url: str) -> str:
     page.wait_for_url(url)
     new_time = page.locator(".agreed .time").inner_text()
     assert new_time != old_time
-    return " ".join(new_time.split()).partition(", then")[0]
+    return " ".join(new_time.split()).partition(" then")[0]
 
 
 def cancel_from_start_page(page: Page, title: str) -> None:
@@ -265,21 +266,21 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
 
 def test_creator_manages_a_poll_from_a_second_device(system: System, log_in: LogIn) -> None:
     first_device = log_in(ANN)
-    first_device.locator("summary", has_text="New event").tap()
+    first_device.locator("summary", has_text="New poll").tap()
     first_device.locator("[name=dates]").nth(3).check()
     first_device.get_by_label("Title").fill("Lunch")
     first_device.get_by_role("button", name="Create the link").tap()
-    expect(first_device.get_by_text("Your event is ready.")).to_be_visible()
+    expect(first_device.get_by_text("Your poll is ready.")).to_be_visible()
     first_device.locator("[data-painter] td[tabindex]").first.tap()
     expect(first_device.locator("#people li")).to_have_count(1)
 
     ann = log_in(ANN)
     ann.get_by_role("link", name="Lunch").tap()
     expect_attendees(ann, "Ann (you)")
-    ann.get_by_role("link", name="Edit event").tap()
+    ann.get_by_role("link", name="Edit poll").tap()
     ann.get_by_label("Title").fill("Long lunch")
     ann.get_by_role("button", name="Save").tap()
-    ann.get_by_role("button", name="Schedule", exact=True).first.tap()
+    schedule_button(ann).tap()
     expect(ann.locator(".agreed .time")).to_contain_text("Scheduled:")
 
     first_device.reload()

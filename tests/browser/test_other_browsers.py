@@ -79,7 +79,7 @@ def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) ->
     ann.open(url)
     ann.wait_for(text("Both people who answered can come"))
     ann.wait_for(f"//*[@id='heatmap']//table[.//button]//th[contains(., '{DAY:%b %-d}')]")
-    ann.click(button("Schedule"))
+    ann.click("//*[@id='best']//button[starts-with(., 'Schedule 11:00')]")
     scheduled = text(f"Scheduled: {DAY:%a, %b %-d}, 11:00 AM to 12:00 PM")
     ann.wait_for(scheduled)
     ben.open(url)
@@ -155,7 +155,7 @@ def test_response_is_intact_after_the_back_button(open_visitor: OpenBrowser, sys
     ann = open_visitor(event.link)
     ann.fill(field("Your name"), "Ann")
     assert ann.drag(hour("10 AM"), hour("12 PM")) == ""
-    ann.click("//nav//a[normalize-space()='New event']")
+    ann.click("//nav//a[normalize-space()='New poll']")
     ann.wait_for(button("Create the link"))
     ann.back()
     ann.wait_for(f"{hour('10 AM')}[@aria-selected='true']")

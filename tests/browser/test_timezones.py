@@ -10,7 +10,7 @@ import requests
 from playwright.sync_api import Page, Route, expect
 
 from tests.support.browser import OpenPage
-from tests.support.event_page import DAY, Event, at, choose_start
+from tests.support.event_page import DAY, Event, at, choose_start, schedule_button
 from tests.support.servers import System
 
 pytestmark = pytest.mark.extended
@@ -109,9 +109,9 @@ def test_time_zone_unknown_to_the_server_is_not_selected(
     page.goto(f"{system.users}/event/new")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
     page.get_by_role("button", name="Create the link").click()
-    expect(page.locator(".facts")).to_contain_text("UTC time · Edit event")
+    expect(page.locator(".facts")).to_contain_text("UTC time · Edit poll")
     page.goto(f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07")
-    expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 08:00 to 11:00")
+    expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, between 08:00 and 11:00")
 
 
 def test_users_created_by_an_administrator_are_offered_their_browsers_time_zone(
@@ -171,12 +171,12 @@ def test_times_are_correct_in_a_browser_with_outdated_time_zone_data(
     page.get_by_text("Who can come when").click()
     expect(page.locator("#who td")).to_have_text(re.compile("^09:00.12:00$"))
     choose_start(page, "10:15")
-    page.get_by_role("button", name="Schedule", exact=True).click()
+    schedule_button(page).click()
     expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {day}, 10:15 to 11:15")
     assert requests.get(event.api, timeout=30).json()["slot"]["start"] == at(DAY, "10:15").isoformat()
 
     # Ann is free from 9 to 12 in Berlin.
     query_string = f"attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07&timezone=Asia/Tokyo"
     page.goto(f"{system.suggestions}/find?{query_string}")
-    expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, 17:00 to 20:00")
+    expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, between 17:00 and 20:00")
     expect(page.locator(".meetings .help").first).to_have_text("Mon 7 Jan, 09:00 to 12:00 your time")

@@ -86,6 +86,11 @@ def install_fake_clock(page: Page) -> None:
     page.reload()
 
 
+def schedule_button(page: Page) -> Locator:
+    """Return the button that schedules the selected start. Its label names that time."""
+    return page.locator("#best button")
+
+
 def hour_cell(page: Page, time: str, day: date = DAY) -> Locator:
     """Return the cell of an hour."""
     return page.get_by_role("gridcell", name=re.compile(rf"^{day:%A %-d %b} {time}"))

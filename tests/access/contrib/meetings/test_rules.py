@@ -172,7 +172,7 @@ def test_busy_dates_of_a_series_are_declined_and_reported(office, joins_later):
         office.organize(f"{path}/invite", email=office.emails["Ben"])
     else:
         office.receive()
-        assert "Ben." in office.browsers["Ann"].get(office.build_booking_url(WEEKLY, "Ben")).text
+        assert "Ben isn’t free." in office.browsers["Ann"].get(office.build_booking_url(WEEKLY, "Ben")).text
         office.book(WEEKLY, "Ben")
 
     ann, ben = office.receive()

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
+from html import unescape
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
 
@@ -20,6 +21,7 @@ from tests.support.access import ANN, BOB
 from tests.support.event_pages import extract_link_path
 from tests.support.events import ALWAYS
 from tests.support.mail_server import MailServer
+from tests.support.page_bookings import read_dates
 from tests.support.pages import read_form
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.services.reservations import get_reserved_events
@@ -173,8 +175,42 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
     ]
     assert invitation.message["Subject"] == "Moved: Planning"
     assert update.summary == ("Changed: Planning", "One date has moved to Mon 14 Jan, 11:00.")
+    assert update.text.splitlines()[1] == "Previously: Mon 14 Jan, 09:00 to 10:00"
     assert "Mon 14 Jan has moved to 11:00" in update.text.splitlines()  # among the exceptions of the series
     assert "No meeting" not in update.text
+
+
+def test_email_link_of_a_series_leads_to_declining_its_moved_date(organizer: Client, receive_all: Any) -> None:
+    series = book(organizer, **MONDAYS)
+    [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
+    url = f"{series}/reschedule?date=2030-01-14"
+    moved = organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})["Location"]
+
+    [moved_link] = re.findall(r'href="([^"]+)" aria-label="View: Mon 14 Jan"', Client().get(link).text)
+    answer = Client().post(unescape(moved_link), {"remove": "Bob"})
+
+    assert "You declined this meeting." in answer.text
+    assert [event_store.get(path.rpartition("/")[2]).get_participant("Bob") is None for path in (series, moved)] == [
+        False,
+        True,
+    ]
+    assert "stop=" not in Client().get(series).text
+
+
+def test_email_link_of_a_series_does_not_cover_a_moved_date_without_its_recipient(
+    organizer: Client, receive_all: Any
+) -> None:
+    series = book(organizer, **MONDAYS)
+    [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
+    url = f"{series}/reschedule?date=2030-01-14"
+    moved = organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})["Location"]
+    assert "you stay invited" in Client().get(link).text
+
+    organizer.post(f"{moved}/people", {"remove": "Bob", "sure": "remove"})
+
+    page = Client().get(link).text
+    assert f'href="{moved}" aria-label="View: Mon 14 Jan"' in page
+    assert "you stay invited" not in page
 
 
 def test_new_attendee_of_a_moved_date_gets_a_plain_invitation(
@@ -271,7 +307,10 @@ def test_dates_that_were_taken_meanwhile_stay_declined(organizer: Client, bob: s
     Client().post(link, {"remove": "Bob"})
     book(log_in(bob))
 
-    assert get_buttons(Client().post(link, {"rejoin": "Bob"}))[:3] == ["Undo", "Decline", "Decline"]
+    assert read_dates(Client().post(link, {"rejoin": "Bob"}))[:2] == [
+        "Mon 7 Jan 09:00 Not attending: you’re busy then",
+        "Mon 14 Jan 09:00 Decline",
+    ]
     assert Client().post(link, {"person": "Bob", "come": "2030-01-07"}).status_code == 409
     assert [is_reserved(path, day) for day in (7, 14, 21)] == [False, True, True]
 

@@ -50,12 +50,34 @@ def test_another_device_lists_the_next_meeting_first(ann: str, bob: str) -> None
     book(browse(ann), "Review", 14)
     path = book(browse(ann), "Kickoff", 7)
 
-    for token in (ann, bob):
+    for token, other in ((ann, "Bob"), (bob, "Ann")):
         assert list_meetings(browse(token)) == [
-            "Kickoff Mon 7 Jan, 09:00 to 10:00",
-            "Review Mon 14 Jan, 09:00 to 10:00",
+            f"Kickoff Mon 7 Jan, 09:00 to 10:00 With {other}",
+            f"Review Mon 14 Jan, 09:00 to 10:00 With {other}",
         ]
     assert f'href="{path}"' in browse(bob).get("/start").text
+
+
+def test_list_names_a_conflict_as_far_as_the_attendee_shares_it(ann: str, bob: str, api_request: APIRequest) -> None:
+    book(browse(ann), "Kickoff", 7)
+    api_request("PUT", f"/users/{BOB}/overrides/2030-01-07", bob, {"intervals": []})
+
+    assert list_meetings(browse(ann)) == ["Kickoff Mon 7 Jan, 09:00 to 10:00 With Bob No longer free: Bob"]
+    assert list_meetings(browse(bob)) == ["Kickoff Mon 7 Jan, 09:00 to 10:00 With Ann You’re no longer free"]
+
+    api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
+    assert list_meetings(browse(ann)) == ["Kickoff Mon 7 Jan, 09:00 to 10:00 With Bob"]
+
+
+def test_open_poll_is_listed_with_its_number_of_responses(ann: str, api_request: APIRequest) -> None:
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "14:00"}
+    poll = api_request("POST", "/events", ann, lunch).json()
+    assert "have answered" not in browse(ann).get("/start").text
+
+    for name in ("Ben", "Cleo"):
+        api_request("PUT", f"/events/{poll['id']}/people/{name}", None, {"intervals": []})
+
+    assert "2 people have answered" in browse(ann).get("/start").text
 
 
 def test_meeting_that_this_browser_has_opened_is_listed_once(ann: str, bob: str) -> None:
@@ -70,8 +92,8 @@ def test_series_is_listed_with_the_next_date_that_the_user_attends(ann: str, bob
     path = book(browse(ann), "Weekly", 7, repeat="weekly", until="2030-01-28")
     assert browse(bob).post(f"{path}/absences", {"person": "Bob", "miss": "2030-01-07"}).status_code == 302
 
-    assert list_meetings(browse(ann)) == ["Weekly Mon 7 Jan, 09:00 to 10:00 · Every week"]
-    assert list_meetings(browse(bob)) == ["Weekly Mon 14 Jan, 09:00 to 10:00 · Every week"]
+    assert list_meetings(browse(ann)) == ["Weekly Mon 7 Jan, 09:00 to 10:00 · Every week With Bob"]
+    assert list_meetings(browse(bob)) == ["Weekly Mon 14 Jan, 09:00 to 10:00 · Every week With Ann"]
 
 
 def test_declined_and_canceled_meetings_are_not_listed(ann: str, bob: str) -> None:

@@ -44,7 +44,7 @@ def browse(token: str | None = None) -> Client:
 
 
 def read_text(page: Any) -> str:
-    return " ".join(re.sub("<.*?>", " ", read_markup(page)).split())
+    return " ".join(re.sub("<.*?>", " ", read_markup(page)).split()).replace(" ,", ",")
 
 
 def list_meetings(token: str) -> list[str]:
@@ -75,18 +75,31 @@ def test_each_visitor_has_their_own_view_of_the_dates(series: str, ann: str, bob
 
     assert read_dates(browse(ann).get(series)) == [
         "Mon 7 Jan 09:00 Move Cancel this date Not attending: Bob",
-        "Mon 14 Jan No meeting Restore",
-        "Mon 21 Jan 09:00 Move Cancel this date Conflict: Bob",
+        "Mon 14 Jan Canceled Restore",
+        "Mon 21 Jan 09:00 Move Cancel this date No longer free: Bob",
     ]
     assert read_dates(browse(bob).get(series)) == [
-        "Mon 7 Jan You’re not attending Undo",
-        "Mon 14 Jan No meeting",
-        "Mon 21 Jan 09:00 Decline You have a conflict",
+        "Mon 7 Jan 09:00 Undo You’re not attending",
+        "Mon 14 Jan Canceled",
+        "Mon 21 Jan 09:00 Decline You’re no longer free",
     ]
-    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan No meeting", "Mon 21 Jan 09:00"]
+    assert read_dates(browse().get(series)) == ["Mon 7 Jan 09:00", "Mon 14 Jan Canceled", "Mon 21 Jan 09:00"]
 
     api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
     assert read_dates(browse(ann).get(series))[2] == "Mon 21 Jan 09:00 Move Cancel this date"
+
+
+def test_only_the_attendee_learns_that_they_are_busy_on_a_declined_date(
+    series: str, ann: str, bob: str, api_request: APIRequest
+) -> None:
+    browse(bob).post(f"{series}/absences", {"person": "Bob", "miss": SECOND})
+    api_request("PUT", f"/users/{BOB}/overrides/{SECOND}", bob, {"intervals": []})
+
+    assert [read_dates(browse(token).get(series))[1] for token in (bob, ann, None)] == [
+        "Mon 14 Jan 09:00 Not attending: you’re busy then",
+        "Mon 14 Jan 09:00 Move Cancel this date Not attending: Bob",
+        "Mon 14 Jan 09:00",
+    ]
 
 
 def test_conflict_in_a_single_meeting_is_named(ann: str, bob: str, api_request: APIRequest) -> None:
@@ -94,8 +107,8 @@ def test_conflict_in_a_single_meeting_is_named(ann: str, bob: str, api_request: 
     path = submit(browse(ann), f"/event/book?{urlencode(single)}")["Location"]
     api_request("PUT", f"/users/{BOB}/overrides/2030-01-07", bob, {"intervals": []})
 
-    assert "Not free on Mon 7 Jan: Bob." in browse(ann).get(path).text
-    assert "Not free" not in read_text(browse().get(path))
+    assert "On Mon 7 Jan, Bob isn’t free." in browse(ann).get(path).text
+    assert "isn’t free" not in read_text(browse().get(path))
 
 
 def test_organizer_chooses_the_last_date(ann: str, bob: str) -> None:
@@ -207,7 +220,7 @@ def test_series_and_moved_date_link_to_each_other(series: str, ann: str, bob: st
     for token in (ann, bob, None):
         series_page = browse(token).get(series)
         assert f'href="{moved}" aria-label="View: Mon 14 Jan"' in series_page.text
-        assert "No meeting" not in read_text(series_page)
+        assert "Canceled" not in read_text(series_page)
         assert "Previously: Mon 14 Jan, 09:00 to 10:00" in read_text(browse(token).get(moved))
     assert [series in browse(token).get(moved).text for token in (ann, bob, None)] == [True, True, False]
 
@@ -278,7 +291,7 @@ def test_moved_date_is_restored_only_after_its_meeting_is_canceled(series: str, 
     assert "Restore" not in read_dates(browser.get(series))[1]
 
     cancel(browser, moved)
-    assert read_dates(browser.get(series))[1] == "Mon 14 Jan No meeting Restore"
+    assert read_dates(browser.get(series))[1] == "Mon 14 Jan Canceled Restore"
     assert "has moved" not in browser.get(series).text
     browser.post(f"{series}/slot", {"hold": SECOND})
     assert list_times_on_second_date(bob) == ["09:00"]

@@ -91,7 +91,7 @@ def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) 
     path = create(organizer, min_attendees="5")
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
-    poll_texts = ["5 people are needed", "Who must come", 'name="required"', "Who is missing?"]
+    poll_texts = ["5 people are needed", "Choose who must come", 'name="required"', "Who is missing?"]
     before = fetch_page(organizer, path)
     assert [text for text in poll_texts if text not in before] == []
 

@@ -70,7 +70,7 @@ def test_my_week_uses_the_language_of_the_browser() -> None:
 
     assert "Wer sehen kann" not in browser.get(path).text  # without a login, there is nothing to choose
     assert "Markiere, wann du meistens frei bist." in browser.get(path).text
-    assert "Mo., 5. Jan. 2060 – Mi., 7. Jan. 2060" in browser.get(dates).text
+    assert "Mo., 5. Jan. – Mi., 7. Jan. 2060" in browser.get(dates).text
     assert "(3 Tage)" in browser.get(dates).text
     assert "Frei 09:00 bis 12:00" in browser.get(dates).text
 

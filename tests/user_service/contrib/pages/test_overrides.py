@@ -62,7 +62,7 @@ def get_row_texts(page: Any) -> list[str]:
 def format_range(first: int, last: int | None = None) -> str:
     """Format a date range as the page does."""
     days = [SUMMER + timedelta(days=number) for number in ({first} if last is None else (first, last))]
-    return " \N{EN DASH} ".join(f"{day:%a} {day.day} {day:%b} {day.year}" for day in days)
+    return " \N{EN DASH} ".join(f"{day:%a} {day.day} {day:%b}" for day in days) + f" {SUMMER.year}"
 
 
 def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient) -> None:
@@ -73,7 +73,7 @@ def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient
     assert (response.status_code, response["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
     assert fetch_overrides(client) == {day(number): "" for number in range(21)}
     page = visitor.get(PAGE)
-    assert get_row_texts(page) == [f"{format_range(0, 20)} (21 days) Away all day"]
+    assert get_row_texts(page) == [f"{format_range(0, 20)} Away all day (21 days)"]
     assert "Times are in Europe/Berlin time." in page.content.decode()
 
 
@@ -98,10 +98,10 @@ def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, cli
     save(visitor, first=day(5), last=day(6), choice="week")
 
     assert get_row_texts(visitor.get(PAGE)) == [
-        f"{format_range(0, 2)} (3 days) Away all day",
+        f"{format_range(0, 2)} Away all day (3 days)",
         f"{format_range(3)} Free 09:00 to 12:00",
         f"{format_range(4)} Away all day",
-        f"{format_range(7, 9)} (3 days) Away all day",
+        f"{format_range(7, 9)} Away all day (3 days)",
     ]
     assert remove(visitor, f"{day(0)}/{day(2)}").status_code == HTTPStatus.FOUND
     assert fetch_overrides(client).keys() == {day(number) for number in (3, 4, 7, 8, 9)}

@@ -187,11 +187,11 @@ def test_moving_a_series_onto_busy_dates_needs_a_confirmation_of_these_dates(
     book(guest, [BEN], **at(14, 15), repeat="weekly", until="2030-01-21")
 
     warning = reschedule(organizer, path, "2030-01-07T15:00")
-    assert "Not free on Mon 14 Jan and Mon 21 Jan: Ben." in warning.text
+    assert "On Mon 14 Jan and Mon 21 Jan, Ben isn’t free." in warning.text
     book(guest, [BEN], **at(28, 15))
     second_warning = confirm(organizer, path, warning)
 
-    assert "Not free on Mon 14 Jan, Mon 21 Jan and Mon 28 Jan: Ben." in second_warning.text
+    assert "On Mon 14 Jan, Mon 21 Jan and Mon 28 Jan, Ben isn’t free." in second_warning.text
     assert get_busy_times(api_request, ANN)[0] == "07 09:00"
     assert confirm(organizer, path, second_warning).status_code == 302
     assert get_busy_times(api_request, ANN)[0] == "07 14:00"
@@ -228,7 +228,7 @@ def test_restoring_a_date_on_which_someone_is_busy_needs_a_confirmation(
     assert organizer.post(f"{path}/slot", form | {"hold": "2030-01-21"}).status_code == 302
     warning = organizer.post(f"{path}/slot", form | {"hold": "2030-01-14"})
 
-    assert "Not free on Mon 14 Jan: Ben." in warning.text
+    assert "On Mon 14 Jan, Ben isn’t free." in warning.text
     assert len(get_busy_times(api_request, ANN)) == 3
     assert organizer.post(f"{path}/slot", read_form(warning)).status_code == 302
     assert len(get_busy_times(api_request, ANN)) == 4
@@ -260,5 +260,5 @@ def test_series_of_a_poll_names_busy_and_dropped_dates(organizer: Client, guest:
         restore = organizer.post(f"{path}/slot", form | {"hold": "2030-01-14"})
         move = organizer.post(f"{path}/slot", form | {"begin": "2030-01-21T10:00"})
 
-    assert "Not free on Mon 14 Jan: Ben." in restore.text
+    assert "On Mon 14 Jan, Ben isn’t free." in restore.text
     assert "The series loses Mon 7 Jan." in move.text

@@ -1,5 +1,6 @@
 """Decline dates of a series, and undo a decline. `participants.remove_participant` declines a whole meeting."""
 
+from dataclasses import replace
 from datetime import date, datetime
 
 from django.utils import timezone
@@ -9,7 +10,7 @@ from common.api.exceptions import Conflict
 from user_service.access.models import Scope
 from user_service.contrib.events.exceptions import OrganizerCannotDecline, UnknownParticipant
 from user_service.contrib.events.identifiers import normalize_name
-from user_service.contrib.events.models import Event, EventAggregate, Participant, changes
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot, changes
 from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials, RateLimit, owns_email
 from user_service.contrib.events.services.availability import get_gain_conflicts, get_seen_intervals
@@ -79,17 +80,29 @@ def check_can_decline(event: Event, participant: Participant, credentials: Crede
         raise OrganizerCannotDecline
 
 
-def get_attendee_conflicts(aggregate: EventAggregate, credentials: Credentials) -> Conflicts:
+def get_attendee_conflicts(aggregate: EventAggregate, credentials: Credentials, slot: Slot | None = None) -> Conflicts:
     """Return the upcoming meetings that users attend although they are not free, such as during a later vacation.
 
     Attendees see their own conflicts. The organizer also sees those of others: in a poll within the hours of their
-    response, and in a booking if they share their availability with the organizer.
+    response, and in a booking if they share their availability with the organizer. With `slot`, only that meeting is
+    checked.
     """
     participants = {participant.name: participant for participant in _get_visible_users(aggregate, credentials)}
     now = timezone.now()
     gains = _filter_seen(aggregate, changes.get_gains(None, aggregate, now, buffer=0), now)
-    visible_gains = {name: gains.get(name, ()) for name in participants}
+    visible_gains = {
+        name: tuple(gain for gain in gains.get(name, ()) if slot in (None, gain.slot)) for name in participants
+    }
     return get_gain_conflicts(aggregate, participants, visible_gains)
+
+
+def get_busy_absences(aggregate: EventAggregate, participant: Participant) -> list[Slot]:
+    """Return the upcoming dates of a series that a user has declined, and that `set_absence` would not accept again."""
+    if not participant.absences:
+        return []
+    accepted = aggregate.with_participant(participant.name, replace(participant, absences=()))
+    gains = _get_seen_gains(aggregate, accepted, timezone.now())
+    return get_gain_conflicts(aggregate, dict.fromkeys(gains, participant), gains).get(participant.name, [])
 
 
 def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> list[Participant]:

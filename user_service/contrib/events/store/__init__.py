@@ -8,6 +8,7 @@ notifications app.
 """
 
 from user_service.contrib.events.store.canceled import get_canceled_meeting
+from user_service.contrib.events.store.hashes import count_participants
 from user_service.contrib.events.store.leases import (
     LEASE_SECONDS,
     Lease,
@@ -36,6 +37,7 @@ __all__ = [
     "acquire_lease",
     "add_created_poll",
     "claim_move",
+    "count_participants",
     "delete",
     "delete_created_polls",
     "extend_lease",

@@ -1,6 +1,6 @@
 """The layout of an event's Redis hash: its fields, and how they are decoded and written."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from common.api.exceptions import UnknownEvent
@@ -62,3 +62,13 @@ def build_save_commands(
 
 def if_revision_is(event_id: str, revision: int | str) -> Conditions:
     return {command("HGET", keys.event(event_id), REVISION_FIELD): revision}
+
+
+def count_participants(event_ids: Sequence[str]) -> dict[str, int]:
+    """Return the number of participants by event id, without loading them."""
+    replies = run_all([command("HKEYS", keys.event(event_id)) for event_id in event_ids])
+    prefix = _PARTICIPANT_PREFIX.encode()
+    return {
+        event_id: sum(field.startswith(prefix) for field in fields)
+        for event_id, fields in zip(event_ids, replies, strict=True)
+    }

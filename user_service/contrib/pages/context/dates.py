@@ -12,6 +12,7 @@ from common.web.formatting import format_day, format_time_of_day
 from user_service.contrib.events.formatting import format_other_time, format_truncated_list
 from user_service.contrib.events.models import EventAggregate, Participant, Slot
 from user_service.contrib.events.models.changes import Conflicts
+from user_service.contrib.events.services.attendance import get_busy_absences
 from user_service.contrib.pages.paths import event_path
 
 EXPANDED_DATES = 4  # later dates are collapsed
@@ -26,7 +27,7 @@ class DateRow:
         moved_path: If the date was moved, the page of its meeting. Then `label` and `time` are those of that meeting.
         previous_time: When a moved date would have started.
         is_declined: The visitor has declined the date.
-        is_conflict: The visitor is expected, but no longer free.
+        is_busy: The visitor is not free. That is a conflict unless they have declined the date.
         declined_names: The others who have declined the date.
         conflict_names: The others who are expected, but no longer free.
     """
@@ -38,9 +39,18 @@ class DateRow:
     moved_path: str
     previous_time: str
     is_declined: bool
-    is_conflict: bool
+    is_busy: bool
     declined_names: str
     conflict_names: str
+
+    @property
+    def is_conflict(self) -> bool:
+        return self.is_busy and not self.is_declined
+
+    @property
+    def is_unavailable(self) -> bool:
+        """Whether the visitor has declined the date, and cannot undo that because they are busy."""
+        return self.is_busy and self.is_declined
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,10 +67,6 @@ class DateList:
     @property
     def later_rows(self) -> Sequence[DateRow]:
         return self.rows[EXPANDED_DATES:]
-
-    @property
-    def has_moved_dates(self) -> bool:
-        return any(row.moved_path for row in self.rows)
 
     @property
     def has_later_conflicts(self) -> bool:
@@ -87,6 +93,7 @@ def build_date_list(
     is_all_day = event.all_day_date(event.slot) is not None
     others = [other for other in aggregate.participants.values() if other is not visitor] if is_organizer else []
     meetings, now = set(event.meetings), to_epoch_minutes(timezone.now())
+    busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor)} if visitor else set()
 
     def build_row(day: date, slot: Slot) -> DateRow:
         moved = event.moved_dates.get(day)
@@ -101,7 +108,7 @@ def build_date_list(
             moved_path=event_path(moved.meeting_id) if moved else "",
             previous_time=format_other_time(to_local(slot[0], tz), start) if moved else "",
             is_declined=visitor is not None and day in visitor.absences,
-            is_conflict=visitor is not None and slot in conflicts.get(visitor.name, ()),
+            is_busy=slot in busy_slots,
             declined_names=format_truncated_list(declined_names) if declined_names else "",
             conflict_names=format_truncated_list(conflict_names) if conflict_names else "",
         )

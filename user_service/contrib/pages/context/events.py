@@ -201,6 +201,7 @@ class EventPageContext:
             "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
             "is_response_outdated": is_response_outdated,
             "shows_results_first": has_finished_response or (only_organizes and bool(rows)),
+            "collapses_response": only_organizes and bool(rows),
             # Nobody has responded, except perhaps the participant in the response form.
             "is_alone": len(rows) <= (1 if self.participant else 0),
             "is_below_quorum": len(rows) < (self.event.min_attendees or 0),

@@ -43,7 +43,7 @@ def build_override_ranges(overrides: Overrides) -> list[OverrideRange]:
                     first=first,
                     last=last,
                     day_count=len(days),
-                    date_labels=[f"{format_day(day)} {day.year}" for day in sorted({first, last})],
+                    date_labels=_format_range(first, last),
                     availability_label=label,
                 )
             )
@@ -62,3 +62,11 @@ def build_missed_meeting_rows(user: User, *, with_links: bool) -> list[EventRow]
         path = get_page_path(aggregate.event) if with_links else ""
         rows.append(EventRow(title=aggregate.event.title, when=when, path=path))
     return rows
+
+
+def _format_range(first: date, last: date) -> list[str]:
+    """Return the first and the last date, or the only one. A year that they share follows the last."""
+    last_label = f"{format_day(last)} {last.year}"
+    if first == last:
+        return [last_label]
+    return [format_day(first) if first.year == last.year else f"{format_day(first)} {first.year}", last_label]

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from zoneinfo import ZoneInfo
 
-from django.utils.translation import gettext
+from django.utils.translation import gettext, ngettext
 
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
@@ -21,7 +21,7 @@ def format_warnings(preview: BookingPreview) -> list[str]:
     if declined := preview.outcome.declined:
         warnings += [
             *format_conflicts(event, declined),
-            gettext("They are invited to all other dates."),
+            gettext("They are invited to the other dates only."),
         ]
     return warnings + format_dropped_meetings(event, preview.dropped)
 
@@ -32,7 +32,8 @@ def format_conflicts(event: Event, conflicts: Mapping[str, Sequence[Slot]], tz: 
     for name, meetings in conflicts.items():
         names_by_dates.setdefault(_format_dates(event, meetings, tz), []).append(name)
     return [
-        gettext("Not free on %(dates)s: %(names)s.") % {"dates": dates, "names": format_truncated_list(names)}
+        ngettext("On %(dates)s, %(names)s isn’t free.", "On %(dates)s, %(names)s aren’t free.", len(names))
+        % {"dates": dates, "names": format_truncated_list(names)}
         for dates, names in names_by_dates.items()
     ]
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from django.http import HttpRequest
 from django.utils import timezone
-from django.utils.translation import gettext
+from django.utils.translation import gettext, ngettext
 
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
@@ -14,9 +14,11 @@ from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_slot
 from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.formatting import format_days
+from user_service.contrib.events.formatting import format_days, format_truncated_list
 from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX
-from user_service.contrib.events.models import Event
+from user_service.contrib.events.models import Event, EventAggregate, EventKind, Slot
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.attendance import get_attendee_conflicts
 from user_service.contrib.events.services.meetings import get_logged_in_user, get_user_meetings
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages.context.summary import REPEAT_LABELS
@@ -24,6 +26,7 @@ from user_service.contrib.pages.paths import event_path
 from user_service.models import User
 
 MAX_UPCOMING_MEETINGS = 50
+EXPANDED_MEETINGS = 5  # later ones are collapsed, and not checked for conflicts
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -31,6 +34,7 @@ class EventRow:
     """An entry in a list of events. `path` is empty for an API booking, which has no page.
 
     `day` is the date of the next meeting. A poll that is still open has none. `note` follows the time.
+    `people` names the other attendees, or counts the responses to a poll.
     """
 
     title: str
@@ -38,22 +42,27 @@ class EventRow:
     path: str
     day: date | None = None
     note: str = ""
+    people: str = ""
+    conflict: str = ""
 
 
 def build_start_context(request: HttpRequest, caller: Caller | None) -> dict[str, Any]:
     """Return the upcoming meetings of a logged-in user, and the other events: those opened here, then their own."""
     now = timezone.now()
     user = get_logged_in_user(caller)
-    meetings = _build_meeting_rows(request, user, now) if user else []
+    meetings = _build_meeting_rows(request, user, Credentials(caller=caller), now) if user else []
     listed_paths = {row.path for row in meetings}
     created_ids = event_store.get_created_poll_ids(user.id) if user and user.id else []
     event_ids = dict.fromkeys([*cookies.get_recent_event_ids(request), *created_ids])
     events = event_store.get_events([event_id for event_id in event_ids if event_path(event_id) not in listed_paths])
+    response_counts = event_store.count_participants([event.id for event in events])
     return {
-        "upcoming_meetings": meetings[:MAX_UPCOMING_MEETINGS],
+        "next_meetings": meetings[:EXPANDED_MEETINGS],
+        "later_meetings": meetings[EXPANDED_MEETINGS:MAX_UPCOMING_MEETINGS],
+        "max_meetings": MAX_UPCOMING_MEETINGS,
         "has_more_meetings": len(meetings) > MAX_UPCOMING_MEETINGS,
         "are_all_unscheduled": not any(event.slot for event in events),
-        "recent_events": [_build_recent_row(request, event, now) for event in events],
+        "recent_events": [_build_recent_row(request, event, response_counts[event.id], now) for event in events],
     }
 
 
@@ -62,8 +71,8 @@ def get_page_path(event: Event) -> str:
     return "" if event.id.startswith(BOOKING_ID_PREFIX) else event_path(event.id)
 
 
-def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list[EventRow]:
-    rows = []
+def _build_meeting_rows(request: HttpRequest, user: User, credentials: Credentials, now: datetime) -> list[EventRow]:
+    rows: list[EventRow] = []
     for aggregate, slots in get_user_meetings(user, to_epoch_minutes(now), limit=MAX_UPCOMING_MEETINGS + 1):
         event = aggregate.event
         # A whole day is reserved in the user's stored time zone.
@@ -71,6 +80,7 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
         timezone_name = user.timezone if is_all_day else get_visitor_timezone(request) or user.timezone
         tz = timezones.get_timezone(timezone_name)
         start, _ = slots[0]
+        is_expanded = len(rows) < EXPANDED_MEETINGS
         rows.append(
             EventRow(
                 title=event.title,
@@ -78,6 +88,8 @@ def _build_meeting_rows(request: HttpRequest, user: User, now: datetime) -> list
                 day=to_local(start, tz).date(),
                 path=get_page_path(event),
                 note=_format_note(event),
+                people=_format_others(aggregate, user),
+                conflict=_format_conflict(aggregate, user, credentials, slots[0]) if is_expanded else "",
             )
         )
     return rows
@@ -89,11 +101,31 @@ def _format_note(event: Event) -> str:
     return gettext("Moved date") if event.original_slot else ""
 
 
-def _build_recent_row(request: HttpRequest, event: Event, now: datetime) -> EventRow:
+def _format_others(aggregate: EventAggregate, user: User) -> str:
+    """Return who else is invited to a meeting that was booked on a page. An API booking names nobody."""
+    if not aggregate.event.is_booking or aggregate.event.kind is EventKind.API_BOOKING:
+        return ""
+    names = [other.name for other in aggregate.participants.values() if other.email != user.email]
+    return gettext("With %(names)s") % {"names": format_truncated_list(names)} if names else ""
+
+
+def _format_conflict(aggregate: EventAggregate, user: User, credentials: Credentials, slot: Slot) -> str:
+    """Return who is no longer free for a meeting, as far as the meeting's page tells the visitor."""
+    if aggregate.event.kind is EventKind.API_BOOKING:
+        return ""
+    names = list(get_attendee_conflicts(aggregate, credentials, slot))
+    if any(other.email == user.email and other.name in names for other in aggregate.participants.values()):
+        return gettext("You’re no longer free")
+    return gettext("No longer free: %(names)s") % {"names": format_truncated_list(names)} if names else ""
+
+
+def _build_recent_row(request: HttpRequest, event: Event, response_count: int, now: datetime) -> EventRow:
     """Return the row of an event, with its next meeting or else its candidate days."""
     slot = event.next_meeting(now)
     if slot is None:
-        return EventRow(title=event.title, when=format_days(event), path=event_path(event.id))
+        text = ngettext("%(count)s person has answered", "%(count)s people have answered", response_count)
+        people = text % {"count": response_count} if response_count else ""
+        return EventRow(title=event.title, when=format_days(event), path=event_path(event.id), people=people)
     timezone_name = event.timezone if event.all_day_date(slot) else get_visitor_timezone(request) or event.timezone
     tz = timezones.get_timezone(timezone_name)
     start, _ = slot

@@ -173,20 +173,20 @@ class EventUpdateView(ConfirmView):
 
         if count := len(aggregate.participants):
             text = ngettext(
-                "The event and the answer of %(count)s person will be gone, and can’t be brought back.",
-                "The event and the answers of %(count)s people will be gone, and can’t be brought back.",
+                "The poll and the answer of %(count)s person will be gone, and can’t be brought back.",
+                "The poll and the answers of %(count)s people will be gone, and can’t be brought back.",
                 count,
             ) % {"count": count}
         else:
-            text = gettext("The event will be gone, and can’t be brought back.")
+            text = gettext("The poll will be gone, and can’t be brought back.")
         title = gettext("Delete %(title)s?") % {"title": event.title}
         return self.render_confirmation(
             Confirmation(
                 action="delete",
                 title=title,
                 text=text,
-                confirm_label=gettext("Delete the event"),
-                cancel_label=gettext("Keep event"),
+                confirm_label=gettext("Delete the poll"),
+                cancel_label=gettext("Keep poll"),
                 is_destructive=True,
             )
         )

@@ -5,7 +5,7 @@ const MOVE_THRESHOLD_PIXELS = 8;
 const TOUCH_EDGE_PIXELS = 48; // a touch auto-scrolls this close to an edge, a mouse only beyond it
 const MIN_SCROLL_SPEED = 60; // pixels per second
 const MAX_SCROLL_SPEED = 250;
-const DRAG_HINT = gettext("Drag across the hours to mark them.");
+const DRAG_HINT = gettext("Tap or drag to mark when you’re free.");
 const HOLD_HINT = gettext("Press and hold, then drag to paint.");
 const FOCUS_OPTIONS = { preventScroll: true, focusVisible: false }; // a focus ring would look like a selection
 const clamp = (min, value, max) => Math.max(min, Math.min(value, max));

@@ -169,7 +169,8 @@ function initPainter(root) {
     clickableHeader.firstChild.append(...header.childNodes);
     header.replaceWith(clickableHeader);
   }
-  const pager = new WeekPager(table, days, root, (columns) => {
+  const container = root.closest("details") ?? root; // a collapsed grid has no width
+  const pager = new WeekPager(table, days, container, (columns) => {
     markSeen(columns);
     grid.visibleColumns = columns;
     render();

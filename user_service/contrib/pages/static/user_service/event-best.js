@@ -42,6 +42,8 @@ function renderStartChoices({ start, end, available, skipped }, legend, minutes,
     const skippedDates = skipped?.filter((date) => date > start).map((date) => toIsoDate(Date.parse(date) + time - midnight));
     const value = [...slot, ...(skippedDates ?? available)].join("/");
     const radio = createElement("input", { type: "radio", name: "slot", value });
+    const bounds = { start: formatStart(time), end: formatStart(time + duration) };
+    radio.dataset.action = minutes ? interpolate(gettext("Schedule %(start)s to %(end)s"), bounds) : gettext("Schedule this day");
     choices.push(createElement("label", {}, radio, createElement("span", { textContent: formatStart(time) })));
   }
 
@@ -108,19 +110,23 @@ function formatMeetingDetails(suggestion, hasQuorum) {
   return [formatAttendance(suggestion, hasQuorum), formatShortList(ifNeeded)];
 }
 
-/** Preselects a start, and keeps the submit button next to the selected one. */
+/** Preselects a start, and keeps the submit button next to the selected one, whose time it names. */
 function addScheduleButton(list, isOnlyParticipant) {
-  const button = createElement("button", { className: isOnlyParticipant ? "quiet" : "", textContent: gettext("Schedule") });
+  const button = createElement("button", { className: isOnlyParticipant ? "quiet" : "" });
+  function attachButton(radio) {
+    button.textContent = radio.dataset.action;
+    radio.closest("fieldset").append(button);
+  }
   list.addEventListener("change", ({ target }) => {
     const { top } = target.getBoundingClientRect();
-    target.closest("fieldset").append(button);
+    attachButton(target);
     scrollBy(0, target.getBoundingClientRect().top - top); // keep the selection under the pointer
     selectedStart = target.value.slice(0, 24); // the ISO timestamp with which the value begins
   });
   const radio = list.querySelector(`[value^="${selectedStart}"]`) ?? list.querySelector("input");
   radio.defaultChecked = true;
   radio.closest("details")?.setAttribute("open", "");
-  radio.closest("fieldset").append(button);
+  attachButton(radio);
 }
 
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
@@ -129,8 +135,10 @@ export async function renderSuggestions(result, groupData, formatters) {
   const { getTimeFormatter, formatEventDay, formatSlot, formatWeeklySlot } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;
   const participants = [...attendees, ...optionalAttendees];
-  // Show the best suggestion, and all others that suit at least half of the participants.
-  const suggestions = result.suggestions.filter(({ available_count: count }, index) => index === 0 || count >= participants.length / 2);
+  // Show the best suggestion, and all others that suit at least half of the participants. Times that suit only one
+  // are omitted if there is a better one.
+  const minCount = Math.max(participants.length / 2, Math.min(result.suggestions[0]?.available_count ?? 0, 2));
+  const suggestions = result.suggestions.filter(({ available_count: count }, index) => index === 0 || count >= minCount);
   if (!suggestions.length) return [gettext("No time suits enough people yet.")];
   if (hasIfNeeded && !repeat) await addIfNeededNames(result, suggestions);
   const canSchedule = Boolean(document.getElementById("agree"));

@@ -252,6 +252,7 @@ export function enableAutosave(form, afterSave) {
     if (submittedAt && Date.now() - submittedAt > IN_FLIGHT_MILLISECONDS) return;
     loadCells(new Map([...baseline, ...changes]));
     nameField.value = name;
+    form.closest("details")?.setAttribute("open", "");
     handleChange();
   }
 
