@@ -31,7 +31,9 @@ def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collec
     A series is shown from the next date that the reader has not declined, and names the dates that they miss.
     """
     tz, now = _get_display_timezone(event, timezone_name), timezone.now()
-    schedule = _format_schedule(event.without_dates(declined_dates), timezone_name)
+    schedule = format_schedule(event.without_dates(declined_dates), tz, now)
+    if not _is_all_day(event):
+        schedule += f" ({timezone_name})"
     exceptions = format_series_exceptions(event, tz, now)
     declined_values = {day.isoformat() for day in declined_dates}
     dates = get_upcoming_dates(event, tz, now) if declined_dates else []
@@ -126,11 +128,6 @@ def _is_all_day(event: Event) -> bool:
 def _get_display_timezone(event: Event, timezone_name: str) -> ZoneInfo:
     """Return the reader's time zone, except for an all-day meeting, which has the same date everywhere."""
     return event.tz if _is_all_day(event) else timezones.get_timezone(timezone_name)
-
-
-def _format_schedule(event: Event, timezone_name: str) -> str:
-    schedule = format_schedule(event, _get_display_timezone(event, timezone_name), timezone.now())
-    return schedule if _is_all_day(event) else f"{schedule} ({timezone_name})"
 
 
 def _format_removed_dates(starts: Sequence[int], event: Event, tz: ZoneInfo) -> list[str]:
