@@ -1,6 +1,7 @@
 """A date that was moved out of a series is a copy, which change_email and delete_user must find too."""
 
 from datetime import date
+from typing import Any
 
 import pytest
 
@@ -44,3 +45,12 @@ def test_moved_date_follows_a_new_email(team: Team) -> None:
 
     assert BOB_NAME in team.names(moved)
     assert team.busy(ROBERT) == busy
+
+
+def test_declining_a_series_under_a_new_email_declines_its_moved_date(team: Team, create_token: Any) -> None:
+    moved = move(team, ATTENDED_BY_BOB)
+    assert call("change_email", BOB, ROBERT).code == 0
+
+    team.send("DELETE", f"{team.by_ann}/people/{BOB_NAME}", token=create_token(ROBERT))
+
+    assert BOB_NAME not in team.names(moved)

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from html import unescape
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
 
@@ -17,7 +16,7 @@ from icalendar import Calendar
 
 from common.api import authentication
 from common.web.links import START_PATH
-from tests.support.access import ANN, BOB
+from tests.support.access import ANN, BOB, APIRequest
 from tests.support.event_pages import extract_link_path
 from tests.support.events import ALWAYS
 from tests.support.mail_server import MailServer
@@ -134,7 +133,9 @@ def test_invitation_names_the_organizer_and_the_attendees(organizer: Client, rec
         "",
         f"View meeting / Decline / Unsubscribe: http://localhost:8001{invitation.link}",
         "",
-        "Don’t forward this email: anyone with the link can decline for you.",
+        "Can’t come? Use this email’s Decline link. A “No” in your calendar doesn’t reach the organizer.",
+        "",
+        "Don’t forward this email: anyone with the link can answer for you.",
     ]
     assert emails[ANN].summary == ("Planning", "Your meeting is scheduled.")
     assert f"View meeting: http://localhost:8001{path}" in emails[ANN].text.splitlines()
@@ -166,7 +167,7 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
     organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})
 
     emails = [email for email in receive_all() if email.message["To"] == BOB]
-    update, invitation = sorted(emails, key=lambda email: email.summary)
+    invitation, update = sorted(emails, key=lambda email: email.summary)
     assert invitation.text.splitlines()[:4] == [
         "This date of the series has a new time. The other dates stay.",
         "",
@@ -174,27 +175,141 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
         "Previously: Mon 14 Jan, 09:00 to 10:00",
     ]
     assert invitation.message["Subject"] == "Moved: Planning"
-    assert update.summary == ("Changed: Planning", "One date has moved to Mon 14 Jan, 11:00.")
-    assert update.text.splitlines()[1] == "Previously: Mon 14 Jan, 09:00 to 10:00"
-    assert "Mon 14 Jan has moved to 11:00" in update.text.splitlines()  # among the exceptions of the series
+    assert update.summary == ("Series updated: Planning", "One date of this series has moved.")
+    assert update.text.splitlines()[1:4] == [
+        "Mon 14 Jan, 11:00 to 12:00",
+        "(UTC)",
+        "Previously: Mon 14 Jan, 09:00 to 10:00",
+    ]
+    assert "“Moved: Planning” adds the new one." in update.text
+    assert update.text.count("11:00") == 1
     assert "No meeting" not in update.text
 
 
-def test_email_link_of_a_series_leads_to_declining_its_moved_date(organizer: Client, receive_all: Any) -> None:
+def move(organizer: Client, series: str, begin: str = "2030-01-14T11:00") -> str:
+    """Move the date 14 January, and return the path of its meeting."""
+    url = f"{series}/reschedule?date=2030-01-14"
+    return organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": begin})["Location"]
+
+
+def list_names(path: str) -> list[str]:
+    return [participant.name for participant in event_store.get(path.rpartition("/")[2]).participants.values()]
+
+
+@pytest.mark.parametrize("is_logged_in", [False, True])
+def test_moved_date_is_declined_in_its_row(organizer: Client, bob: str, receive_all: Any, is_logged_in: bool) -> None:
     series = book(organizer, **MONDAYS)
     [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
-    url = f"{series}/reschedule?date=2030-01-14"
-    moved = organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})["Location"]
+    moved = move(organizer, series)
+    browser, url = (log_in(bob), f"{series}/absences") if is_logged_in else (Client(), link)
 
-    [moved_link] = re.findall(r'href="([^"]+)" aria-label="View: Mon 14 Jan"', Client().get(link).text)
-    answer = Client().post(unescape(moved_link), {"remove": "Bob"})
+    for _ in range(2):
+        page = browser.post(url, {"person": "Bob", "miss": "2030-01-14"}, follow=True)
+        assert read_dates(page)[1] == "Mon 14 Jan 11:00 Undo Moved from 09:00 View You’re not attending"
+        assert ["Bob" in list_names(path) for path in (moved, series)] == [False, True]
+    assert read_dates(organizer.get(series))[1] == "Mon 14 Jan 11:00 View Moved from 09:00 Not attending: Bob"
+    assert read_dates(Client().get(series))[1] == "Mon 14 Jan 11:00 View Moved from 09:00"
 
-    assert "You declined this meeting." in answer.text
-    assert [event_store.get(path.rpartition("/")[2]).get_participant("Bob") is None for path in (series, moved)] == [
-        False,
-        True,
+    for _ in range(2):
+        page = browser.post(url, {"person": "Bob", "come": "2030-01-14"}, follow=True)
+        assert read_dates(page)[1] == "Mon 14 Jan 11:00 Decline Moved from 09:00 View"
+        assert "Bob" in list_names(moved)
+
+
+def test_nobody_else_declines_a_moved_date(organizer: Client) -> None:
+    series = book(organizer, **MONDAYS)
+    moved = move(organizer, series)
+    names = list_names(moved)
+
+    assert Client().post(f"{series}/absences", {"person": "Bob", "miss": "2030-01-14"})["Location"].startswith("/login")
+    organizer.post(f"{series}/absences", {"person": "Ann", "miss": "2030-01-14"})
+
+    assert list_names(moved) == names
+
+
+def test_organizer_cannot_undo_the_decline_of_a_moved_date(organizer: Client, bob: str) -> None:
+    series = book(organizer, **MONDAYS)
+    moved = move(organizer, series)
+    log_in(bob).post(f"{series}/absences", {"person": "Bob", "miss": "2030-01-14"})
+
+    organizer.post(f"{series}/absences", {"person": "Bob", "come": "2030-01-14"})
+
+    assert "Bob" not in list_names(moved)
+
+
+def test_row_of_a_moved_date_shows_conflicts(organizer: Client, bob: str, api_request: APIRequest) -> None:
+    series = book(organizer, **MONDAYS)
+    move(organizer, series)
+
+    api_request("PUT", f"/users/{BOB}/overrides/2030-01-14", bob, {"intervals": []})
+
+    assert [read_dates(browser.get(series))[1] for browser in (organizer, log_in(bob), Client())] == [
+        "Mon 14 Jan 11:00 View Moved from 09:00 No longer free: Bob",
+        "Mon 14 Jan 11:00 Decline Moved from 09:00 View You’re no longer free",
+        "Mon 14 Jan 11:00 View Moved from 09:00",
     ]
-    assert "stop=" not in Client().get(series).text
+
+
+def test_decline_of_a_moved_date_stays_once_its_time_is_taken(organizer: Client, bob: str, receive_all: Any) -> None:
+    series = book(organizer, **MONDAYS)
+    [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
+    moved = move(organizer, series)
+    Client().post(link, {"person": "Bob", "miss": "2030-01-14"})
+    book(log_in(bob), start="2030-01-14T11:00:00Z", end="2030-01-14T12:00:00Z")
+
+    assert Client().post(link, {"person": "Bob", "come": "2030-01-14"}).status_code == 409
+    assert "Bob" not in list_names(moved)
+
+
+@pytest.mark.parametrize("route", ["email", "page", "API"])
+def test_declining_a_series_declines_its_moved_date(
+    organizer: Client, bob: str, receive_all: Any, api_request: APIRequest, route: str
+) -> None:
+    series = book(organizer, **MONDAYS)
+    [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
+    moved = move(organizer, series)
+    receive_all()
+
+    if route == "email":
+        Client().post(link, {"remove": "Bob"})
+    elif route == "page":
+        log_in(bob).post(f"{series}/people", {"remove": "Bob", "sure": "remove"})
+    else:
+        api_request("DELETE", f"{series.replace('/event/', '/events/')}/people/Bob", bob)
+
+    assert ["Bob" in list_names(path) for path in (moved, series)] == [False, False]
+    assert [email.message["Subject"] for email in receive_all() if email.message["To"] == BOB] == [
+        "Declined: Planning"
+    ] * 2
+    page = Client().post(link, {"rejoin": "Bob"})
+    assert read_dates(page)[1] == "Mon 14 Jan 11:00 Undo Moved from 09:00 View You’re not attending"
+
+
+def test_moved_date_is_listed_by_its_new_time(organizer: Client, time_machine: Any) -> None:
+    series = book(organizer, **MONDAYS)
+    move(organizer, series, "2030-01-28T11:00")
+
+    time_machine.move_to("2030-01-15T12:00Z")
+
+    assert read_dates(Client().get(series)) == [
+        "Mon 21 Jan 09:00",
+        "Mon 28 Jan 11:00 View Moved from Mon 14 Jan, 09:00",
+    ]
+
+
+def test_moved_date_is_listed_after_the_series_has_ended(
+    organizer: Client, receive_all: Any, time_machine: Any
+) -> None:
+    series = book(organizer, **MONDAYS)
+    [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
+    move(organizer, series, "2030-01-28T11:00")
+
+    time_machine.move_to("2030-01-22T12:00Z")
+
+    assert read_dates(Client().get(link)) == ["Mon 28 Jan 11:00 Decline Moved from Mon 14 Jan, 09:00 View"]
+    page = Client().get(series)
+    assert len(read_dates(page)) == 1
+    assert "This event is over." not in page.text
 
 
 def test_email_link_of_a_series_does_not_cover_a_moved_date_without_its_recipient(
@@ -202,15 +317,16 @@ def test_email_link_of_a_series_does_not_cover_a_moved_date_without_its_recipien
 ) -> None:
     series = book(organizer, **MONDAYS)
     [link] = [email.link for email in receive_all() if email.message["To"] == BOB]
-    url = f"{series}/reschedule?date=2030-01-14"
-    moved = organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": "2030-01-14T11:00"})["Location"]
-    assert "you stay invited" in Client().get(link).text
+    moved = move(organizer, series)
 
     organizer.post(f"{moved}/people", {"remove": "Bob", "sure": "remove"})
 
-    page = Client().get(link).text
-    assert f'href="{moved}" aria-label="View: Mon 14 Jan"' in page
-    assert "you stay invited" not in page
+    page = Client().post(link, {"person": "Bob", "come": "2030-01-14"})
+    assert read_dates(page)[1] == "Mon 14 Jan 11:00 View Moved from 09:00"
+    assert "Bob" not in list_names(moved)
+    [update] = [email for email in receive_all() if email.message["To"] == BOB]
+    assert update.summary == ("Series updated: Planning", "One date of this series has moved.")
+    assert "The moved date takes place without you." in update.text
 
 
 def test_new_attendee_of_a_moved_date_gets_a_plain_invitation(
@@ -297,7 +413,7 @@ def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, 
         assert is_reserved(path, 14)
         assert summarize(receive()) == {
             ANN: ("Bob is attending again: Planning, Mon 14 Jan", "Bob is attending again on Mon 14 Jan."),
-            BOB: ("Changed: Planning", "Added to your calendar: Mon 14 Jan"),
+            BOB: ("Series updated: Planning", "Added to your calendar: Mon 14 Jan"),
         }
 
 
@@ -308,7 +424,7 @@ def test_dates_that_were_taken_meanwhile_stay_declined(organizer: Client, bob: s
     book(log_in(bob))
 
     assert read_dates(Client().post(link, {"rejoin": "Bob"}))[:2] == [
-        "Mon 7 Jan 09:00 Not attending: you’re busy then",
+        "Mon 7 Jan 09:00 Not attending: you’re busy then Check my availability",
         "Mon 14 Jan 09:00 Decline",
     ]
     assert Client().post(link, {"person": "Bob", "come": "2030-01-07"}).status_code == 409

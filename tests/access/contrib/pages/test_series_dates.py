@@ -96,7 +96,7 @@ def test_only_the_attendee_learns_that_they_are_busy_on_a_declined_date(
     api_request("PUT", f"/users/{BOB}/overrides/{SECOND}", bob, {"intervals": []})
 
     assert [read_dates(browse(token).get(series))[1] for token in (bob, ann, None)] == [
-        "Mon 14 Jan 09:00 Not attending: you’re busy then",
+        "Mon 14 Jan 09:00 Not attending: you’re busy then Check my availability",
         "Mon 14 Jan 09:00 Move Cancel this date Not attending: Bob",
         "Mon 14 Jan 09:00",
     ]
@@ -109,6 +109,7 @@ def test_conflict_in_a_single_meeting_is_named(ann: str, bob: str, api_request: 
 
     assert "On Mon 7 Jan, Bob isn’t free." in browse(ann).get(path).text
     assert "isn’t free" not in read_text(browse().get(path))
+    assert ["No longer free" in read_text(browse(token).get(path)) for token in (ann, bob, None)] == [True, True, False]
 
 
 def test_organizer_chooses_the_last_date(ann: str, bob: str) -> None:
@@ -145,7 +146,7 @@ def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann
 
     assert all(text in read_text(browser.get(path)) for text in ("Room 5", "Organized by Ann", "Bob Invited"))
     assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
-    assert read_dates(browse(bob).get(series))[1] == f"Mon 14 Jan {time} View Moved from 09:00"
+    assert read_dates(browse(bob).get(series))[1] == f"Mon 14 Jan {time} Decline Moved from 09:00 View"
     assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
 
 

@@ -372,6 +372,11 @@ class Event(EventFields):
         now_minute = to_epoch_minutes(now)
         return [(start, end) for start, end in self.meetings if end > now_minute]
 
+    def has_upcoming_dates(self, now: datetime) -> bool:
+        """Return whether a meeting is still ahead, including those that were moved out of a series."""
+        has_moved_date = any(moved.start > to_epoch_minutes(now) for moved in self.moved_dates.values())
+        return has_moved_date or bool(self.upcoming_meetings(now))
+
     def next_meeting(self, now: datetime) -> Slot | None:
         """Return the first meeting that has not ended, or else the last one. None if the event is not scheduled."""
         if upcoming := self.upcoming_meetings(now):

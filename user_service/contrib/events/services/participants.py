@@ -32,7 +32,7 @@ from user_service.contrib.events.models import (
 )
 from user_service.contrib.events.models.changes import Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials, RateLimit
-from user_service.contrib.events.services.attendance import check_can_decline
+from user_service.contrib.events.services.attendance import check_can_decline, decline_moved_dates
 from user_service.contrib.events.services.changes import change_meeting
 from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.contrib.events.services.users import remove_from_generated_title
@@ -131,20 +131,29 @@ def get_participant(event_id: str, name: str, credentials: Credentials) -> tuple
 def remove_participant(event_id: str, name: str, credentials: Credentials) -> None:
     """Remove a participant. One who leaves a scheduled meeting has declined it, and can undo that.
 
+    Declining a series also declines the dates that were moved out of it.
+
     Raises the same errors as `get_participant`, and PreconditionFailed and OrganizerCannotDecline.
     """
     removed_name = ""
 
-    def edit(aggregate: EventAggregate) -> EventAggregate:
-        nonlocal removed_name
+    def get_removed(aggregate: EventAggregate) -> Participant:
         participant = _get_permitted_participant(aggregate, name, credentials)
         credentials.precondition(participant.etag)
+        return participant
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        nonlocal removed_name
+        participant = get_removed(aggregate)
         if aggregate.event.slot is None or credentials.is_organizer(aggregate.event):
             removed_name = participant.name
             return changes.remove(aggregate, participant)
         check_can_decline(aggregate.event, participant, credentials)
         return changes.decline(aggregate, participant, timezone.now())
 
+    stored = store.get(event_id)
+    if stored.event.moved_dates and not credentials.is_organizer(stored.event):
+        decline_moved_dates(stored.event, get_removed(stored))  # first, so that a retry finishes an interrupted decline
     aggregate = change_meeting(event_id, edit, IfBusy.BOOK)
     if removed_name and aggregate.event.is_booking:
         remove_from_generated_title(event_id, removed_name)

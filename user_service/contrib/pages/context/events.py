@@ -4,6 +4,7 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time
+from functools import cached_property
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urljoin
 
@@ -39,6 +40,7 @@ from user_service.contrib.events.formatting import (
 )
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import Event, EventAggregate, EventState, Participant
+from user_service.contrib.events.models.changes import Conflicts
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import get_attendee_conflicts
 from user_service.contrib.events.services.occurrences import get_original_series
@@ -108,6 +110,8 @@ class EventPageContext:
         # What is still ahead: the meetings of a scheduled event, or else the hours in which one is possible.
         upcoming = event.upcoming_meetings(self.now) if event.meetings else self.grid.rows
         is_choosing_another_time = self.is_organizer and "another" in self.request.GET
+        response_context = self._build_response_context()
+        uses_form = self.is_editing_other or self.form_state.form.is_bound or response_context["other_identities"]
         return {
             "event": event,
             "state": event.state(self.now),
@@ -125,13 +129,19 @@ class EventPageContext:
             "schedule": self._build_schedule_summary(),
             "group_queries": self._build_group_queries(),
             **self._build_header_context(),
-            **self._build_response_context(),
+            "collapses_response": self.only_collects_responses and not uses_form,
+            **response_context,
             **self._build_participants_context(),
             **self._build_dates_context(),
             **self._build_moved_date_context(),
             **self._build_personal_link_context(),
             **self._build_subscription_context(),
         }
+
+    @property
+    def only_collects_responses(self) -> bool:
+        """Whether the visitor is an organizer who has not responded, although others have."""
+        return self.is_organizer and self.participant is None and bool(self.aggregate.participants)
 
     def _build_header_context(self) -> dict[str, Any]:
         """The line below the title: the days, the duration, the deadline and the time zones."""
@@ -183,44 +193,53 @@ class EventPageContext:
         visitor = Participant(name="", key_digest="", responded_at=self.now, email=email)
         return grid.get_free_time(self.event, visitor, self.span, self.now)
 
+    @cached_property
+    def conflicts(self) -> Conflicts:
+        """Who is expected at upcoming meetings although they are no longer free."""
+        has_meetings = self.event.upcoming_meetings(self.now)
+        return get_attendee_conflicts(self.aggregate, self.credentials) if has_meetings else {}
+
     def _build_participants_context(self) -> dict[str, Any]:
         """Who has responded, who has to respond again, and who cannot attend."""
         aggregate = self.aggregate
-        rows = build_participant_rows(aggregate, self.credentials, self.tz, self.now)
+        rows = build_participant_rows(aggregate, self.credentials, self.conflicts, self.tz, self.now)
         outdated_names = [row.name for row in rows if row.is_outdated and not row.is_visitor]
         shown_name = self.participant.name if self.participant else None
         declined_visitor = None if self.participant else self.credentials.get_own_declined_participant(aggregate)
         withdrawn_names = [name for name in self.event.withdrawn_names if not aggregate.get_participant(name)]
         is_response_outdated = any(row.is_outdated for row in rows if row.name == shown_name)
         has_finished_response = self.participant is not None and not is_response_outdated
-        only_organizes = self.is_organizer and self.participant is None
         return {
             "participants": rows,
             "organizer": get_organizer(aggregate),
             "participant_names": format_truncated_list([row.name for row in rows]) if rows else "",
             "outdated_names": format_truncated_list(outdated_names) if outdated_names else "",
             "is_response_outdated": is_response_outdated,
-            "shows_results_first": has_finished_response or (only_organizes and bool(rows)),
-            "collapses_response": only_organizes and bool(rows),
+            "shows_results_first": has_finished_response or self.only_collects_responses,
             # Nobody has responded, except perhaps the participant in the response form.
             "is_alone": len(rows) <= (1 if self.participant else 0),
             "is_below_quorum": len(rows) < (self.event.min_attendees or 0),
             "has_if_needed": any(participant.if_needed for participant in aggregate.participants.values()),
             "declined_visitor": declined_visitor,
+            "is_outsider": self.event.is_booking and not (self.participant or self.is_organizer),
             "withdrawn_names": withdrawn_names if self.is_organizer else [],
         }
 
     def _build_dates_context(self) -> dict[str, Any]:
         """The dates of a series, and who is expected although they are no longer free."""
         aggregate = self.aggregate
-        if not self.event.upcoming_meetings(self.now):
+        if not self.event.has_upcoming_dates(self.now):
             return {}
-        conflicts = get_attendee_conflicts(aggregate, self.credentials)
         changed_date = self.request.GET.get("date", "")
         dates = build_date_list(
-            aggregate, self.participant, conflicts, self.tz, is_organizer=self.is_organizer, changed_date=changed_date
+            aggregate,
+            self.participant,
+            self.credentials,
+            self.conflicts,
+            self.tz,
+            changed_date=changed_date,
         )
-        return {"dates": dates, "conflicts": format_conflicts(self.event, conflicts, self.tz)}
+        return {"dates": dates, "conflicts": format_conflicts(self.event, self.conflicts, self.tz)}
 
     def _build_moved_date_context(self) -> dict[str, Any]:
         """If the meeting was a date of a series: its time there, and the series."""

@@ -1,5 +1,6 @@
 """The list of participants on the event page."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from urllib.parse import urlencode
@@ -7,8 +8,11 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext
 
+from common.domain.timezones import to_local
+from common.web.formatting import format_day
 from user_service.contrib.events.formatting import format_truncated_list, get_upcoming_dates
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.models import Event, EventAggregate, Slot
+from user_service.contrib.events.models.changes import Conflicts
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.availability import get_outdated_names
 from user_service.contrib.events.services.participants import get_organizer
@@ -22,13 +26,14 @@ class ParticipantRow:
     labels: list[str]
     edit_query: str
     is_outdated: bool  # the event has hours that the participant has not responded to
+    conflict_label: str  # says that the participant is expected, but no longer free
     is_required: bool
     is_visitor: bool
     can_edit: bool
 
 
 def build_participant_rows(
-    aggregate: EventAggregate, credentials: Credentials, tz: ZoneInfo, now: datetime
+    aggregate: EventAggregate, credentials: Credentials, conflicts: Conflicts, tz: ZoneInfo, now: datetime
 ) -> list[ParticipantRow]:
     """Return a row for each participant.
 
@@ -50,11 +55,12 @@ def build_participant_rows(
         absences = {day.isoformat() for day in participant.absences} if can_edit else set()
         declined_dates = [day.label for day in dates if day.value in absences]
         is_visiting_organizer = is_visitor and is_organizer
+        conflict_label = _format_conflict(event, conflicts.get(participant.name, ()), tz)
 
         labels = []
         if participant is organizer:
             labels.append(gettext("Organizer"))
-        elif event.is_booking and not declined_dates and not is_visiting_organizer:
+        elif event.is_booking and not declined_dates and not conflict_label and not is_visiting_organizer:
             labels.append(gettext("Invited"))
         if declined_dates:
             labels.append(gettext("Not attending %(dates)s") % {"dates": format_truncated_list(declined_dates)})
@@ -70,9 +76,19 @@ def build_participant_rows(
                 labels=labels,
                 edit_query=urlencode({"person": participant.name}),
                 is_outdated=is_outdated,
+                conflict_label=conflict_label,
                 is_required=is_required,
                 is_visitor=is_visitor,
                 can_edit=can_edit,
             )
         )
     return rows
+
+
+def _format_conflict(event: Event, meetings: Sequence[Slot], tz: ZoneInfo) -> str:
+    if not meetings:
+        return ""
+    if not event.series:
+        return gettext("No longer free")
+    days = [format_day(to_local(start, tz)) for start, _ in meetings]
+    return gettext("No longer free on %(dates)s") % {"dates": format_truncated_list(days)}

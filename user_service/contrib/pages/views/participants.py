@@ -82,8 +82,6 @@ def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) ->
         title = gettext("Decline this meeting?")
         confirm_label = gettext("Decline series") if event.series else gettext("Decline")
         text = gettext("The organizer will see that you can’t come, and the time becomes free for you.")
-        if event.moved_dates:
-            text += " " + gettext("You are still invited to dates that were moved.")
     elif is_visitor:
         title = confirm_label = gettext("Remove my answer")
         text = gettext("Your answer is deleted, and can’t be brought back.")
