@@ -37,9 +37,11 @@ class Content:
         time: The time of the meeting, followed by one line for each exception of a series.
         next_slot: The beginning of `time`, without the recurrence and the time zone.
         is_time_void: Whether the recipient no longer has a meeting at that time.
-        is_brief: The recipient knows the meeting, so the HTML omits `place`, `facts` and `description`.
+        is_brief: The recipient knows the meeting, so the HTML omits `place`, `facts`, `description` and all
+            but the first button.
         facts: Pairs of a label and a text, such as the names of the attendees.
         buttons: The main action, then the others.
+        button_note: A hint in small print, below the buttons.
         unsubscribe_url: The recipient's personal link. A button may have it too.
     """
 
@@ -58,6 +60,7 @@ class Content:
     facts: Sequence[tuple[str, str]] = ()
     description: str = ""
     buttons: Sequence[Link] = ()
+    button_note: str = ""
     footnote: str = ""
     unsubscribe_url: str = ""
 
@@ -72,7 +75,7 @@ class Content:
         links = list(self.buttons)
         if self.unsubscribe_url:
             links.append(Link(gettext("Unsubscribe"), self.unsubscribe_url))
-        return _join("\n\n", self._format_body(), _format_links(links), self.footnote)
+        return _join("\n\n", self._format_body(), _format_links(links), self.button_note, self.footnote)
 
     def format_calendar_description(self) -> str:
         """Return the description of the calendar entry. Outlook shows it instead of the email's body.
@@ -120,22 +123,31 @@ def _add_activity(content: Content, key: NotificationKey, notification: Notifica
         button = Link(gettext("Mark when you’re free"), notification.link)
         return replace(content, summary=summary, time_label=gettext("New times on"), time=dates, buttons=[button])
     headline, _, explanation = content.summary.partition("\n")
+    attendees = format_attendees(roster)
     if key.kind is NotificationKind.RESPONSE_COUNT:
         return replace(
             content,
             headline=headline,
             summary=explanation,
-            buttons=[Link(gettext("View responses"), notification.link)],
+            time_label=gettext("Days in the poll"),
+            facts=[(gettext("Answers from"), attendees)] if attendees else [],
+            buttons=[Link(gettext("View answers"), notification.link)],
         )
     buttons = [Link(gettext("View meeting"), notification.link)]
     if key.kind is NotificationKind.ABSENCES:
         return replace(content, headline=content.summary, summary="", time_label=gettext("The series"), buttons=buttons)
     if key.is_deletion:
-        content = replace(content, headline=headline, summary=explanation, time_label=gettext("When"))
-    attendees = format_attendees(roster) if key.kind is NotificationKind.WITHDRAWAL else ""
+        content = replace(
+            content,
+            headline=headline,
+            summary=explanation,
+            time_label=gettext("When"),
+            time=content.time.partition("\n")[0],  # the exceptions of a series are not the news
+            footnote=gettext("Did you book a room as an attendee? Check that it is still listed."),
+        )
     label = gettext("Attendees") if notification.is_attending else gettext("Remaining attendees")
-    facts = [(label, attendees)] if attendees else []
-    return replace(content, facts=facts, buttons=buttons)
+    facts = [(label, attendees)] if attendees and key.kind is NotificationKind.WITHDRAWAL else []
+    return replace(content, is_update=not content.headline, facts=facts, buttons=buttons)
 
 
 def _build_invitation(recipient: str, invitation: Notification, roster: Roster, personal_url: str) -> Content:
@@ -144,12 +156,16 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
     summary = _format_summary(invitation, "" if is_organizer else roster.organizer_name, is_organizer=is_organizer)
     buttons = _build_buttons(invitation, personal_url, is_organizer=is_organizer)
     has_personal_button = any(button.url == personal_url for button in buttons)
-    warning = gettext("Don’t forward this email: anyone with the link can decline for you.")
+    has_decline_button = has_personal_button and not (invitation.is_canceled or invitation.is_about_single_dates)
+    decline_note = gettext(
+        "Can’t come? Use this email’s Decline link. A “No” in your calendar doesn’t reach the organizer."
+    )
+    warning = gettext("Don’t forward this email: anyone with the link can answer for you.")
     content = Content(
         subject=_format_subject(invitation),
         title=invitation.title,
         summary=_join("\n", summary, invitation.postscript),
-        is_update=bool(invitation.change_summary) or invitation.is_canceled,
+        is_update=bool(invitation.change_summary or invitation.previous_time) or invitation.is_canceled,
         time_label=gettext("Next date") if invitation.recurrence and not invitation.is_canceled else "",
         time=invitation.text,
         next_slot=invitation.next_slot,
@@ -157,6 +173,7 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
         previous_time=invitation.previous_time,
         place=invitation.place,
         buttons=buttons,
+        button_note=decline_note if has_decline_button else "",
         footnote=warning if has_personal_button else "",
         unsubscribe_url=personal_url,
     )
@@ -166,7 +183,11 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
         return content
     if invitation.is_about_single_dates:
         headline, _, explanation = invitation.change_summary.partition("\n\n")
-        explanation = _join(" ", explanation, gettext("The other dates stay as they are."))
+        if invitation.previous_time and not explanation:
+            text = gettext("This takes the old time out of your calendar. The email “%(subject)s” adds the new one.")
+            subject = gettext("Moved: %(title)s") % {"title": invitation.title}
+            explanation = text % {"subject": subject}
+        explanation = _join("\n", gettext("The other dates stay as they are."), explanation)
         content = replace(
             content,
             headline=headline,
@@ -190,21 +211,28 @@ def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer:
     if is_organizer:  # they cannot decline, and they reschedule or cancel on the event's page
         return [Link(gettext("View meeting"), invitation.link)]
     decline_label = gettext("Decline dates") if invitation.recurrence else gettext("Decline")
-    return [Link(gettext("View meeting"), personal_url), Link(decline_label, personal_url)]
+    view_label = gettext("View series") if invitation.is_about_single_dates else gettext("View meeting")
+    return [Link(view_label, personal_url), Link(decline_label, personal_url)]
 
 
 def _format_subject(invitation: Notification) -> str:
     if invitation.cancellation_reason is CancellationReason.DECLINED:
-        return gettext("Declined: %(title)s") % {"title": invitation.title}
-    if invitation.cancellation_reason is CancellationReason.UNINVITED:
-        return gettext("No longer invited: %(title)s") % {"title": invitation.title}
-    if invitation.is_canceled:
-        return gettext("Canceled: %(title)s") % {"title": invitation.title}
-    if invitation.change_summary:
-        return invitation.subject or gettext("Changed: %(title)s") % {"title": invitation.title}
-    if invitation.previous_time:
-        return gettext("Moved: %(title)s") % {"title": invitation.title}
-    return invitation.title
+        subject = gettext("Declined: %(title)s")
+    elif invitation.cancellation_reason is CancellationReason.UNINVITED:
+        subject = gettext("No longer invited: %(title)s")
+    elif invitation.is_canceled:
+        subject = gettext("Canceled: %(title)s")
+    elif invitation.subject:
+        return invitation.subject
+    elif invitation.is_about_single_dates:
+        subject = gettext("Series updated: %(title)s")
+    elif invitation.change_summary:
+        subject = gettext("Changed: %(title)s")
+    elif invitation.previous_time:
+        subject = gettext("Moved: %(title)s")
+    else:
+        return invitation.title
+    return subject % {"title": invitation.title}
 
 
 def _format_summary(invitation: Notification, organizer_name: str, *, is_organizer: bool) -> str:

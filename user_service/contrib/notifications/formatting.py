@@ -11,7 +11,7 @@ from django.utils.translation import gettext, pgettext
 from common.clock import current_minute
 from common.domain import timezones
 from common.domain.timezones import to_local
-from common.web.formatting import format_day, format_day_and_time, format_slot, join_words
+from common.web.formatting import format_day, format_slot, join_words
 from user_service.contrib.events.formatting import (
     format_move,
     format_schedule,
@@ -19,23 +19,26 @@ from user_service.contrib.events.formatting import (
     format_truncated_list,
     get_upcoming_dates,
 )
-from user_service.contrib.events.models import Event, move_slot
+from user_service.contrib.events.models import Event, EventAggregate, move_slot
 from user_service.contrib.notifications.models import MeetingDetails, Notification, Roster
 
 MAX_ATTENDEES_SHOWN = 20
 
 
-def format_meeting_time(event: Event, timezone_name: str, declined_dates: Collection[date] = ()) -> str:
+def format_meeting_time(
+    event: Event, timezone_name: str, declined_dates: Collection[date] = (), omitted: Collection[str] = ()
+) -> str:
     """Return the scheduled time, such as `Tue 8 Jan, 12:00 to 13:00 (Europe/Berlin)`, then one line per exception.
 
     A series is shown from the next date that the reader has not declined, and names the dates that they miss.
+    The exceptions leave out the ISO dates in `omitted`.
     """
     tz, now = _get_display_timezone(event, timezone_name), timezone.now()
     schedule = format_schedule(event.without_dates(declined_dates), tz, now)
     if not _is_all_day(event):
         schedule += f" ({timezone_name})"
-    exceptions = format_series_exceptions(event, tz, now)
-    declined_values = {day.isoformat() for day in declined_dates}
+    exceptions = format_series_exceptions(event, tz, now, omitted)
+    declined_values = {day.isoformat() for day in declined_dates} - set(omitted)
     dates = get_upcoming_dates(event, tz, now) if declined_dates else []
     if labels := [day.label for day in dates if day.has_meeting and day.value in declined_values]:
         exceptions.append(gettext("You’re not attending: %(dates)s") % {"dates": join_words(labels)})
@@ -58,8 +61,14 @@ def with_meeting_time(notification: Notification, event: Event) -> Notification:
     )
 
 
-def format_changes(old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo) -> str:
-    """Return which details have changed, and which dates of a series. The email shows the new values below that."""
+def format_changes(
+    old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo, *, moved: Sequence[EventAggregate], email: str
+) -> str:
+    """Return which details have changed, and which dates of a series. The email shows the new values below that.
+
+    `moved` are the meetings that dates have just become, and `email` is the recipient. If nothing else has changed
+    than that one date was moved, the second line is its new time, and the third its time zone.
+    """
     is_rescheduled = new.is_rescheduled_from(old)
     changes = [
         (pgettext("what changed", "time"), is_rescheduled),
@@ -70,20 +79,28 @@ def format_changes(old: MeetingDetails, new: MeetingDetails, event: Event, tz: Z
     names = [name for name, is_changed in changes if is_changed]
     if is_rescheduled and len(names) == 1:
         return gettext("This meeting has a new time.")
-    move_note = gettext("A moved date has its own invitation.")
-    if day := _get_only_moved_date(old, new, event):
-        time = format_day_and_time(to_local(event.moved_dates[day].start, tz))
-        news = gettext("One date has moved to %(time)s.") % {"time": time}
-        return f"{news}\n\n{move_note}"
+    is_invited = any(email in meeting.recipients for meeting in moved)
+    if moved and _get_only_moved_date(old, new, event):
+        new_time = format_slot(moved[0].event.meetings[0], tz)
+        news = [gettext("One date of this series has moved."), new_time, f"({tz.key})"]
+        return "\n".join(news if is_invited else [*news, "", gettext("The moved date takes place without you.")])
     lines = [gettext("What changed: %(details)s") % {"details": join_words(names)}] if names else []
     if not is_rescheduled:
         removed = _get_missing_starts(old, new)
         lines += _format_removed_dates(removed, event, tz)
         if added := _get_missing_starts(new, old):
             lines.append(gettext("Added to your calendar: %(days)s") % {"days": _format_days(added, tz)})
-        if not _get_moved_dates(event).keys().isdisjoint(removed):
-            lines += ["", move_note]
+        if is_invited:
+            lines += ["", gettext("A moved date has its own invitation.")]
+        elif _has_only_declined(old, new, event):
+            lines += ["", gettext("You can undo that on the meeting’s page.")]
     return "\n".join(lines)
+
+
+def get_reported_dates(old: MeetingDetails, new: MeetingDetails, event: Event) -> frozenset[str]:
+    """Return the ISO dates of a series that `format_changes` names as moved, declined or canceled."""
+    removed = [] if new.is_rescheduled_from(old) else _get_missing_starts(old, new)
+    return frozenset(day.isoformat() for day, (start, _) in event.all_occurrences.items() if start in removed)
 
 
 def format_update_subject(old: MeetingDetails, new: MeetingDetails, event: Event) -> str:
@@ -91,10 +108,7 @@ def format_update_subject(old: MeetingDetails, new: MeetingDetails, event: Event
 
     It avoids "Declined:", because Outlook can take the subject as the title of the whole series.
     """
-    removed = set(old.starts) - set(new.starts)
-    has_only_declined = removed <= {start for start, _ in event.meetings} and set(new.starts) < set(old.starts)
-    is_same_otherwise = (old.title, old.place, old.duration) == (new.title, new.place, new.duration)
-    if has_only_declined and is_same_otherwise:
+    if _has_only_declined(old, new, event):
         return gettext("Your attendance: %(title)s") % {"title": new.title}
     return ""
 
@@ -153,6 +167,12 @@ def _get_only_moved_date(old: MeetingDetails, new: MeetingDetails, event: Event)
     if len(removed) != 1 or _get_missing_starts(new, old) or not new.differs_only_in_dates(old):
         return None
     return _get_moved_dates(event).get(removed[0])
+
+
+def _has_only_declined(old: MeetingDetails, new: MeetingDetails, event: Event) -> bool:
+    removed = set(old.starts) - set(new.starts)
+    still_take_place = removed <= {start for start, _ in event.meetings}
+    return still_take_place and set(new.starts) < set(old.starts) and new.differs_only_in_dates(old)
 
 
 def _get_missing_starts(details: MeetingDetails, other: MeetingDetails) -> list[int]:

@@ -44,6 +44,7 @@ from user_service.contrib.notifications.services.pending import (
 )
 from user_service.contrib.notifications.services.roster import get_roster
 
+KINDS_WITH_ROSTER = (NotificationKind.WITHDRAWAL, NotificationKind.RESPONSE_COUNT)  # besides invitations
 POLL_SECONDS = 1.0
 MAX_BACKOFF_SECONDS = 300.0  # during an outage
 MAX_RETRY_DELAY_MINUTES = 120  # for a rejected message
@@ -135,7 +136,7 @@ def _send_pending(lease: Lease, stop: threading.Event) -> float | None:
             unsent[key] = notification
     if unsent:
         invitees = [key.recipient for key, notification in unsent.items() if notification.is_invitation]
-        names_people = invitees or any(key.kind is NotificationKind.WITHDRAWAL for key in unsent)
+        names_people = invitees or any(key.kind in KINDS_WITH_ROSTER for key in unsent)
         roster = get_roster(lease.event_id, aggregate, invitees) if names_people else Roster()
         with clients.connect() as smtp:
             for email in group_into_emails(unsent):

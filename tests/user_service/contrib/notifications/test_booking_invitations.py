@@ -43,7 +43,7 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
         text = message.get_body(("plain",)).get_content()
         assert text.startswith("Removed from your calendar: Mon 18 Mar" if skipped else "Mon 4 Mar")
         assert "Mon 4 Mar, 10:00 to 11:00, then every week until Mon 15 Apr (Europe/Berlin)" in text
-        assert ("No meeting on Mon 18 Mar" in text) == bool(skipped)
+        assert text.count("Mon 18 Mar") == len(skipped)
         calendar = Calendar.from_ical(message.get_body(("calendar",)).get_content())
         [event] = calendar.events
         assert (event["DTSTART"].params["TZID"], calendar.walk("VTIMEZONE")[0]["TZID"]) == ("Europe/Berlin",) * 2

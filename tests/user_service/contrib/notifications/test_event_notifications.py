@@ -80,10 +80,12 @@ def test_consecutively_skipped_dates_are_debounced_into_one_email(
         assert receive_emails(1) == []
 
     assert summarize(receive_emails()) == [
-        ("ben@example.org", "Changed: Choir", "Removed from your calendar: Tue 19 Mar and Tue 2 Apr")
+        ("ben@example.org", "Series updated: Choir", "Removed from your calendar: Tue 19 Mar and Tue 2 Apr")
     ]
     schedule(choir, SERIES | {"skipped": ["2030-03-26", "2030-04-02"]})
-    assert summarize(receive_emails()) == [("ben@example.org", "Changed: Choir", "Added to your calendar: Tue 19 Mar")]
+    assert summarize(receive_emails()) == [
+        ("ben@example.org", "Series updated: Choir", "Added to your calendar: Tue 19 Mar")
+    ]
 
 
 def test_debounce_ends_after_a_minute_of_continuous_changes(
@@ -186,7 +188,7 @@ def test_calendar_entry_has_the_body_and_the_link_to_decline(
     [(message, text)] = receive_emails()
 
     description = get_vevent(message)["DESCRIPTION"]
-    assert description.splitlines()[:-1] == text.splitlines()[:-3]  # without the links and the footnote
+    assert description.splitlines()[:-1] == text.splitlines()[:-5]  # without the links and the notes on them
     [button_link] = re.findall(r'href="([^"]+)"[^>]*>View meeting<', message.get_body(("html",)).get_content())
     assert description.splitlines()[-1] == f"View meeting / Decline: {button_link}"
     assert 'name="remove" value="Ben"' in Client().get(extract_link_path(button_link)).text
@@ -274,7 +276,13 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
     messages = receive_emails()
     assert [(message["To"], text.splitlines()[:2]) for message, text in messages] == [
         ("ann@example.org", ["Ben declined Tue 19 Mar and Tue 2 Apr.", ""]),
-        ("ben@example.org", ["You declined Tue 19 Mar and Tue 2 Apr.", "The other dates stay as they are."]),
+        (
+            "ben@example.org",
+            [
+                "You declined Tue 19 Mar and Tue 2 Apr.",
+                "You can undo that on the meeting’s page. The other dates stay as they are.",
+            ],
+        ),
     ]
     assert messages[0][0]["Subject"] == "Ben declined: Choir, Tue 19 Mar and Tue 2 Apr"
     assert len(get_vevent(messages[1][0])["EXDATE"]) == 3
@@ -360,7 +368,7 @@ def test_latest_response_count_applies(lunch: Any, respond: Any, subscribe: Any,
     assert receive_emails() == []
     respond(lunch, "Dee")
 
-    assert summarize(receive_emails()) == [("ann@example.org", "New responses: Team lunch", "3 people have responded.")]
+    assert summarize(receive_emails()) == [("ann@example.org", "New answers: Team lunch", "3 people have answered.")]
 
 
 def test_unsubscribing_during_delivery_sends_no_cancellation(

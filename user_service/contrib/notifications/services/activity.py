@@ -13,7 +13,12 @@ from django.utils.translation import gettext, ngettext, override
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
 from common.web.i18n import get_language_tag
-from user_service.contrib.events.formatting import format_absences, format_truncated_list, get_upcoming_dates
+from user_service.contrib.events.formatting import (
+    format_absences,
+    format_days,
+    format_truncated_list,
+    get_upcoming_dates,
+)
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, EventKind, EventState, Participant, compute_expiry
@@ -84,10 +89,11 @@ class ActivityBuilder:
                 yield key, self.log[key]
             elif len(self.aggregate.participants) >= count:
                 with override(self.aggregate.recipients[email]):
-                    text = ngettext("%(count)s person has responded.", "%(count)s people have responded.", count)
-                    subject = gettext("New responses: %(title)s") % {"title": self.event.title}
+                    text = ngettext("%(count)s person has answered.", "%(count)s people have answered.", count)
+                    subject = gettext("New answers: %(title)s") % {"title": self.event.title}
                     lines = [text % {"count": count}, gettext("See which times work, and schedule the meeting.")]
                     notification = self._build_notification(subject, lines[:1] if self.event.slot else lines)
+                    notification = replace(notification, meeting_time=format_days(self.event))
                 yield key, notification
 
     def _build_withdrawals(self, email: str) -> Iterator[_Entry]:
@@ -121,10 +127,10 @@ class ActivityBuilder:
         if count := self.event.deleted_attendee_count:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # see `is_deletion`
             lines = [
-                gettext("An attendee’s account was deleted."),
-                gettext("Check that everyone you need, and any room, is still listed."),
+                gettext("An attendee has left this meeting."),
+                gettext("Their account was deleted, so we can’t show their name. The meeting still takes place."),
             ]
-            subject = gettext("Attendee removed: %(title)s") % {"title": self.event.title}
+            subject = gettext("An attendee left: %(title)s") % {"title": self.event.title}
             yield key, self.log.get(key) or with_meeting_time(self._build_notification(subject, lines), self.event)
 
     def _build_absences(self, email: str) -> Iterator[_Entry]:
@@ -223,7 +229,7 @@ class ActivityBuilder:
             seen_hours, _ = participant.resolve_seen_hours(self.event)
             with override(participant.language):
                 text = gettext(
-                    "The organizer has added new times. You’re shown as unavailable for them until you respond."
+                    "The organizer has added new times. You’re shown as unavailable for them until you answer."
                 )
                 subject = gettext("New times: %(title)s") % {"title": self.event.title}
                 new_days = [format_day(day) for day in self.event.dates if str(day) not in seen_hours]

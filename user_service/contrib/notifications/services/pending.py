@@ -12,6 +12,7 @@ from django.utils.translation import override
 from common.domain import timezones
 from common.web.formatting import format_slot
 from common.web.i18n import get_language_tag
+from user_service.contrib.events import store as event_store
 from user_service.contrib.events.ical import build_meeting, get_uid
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import (
@@ -29,6 +30,7 @@ from user_service.contrib.notifications.formatting import (
     format_next_slot,
     format_previous_time,
     format_update_subject,
+    get_reported_dates,
 )
 from user_service.contrib.notifications.models import (
     CancellationReason,
@@ -166,8 +168,8 @@ class _InvitationBuilder:
         self.event = aggregate.event
         self.link = "" if self.event.kind is EventKind.API_BOOKING else build_event_url(self.event)
         self.user_timezones = _get_user_timezones(aggregate)
-        # By time zone, language and declined dates, which many recipients share.
-        self.time_texts: dict[tuple[str, str, frozenset[date]], str] = {}
+        # By time zone, language, declined and omitted dates, which many recipients share.
+        self.time_texts: dict[tuple[str, str, frozenset[date], frozenset[str]], str] = {}
 
     def build_all(self) -> Iterator[tuple[NotificationKey, Notification]]:
         for email, language in self.aggregate.recipients.items():
@@ -201,12 +203,14 @@ class _InvitationBuilder:
 
         timezone_name = self._get_timezone(email, participants)
         tz = timezones.get_timezone(invitation.all_day_timezone or timezone_name)
+        reported_dates = get_reported_dates(delivered, invitation.details, self.event) if delivered else frozenset()
         if delivered:
+            moved = self._get_moved_meetings(reported_dates)
             invitation = replace(
                 invitation,
                 previous_details=delivered,
                 subject=format_update_subject(delivered, invitation.details, self.event),
-                change_summary=format_changes(delivered, invitation.details, self.event, tz),
+                change_summary=format_changes(delivered, invitation.details, self.event, tz, moved=moved, email=email),
                 previous_time=format_previous_time(delivered, invitation.details, self.event, tz),
             )
         elif self.event.original_slot and self._is_first_news_of_move(participants, previous):
@@ -217,21 +221,30 @@ class _InvitationBuilder:
             sequence=max(invitation.sequence, previous.sequence + 1) if previous else invitation.sequence,
             changed_at=max(invitation.changed_at, previous.changed_at) if previous else invitation.changed_at,
             language=get_language_tag(),
-            text=self._format_time(timezone_name, declined_dates),
+            text=self._format_time(timezone_name, declined_dates, reported_dates),
             next_slot=format_next_slot(recipient_event, timezone_name),
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
             is_attending=self._is_attending(participants, recipient_event),
         )
+
+    def _get_moved_meetings(self, iso_dates: frozenset[str]) -> list[EventAggregate]:
+        """Return the meetings that these dates of the series have become."""
+        ids = {moved.meeting_id for day, moved in self.event.moved_dates.items() if day.isoformat() in iso_dates}
+        return [meeting for meeting in self._moved_meetings if meeting.event.id in ids] if ids else []
+
+    @cached_property
+    def _moved_meetings(self) -> list[EventAggregate]:
+        return event_store.get_many([moved.meeting_id for moved in self.event.moved_dates.values()])
 
     def _is_first_news_of_move(self, participants: Mapping[str, Participant], previous: Notification | None) -> bool:
         """Return whether the recipient came with a moved date from its series, and has had no email about it."""
         was_in_series = any(other.responded_at < self.event.created_at for other in participants.values())
         return was_in_series and not (previous and previous.is_sent)
 
-    def _format_time(self, timezone_name: str, declined_dates: frozenset[date]) -> str:
-        key = (timezone_name, get_language_tag(), declined_dates)
+    def _format_time(self, timezone_name: str, declined_dates: frozenset[date], omitted: frozenset[str]) -> str:
+        key = (timezone_name, get_language_tag(), declined_dates, omitted)
         if key not in self.time_texts:
-            self.time_texts[key] = format_meeting_time(self.event, timezone_name, declined_dates)
+            self.time_texts[key] = format_meeting_time(self.event, timezone_name, declined_dates, omitted)
         return self.time_texts[key]
 
     def _get_participants(self, email: str) -> dict[str, Participant]:

@@ -50,8 +50,8 @@ def _get_roster_of_canceled_meeting(event_id: str, recipients: Sequence[str]) ->
 
 
 def _get_attendees(aggregate: EventAggregate) -> list[Participant]:
-    """Return everyone who was booked, or the participants of a poll who are available."""
-    if aggregate.event.is_booking:
+    """Return everyone who was booked or has responded. For a scheduled poll, only those who are available."""
+    if aggregate.event.is_booking or aggregate.event.slot is None:
         return list(aggregate.participants.values())
     meetings = aggregate.event.upcoming_meetings(timezone.now())
     conflicts = get_conflicts(aggregate, aggregate.participants, meetings)

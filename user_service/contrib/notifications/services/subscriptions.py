@@ -37,9 +37,11 @@ def request_subscription(event: Event, subscription: Subscription) -> None:
     notification = _build_opt_in(
         event,
         title=gettext("Confirm your email address"),
-        text=gettext(
-            "Confirm your address to get a calendar invitation when the meeting is scheduled, "
-            "and updates if it changes."
+        text="\n".join(
+            [
+                gettext("You asked W2Meet to keep you posted about a meeting."),
+                gettext("Confirm your address to get an invitation once a time is chosen, and updates if it changes."),
+            ]
         ),
         button_label=gettext("Confirm email address"),
         url=f"{build_event_url(event)}/mail?token={tokens.strip_padding(token)}",
@@ -60,12 +62,8 @@ def resend_unsubscribe_link(aggregate: EventAggregate, email: str) -> None:
     notification = _build_opt_in(
         event,
         title=event.title,
-        text="\n".join(
-            [
-                gettext("Here is your personal link to view the meeting, decline it or unsubscribe."),
-                gettext("Don’t forward this email: anyone with the link can decline for you."),
-            ]
-        ),
+        text=gettext("Here is your personal link to view the meeting, decline it or unsubscribe."),
+        warning=gettext("Don’t forward this email: anyone with the link can answer for you."),
         button_label=gettext("View meeting"),
         url=emails.build_personal_url(event.id, build_event_url(event), email),
     )
@@ -159,15 +157,18 @@ def _subscribe_organizer(aggregate: EventAggregate, subscription: Subscription) 
     return aggregate.with_event(event)
 
 
-def _build_opt_in(event: Event, *, title: str, text: str, button_label: str, url: str) -> Notification:
+def _build_opt_in(
+    event: Event, *, title: str, text: str, button_label: str, url: str, warning: str = ""
+) -> Notification:
     """Return a notification of the kind `OPT_IN`: an email that a visitor has requested, and that is sent once."""
     expiry_minute = current_minute() + OPT_IN_EXPIRY_MINUTES
+    footnote = " ".join([warning, gettext("If you didn’t ask for this email, you can ignore it.")]).strip()
     return Notification(
         uid=event.id,
         end=expiry_minute,
         title=title,
         language=get_language_tag(),
-        text="\n\n".join([text, url, gettext("If you didn’t ask for this email, you can ignore it.")]),
+        text="\n\n".join([text, url, footnote]),
         button_label=button_label,
         is_canceled=True,  # makes the store delete it once it is sent
     )
