@@ -8,7 +8,7 @@ import requests
 from playwright.sync_api import Locator, Page, Route, expect
 
 from tests.support.browser import SWITCH_TAB, TIMEZONE, OpenPage, get_center
-from tests.support.event_page import DAY, Event, hour_cell, paint
+from tests.support.event_page import DAY, Event, hour_cell, open_heatmap, paint
 from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.extended
@@ -267,12 +267,14 @@ def test_saved_message_counts_the_unseen_days(open_page: OpenPage, system: Syste
     expect(state(page)).to_have_text(re.compile(r"Saved\. More days above: 1\d "))
 
 
-def test_script_load_failure_is_reported_in_place_of_the_heatmap(open_page: OpenPage, event: Event) -> None:
+def test_script_load_failure_is_reported_in_place_of_the_results(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "09:00", "10:00")
     page = open_page("about:blank", timezone_id=TIMEZONE)
     page.route("**/event-heatmap.js", lambda route: route.abort())
     page.goto(event.link)
-    expect(page.get_by_text("This can’t be loaded right now.")).to_be_visible(timeout=30_000)
+    expect(page.locator("#best").get_by_text("This can’t be loaded right now.")).to_be_visible(timeout=30_000)
+    open_heatmap(page)
+    expect(page.locator("#heatmap").get_by_text("This can’t be loaded right now.")).to_be_visible(timeout=30_000)
 
 
 def test_autosave_error_is_shown_next_to_the_save_button(page: Page, event: Event) -> None:

@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.accessibility import compute_contrast
 from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage, Touchscreen, get_center
-from tests.support.event_page import DAY, Event, at, hour_cell, paint, respond
+from tests.support.event_page import DAY, Event, at, hour_cell, open_heatmap, paint, respond
 from tests.support.servers import System
 
 MAX_TAB_PRESSES = 15  # from the top of a new event to its hours
@@ -86,7 +86,7 @@ def test_hour_repeated_by_dst_has_one_cell(open_page: OpenPage, system: System) 
     hour_cell(page, "02:00", change).click()
     page.get_by_role("button", name="Save", exact=True).click()
 
-    expect(page.locator("#best li").first).to_contain_text("Sun 27 Oct, 02:00 CEST to 03:00 CET")
+    expect(page.locator("#best li").first).to_contain_text("Sun 27 Oct, between 02:00 CEST and 03:00 CET")
     expect(page.locator("#heatmap").get_by_role("rowheader", name="02:00", exact=False)).to_have_count(2)
 
 
@@ -154,6 +154,7 @@ def test_heatmap_is_one_tab_stop_with_arrow_key_navigation(open_page: OpenPage, 
     event = Event(system)
     event.respond("Ann", "10:00", "12:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
+    open_heatmap(page)
     hours = page.locator("#heatmap td button")
     expect(hours).to_have_count(8)
     hours.first.focus()
@@ -243,6 +244,7 @@ def test_grid_starts_at_the_start_time_of_the_event(open_page: OpenPage, system:
 
     heads = page.locator("#answer").get_by_role("rowheader")
     expect(heads).to_have_text(names)
+    open_heatmap(page)
     expect(page.locator("#heatmap").get_by_role("rowheader").first).to_have_text(names[0])
 
     page.get_by_label("Your name", exact=True).fill("Ben")

@@ -124,7 +124,7 @@ def test_six_participants_schedule_a_dinner_and_add_it_to_their_calendars(
 
     ann.page.reload()
     best = ann.page.locator("#best li").first
-    expect(best).to_contain_text(f"{DAY:%a %-d %b}, 20:00 to 22:00")
+    expect(best).to_contain_text(f"{DAY:%a %-d %b}, between 20:00 and 22:00")
     expect(best).to_contain_text("All 5 people who answered can come")
     ann.tap(schedule_button(ann.page))
     expect(ann.page.locator(".agreed")).to_contain_text(f"{DAY:%a %-d %b}, 20:00 to 21:00")
@@ -204,7 +204,7 @@ def test_event_of_ten_days_shows_one_week_at_a_time(
     ben.tap(hour_cell(ben.page, "10:00", days[9]))
     ben.save()
 
-    expect(ben.page.locator("#best li").first).to_contain_text(f"{days[9]:%a %-d %b}, 11:00 to 14:00")
+    expect(ben.page.locator("#best li").first).to_contain_text(f"{days[9]:%a %-d %b}, between 11:00 and 14:00")
     assert ben.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 

@@ -7,16 +7,17 @@ from typing import Any
 
 import pytest
 import requests
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Page, expect
 
 from tests.support import factories
-from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage, get_center
+from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage
 from tests.support.event_page import (
     DAY,
     Event,
     choose_start,
     install_fake_clock,
     now,
+    open_heatmap,
     respond,
     schedule_button,
     stop_updates,
@@ -35,7 +36,7 @@ def event(system: System) -> Event:
 def test_new_responses_appear_without_a_reload(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     respond(page, "Ann", "10:00", "11:00")
-    expect(page.locator("#best li").first).to_contain_text("10:00 to 12:00")
+    expect(page.locator("#best li").first).to_contain_text("between 10:00 and 12:00")
 
     event.respond("Ben", "11:00", "13:00")
     page.evaluate(SWITCH_TAB)  # as when returning to the tab
@@ -51,6 +52,7 @@ def test_new_responses_preserve_the_visible_week_of_the_heatmap(open_page: OpenP
     event = Event(system, dates=[str(day) for day in days])
     event.respond("Ann", "10:00", "12:00", days[-1])
     page = open_page(event.link, timezone_id=TIMEZONE)
+    open_heatmap(page)
     later = page.locator("#heatmap").get_by_role("button", name="Later days")
     later.click()
     while later.is_enabled():
@@ -89,36 +91,47 @@ def test_new_responses_preserve_the_selected_start(open_page: OpenPage, event: E
     event.respond("Cleo", "10:00", "13:00")
     page.clock.fast_forward(90_000)
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
-    expect(page.get_by_role("radio", name="11:15").first).to_be_checked()
+    expect(page.locator("#best option:checked")).to_have_text("11:15 to 12:15")
     schedule_button(page).click()
 
     expect(page.locator(".agreed .time")).to_contain_text("11:15 to 12:15")
 
 
-def test_start_is_selected_by_one_tap_or_by_keyboard(open_page: OpenPage, system: System) -> None:
+def test_new_responses_keep_every_selection_and_what_is_open(open_page: OpenPage, system: System) -> None:
+    event = Event(system, dates=[str(DAY), str(DAY + timedelta(days=1))])
+    event.respond("Ben", "10:00", "13:00")
+    event.respond("Cleo", "10:00", "13:00", DAY + timedelta(days=1))
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    install_fake_clock(page)
+    page.locator("#best select").first.select_option(label="11:15 to 12:15")
+    page.locator("#best select").last.select_option(label="10:30 to 11:30")
+    page.locator("#personal summary").click()
+
+    event.respond("Dan", "10:00", "13:00")
+    page.clock.fast_forward(90_000)
+    expect(page.locator("#best li").first).to_contain_text("2 can come")
+    expect(page.locator("#personal")).to_have_attribute("open", "")
+
+    page.get_by_role("heading", level=1).click()  # the visitor is active, but not in the suggestions
+    event.respond("Eve", "10:00", "13:00", DAY + timedelta(days=1))
+    page.evaluate(SWITCH_TAB)
+    expect(page.locator("#best li").nth(1)).to_contain_text("2 can come")
+    expect(page.locator("#best option:checked")).to_have_text(["11:15 to 12:15", "10:30 to 11:30"])
+
+
+def test_each_suggestion_schedules_its_own_start(open_page: OpenPage, system: System) -> None:
     event = Event(system, dates=[str(DAY), str(DAY + timedelta(days=1))], start="18:00", end="23:00", duration=120)
     event.respond("Ben", "18:00", "23:00")
     event.respond("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
     first, second = (page.locator("#best li").nth(number) for number in range(2))
-    agree_button = page.get_by_role("button", name=re.compile(r"^Schedule \d"))
-    expect(first.locator(agree_button)).to_be_visible()
-    halves = ["18:00", "18:30", "19:00", "19:30", "20:00", "20:30", "21:00"]
-    assert [name for name in first.locator("label").all_inner_texts() if name] == halves
-    assert len({box["y"] for box in map(Locator.bounding_box, first.locator("label").all()[:7]) if box}) == 2
-    start = second.get_by_role("radio", name="20:00")
-    start.scroll_into_view_if_needed()
-    _, height = get_center(start)
+    expect(first.get_by_role("button", name=f"Schedule: {DAY:%a %-d %b}")).to_be_in_viewport()
+    expect(first.locator("option")).to_have_count(13)  # every quarter of an hour from 18:00 to 21:00
 
-    start.tap()
+    second.get_by_role("combobox").select_option(label="20:30 to 22:30")
+    first.get_by_role("combobox").select_option(label="19:00 to 21:00")
+    second.get_by_role("button").tap()
 
-    expect(second.locator(agree_button)).to_be_visible()
-    expect(agree_button).to_have_count(1)
-    assert get_center(start)[1] == pytest.approx(height, abs=1)
-    page.keyboard.press("ArrowRight")
-    expect(second.get_by_role("radio", name="20:30")).to_be_checked()
-    expect(agree_button).to_have_text("Schedule 20:30 to 22:30")
-    agree_button.click()
     expect(page.locator(".agreed .time")).to_have_text(
         f"Scheduled: {DAY + timedelta(days=1):%a %-d %b}, 20:30 to 22:30"
     )
@@ -155,7 +168,7 @@ def test_only_the_next_step_is_a_primary_button(open_page: OpenPage, event: Even
 
     event.respond("Ben", "09:00", "17:00")
     page.reload()
-    eventually(lambda: get_primary_buttons(page) == ["Schedule 10:00 to 11:00"], "one blue button")
+    eventually(lambda: get_primary_buttons(page) == ["Schedule"], "one blue button")
     schedule_button(page).click()
     eventually(lambda: get_primary_buttons(page) == ["Tell everyone"], "one blue button")
 
@@ -298,7 +311,7 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
     """A day off does not hide the best weekday."""
     page = open_page(practice.organizer_link, timezone_id=TIMEZONE, **PHONE)
     best = page.locator("#best li").first
-    expect(best).to_contain_text("Mondays, 10:00 to 12:00")
+    expect(best).to_contain_text("Mondays, between 10:00 and 12:00")
     expect(best).to_contain_text(
         f"2 can come, but not Cleo\nNot each time: Bob ({monday:%a %-d %b})", use_inner_text=True
     )
@@ -345,11 +358,11 @@ def test_weekday_event_can_be_scheduled_as_a_single_meeting(open_page: OpenPage,
     practice.respond("Dan", "10:30", "12:00", "monday")
     page.evaluate(SWITCH_TAB)
 
-    expect(page.locator("#best li").first).to_contain_text("10:30 to 12:00")
+    expect(page.locator("#best li").first).to_contain_text("between 10:30 and 12:00")
     expect(page.get_by_label("Repeat")).to_be_focused()
     page.get_by_role("link", name="My week").click()
     page.go_back()
-    expect(page.locator("#best li").first).to_have_text(re.compile(r"^Mon \d+ \w+, 10:30 to 12:00"))
+    expect(page.locator("#best li").first).to_have_text(re.compile(r"^Mon \d+ \w+, between 10:30 and 12:00"))
     choose_start(page, "10:45")
 
     schedule_button(page).click()
@@ -366,7 +379,7 @@ def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: Sys
         requests.put(f"{system.users}/users/{night}/overrides/{day}", json={"intervals": []}, timeout=30)
     assert requests.put(f"{event.api}/people/Owl", json={"email": night}, timeout=30).ok
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    expect(page.locator("#best b")).to_have_text(["Sundays, 20:00 to 02:00"])
+    expect(page.locator("#best b")).to_have_text(["Sundays, between 20:00 and 02:00"])
     choose_start(page, "00:30")
 
     schedule_button(page).click()
@@ -383,8 +396,7 @@ def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> 
     expect(page.locator("#best b")).to_have_text([f"{day:%a %-d %b}" for day in days])
     expect(page.locator("#best b").first).to_be_visible()
 
-    page.get_by_role("radio", name="All day").last.check()
-    schedule_button(page).click()
+    page.locator("#best button").last.click()
 
     expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {days[1]:%a %-d %b}")
     weekly = Event(system, dates=None, weekdays=["saturday"], start="00:00", end="24:00", duration=1440)
@@ -452,7 +464,7 @@ def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event
 def test_csv_delimiter_follows_the_language(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "09:00", "10:00")
     page = open_page(event.link, timezone_id=TIMEZONE, locale="de-DE")
-    page.get_by_text("Wer wann kommen kann").click()
+    page.get_by_text("Tabelle aller Antworten").click()
 
     with page.expect_download() as download:
         page.get_by_role("link", name="CSV").click()
@@ -466,8 +478,9 @@ def test_csv_escapes_names_that_look_like_formulas(open_page: OpenPage, event: E
     unsure = {"date": str(DAY), "start": "09:00", "end": "10:00", "if_needed": True}
     assert requests.put(f"{event.api}/people/Cleo", json={"intervals": [unsure]}, timeout=30).ok
     page = open_page(event.link, timezone_id=TIMEZONE)
+    open_heatmap(page)
     expect(page.get_by_role("button", name=re.compile(r"Cleo \(if needed\)"))).to_have_count(1)
-    page.get_by_text("Who can come when").click()
+    page.get_by_text("Table of all answers").click()
 
     with page.expect_download() as download:
         page.get_by_role("link", name="Save as CSV").click()
@@ -490,7 +503,7 @@ def test_csv_escapes_names_that_look_like_formulas(open_page: OpenPage, event: E
 def test_participant_table_stays_open_when_responses_arrive(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "09:00", "10:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    page.get_by_text("Who can come when").click()
+    page.get_by_text("Table of all answers").click()
     expect(page.locator(".who tbody th")).to_have_text(["Ben"])
     page.get_by_role("heading", level=1).click()
 
@@ -545,7 +558,7 @@ def test_participants_are_sorted_by_name(open_page: OpenPage, event: Event) -> N
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     expect(page.locator("#answers li bdi")).to_have_text(ordered)
-    page.get_by_text("Who can come when").click()
+    page.get_by_text("Table of all answers").click()
     expect(page.locator(".who tbody th")).to_have_text(ordered)
     page.locator("#heatmap").get_by_role("gridcell", name=re.compile("10:00 to 11:00")).click()
     expect(page.locator(".details")).to_contain_text(", ".join(ordered))

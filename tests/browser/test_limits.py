@@ -57,7 +57,7 @@ def test_last_guest_responds_and_prints_and_the_next_is_rejected(open_page: Open
 
     late.get_by_text("An event has at most 250 people").wait_for()
     assert len(event.participant_names) == 250
-    ben.get_by_text("Who can come when").click()
+    ben.get_by_text("Table of all answers").click()
     ben.emulate_media(media="print")
     ben.set_viewport_size(PAPER)
     expect(ben.get_by_role("rowheader", name="Ben", exact=True)).to_have_count(9)  # weeks

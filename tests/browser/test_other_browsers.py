@@ -79,7 +79,7 @@ def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) ->
     ann.open(url)
     ann.wait_for(text("Both people who answered can come"))
     ann.wait_for(f"//*[@id='heatmap']//table[.//button]//th[contains(., '{DAY:%b %-d}')]")
-    ann.click("//*[@id='best']//button[starts-with(., 'Schedule 11:00')]")
+    ann.click("//*[@id='best']//button[.='Schedule']")
     scheduled = text(f"Scheduled: {DAY:%a, %b %-d}, 11:00 AM to 12:00 PM")
     ann.wait_for(scheduled)
     ben.open(url)

@@ -109,7 +109,7 @@ def test_time_zone_unknown_to_the_server_is_not_selected(
     page.goto(f"{system.users}/event/new")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
     page.get_by_role("button", name="Create the link").click()
-    expect(page.locator(".facts")).to_contain_text("UTC time · Edit poll")
+    expect(page.locator(".facts")).to_contain_text("UTC time Edit poll")
     page.goto(f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07")
     expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, between 08:00 and 11:00")
 
@@ -166,9 +166,9 @@ def test_times_are_correct_in_a_browser_with_outdated_time_zone_data(
     )
     day = f"{DAY:%a %-d %b}"
 
-    expect(page.locator("#best b")).to_have_text(f"{day}, 09:00 to 12:00")
+    expect(page.locator("#best b")).to_have_text(f"{day}, between 09:00 and 12:00")
     expect(page.locator("#heatmap .best").first).to_have_attribute("aria-label", re.compile(f"^{day}, 09:00 to 10:00"))
-    page.get_by_text("Who can come when").click()
+    page.get_by_text("Table of all answers").click()
     expect(page.locator("#who td")).to_have_text(re.compile("^09:00.12:00$"))
     choose_start(page, "10:15")
     schedule_button(page).click()

@@ -17,7 +17,7 @@ TIMEZONE = "Europe/Berlin"
 QUERY = {"start": "2030-01-07", "timezone": TIMEZONE, "min_attendees": 4}
 # Elements that exist once a page has finished loading.
 API_SELECTORS = (".response-info .str",)
-EVENT_SELECTORS = ("#heatmap button", "#best li")
+EVENT_SELECTORS = ("td[data-others='3']", "#best li")
 
 
 def main() -> None:

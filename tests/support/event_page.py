@@ -87,8 +87,8 @@ def install_fake_clock(page: Page) -> None:
 
 
 def schedule_button(page: Page) -> Locator:
-    """Return the button that schedules the selected start. Its label names that time."""
-    return page.locator("#best button")
+    """Return the button that schedules the best suggestion."""
+    return page.locator("#best button").first
 
 
 def hour_cell(page: Page, time: str, day: date = DAY) -> Locator:
@@ -118,9 +118,11 @@ def paint(page: Page, *times: str) -> None:
 
 
 def choose_start(page: Page, time: str) -> None:
-    """Select a start in the first suggestion that offers it, even if it is collapsed."""
-    start = page.locator("#best").get_by_role("radio", name=time, exact=True, include_hidden=True).first
-    expect(start).to_be_attached()
-    if not start.is_visible():
-        start.locator("xpath=ancestor::details/summary").click()
-    start.check()
+    """Select a start in the best suggestion."""
+    menu = page.locator("#best li").first.get_by_role("combobox")
+    menu.select_option(label=menu.locator("option", has_text=re.compile(f"^{time}")).text_content())
+
+
+def open_heatmap(page: Page) -> None:
+    """Expand the heat map, which is collapsed until a guest has responded."""
+    page.locator("#overview summary").click()

@@ -397,7 +397,7 @@ def test_long_lists_are_bounded(store_user: StoreUser, availability: Service, fi
 
     page = find(attendees=crowd, min_attendees=1, **WEEK)
 
-    assert "When 60 people can meet" in page_text(page)
+    assert "Find a time 60 people" in page_text(page)
     assert rows(page)[0][1].startswith("2 of 60 can come. Missing: ")
     assert rows(page)[0][1].endswith("P11 and 48 more")
     assert not links(page, "Add to my calendar")
@@ -478,7 +478,7 @@ def test_result_uses_the_language_of_the_browser(store_user: StoreUser, availabi
         for extra in ({}, {"repeat": "weekly"})
     )
 
-    assert "Gemeinsame Zeiten: Ann und Bob" in single
+    assert "Ann und Bob" in single
     assert "Mo., 7. Jan., 12:00 bis 13:00 Beide können" in single
     assert "Jeden Montag, 12:00 bis 13:00" in weekly
 
@@ -495,6 +495,6 @@ def test_names_are_in_alphabetical_order(
 
     page = page_text(find(attendees=group, optional_attendees=optional, duration=60, **WEEK))
 
-    assert "When anna, Ben, Élodie and Zoe can meet" in page
+    assert "anna, Ben, Élodie and Zoe" in page
     assert "optional: F and Yves" in page
     assert "4 of 6 can come. Missing: F (optional), Yves (optional)" in page

@@ -37,7 +37,7 @@ def test_organizer_sees_the_public_link_first_and_the_personal_link_with_a_warni
     assert (everyone, copy) == (f"http://testserver{path}", "Copy link")
     assert re.fullmatch(re.escape(everyone) + r"#\w{24}", personal)
     assert copy_personal == "Copy my personal link"
-    texts = ("Send this link to everyone", 'id="people"', "can change the event and all answers")
+    texts = ("Send this link to everyone", 'id="people"', "can change the poll and all answers")
     label, people, warning = map(page.index, texts)
     assert label < page.index(f'value="{everyone}"') < people < warning < page.index(personal)
 
@@ -55,7 +55,7 @@ def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> N
 def test_organizer_who_has_not_responded_sees_the_results_first(organizer: Client, guest: Client) -> None:
     def are_results_first(browser: Client) -> bool:
         page = fetch_page(browser, path)
-        return page.index('id="group"') < page.index('id="answer"')
+        return '<details class="own">' in page or page.index('id="group"') < page.index('id="answer"')
 
     path = create(organizer)
     assert not are_results_first(organizer)
@@ -138,19 +138,22 @@ def test_scheduled_event_is_over_when_the_meeting_ends(
         assert "Tell everyone" not in page
 
 
-def test_event_is_over_once_no_meeting_can_begin(organizer: Client, time_machine: TimeMachineFixture) -> None:
+def test_event_is_over_once_no_meeting_can_begin(
+    organizer: Client, time_machine: TimeMachineFixture, settings: Any
+) -> None:
     """The page then does not query the other services, which would return hours that have passed."""
+    settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "http://localhost:8003"}
     path = create(organizer, start="09:00", end="18:00", duration="60")
     save(organizer, path, "Ann", f"{DAY}.09", f"{DAY}.17")
 
     time_machine.move_to(datetime.combine(DAY, time(16, 58), BERLIN))
     page = fetch_page(organizer, path)
     assert "This event is over." not in page
-    assert "When the group can meet" in page
+    assert "Best times" in page
     time_machine.move_to(datetime.combine(DAY, time(17, 1), BERLIN))
     page = fetch_page(organizer, path)
     assert "This event is over." in page
-    assert "When the group can meet" not in page
+    assert "Best times" not in page
 
 
 @pytest.mark.parametrize("zone", ["Europe/Berlin", "Asia/Kathmandu"])

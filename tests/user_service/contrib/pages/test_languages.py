@@ -69,7 +69,7 @@ def test_my_week_uses_the_language_of_the_browser() -> None:
     browser.post(dates, read_form(browser.get(dates)) | away)
 
     assert "Wer sehen kann" not in browser.get(path).text  # without a login, there is nothing to choose
-    assert "Markiere, wann du meistens frei bist." in browser.get(path).text
+    assert "Wann hast du normalerweise Zeit?" in browser.get(path).text
     assert "Mo., 5. Jan. – Mi., 7. Jan. 2060" in browser.get(dates).text
     assert "(3 Tage)" in browser.get(dates).text
     assert "Frei 09:00 bis 12:00" in browser.get(dates).text

@@ -19,10 +19,12 @@ def format_warnings(preview: BookingPreview) -> list[str]:
         dates = _format_dates(event, preview.skipped)
         warnings.append(gettext("You are not free on %(dates)s, so the series skips these dates.") % {"dates": dates})
     if declined := preview.outcome.declined:
-        warnings += [
-            *format_conflicts(event, declined),
-            gettext("They are invited to the other dates only."),
-        ]
+        result = ngettext(
+            "%(names)s is invited to the other dates only.",
+            "%(names)s are invited to the other dates only.",
+            len(declined),
+        )
+        warnings += [*format_conflicts(event, declined), result % {"names": format_truncated_list(list(declined))}]
     return warnings + format_dropped_meetings(event, preview.dropped)
 
 

@@ -7,6 +7,7 @@ from datetime import date
 from functools import lru_cache
 
 from django.utils import dateformat
+from django.utils.formats import date_format
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language, gettext
@@ -27,6 +28,7 @@ class Section:
 
     rows: list[SafeString]
     has_selection: bool
+    months: str  # such as `December 2030 – January 2031`
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -72,7 +74,9 @@ class DatePicker:
             return _render_checkbox(day, language, show_month, str(day) in self.selected)
 
         rows = [format_html_join("", "<td>{}</td>", ((render_cell(day),) for day in week_days)) for week_days in weeks]
-        return Section(rows, has_selection=any(str(day) in self.selected for day in days))
+        bounds = (min(days), max(days)) if days else ()
+        months = dict.fromkeys(date_format(day, "YEAR_MONTH_FORMAT") for day in bounds)
+        return Section(rows, has_selection=any(str(day) in self.selected for day in days), months=" – ".join(months))
 
 
 @lru_cache(maxsize=8192)  # a template takes ten times as long

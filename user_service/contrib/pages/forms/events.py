@@ -69,6 +69,7 @@ class DetailsForm(SerializerForm):
         required=False,
         max_length=PLACE_MAX_LENGTH,
         empty_value=None,
+        help_text=gettext_lazy("Anyone with the link to the meeting sees its location."),
         widget=forms.TextInput({"dir": "auto", "placeholder": gettext_lazy("A room, an address or a link")}),
     )
 

@@ -61,7 +61,7 @@ class SubscriptionView(ConfirmView):
             if any(request.POST.get(action) for action in ATTENDANCE_ACTIONS):
                 return update_attendance(request, event_id, subscriptions.get_link_recipient(event_id, token))
             email = subscriptions.unsubscribe_by_link(event_id, token)
-            return self._render_message(gettext("You are unsubscribed from this event"), format_unsubscribe_text(email))
+            return self._render_message(gettext("You are unsubscribed"), format_unsubscribe_text(email))
         if "token" in request.GET:
             return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
         return self._send_opt_in(event_id)

@@ -4,15 +4,13 @@ import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, sortNames, toIsoD
 import { addIfNeededNames } from "./event-table.js";
 
 const START_STEP_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
-const MAX_QUARTER_HOUR_STARTS = 4; // with more, only full and half hours are shown at first
-const MAX_VISIBLE_STARTS = 8;
 const SINGLE_SEARCH_DAYS = 28; // the window for a single meeting, if the event is about weekdays
 const MAX_SERIES_DAYS = 366;
 const MAX_LIST_ITEMS = 4; // names or dates
 const MAX_MISSING_NAMES = 10;
 const { lang } = document.documentElement;
 const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
-let selectedStart = ""; // the organizer's selection, which is preserved when new responses arrive
+const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new responses arrive
 
 /** Returns the URL of the suggestions, with the recurrence that the organizer has selected. */
 export function buildSuggestionsUrl(baseUrl) {
@@ -28,44 +26,37 @@ export function buildSuggestionsUrl(baseUrl) {
   return url.href;
 }
 
-/** Returns radio buttons for the possible starts within a suggestion. Without `minutes`, the meeting fills all of it. */
-function renderStartChoices({ start, end, available, skipped }, legend, minutes, getTimeFormatter) {
+/** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
+function renderStartOptions({ start, end, available, skipped }, minutes, getTimeFormatter) {
   const firstStart = Date.parse(start);
   const lastEnd = Date.parse(end);
-  const formatStart = minutes ? getTimeFormatter(firstStart, lastEnd) : () => gettext("All day");
+  const formatTime = getTimeFormatter(firstStart, lastEnd);
   const duration = minutes ? minutes * MINUTE_MILLISECONDS : lastEnd - firstStart;
   const midnight = Date.parse(`${start.slice(0, 10)}T00:00${start.slice(19)}`);
-  const choices = [];
+  const options = [];
   for (let time = firstStart; time + duration <= lastEnd; time += START_STEP_MILLISECONDS) {
     const slot = [time, time + duration].map((timestamp) => new Date(timestamp).toISOString());
     // If a series starts after midnight, its skipped dates move to the next day too.
     const skippedDates = skipped?.filter((date) => date > start).map((date) => toIsoDate(Date.parse(date) + time - midnight));
+    const label = interpolate(gettext("%(start)s to %(end)s"), { start: formatTime(time), end: formatTime(time + duration) });
     const value = [...slot, ...(skippedDates ?? available)].join("/");
-    const radio = createElement("input", { type: "radio", name: "slot", value });
-    const bounds = { start: formatStart(time), end: formatStart(time + duration) };
-    radio.dataset.action = minutes ? interpolate(gettext("Schedule %(start)s to %(end)s"), bounds) : gettext("Schedule this day");
-    choices.push(createElement("label", {}, radio, createElement("span", { textContent: formatStart(time) })));
+    const isSelected = selectedStarts.has(slot[0]);
+    options.push(new Option(label, value, isSelected, isSelected));
   }
-
-  const visibleChoices = thinOutChoices(choices, (firstStart - midnight) / START_STEP_MILLISECONDS);
-  const collapsedChoices = choices.filter((choice) => !visibleChoices.includes(choice));
-  const summary = createElement("summary", { textContent: interpolate(gettext("%(count)s more"), { count: collapsedChoices.length }) });
-  return createElement(
-    "fieldset",
-    { className: "choices" },
-    createElement("legend", { className: "visually-hidden", textContent: legend }),
-    ...visibleChoices,
-    createElement("details", { hidden: !collapsedChoices.length }, summary, ...collapsedChoices),
-  );
+  return options;
 }
 
-/** Keeps the first choice and those at every half hour, or every hour, and so on, until few enough remain. */
-function thinOutChoices(choices, firstQuarterOfDay) {
-  if (choices.length <= MAX_QUARTER_HOUR_STARTS) return choices;
-  for (let step = 2; ; step *= 2) {
-    const remaining = choices.filter((_, index) => index === 0 || (firstQuarterOfDay + index) % step === 0);
-    if (remaining.length <= MAX_VISIBLE_STARTS) return remaining;
-  }
+/** Returns the button that schedules a suggestion, after a menu of its starts if it has several. */
+function renderScheduleActions(options, title, isPrimary) {
+  const select = createElement("select", {}, ...options);
+  const button = createElement("button", { name: "slot", className: isPrimary ? "" : "quiet" }, gettext("Schedule"));
+  select.setAttribute("aria-label", `${gettext("Start")}, ${title}`);
+  button.setAttribute("aria-label", `${gettext("Schedule")}: ${title}`);
+  select.addEventListener("change", () => {
+    for (const { value, selected } of options) selectedStarts[selected ? "add" : "delete"](value.split("/")[0]);
+  });
+  button.addEventListener("click", () => { button.value = select.value; }); // a named menu would be sent with every button
+  return createElement("div", { className: "actions" }, options.length > 1 ? select : "", button);
 }
 
 /** Describes who can attend. It only says "everyone" if the event has a quorum, and that many have responded. */
@@ -110,25 +101,6 @@ function formatMeetingDetails(suggestion, hasQuorum) {
   return [formatAttendance(suggestion, hasQuorum), formatShortList(ifNeeded)];
 }
 
-/** Preselects a start, and keeps the submit button next to the selected one, whose time it names. */
-function addScheduleButton(list, isOnlyParticipant) {
-  const button = createElement("button", { className: isOnlyParticipant ? "quiet" : "" });
-  function attachButton(radio) {
-    button.textContent = radio.dataset.action;
-    radio.closest("fieldset").append(button);
-  }
-  list.addEventListener("change", ({ target }) => {
-    const { top } = target.getBoundingClientRect();
-    attachButton(target);
-    scrollBy(0, target.getBoundingClientRect().top - top); // keep the selection under the pointer
-    selectedStart = target.value.slice(0, 24); // the ISO timestamp with which the value begins
-  });
-  const radio = list.querySelector(`[value^="${selectedStart}"]`) ?? list.querySelector("input");
-  radio.defaultChecked = true;
-  radio.closest("details")?.setAttribute("open", "");
-  attachButton(radio);
-}
-
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
 export async function renderSuggestions(result, groupData, formatters) {
   const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
@@ -143,8 +115,8 @@ export async function renderSuggestions(result, groupData, formatters) {
   if (hasIfNeeded && !repeat) await addIfNeededNames(result, suggestions);
   const canSchedule = Boolean(document.getElementById("agree"));
 
-  const items = suggestions.map((suggestion) => {
-    const title = repeat === "weekly" ? formatWeeklySlot(suggestion) : formatSlot(suggestion);
+  const items = suggestions.map((suggestion, index) => {
+    const title = repeat === "weekly" ? formatWeeklySlot(suggestion, duration) : formatSlot(suggestion, duration);
     const lines = repeat
       ? formatSeriesDetails(suggestion, participants, hasQuorum, formatEventDay)
       : formatMeetingDetails(suggestion, hasQuorum);
@@ -153,12 +125,14 @@ export async function renderSuggestions(result, groupData, formatters) {
     for (const line of lines.filter(Boolean)) {
       description.append(createElement("br"), createElement("span", { className: "small", textContent: line }));
     }
-    const item = createElement("li", {}, description);
-    if (canSchedule) item.append(renderStartChoices(suggestion, title, isAllDay ? 0 : duration, getTimeFormatter));
+    const item = createElement("li", { className: suggestion.missing?.length === 0 ? "complete" : "" }, description);
+    if (canSchedule) {
+      const options = renderStartOptions(suggestion, isAllDay ? 0 : duration, getTimeFormatter);
+      item.append(renderScheduleActions(options, title, index === 0 && !isAlone));
+    }
     return item;
   });
   const list = createElement("ol", { className: "rows" }, ...items);
   if (!canSchedule) return [list];
-  addScheduleButton(list, isAlone);
   return [list, createElement("input", { type: "hidden", name: "known", value: participants.join("/") })];
 }

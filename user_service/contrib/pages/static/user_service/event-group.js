@@ -33,20 +33,25 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return getTransition(start).offset === getTransition(end).offset ? formatTime : formatTimeWithZone;
   }
 
-  function formatSlot(slot) {
+  /** Formats a slot. If it is longer than the meeting's `minutes`, it is the range from which a start is chosen. */
+  function formatSlot(slot, minutes = Infinity) {
     const [start, end] = [slot.start, slot.end].map(Date.parse);
     if (isWholeDay(start, end)) return formatDay(start);
     const formatBound = getTimeFormatter(start, end);
     const formatWithDay = (time) => `${formatDay(time)}, ${formatBound(time)}`;
     const endLabel = end - start >= DAY_MILLISECONDS ? formatWithDay(end) : formatBound(end);
+    if (end - start > minutes * MINUTE_MILLISECONDS) {
+      return interpolate(gettext("%(day)s, between %(start)s and %(end)s"), { day: formatDay(start), start: formatBound(start), end: endLabel });
+    }
     return interpolate(gettext("%(start)s to %(end)s"), { start: formatWithDay(start), end: endLabel });
   }
 
-  function formatWeeklySlot(slot) {
+  function formatWeeklySlot(slot, minutes) {
     const [start, end] = [slot.start, slot.end].map(Date.parse);
     if (isWholeDay(start, end)) return formatWeekday(start);
     const values = { weekday: formatWeekday(start), start: formatTime(start), end: formatTime(end) };
-    return interpolate(gettext("%(weekday)ss, %(start)s to %(end)s"), values);
+    const isRange = end - start > minutes * MINUTE_MILLISECONDS;
+    return interpolate(isRange ? gettext("%(weekday)ss, between %(start)s and %(end)s") : gettext("%(weekday)ss, %(start)s to %(end)s"), values);
   }
 
   /** Formats one or two times, given in minutes since the epoch. */
@@ -96,7 +101,8 @@ export function renderGroup() {
   loadSuggestions();
 
   const loadHeatmap = () => loadSection("heatmap", renderHeatmap);
-  const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap"); // once the event is scheduled
-  if (collapsedHeatmap) collapsedHeatmap.parentElement.addEventListener("toggle", loadHeatmap, { once: true });
+  const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap");
+  // The grid of the response form shows the numbers of the heat map, so it needs them at once.
+  if (collapsedHeatmap && !document.getElementById("answer")) collapsedHeatmap.parentElement.addEventListener("toggle", loadHeatmap, { once: true });
   else loadHeatmap();
 }

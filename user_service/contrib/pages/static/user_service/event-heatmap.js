@@ -134,7 +134,8 @@ export async function renderHeatmap(heatmap, groupData, { formatTimeRange, forma
 
   const previousDate = firstVisibleDate; // the pager starts by showing the first page
   const pagerDays = isWeekly ? days.map(({ weekday }) => ({ name: weekday })) : days;
-  new WeekPager(table, pagerDays, document.getElementById("heatmap"), showColumns).showDate(previousDate);
+  const container = document.getElementById("overview") ?? document.getElementById("heatmap"); // a collapsed heat map has no width
+  new WeekPager(table, pagerDays, container, showColumns).showDate(previousDate);
   document.getElementById("who").replaceChildren(renderParticipantTable(heatmap, days, formatTimeRange));
   return [wrapper, details];
 }

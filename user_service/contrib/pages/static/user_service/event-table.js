@@ -97,7 +97,7 @@ function renderActions(tables) {
 
 /** Returns a <details> element that loads the tables when it is first opened. `days` are the columns of the heat map. */
 export function renderParticipantTable(heatmap, days, formatTimeRange) {
-  const details = createElement("details", { className: "who" }, createElement("summary", { textContent: gettext("Who can come when") }));
+  const details = createElement("details", { className: "who" }, createElement("summary", { textContent: gettext("Table of all answers") }));
   details.addEventListener("toggle", async () => {
     const tables = await renderWeekTables(heatmap, days, formatTimeRange).catch(() => null);
     const content = tables ?? [gettext("This can’t be loaded right now. Reload the page to try again.")];

@@ -22,7 +22,8 @@ let lastInputAt = 0;
 for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => { lastInputAt = performance.now(); });
 
 function isChanged(field) {
-  return field.selectedIndex > 0 || field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value;
+  if (field.options) return field.selectedIndex !== Math.max([...field.options].findIndex((option) => option.defaultSelected), 0);
+  return field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value;
 }
 
 function isInUse(section) {
@@ -36,6 +37,7 @@ function replaceSection(newSection) {
   const oldSection = document.getElementById(newSection.id);
   const focused = document.activeElement;
   for (const element of oldSection.querySelectorAll("[data-kept]")) newSection.querySelector(`#${element.id}`)?.replaceWith(element);
+  for (const { id } of oldSection.querySelectorAll("details[id][open]")) newSection.querySelector(`#${id}`)?.setAttribute("open", "");
   const changedCheckboxes = [...oldSection.querySelectorAll("[name=required]")].filter(isChanged);
   const checkedByValue = new Map(changedCheckboxes.map(({ value, checked }) => [value, checked]));
   for (const checkbox of newSection.querySelectorAll("[name=required]")) {
