@@ -140,10 +140,9 @@ def _add_activity(content: Content, key: NotificationKey, notification: Notifica
         content = replace(
             content,
             headline=headline,
-            summary=explanation,
+            summary=_join("\n", explanation, gettext("If that account was a room, the room is no longer booked.")),
             time_label=gettext("When"),
             time=content.time.partition("\n")[0],  # the exceptions of a series are not the news
-            footnote=gettext("Did you book a room as an attendee? Check that it is still listed."),
         )
     label = gettext("Attendees") if notification.is_attending else gettext("Remaining attendees")
     facts = [(label, attendees)] if attendees and key.kind is NotificationKind.WITHDRAWAL else []
@@ -187,7 +186,7 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
             text = gettext("This takes the old time out of your calendar. The email “%(subject)s” adds the new one.")
             subject = gettext("Moved: %(title)s") % {"title": invitation.title}
             explanation = text % {"subject": subject}
-        explanation = _join("\n", gettext("The other dates stay as they are."), explanation)
+        explanation = _join("\n", explanation, gettext("The other dates stay as they are."))
         content = replace(
             content,
             headline=headline,
