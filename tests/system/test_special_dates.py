@@ -113,7 +113,8 @@ def test_group_responds_to_an_event_and_schedules_it(day: Day, repeat: str) -> N
     page = send("GET", event, organizer).text
     send("POST", event, organizer, data=FormReader(page).fields | {"name": "Ann", "week": ANN})
     page = send("GET", event, organizer).text
-    heatmap, best = (send("GET", html.unescape(url)).json() for url in re.findall(r'data-source="(http[^"]+)"', page))
+    sources = dict(re.findall(r'id="(\w+)"[^>]* data-source="([^"]+)"', page))
+    heatmap, best = (send("GET", html.unescape(sources[name])).json() for name in ("heatmap", "best"))
     assert any(hour["available_count"] == 2 for item in heatmap["days"] for hour in item["hours"])
     if repeat:
         query = f"event={event.rpartition('/')[2]}&repeat={repeat}"
