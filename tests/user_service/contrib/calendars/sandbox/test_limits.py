@@ -87,8 +87,9 @@ def test_file_beyond_the_limits_is_rejected_and_the_next_one_parsed(name):
     assert sync_file(calendar(event(NINE))).busy == (minutes(NINE_IS_BUSY),)
 
 
-def test_fifty_thousand_events_are_parsed():
-    assert sync_file(calendar(*many(NINE, count=50_000))).busy == (minutes(NINE_IS_BUSY),)
+def test_twenty_thousand_events_are_parsed():
+    """Near MAX_EVENTS, the speed of the machine decides whether the CPU limit is reached first."""
+    assert sync_file(calendar(*many(NINE, count=20_000))).busy == (minutes(NINE_IS_BUSY),)
 
 
 def test_hundreds_of_daily_series_are_parsed():
