@@ -66,8 +66,8 @@ def format_changes(
 ) -> str:
     """Return which details have changed, and which dates of a series. The email shows the new values below that.
 
-    `moved` are the meetings that dates have just become, and `email` is the recipient. If nothing else has changed
-    than that one date was moved, the second line is its new time, and the third its time zone.
+    `moved` are the meetings of the dates that were just moved, and `email` is the recipient. If the only change is one
+    moved date, the first three lines are a headline, its new time and its time zone. `email.html` relies on that.
     """
     is_rescheduled = new.is_rescheduled_from(old)
     changes = [
