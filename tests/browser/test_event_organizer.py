@@ -464,6 +464,7 @@ def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event
 def test_csv_delimiter_follows_the_language(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "09:00", "10:00")
     page = open_page(event.link, timezone_id=TIMEZONE, locale="de-DE")
+    open_heatmap(page)
     page.get_by_text("Tabelle aller Antworten").click()
 
     with page.expect_download() as download:

@@ -200,7 +200,7 @@ def test_unsaved_hours_survive_a_new_login_after_the_session_ended(
 def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/week", java_script_enabled=has_script)
     log_in(page, token)
-    page.get_by_text("Who can see when I’m free: Everyone who has logged in").click()
+    page.get_by_text("Who can see when I’m free Everyone who has logged in", exact=True).click()
     if has_script:
         assert_accessible(page)
     page.get_by_label("Only these people").check()
@@ -210,13 +210,13 @@ def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token
     page.get_by_role("button", name="Save", exact=True).click()
 
     expect(page.locator("#saved")).to_be_visible()
-    expect(page.get_by_text("Who can see when I’m free: Only these people")).to_be_visible()
+    expect(page.get_by_text("Who can see when I’m free Only these people", exact=True)).to_be_visible()
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "list", "people": [BOB, CYD]}
-    page.get_by_text("Who can see when I’m free: Only these people").click()
+    page.get_by_text("Who can see when I’m free Only these people", exact=True).click()
     page.get_by_label("These people", exact=True).fill("")
     page.get_by_label("Everyone who has logged in").check()
     page.get_by_role("button", name="Save", exact=True).click()
-    expect(page.get_by_text("Who can see when I’m free: Everyone who has logged in")).to_be_visible()
+    expect(page.get_by_text("Who can see when I’m free Everyone who has logged in", exact=True)).to_be_visible()
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "everyone", "people": []}
 
 
@@ -401,7 +401,7 @@ def test_new_user_with_the_same_email_inherits_nothing(system: System, issuer: s
     page.get_by_label("Name").fill("New again")
     page.get_by_role("button", name="Continue").click()
 
-    expect(page.locator("[data-shown-zone]")).to_have_text("Europe/Berlin")
+    expect(page.locator("a[data-shown-zone]")).to_have_text("Europe/Berlin")
     expect(page.locator("#week td[aria-selected=true]")).to_have_count(0)
     page.goto(f"{system.users}/tokens?format=json")
     (session,) = json.loads(page.inner_text("body"))["results"]

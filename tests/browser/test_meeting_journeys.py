@@ -260,7 +260,9 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
     assert_accessible(ann)
     ann.get_by_role("link", name="All dates of this series").tap()
     expect(ann).to_have_url(series_url)
-    expect(ann.locator("#date-2030-01-14")).to_have_text("Tue 15 Jan 09:00 View Moved from Mon 14 Jan, 09:00")
+    expect(ann.locator("#date-2030-01-14")).to_have_text(
+        "Tue 15 Jan 09:00 Move Cancel this date Moved from Mon 14 Jan, 09:00"
+    )
     assert_accessible(ann)
 
 

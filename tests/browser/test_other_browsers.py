@@ -239,7 +239,7 @@ def test_meeting_is_booked_and_an_attendee_declines(
 
     ben.open(url)
     ben.click(button("Decline"))
-    ben.wait_for(text("the time becomes free for you"))
+    ben.wait_for(text("You can undo this later"))
     ben.click(button("Decline"))
     ben.wait_for(text("You declined this meeting."))
 

@@ -109,7 +109,7 @@ def test_time_zone_unknown_to_the_server_is_not_selected(
     page.goto(f"{system.users}/event/new")
     page.get_by_label(f"{DAY:%A %-d %B}").check()
     page.get_by_role("button", name="Create the link").click()
-    expect(page.locator(".facts")).to_contain_text("UTC time Edit poll")
+    expect(page.locator(".facts")).to_contain_text("UTC time")
     page.goto(f"{system.suggestions}/find?attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-07")
     expect(page.locator(".meetings h2").first).to_have_text("Mon 7 Jan, between 08:00 and 11:00")
 

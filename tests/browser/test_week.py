@@ -452,5 +452,5 @@ def test_name_and_time_zone_are_saved_with_the_week(system: System, ann: str, we
     page.get_by_role("button", name="Yes, change the name").click()
     expect(page.locator("#saved")).to_be_visible()
 
-    expect(page.locator("[data-shown-zone]")).to_have_text("Asia/Kathmandu")
+    expect(page.locator("[data-shown-zone]")).to_have_text(["Asia/Kathmandu"] * 2)
     assert requests.get(system.users + ann, timeout=30).json()["name"] == "Anna"

@@ -125,4 +125,4 @@ def choose_start(page: Page, time: str) -> None:
 
 def open_heatmap(page: Page) -> None:
     """Expand the heat map, which is collapsed until a guest has responded."""
-    page.locator("#overview summary").click()
+    page.locator("#overview > summary").click()

@@ -30,18 +30,19 @@ class Content:
 
     Attributes:
         headline: The news, if that is not the time of the meeting, such as which dates of a series were declined. The
-            HTML then emphasizes it instead of `time`, and `previous_time` belongs to it.
+            HTML then emphasizes it instead of `time`.
         summary: Why the recipient gets the email.
         is_update: The first line of `summary` says what has changed, and is emphasized.
-        time_label: A heading for `time` in the HTML.
+        time_label: A heading for `time`. The plain text has it only in place of a strikethrough.
         time: The time of the meeting, followed by one line for each exception of a series.
         next_slot: The beginning of `time`, without the recurrence and the time zone.
         is_time_void: Whether the recipient no longer has a meeting at that time.
-        is_brief: The recipient knows the meeting, so the HTML omits `place`, `facts`, `description` and all
+        is_brief: The recipient knows the meeting, so the HTML omits `place`, `facts` and `description`, and all
             but the first button.
         facts: Pairs of a label and a text, such as the names of the attendees.
         buttons: The main action, then the others.
         button_note: A hint in small print, below the buttons.
+        fallback: A link in small print, below the buttons.
         unsubscribe_url: The recipient's personal link. A button may have it too.
     """
 
@@ -61,6 +62,7 @@ class Content:
     description: str = ""
     buttons: Sequence[Link] = ()
     button_note: str = ""
+    fallback: Link | None = None
     footnote: str = ""
     unsubscribe_url: str = ""
 
@@ -72,7 +74,7 @@ class Content:
 
     def format_text(self) -> str:
         """Return the plain text of the email."""
-        links = list(self.buttons)
+        links = self._list_links()
         if self.unsubscribe_url:
             links.append(Link(gettext("Unsubscribe"), self.unsubscribe_url))
         return _join("\n\n", self._format_body(), _format_links(links), self.button_note, self.footnote)
@@ -82,16 +84,17 @@ class Content:
 
         It has the link to decline, because a "No" in the recipient's calendar reaches nobody.
         """
-        return _join("\n\n", self._format_body(), _format_links(self.buttons))
+        return _join("\n\n", self._format_body(), _format_links(self._list_links()))
+
+    def _list_links(self) -> list[Link]:
+        return [*self.buttons, self.fallback] if self.fallback else list(self.buttons)
 
     def _format_body(self) -> str:
         previous_time = self.previous_time and gettext("Previously: %(time)s") % {"time": self.previous_time}
         facts = [f"{label}: {text}" for label, text in self.facts]
-        if self.headline:
-            news, time = _join("\n", self.headline, previous_time, self.summary), self.time
-        else:
-            news, time = self.summary, _join("\n", self.time, previous_time)
-        return _join("\n\n", news, _join("\n", time, self.place, *facts), self.description)
+        time = _join(": ", self.time_label, self.time) if self.is_time_void else self.time
+        news = _join("\n", self.headline, self.summary)
+        return _join("\n\n", news, _join("\n", time, previous_time, self.place, *facts), self.description)
 
 
 def build_content(key: NotificationKey, notification: Notification, roster: Roster, personal_url: str) -> Content:
@@ -136,17 +139,11 @@ def _add_activity(content: Content, key: NotificationKey, notification: Notifica
     buttons = [Link(gettext("View meeting"), notification.link)]
     if key.kind is NotificationKind.ABSENCES:
         return replace(content, headline=content.summary, summary="", time_label=gettext("The series"), buttons=buttons)
-    if key.is_deletion:
-        content = replace(
-            content,
-            headline=headline,
-            summary=_join("\n", explanation, gettext("If that account was a room, the room is no longer booked.")),
-            time_label=gettext("When"),
-            time=content.time.partition("\n")[0],  # the exceptions of a series are not the news
-        )
+    if key.is_deletion:  # the exceptions of a series are not the news
+        content = replace(content, time=content.time.partition("\n")[0])
     label = gettext("Attendees") if notification.is_attending else gettext("Remaining attendees")
     facts = [(label, attendees)] if attendees and key.kind is NotificationKind.WITHDRAWAL else []
-    return replace(content, is_update=not content.headline, facts=facts, buttons=buttons)
+    return replace(content, is_update=True, facts=facts, buttons=buttons)
 
 
 def _build_invitation(recipient: str, invitation: Notification, roster: Roster, personal_url: str) -> Content:
@@ -180,24 +177,47 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
         return replace(content, facts=[(gettext("Organizer"), roster.organizer_name)])
     if invitation.is_canceled:
         return content
-    if invitation.is_about_single_dates:
+    if invitation.moved_slot:
+        content = _with_moved_date(content, invitation)
+    elif invitation.is_about_single_dates:
         headline, _, explanation = invitation.change_summary.partition("\n\n")
-        if invitation.previous_time and not explanation:
-            text = gettext("This takes the old time out of your calendar. The email “%(subject)s” adds the new one.")
-            subject = gettext("Moved: %(title)s") % {"title": invitation.title}
-            explanation = text % {"subject": subject}
-        explanation = _join("\n", explanation, gettext("The other dates stay as they are."))
         content = replace(
             content,
             headline=headline,
-            summary=_join("\n", explanation, invitation.postscript),
+            summary=_join("\n", explanation or gettext("The other dates stay as they are."), invitation.postscript),
             is_update=False,
             is_brief=True,
             time_label=gettext("The series"),
+            previous_time="",
         )
-    people = [(gettext("Organizer"), roster.organizer_name), (gettext("Attendees"), format_attendees(roster))]
+    people = [
+        (gettext("Organizer"), roster.organizer_name),
+        (gettext("Contact"), invitation.reply_to),
+        (gettext("Attendees"), format_attendees(roster)),
+    ]
     facts = [(label, names) for label, names in people if names]
     return replace(content, facts=facts, description=invitation.description)
+
+
+def _with_moved_date(content: Content, invitation: Notification) -> Content:
+    """Show the time that a moved date no longer has, because the calendar file of this email only removes that."""
+    if invitation.moved_link:
+        explanation = gettext("You get a separate invitation for the new time. The other dates are unchanged.")
+        fallback = Link(gettext("Add the new time to my calendar"), f"{invitation.moved_link}/calendar")
+    else:
+        explanation, fallback = gettext("The moved date takes place without you."), None
+    news = gettext("One date has moved to %(time)s.") % {"time": invitation.moved_slot}
+    return replace(
+        content,
+        summary=_join("\n", news, explanation, invitation.postscript),
+        time_label=gettext("Old time, removed from your calendar"),
+        time=f"{invitation.previous_time} ({invitation.moved_timezone})",
+        next_slot=invitation.previous_time,
+        is_time_void=True,
+        previous_time="",
+        is_brief=True,
+        fallback=fallback,
+    )
 
 
 def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer: bool) -> list[Link]:
@@ -210,8 +230,13 @@ def _build_buttons(invitation: Notification, personal_url: str, *, is_organizer:
     if is_organizer:  # they cannot decline, and they reschedule or cancel on the event's page
         return [Link(gettext("View meeting"), invitation.link)]
     decline_label = gettext("Decline dates") if invitation.recurrence else gettext("Decline")
-    view_label = gettext("View series") if invitation.is_about_single_dates else gettext("View meeting")
-    return [Link(view_label, personal_url), Link(decline_label, personal_url)]
+    return [Link(_get_view_label(invitation), personal_url), Link(decline_label, personal_url)]
+
+
+def _get_view_label(invitation: Notification) -> str:
+    if invitation.subject:
+        return gettext("View or undo")
+    return gettext("View series") if invitation.is_about_single_dates else gettext("View meeting")
 
 
 def _format_subject(invitation: Notification) -> str:
@@ -236,7 +261,9 @@ def _format_subject(invitation: Notification) -> str:
 
 def _format_summary(invitation: Notification, organizer_name: str, *, is_organizer: bool) -> str:
     personal_reasons = {
-        CancellationReason.DECLINED: gettext("You declined this meeting."),
+        CancellationReason.DECLINED: _join(
+            "\n", gettext("You declined this meeting."), gettext("The organizer sees that you can’t come.")
+        ),
         CancellationReason.MOVED: gettext("This meeting has a new time, and takes place without you."),
         CancellationReason.UNINVITED: gettext("You are no longer invited to this meeting."),
     }
@@ -256,7 +283,7 @@ def _format_first_summary(invitation: Notification, organizer_name: str, *, is_o
         return gettext("Your meeting is scheduled.")
     if organizer_name:
         return gettext("%(name)s invites you to this meeting.") % {"name": organizer_name}
-    return gettext("This meeting is scheduled.") if invitation.link else ""  # an API booking has its own description
+    return gettext("This meeting is scheduled.") if invitation.link else gettext("You’re invited to this meeting.")
 
 
 def _format_links(links: Sequence[Link]) -> str:

@@ -6,7 +6,7 @@ from datetime import date
 from zoneinfo import ZoneInfo
 
 from django.utils import timezone
-from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext, ngettext, pgettext
 
 from common.clock import current_minute
 from common.domain import timezones
@@ -19,7 +19,7 @@ from user_service.contrib.events.formatting import (
     format_truncated_list,
     get_upcoming_dates,
 )
-from user_service.contrib.events.models import Event, EventAggregate, move_slot
+from user_service.contrib.events.models import Event, move_slot
 from user_service.contrib.notifications.models import MeetingDetails, Notification, Roster
 
 MAX_ATTENDEES_SHOWN = 20
@@ -62,13 +62,9 @@ def with_meeting_time(notification: Notification, event: Event) -> Notification:
 
 
 def format_changes(
-    old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo, *, moved: Sequence[EventAggregate], email: str
+    old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo, *, attends_moved_date: bool
 ) -> str:
-    """Return which details have changed, and which dates of a series. The email shows the new values below that.
-
-    `moved` are the meetings of the dates that were just moved, and `email` is the recipient. If the only change is one
-    moved date, the first three lines are a headline, its new time and its time zone. `email.html` relies on that.
-    """
+    """Return which details have changed, and which dates of a series. The email shows the new values below that."""
     is_rescheduled = new.is_rescheduled_from(old)
     changes = [
         (pgettext("what changed", "time"), is_rescheduled),
@@ -79,21 +75,16 @@ def format_changes(
     names = [name for name, is_changed in changes if is_changed]
     if is_rescheduled and len(names) == 1:
         return gettext("This meeting has a new time.")
-    is_invited = any(email in meeting.recipients for meeting in moved)
-    if moved and _get_only_moved_date(old, new, event):
-        new_time = format_slot(moved[0].event.meetings[0], tz)
-        news = [gettext("One date of this series has moved."), new_time, f"({tz.key})"]
-        return "\n".join(news if is_invited else [*news, "", gettext("The moved date takes place without you.")])
     lines = [gettext("What changed: %(details)s") % {"details": join_words(names)}] if names else []
     if not is_rescheduled:
         removed = _get_missing_starts(old, new)
         lines += _format_removed_dates(removed, event, tz)
         if added := _get_missing_starts(new, old):
             lines.append(gettext("Added to your calendar: %(days)s") % {"days": _format_days(added, tz)})
-        if is_invited:
+        if attends_moved_date:
             lines += ["", gettext("A moved date has its own invitation.")]
         elif _has_only_declined(old, new, event):
-            lines += ["", gettext("You can undo that on the meeting’s page.")]
+            lines += ["", gettext("You’re still invited to the other dates.")]
     return "\n".join(lines)
 
 
@@ -103,19 +94,29 @@ def get_reported_dates(old: MeetingDetails, new: MeetingDetails, event: Event) -
     return frozenset(day.isoformat() for day, (start, _) in event.all_occurrences.items() if start in removed)
 
 
+def get_only_moved_date(old: MeetingDetails, new: MeetingDetails, event: Event) -> date | None:
+    """Return a date of a series if nothing has changed except that it was moved."""
+    removed = _get_missing_starts(old, new)
+    if len(removed) != 1 or _get_missing_starts(new, old) or not new.differs_only_in_dates(old):
+        return None
+    return _get_moved_dates(event).get(removed[0])
+
+
 def format_update_subject(old: MeetingDetails, new: MeetingDetails, event: Event) -> str:
     """Return a subject if the recipient has only declined dates, so that it does not seem to be the organizer's change.
 
-    It avoids "Declined:", because Outlook can take the subject as the title of the whole series.
+    It counts the dates, because Outlook can take the subject as the title of the whole series.
     """
-    if _has_only_declined(old, new, event):
-        return gettext("Your attendance: %(title)s") % {"title": new.title}
-    return ""
+    if not _has_only_declined(old, new, event):
+        return ""
+    count = len(set(old.starts) - set(new.starts))
+    subject = ngettext("%(count)s date declined: %(title)s", "%(count)s dates declined: %(title)s", count)
+    return subject % {"count": count, "title": new.title}
 
 
 def format_previous_time(old: MeetingDetails, new: MeetingDetails, event: Event, tz: ZoneInfo) -> str:
     """Return when the next meeting that has changed would have been, or "" unless it was rescheduled or moved."""
-    if day := _get_only_moved_date(old, new, event):
+    if day := get_only_moved_date(old, new, event):
         return format_slot(event.all_occurrences[day], tz)
     if not new.is_rescheduled_from(old):
         return ""
@@ -159,14 +160,6 @@ def _format_removed_dates(starts: Sequence[int], event: Event, tz: ZoneInfo) -> 
 def _get_moved_dates(event: Event) -> dict[int, date]:
     """Return the moved dates of a series, by the start that they had in it."""
     return {start: day for day, (start, _) in event.all_occurrences.items() if day in event.moved_dates}
-
-
-def _get_only_moved_date(old: MeetingDetails, new: MeetingDetails, event: Event) -> date | None:
-    """Return a date of a series if nothing has changed except that it was moved."""
-    removed = _get_missing_starts(old, new)
-    if len(removed) != 1 or _get_missing_starts(new, old) or not new.differs_only_in_dates(old):
-        return None
-    return _get_moved_dates(event).get(removed[0])
 
 
 def _has_only_declined(old: MeetingDetails, new: MeetingDetails, event: Event) -> bool:

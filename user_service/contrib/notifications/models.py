@@ -156,6 +156,9 @@ _OPTIONAL_KEYS = {
     "meeting_time": "time",
     "next_slot": "next",
     "previous_time": "known_time",
+    "moved_slot": "moved",
+    "moved_timezone": "moved_in",
+    "moved_link": "moved_link",
     "button_label": "button",
     "booking_id": "booking",
     "attempted_at": "tried_at",
@@ -178,7 +181,7 @@ class Notification(Meeting):
         link: The URL of the event's page, if it has one.
         reply_to: The `reply_to` of an API booking. It is stored, because a cancellation outlives the booking.
         booking_id: The id of an API booking, which names it in the worker's log. It is stored for the same reason.
-        subject: Replaces the default subject.
+        subject: Replaces the default subject. An invitation has one if it only confirms its recipient's declines.
         meeting_time: For an email that is not an invitation, the formatted time of the meeting.
         next_slot: The beginning of the formatted time, which the email emphasizes.
         button_label: For `OPT_IN`, the label of its link, which is a paragraph of `text`.
@@ -193,6 +196,9 @@ class Notification(Meeting):
             after an empty line.
         previous_time: If the meeting was rescheduled since then, the formatted time that it had. In the first
             invitation to a moved date, and in the update of its series, its time in the series.
+        moved_slot: If one date of a series was moved and nothing else has changed, its formatted new time.
+        moved_timezone: The time zone of `moved_slot`.
+        moved_link: The URL of that date's page, if the recipient is invited to it.
         postscript: The text of further notifications in the same `Email`. It is never stored.
         is_attending: For an invitation, the recipient has said that they are available, so it is marked as accepted.
             For a `WITHDRAWAL`, the participant has undone their decline.
@@ -220,6 +226,9 @@ class Notification(Meeting):
     previous_details: MeetingDetails | None = None
     change_summary: str = ""
     previous_time: str = ""
+    moved_slot: str = ""
+    moved_timezone: str = ""
+    moved_link: str = ""
     postscript: str = ""
     is_attending: bool = False
     cancellation_reason: CancellationReason = CancellationReason.CANCELED

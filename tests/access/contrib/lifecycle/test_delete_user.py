@@ -16,7 +16,7 @@ from tests.support.crashes import Primaries, run_until_write, run_with_pause
 from tests.support.events import MONDAY
 from user_service.store import users
 
-DELETED_TEXT = "Their account was deleted"
+DELETED_TEXT = "An attendee’s account was deleted."
 
 
 def delete_by_command(team: Team) -> None:
@@ -57,7 +57,7 @@ def test_booking_without_attendees_is_canceled_and_organizer_is_notified_once(
 
     assert api_request("GET", team.bob_alone, team.root).status_code == 404
     to_ann, to_cyd = receive_emails()
-    assert to_ann[:2] == (ANN, "An attendee left: Ann and Room")
+    assert to_ann[:2] == (ANN, "One attendee fewer: Ann and Room")
     assert DELETED_TEXT in to_ann[2]
     assert "Remaining attendees: Ann and Room" in to_ann[2].splitlines()
     assert to_cyd[:2] == (CYD, "Canceled: Focus")

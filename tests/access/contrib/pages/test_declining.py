@@ -175,13 +175,12 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
         "Previously: Mon 14 Jan, 09:00 to 10:00",
     ]
     assert invitation.message["Subject"] == "Moved: Planning"
-    assert update.summary == ("Series updated: Planning", "One date of this series has moved.")
+    assert update.summary == ("Series updated: Planning", "One date has moved to Mon 14 Jan, 11:00 to 12:00.")
     assert update.text.splitlines()[1:4] == [
-        "Mon 14 Jan, 11:00 to 12:00",
-        "(UTC)",
-        "Previously: Mon 14 Jan, 09:00 to 10:00",
+        "You get a separate invitation for the new time. The other dates are unchanged.",
+        "",
+        "Old time, removed from your calendar: Mon 14 Jan, 09:00 to 10:00 (UTC)",
     ]
-    assert "“Moved: Planning” adds the new one." in update.text
     assert update.text.count("11:00") == 1
     assert "No meeting" not in update.text
 
@@ -190,6 +189,36 @@ def move(organizer: Client, series: str, begin: str = "2030-01-14T11:00") -> str
     """Move the date 14 January, and return the path of its meeting."""
     url = f"{series}/reschedule?date=2030-01-14"
     return organizer.post(url, read_form(organizer.get(f"{url}&manual")) | {"begin": begin})["Location"]
+
+
+def test_update_of_a_series_links_to_the_calendar_entry_of_its_moved_date(organizer: Client, receive_all: Any) -> None:
+    series = book(organizer, **MONDAYS)
+    receive_all()
+
+    move(organizer, series)
+
+    invitation, update = sorted(
+        (email for email in receive_all() if email.message["To"] == BOB), key=lambda email: email.summary
+    )
+    [url] = re.findall(r"Add the new time to my calendar: (\S+)", update.text)
+    [downloaded] = Calendar.from_ical(Client().get(urlsplit(url).path).content).events
+    [invited] = Calendar.from_ical(invitation.message.get_body(("calendar",)).get_content()).events
+    assert (downloaded["UID"], downloaded.start) == (invited["UID"], datetime(2030, 1, 14, 11, tzinfo=UTC))
+    assert f'href="{url}"' in update.message.get_body(("html",)).get_content()
+
+
+def test_organizer_moves_and_cancels_a_moved_date_from_its_row(organizer: Client) -> None:
+    series = book(organizer, **MONDAYS)
+    moved = move(organizer, series)
+    page = organizer.get(series).text
+    assert f'href="{moved}/reschedule" aria-label="Move: Mon 14 Jan"' in page
+    [action] = re.findall(r'name="delete" value="1" formaction="([^"]+)"', page)
+
+    confirmation = organizer.post(action, {"delete": "1"})
+    assert "Cancel this date?" in confirmation.text
+    organizer.post(action, read_form(confirmation))
+
+    assert read_dates(organizer.get(series))[1] == "Mon 14 Jan Canceled Restore"
 
 
 def list_names(path: str) -> list[str]:
@@ -205,14 +234,17 @@ def test_moved_date_is_declined_in_its_row(organizer: Client, bob: str, receive_
 
     for _ in range(2):
         page = browser.post(url, {"person": "Bob", "miss": "2030-01-14"}, follow=True)
-        assert read_dates(page)[1] == "Mon 14 Jan 11:00 Undo Moved from 09:00 View You’re not attending"
+        assert read_dates(page)[1] == "Mon 14 Jan 11:00 Undo Moved from 09:00 You’re not attending"
         assert ["Bob" in list_names(path) for path in (moved, series)] == [False, True]
-    assert read_dates(organizer.get(series))[1] == "Mon 14 Jan 11:00 View Moved from 09:00 Not attending: Bob"
-    assert read_dates(Client().get(series))[1] == "Mon 14 Jan 11:00 View Moved from 09:00"
+    assert (
+        read_dates(organizer.get(series))[1]
+        == "Mon 14 Jan 11:00 Move Cancel this date Moved from 09:00 Not attending: Bob"
+    )
+    assert read_dates(Client().get(series))[1] == "Mon 14 Jan 11:00 Moved from 09:00"
 
     for _ in range(2):
         page = browser.post(url, {"person": "Bob", "come": "2030-01-14"}, follow=True)
-        assert read_dates(page)[1] == "Mon 14 Jan 11:00 Decline Moved from 09:00 View"
+        assert read_dates(page)[1] == "Mon 14 Jan 11:00 Decline Moved from 09:00"
         assert "Bob" in list_names(moved)
 
 
@@ -244,9 +276,9 @@ def test_row_of_a_moved_date_shows_conflicts(organizer: Client, bob: str, api_re
     api_request("PUT", f"/users/{BOB}/overrides/2030-01-14", bob, {"intervals": []})
 
     assert [read_dates(browser.get(series))[1] for browser in (organizer, log_in(bob), Client())] == [
-        "Mon 14 Jan 11:00 View Moved from 09:00 No longer free: Bob",
-        "Mon 14 Jan 11:00 Decline Moved from 09:00 View You’re no longer free",
-        "Mon 14 Jan 11:00 View Moved from 09:00",
+        "Mon 14 Jan 11:00 Move Cancel this date Moved from 09:00 No longer free: Bob",
+        "Mon 14 Jan 11:00 Decline Moved from 09:00 You’re no longer free",
+        "Mon 14 Jan 11:00 Moved from 09:00",
     ]
 
 
@@ -282,7 +314,7 @@ def test_declining_a_series_declines_its_moved_date(
         "Declined: Planning"
     ] * 2
     page = Client().post(link, {"rejoin": "Bob"})
-    assert read_dates(page)[1] == "Mon 14 Jan 11:00 Undo Moved from 09:00 View You’re not attending"
+    assert read_dates(page)[1] == "Mon 14 Jan 11:00 Undo Moved from 09:00 You’re not attending"
 
 
 def test_moved_date_is_listed_by_its_new_time(organizer: Client, time_machine: Any) -> None:
@@ -293,7 +325,7 @@ def test_moved_date_is_listed_by_its_new_time(organizer: Client, time_machine: A
 
     assert read_dates(Client().get(series)) == [
         "Mon 21 Jan 09:00",
-        "Mon 28 Jan 11:00 View Moved from Mon 14 Jan, 09:00",
+        "Mon 28 Jan 11:00 Moved from Mon 14 Jan, 09:00",
     ]
 
 
@@ -306,7 +338,7 @@ def test_moved_date_is_listed_after_the_series_has_ended(
 
     time_machine.move_to("2030-01-22T12:00Z")
 
-    assert read_dates(Client().get(link)) == ["Mon 28 Jan 11:00 Decline Moved from Mon 14 Jan, 09:00 View"]
+    assert read_dates(Client().get(link)) == ["Mon 28 Jan 11:00 Decline Moved from Mon 14 Jan, 09:00"]
     page = Client().get(series)
     assert len(read_dates(page)) == 1
     assert "This event is over." not in page.text
@@ -322,11 +354,12 @@ def test_email_link_of_a_series_does_not_cover_a_moved_date_without_its_recipien
     organizer.post(f"{moved}/people", {"remove": "Bob", "sure": "remove"})
 
     page = Client().post(link, {"person": "Bob", "come": "2030-01-14"})
-    assert read_dates(page)[1] == "Mon 14 Jan 11:00 View Moved from 09:00"
+    assert read_dates(page)[1] == "Mon 14 Jan 11:00 Moved from 09:00"
     assert "Bob" not in list_names(moved)
     [update] = [email for email in receive_all() if email.message["To"] == BOB]
-    assert update.summary == ("Series updated: Planning", "One date of this series has moved.")
+    assert update.summary == ("Series updated: Planning", "One date has moved to Mon 14 Jan, 11:00 to 12:00.")
     assert "The moved date takes place without you." in update.text
+    assert moved not in update.text
 
 
 def test_new_attendee_of_a_moved_date_gets_a_plain_invitation(
@@ -406,7 +439,7 @@ def test_one_date_of_a_series_is_declined_and_accepted_again(organizer: Client, 
         assert [is_reserved(path, day) for day in (7, 14, 21)] == [True, False, True]
         assert summarize(receive()) == {
             ANN: ("Bob declined: Planning, Mon 14 Jan", "Bob declined Mon 14 Jan."),
-            BOB: ("Your attendance: Planning", "You declined Mon 14 Jan."),
+            BOB: ("1 date declined: Planning", "You declined Mon 14 Jan."),
         }
 
         Client().post(link, {"person": "Bob", "come": "2030-01-14"})

@@ -146,7 +146,7 @@ def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann
 
     assert all(text in read_text(browser.get(path)) for text in ("Room 5", "Organized by Ann", "Bob Invited"))
     assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
-    assert read_dates(browse(bob).get(series))[1] == f"Mon 14 Jan {time} Decline Moved from 09:00 View"
+    assert read_dates(browse(bob).get(series))[1] == f"Mon 14 Jan {time} Decline Moved from 09:00"
     assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
 
 
@@ -220,7 +220,7 @@ def test_series_and_moved_date_link_to_each_other(series: str, ann: str, bob: st
 
     for token in (ann, bob, None):
         series_page = browse(token).get(series)
-        assert f'href="{moved}" aria-label="View: Mon 14 Jan"' in series_page.text
+        assert f'href="{moved}"><b>Mon 14 Jan' in series_page.text
         assert "Canceled" not in read_text(series_page)
         assert "Previously: Mon 14 Jan, 09:00 to 10:00" in read_text(browse(token).get(moved))
     assert [series in browse(token).get(moved).text for token in (ann, bob, None)] == [True, True, False]
@@ -238,7 +238,7 @@ def test_moved_date_follows_its_week_and_its_meeting(series: str, ann: str, bob:
 
     assert read_dates(browse().get(series)) == [
         "Tue 8 Jan 09:00",
-        "Mon 14 Jan 10:00 View Moved from Tue 15 Jan, 09:00",
+        "Mon 14 Jan 10:00 Moved from Tue 15 Jan, 09:00",
         "Tue 22 Jan 09:00",
     ]
 
@@ -253,7 +253,7 @@ def test_moved_date_follows_its_fortnight(ann: str, bob: str) -> None:
 
     assert read_dates(browse().get(series)) == [
         "Mon 14 Jan 09:00",
-        "Mon 21 Jan 11:00 View Moved from Mon 28 Jan, 09:00",
+        "Mon 21 Jan 11:00 Moved from Mon 28 Jan, 09:00",
         "Mon 11 Feb 09:00",
     ]
 
@@ -265,7 +265,7 @@ def test_typed_start_does_not_restore_a_moved_date(series: str, ann: str) -> Non
     submit(browser, f"{series}/reschedule?manual", begin="2030-01-07T10:00")
 
     assert read_dates(browse().get(series)) == [
-        "Mon 7 Jan 11:00 View Moved from 10:00",
+        "Mon 7 Jan 11:00 Moved from 10:00",
         "Mon 14 Jan 10:00",
         "Mon 21 Jan 10:00",
     ]

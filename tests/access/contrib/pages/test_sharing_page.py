@@ -54,7 +54,7 @@ def test_rule_is_saved_together_with_the_week(visitor: Client) -> None:
     assert interval == {"day": "sunday", "start": "08:00", "end": "09:00"}
     page = visitor.get(WEEK)
     assert (get_form_data(page)["rule"], get_form_data(page)["people"].split()) == ("list", listed)
-    assert "Who can see when I’m free: <b>Only these people</b>" in page.content.decode()
+    assert "Who can see when I’m free <b>Only these people</b>" in page.content.decode()
 
 
 def test_saved_rule_applies(visitor: Client, bob: str, api_request: APIRequest) -> None:
@@ -77,7 +77,7 @@ def test_error_appears_at_its_field_and_nothing_is_saved(people: str, message: s
     assert response.status_code == 400
     page = response.content.decode()
     assert message in re.findall(r'id="id_people_error">(.*?)</ul>', page, re.DOTALL)[0]
-    assert re.search(r"<details[^>]* open>\s*<summary>Who can see", page)
+    assert re.search(r"<details[^>]* open>\s*<summary><span>Who can see", page)
     assert re.search(r'<textarea name="people"[^>]*autofocus', page)
     assert (get_form_data(response)["rule"], get_form_data(response)["people"]) == ("list", people)
     assert fetch_sharing(visitor) == {"rule": "everyone", "people": []}

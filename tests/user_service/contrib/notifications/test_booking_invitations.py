@@ -16,6 +16,8 @@ from user_service.contrib.notifications import store, tasks
 
 EVE = "eve@example.org"  # not a user
 
+INVITED = "You’re invited to this meeting."
+
 
 def test_invitees_are_notified_only_of_changes_that_affect_them(api_request: Any, book: Any, send_emails: Any) -> None:
     book("one", hour(10), invite=[ANN, BEN])
@@ -41,7 +43,7 @@ def test_invitation_to_a_series_has_all_of_its_dates(book: Any, mail_server: Any
 
         [message] = mail_server.take()
         text = message.get_body(("plain",)).get_content()
-        assert text.startswith("Removed from your calendar: Mon 18 Mar" if skipped else "Mon 4 Mar")
+        assert text.startswith("Removed from your calendar: Mon 18 Mar" if skipped else f"{INVITED}\r\n\r\nMon 4 Mar")
         assert "Mon 4 Mar, 10:00 to 11:00, then every week until Mon 15 Apr (Europe/Berlin)" in text
         assert text.count("Mon 18 Mar") == len(skipped)
         calendar = Calendar.from_ical(message.get_body(("calendar",)).get_content())
@@ -113,7 +115,7 @@ def test_email_shows_the_time_in_the_time_zone_of_a_user(
 
     for message in mail_server.take():
         text, calendar = message.get_body(("plain",)), message.get_body(("calendar",))
-        assert text.get_content().splitlines() == ["Mon 7 Jan, 11:00 to 12:00 (Europe/Berlin)", "Room 1"]
+        assert text.get_content().splitlines() == [INVITED, "", "Mon 7 Jan, 11:00 to 12:00 (Europe/Berlin)", "Room 1"]
         assert message["Subject"] == "Ärger Bcc: all@example.org"
         assert message["Bcc"] is None
         [event] = Calendar.from_ical(calendar.get_content()).events
@@ -206,7 +208,7 @@ def test_description_is_text_in_every_part(book: Any, receive_emails: Any) -> No
 
     [(message, text)] = receive_emails()
 
-    assert text.splitlines() == ["Mon 7 Jan, 10:00 to 11:00 (UTC)", "", *description.splitlines()]
+    assert text.splitlines() == [INVITED, "", "Mon 7 Jan, 10:00 to 11:00 (UTC)", "", *description.splitlines()]
     html = message.get_body(("html",)).get_content()
     assert "Bring &lt;b&gt;ID&lt;/b&gt;.<br><br>.<br>From {{ the }} door: https://example.org/map" in html
     [vevent] = Calendar.from_ical(message.get_body(("calendar",)).get_content()).events
@@ -261,5 +263,5 @@ def test_only_invitees_who_are_not_users_read_the_time_zone_of_the_booking(
 
     (_, bens_text), (_, eves_text) = receive_emails()
 
-    assert re.match(r"Mon 7 Jan, 11:00 .* \(Europe/Berlin\)", bens_text)
-    assert re.match(rf"Mon 7 Jan, {start} .* \({timezone}\)", eves_text)
+    assert re.search(r"Mon 7 Jan, 11:00 .* \(Europe/Berlin\)", bens_text)
+    assert re.search(rf"Mon 7 Jan, {start} .* \({timezone}\)", eves_text)

@@ -55,7 +55,11 @@ def test_invitation_of_an_api_booking_names_nobody(book: Any, mail_server: Any) 
 
     [message] = mail_server.take()
 
-    assert message.get_body(("plain",)).get_content().splitlines() == ["Mon 7 Jan, 10:00 to 11:00 (UTC)"]
+    assert message.get_body(("plain",)).get_content().splitlines() == [
+        "You’re invited to this meeting.",
+        "",
+        "Mon 7 Jan, 10:00 to 11:00 (UTC)",
+    ]
     assert "Attendees" not in message.get_body(("html",)).get_content()
 
 

@@ -280,7 +280,7 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
             "ben@example.org",
             [
                 "You declined Tue 19 Mar and Tue 2 Apr.",
-                "You can undo that on the meeting’s page.",
+                "You’re still invited to the other dates.",
             ],
         ),
     ]

@@ -164,9 +164,19 @@ def test_file_can_be_uploaded_without_encryption_keys(visitor: Client, client: A
         assert "operator has to set CALENDAR_KEYS" in feed.content.decode()
     sync_due()
 
-    assert get_row_texts(visitor.get(PAGE)) == [
-        "Büro Uploaded file Imported. 1 busy time found. A file doesn’t update. Upload it again after changes."
-    ]
+    hint = "A file doesn’t update by itself. Replace it when your calendar changes."
+    assert get_row_texts(visitor.get(PAGE)) == [f"Büro Uploaded file Imported. 1 busy time found. {hint}"]
+
+
+def test_replacing_a_file_keeps_its_name_and_settings(visitor: Client, client: APIClient) -> None:
+    submit(visitor, add="upload", name="Büro", file=file(BUSY), is_free="on")
+    [query] = re.findall(r'href="(\?replace=[^"#]+)', visitor.get(PAGE).text)
+
+    page = visitor.get(PAGE + query).text
+
+    assert re.findall(r'id="add-(\w+)" class="add" name="add" open', page) == ["upload"]
+    assert re.search(r'name="name" value="Büro"[^>]* id="upload_name"', page)
+    assert re.findall(r'id="(upload_\w+)" checked', page) == ["upload_is_free", "upload_may_replace"]
 
 
 def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APIClient) -> None:
@@ -264,12 +274,7 @@ def test_error_is_shown_at_its_field_and_nothing_is_saved(
     assert response.status_code == HTTPStatus.BAD_REQUEST
     page = read_markup(response)
     assert message in get_field_error(response, f"{sent['add']}_{field}")
-    assert (
-        page.count('<details class="add" name="add" open>')
-        == page.count("autofocus")
-        == page.count("data-unsaved")
-        == 1
-    )
+    assert page.count('class="add" name="add" open>') == page.count("autofocus") == page.count("data-unsaved") == 1
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 

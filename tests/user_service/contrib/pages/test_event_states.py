@@ -211,7 +211,7 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
     confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": ["monday"]})
     assert "1 person has answered about other days" in confirmation.content.decode()
     assert organizer.post(change, read_form(confirmation)).status_code == 302
-    assert 'Monday · <span class="phrase">1 hour' in fetch_page(guest, path)
+    assert "<span>Monday</span>" in fetch_page(guest, path)
     assert "you haven’t answered yet" in fetch_page(guest, path)
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")

@@ -127,10 +127,10 @@ class ActivityBuilder:
         if count := self.event.deleted_attendee_count:
             key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # see `is_deletion`
             lines = [
-                gettext("An attendee has left this meeting."),
-                gettext("Their account was deleted, so we can’t show their name. The meeting still takes place."),
+                gettext("An attendee’s account was deleted."),
+                gettext("Their name was erased with it. The meeting still takes place."),
             ]
-            subject = gettext("An attendee left: %(title)s") % {"title": self.event.title}
+            subject = gettext("One attendee fewer: %(title)s") % {"title": self.event.title}
             yield key, self.log.get(key) or with_meeting_time(self._build_notification(subject, lines), self.event)
 
     def _build_absences(self, email: str) -> Iterator[_Entry]:

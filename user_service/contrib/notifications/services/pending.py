@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
 from datetime import date
 from functools import cached_property
+from zoneinfo import ZoneInfo
 
 from django.utils import timezone
 from django.utils.translation import override
@@ -30,11 +31,13 @@ from user_service.contrib.notifications.formatting import (
     format_next_slot,
     format_previous_time,
     format_update_subject,
+    get_only_moved_date,
     get_reported_dates,
 )
 from user_service.contrib.notifications.models import (
     CancellationReason,
     Email,
+    MeetingDetails,
     Notification,
     NotificationKey,
     NotificationKind,
@@ -205,14 +208,7 @@ class _InvitationBuilder:
         tz = timezones.get_timezone(invitation.all_day_timezone or timezone_name)
         reported_dates = get_reported_dates(delivered, invitation.details, self.event) if delivered else frozenset()
         if delivered:
-            moved = self._get_moved_meetings(reported_dates)
-            invitation = replace(
-                invitation,
-                previous_details=delivered,
-                subject=format_update_subject(delivered, invitation.details, self.event),
-                change_summary=format_changes(delivered, invitation.details, self.event, tz, moved=moved, email=email),
-                previous_time=format_previous_time(delivered, invitation.details, self.event, tz),
-            )
+            invitation = self._with_changes(invitation, delivered, email, tz, self._get_moved_meetings(reported_dates))
         elif self.event.original_slot and self._is_first_news_of_move(participants, previous):
             invitation = replace(invitation, previous_time=format_slot(self.event.original_slot, tz))
         return replace(
@@ -225,6 +221,29 @@ class _InvitationBuilder:
             next_slot=format_next_slot(recipient_event, timezone_name),
             may_be_in_calendar=previous is not None and previous.may_be_in_calendar,
             is_attending=self._is_attending(participants, recipient_event),
+        )
+
+    def _with_changes(
+        self, invitation: Notification, old: MeetingDetails, email: str, tz: ZoneInfo, moved: list[EventAggregate]
+    ) -> Notification:
+        """Add what has changed since `old`. `moved` are the meetings of the dates that were moved since then."""
+        new = invitation.details
+        attends_moved_date = any(email in meeting.recipients for meeting in moved)
+        update = replace(
+            invitation,
+            previous_details=old,
+            subject=format_update_subject(old, new, self.event),
+            change_summary=format_changes(old, new, self.event, tz, attends_moved_date=attends_moved_date),
+            previous_time=format_previous_time(old, new, self.event, tz),
+        )
+        if not (moved and get_only_moved_date(old, new, self.event)):
+            return update
+        moved_event = moved[0].event
+        return replace(
+            update,
+            moved_slot=format_slot(moved_event.meetings[0], tz),
+            moved_timezone=tz.key,
+            moved_link=build_event_url(moved_event) if attends_moved_date else "",
         )
 
     def _get_moved_meetings(self, iso_dates: frozenset[str]) -> list[EventAggregate]:

@@ -16,7 +16,6 @@ from user_service.contrib.events.models import Event, EventAggregate, Participan
 from user_service.contrib.events.models.changes import Conflicts
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import find_same_user, get_attendee_conflicts, get_busy_absences
-from user_service.contrib.pages.paths import event_path
 
 EXPANDED_DATES = 4  # later dates are collapsed
 
@@ -27,7 +26,8 @@ class DateRow:
 
     Attributes:
         value: The ISO date in the event's time zone. `label` and `time` are in that of the visitor.
-        moved_path: If the date was moved, the page of its meeting. Then the row describes that meeting.
+        moved_id: If the date was moved, the id of its meeting. Then the row describes that meeting.
+        can_change_moved: The visitor is known to be the organizer of that meeting too.
         previous_time: When a moved date would have started.
         is_invited: The date takes place, and the visitor attends it or has declined it.
         is_declined: The visitor has declined the date.
@@ -40,7 +40,8 @@ class DateRow:
     label: str
     time: str
     has_meeting: bool
-    moved_path: str = ""
+    moved_id: str = ""
+    can_change_moved: bool = False
     previous_time: str = ""
     is_invited: bool
     is_declined: bool
@@ -128,7 +129,8 @@ def build_date_list(
             label=format_day(start),
             time="" if is_all_day else format_time_of_day(start),
             has_meeting=True,
-            moved_path=event_path(meeting.event.id),
+            moved_id=meeting.event.id,
+            can_change_moved=credentials.is_organizer(meeting.event),
             previous_time=format_other_time(to_local(original_start, tz), start),
             is_invited=attendee is not None or is_declined,
             is_declined=is_declined,

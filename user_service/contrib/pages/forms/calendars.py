@@ -68,6 +68,15 @@ class CalendarForm(SerializerForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, auto_id=f"{self.kind}_%s", **kwargs)
 
+    def fill_from(self, calendar: Calendar) -> None:
+        """Make the form replace this calendar, and keep its settings."""
+        self.initial = {
+            "name": calendar.name,
+            "is_free": calendar.tentative == TentativePolicy.FREE,
+            "is_transparent_busy": calendar.transparent_is_busy,
+            "may_replace": True,
+        }
+
     def clean_name(self) -> str:
         name: str = self.cleaned_data["name"]
         if not NAME_PATTERN.fullmatch(name):

@@ -19,7 +19,7 @@ PAGE_WEEKS = 70
 EXPANDED_WEEKS = 5  # the rest is collapsed under "Later dates"
 _WEEK = 7 * DAY
 
-_Week = Sequence[date | None]  # None for a date that cannot be picked
+_Week = Sequence[date]
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,19 +57,15 @@ class DatePicker:
         days += self.extra_dates
         first_weekday = SUNDAY if self.starts_on_sunday else MONDAY
         week_starts = {day - ((day.weekday() - first_weekday) % 7) * DAY for day in days}
-        weeks: list[_Week] = []
-        for week_start in sorted(week_starts):
-            week_days = [week_start + number * DAY for number in range(7)]
-            weeks.append([day if day >= self.today and day.year <= LAST_YEAR else None for day in week_days])
-        return weeks
+        return [[week_start + number * DAY for number in range(7)] for week_start in sorted(week_starts)]
 
     def _render_section(self, weeks: Sequence[_Week]) -> Section:
-        days = {day for week_days in weeks for day in week_days if day}
+        days = {day for week_days in weeks for day in week_days if day >= self.today and day.year <= LAST_YEAR}
         language = get_language()
 
-        def render_cell(day: date | None) -> str:
-            if day is None:
-                return ""
+        def render_cell(day: date) -> str:
+            if day not in days:
+                return format_html('<span class="past" data-day="{}"></span>', day.day)
             show_month = day.day == 1 or day - DAY not in days
             return _render_checkbox(day, language, show_month, str(day) in self.selected)
 

@@ -34,7 +34,10 @@ ONLY_OWNER_CONNECTS = gettext_lazy(
 
 
 class CalendarsPageView(PageView):
-    """List, add, sync and remove a user's calendars. `?choose=NAME` lists the calendars of that account."""
+    """List, add, sync and remove a user's calendars.
+
+    `?choose=NAME` lists the calendars of that account, and `?replace=NAME` fills in the form for that uploaded file.
+    """
 
     template_name = "user_service/calendars.html"
 
@@ -102,6 +105,10 @@ class CalendarsPageView(PageView):
                 for calendar in calendars.values()
                 if calendar.name != RESERVATIONS_CALENDAR
             ]
+            replaced = calendars.get(self.request.GET.get("replace", ""))
+            for form in forms:
+                if replaced and replaced.kind == form.kind == CalendarKind.UPLOAD:
+                    form.fill_from(replaced)
             context.update(
                 user=user,
                 timezone=user.timezone,

@@ -156,20 +156,7 @@ class EventUpdateView(ConfirmView):
             return HttpResponseRedirect(event_path(event.id) if event.is_booking else START_PATH)
 
         if event.is_booking:
-            text = gettext("Everyone will be free again, and those who got an invitation will get a cancellation.")
-            if event.series:
-                text = gettext("This cancels all dates of the series.") + f" {text}"
-            if event.moved_dates:
-                text += " " + gettext("Dates that were moved stay: cancel them on their own pages.")
-            confirmation = Confirmation(
-                action="delete",
-                title=gettext("Cancel this series?") if event.series else gettext("Cancel this meeting?"),
-                text=text,
-                confirm_label=gettext("Cancel series") if event.series else gettext("Cancel meeting"),
-                cancel_label=gettext("Keep series") if event.series else gettext("Keep meeting"),
-                is_destructive=True,
-            )
-            return self.render_confirmation(confirmation)
+            return self.render_confirmation(_build_cancel_confirmation(event))
 
         if count := len(aggregate.participants):
             text = ngettext(
@@ -229,3 +216,20 @@ class EventUpdateView(ConfirmView):
                 confirm_label=gettext("Save, and keep the time"),
             )
         return None
+
+
+def _build_cancel_confirmation(booking: Event) -> Confirmation:
+    sentences = [gettext("Those who got an invitation will get a cancellation. You can’t undo this.")]
+    if booking.series:
+        title, confirm, keep = gettext("Cancel this series?"), gettext("Cancel series"), gettext("Keep series")
+        sentences.insert(0, gettext("This cancels all dates of the series."))
+    elif booking.original_date:
+        title, confirm, keep = gettext("Cancel this date?"), gettext("Cancel this date"), gettext("Go back")
+    else:
+        title, confirm, keep = gettext("Cancel this meeting?"), gettext("Cancel meeting"), gettext("Keep meeting")
+    if booking.moved_dates:
+        sentences.append(gettext("Dates that were moved stay: cancel them on their own pages."))
+    text = " ".join(sentences)
+    return Confirmation(
+        action="delete", title=title, text=text, confirm_label=confirm, cancel_label=keep, is_destructive=True
+    )

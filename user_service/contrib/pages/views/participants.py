@@ -81,7 +81,7 @@ def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) ->
     if is_visitor and event.slot:
         title = gettext("Decline this meeting?")
         confirm_label = gettext("Decline series") if event.series else gettext("Decline")
-        text = gettext("The organizer will see that you can’t come, and the time becomes free for you.")
+        text = gettext("The organizer will see that you can’t come. You can undo this later.")
     elif is_visitor:
         title = confirm_label = gettext("Remove my answer")
         text = gettext("Your answer is deleted, and can’t be brought back.")
