@@ -33,7 +33,7 @@ class Content:
             HTML then emphasizes it instead of `time`.
         summary: Why the recipient gets the email.
         is_update: The first line of `summary` says what has changed, and is emphasized.
-        time_label: A heading for `time`. The plain text has it only in place of a strikethrough.
+        time_label: A heading for `time` in the HTML.
         time: The time of the meeting, followed by one line for each exception of a series.
         next_slot: The beginning of `time`, without the recurrence and the time zone.
         is_time_void: Whether the recipient no longer has a meeting at that time.
@@ -92,9 +92,8 @@ class Content:
     def _format_body(self) -> str:
         previous_time = self.previous_time and gettext("Previously: %(time)s") % {"time": self.previous_time}
         facts = [f"{label}: {text}" for label, text in self.facts]
-        time = _join(": ", self.time_label, self.time) if self.is_time_void else self.time
         news = _join("\n", self.headline, self.summary)
-        return _join("\n\n", news, _join("\n", time, previous_time, self.place, *facts), self.description)
+        return _join("\n\n", news, _join("\n", self.time, previous_time, self.place, *facts), self.description)
 
 
 def build_content(key: NotificationKey, notification: Notification, roster: Roster, personal_url: str) -> Content:
@@ -139,8 +138,6 @@ def _add_activity(content: Content, key: NotificationKey, notification: Notifica
     buttons = [Link(gettext("View meeting"), notification.link)]
     if key.kind is NotificationKind.ABSENCES:
         return replace(content, headline=content.summary, summary="", time_label=gettext("The series"), buttons=buttons)
-    if key.is_deletion:  # the exceptions of a series are not the news
-        content = replace(content, time=content.time.partition("\n")[0])
     label = gettext("Attendees") if notification.is_attending else gettext("Remaining attendees")
     facts = [(label, attendees)] if attendees and key.kind is NotificationKind.WITHDRAWAL else []
     return replace(content, is_update=True, facts=facts, buttons=buttons)
@@ -200,21 +197,22 @@ def _build_invitation(recipient: str, invitation: Notification, roster: Roster, 
 
 
 def _with_moved_date(content: Content, invitation: Notification) -> Content:
-    """Show the time that a moved date no longer has, because the calendar file of this email only removes that."""
+    """Show the new time of a date instead of the time of its series.
+
+    The calendar file of this email can only remove the old time, so a link offers the new one too.
+    """
     if invitation.moved_link:
-        explanation = gettext("You get a separate invitation for the new time. The other dates are unchanged.")
-        fallback = Link(gettext("Add the new time to my calendar"), f"{invitation.moved_link}/calendar")
+        explanation = gettext("You get a separate invitation for the new time.")
+        fallback = Link(gettext("Invitation missing? Add the new time"), f"{invitation.moved_link}/calendar")
     else:
         explanation, fallback = gettext("The moved date takes place without you."), None
-    news = gettext("One date has moved to %(time)s.") % {"time": invitation.moved_slot}
+    news = gettext("One date has moved. The other dates are unchanged.")
     return replace(
         content,
         summary=_join("\n", news, explanation, invitation.postscript),
-        time_label=gettext("Old time, removed from your calendar"),
-        time=f"{invitation.previous_time} ({invitation.moved_timezone})",
-        next_slot=invitation.previous_time,
-        is_time_void=True,
-        previous_time="",
+        time_label="",
+        time=f"{invitation.moved_slot} ({invitation.moved_timezone})",
+        next_slot=invitation.moved_slot,
         is_brief=True,
         fallback=fallback,
     )

@@ -48,7 +48,7 @@ class NotificationKey:
             readable address of somebody who has not consented.
         detail: The count for `RESPONSE_COUNT`, and the participant's name for `WITHDRAWAL` and `NEW_DATES`.
             A deleted attendee's name must not be stored, so their `WITHDRAWAL` is numbered instead: `/2` is the event's
-            second deletion.
+            second deletion. No name contains a slash.
     """
 
     kind: NotificationKind
@@ -58,11 +58,6 @@ class NotificationKey:
     @property
     def is_opt_in(self) -> bool:
         return self.kind is NotificationKind.OPT_IN
-
-    @property
-    def is_deletion(self) -> bool:
-        """Whether this `WITHDRAWAL` is about a deleted user. It has a number after a slash, which no name contains."""
-        return self.kind is NotificationKind.WITHDRAWAL and self.detail.startswith("/")
 
     def encode(self) -> str:
         """Return the name of the hash field in Redis, such as `ann@example.org -Ben` for the withdrawal of Ben."""

@@ -175,11 +175,12 @@ def test_emails_about_a_moved_date_say_that_it_was_moved(organizer: Client, rece
         "Previously: Mon 14 Jan, 09:00 to 10:00",
     ]
     assert invitation.message["Subject"] == "Moved: Planning"
-    assert update.summary == ("Series updated: Planning", "One date has moved to Mon 14 Jan, 11:00 to 12:00.")
-    assert update.text.splitlines()[1:4] == [
-        "You get a separate invitation for the new time. The other dates are unchanged.",
+    assert update.summary == ("Series updated: Planning", "One date has moved. The other dates are unchanged.")
+    assert update.text.splitlines()[1:5] == [
+        "You get a separate invitation for the new time.",
         "",
-        "Old time, removed from your calendar: Mon 14 Jan, 09:00 to 10:00 (UTC)",
+        "Mon 14 Jan, 11:00 to 12:00 (UTC)",
+        "Previously: Mon 14 Jan, 09:00 to 10:00",
     ]
     assert update.text.count("11:00") == 1
     assert "No meeting" not in update.text
@@ -200,7 +201,7 @@ def test_update_of_a_series_links_to_the_calendar_entry_of_its_moved_date(organi
     invitation, update = sorted(
         (email for email in receive_all() if email.message["To"] == BOB), key=lambda email: email.summary
     )
-    [url] = re.findall(r"Add the new time to my calendar: (\S+)", update.text)
+    [url] = re.findall(r"Add the new time: (\S+)", update.text)
     [downloaded] = Calendar.from_ical(Client().get(urlsplit(url).path).content).events
     [invited] = Calendar.from_ical(invitation.message.get_body(("calendar",)).get_content()).events
     assert (downloaded["UID"], downloaded.start) == (invited["UID"], datetime(2030, 1, 14, 11, tzinfo=UTC))
@@ -357,7 +358,7 @@ def test_email_link_of_a_series_does_not_cover_a_moved_date_without_its_recipien
     assert read_dates(page)[1] == "Mon 14 Jan 11:00 Moved from 09:00"
     assert "Bob" not in list_names(moved)
     [update] = [email for email in receive_all() if email.message["To"] == BOB]
-    assert update.summary == ("Series updated: Planning", "One date has moved to Mon 14 Jan, 11:00 to 12:00.")
+    assert update.summary == ("Series updated: Planning", "One date has moved. The other dates are unchanged.")
     assert "The moved date takes place without you." in update.text
     assert moved not in update.text
 

@@ -125,7 +125,7 @@ class ActivityBuilder:
     def _build_deletions(self, email: str) -> Iterator[_Entry]:
         """Notify an organizer of each deleted attendee, without their name, which must not stay in the delivery log."""
         if count := self.event.deleted_attendee_count:
-            key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # see `is_deletion`
+            key = NotificationKey(NotificationKind.WITHDRAWAL, email, f"/{count}")  # see `NotificationKey.detail`
             lines = [
                 gettext("An attendee’s account was deleted."),
                 gettext("Their name was erased with it. The meeting still takes place."),
