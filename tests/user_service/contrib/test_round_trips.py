@@ -246,7 +246,6 @@ def test_edited_response_is_stored(resources: Resources, read: Any, write: Any, 
         ("event", {"people": [{"name": "Cyd", "required": False}]}, "people", "unknown", "required_people"),
         ("event", {"people": [[]]}, "people", "unknown", "required_people"),
         ("user_participant", {"timezone": "Asia/Tokyo"}, "timezone", "unknown", "cannot be combined with `email`"),
-        ("listed_booking", {"id": "other"}, "id", "unknown", "path selects the booking"),
     ],
 )
 def test_value_that_would_be_lost_is_rejected(

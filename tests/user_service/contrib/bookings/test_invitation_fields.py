@@ -27,6 +27,15 @@ def test_fields_are_returned_and_can_be_sent_back(api_request: Any, book: Any, s
         assert api_request("PUT", "/bookings/one", body)["ETag"] == created["ETag"]
 
 
+def test_response_can_be_sent_to_another_id(api_request: Any, book: Any) -> None:
+    original = book("one", hour(10), ANN).json()
+
+    copied = api_request("PUT", "/bookings/two", original | hour(11))
+
+    assert (copied.status_code, copied.json()) == (201, original | hour(11) | {"id": "two"})
+    assert api_request("GET", "/bookings/one").json() == original
+
+
 def test_single_booking_with_a_time_zone_is_still_returned_in_utc(book: Any) -> None:
     booked = book("one", {"start": "2030-01-07T05:00", "end": "2030-01-07T06:00"}, timezone="America/New_York")
 
