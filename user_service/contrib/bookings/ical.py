@@ -25,11 +25,15 @@ def build_booking_uid(booking_id: str, event: Event) -> str:
 
 
 def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer: str | None = None) -> Calendar:
-    """Return a booking as a calendar file. With an `organizer`, it is an invitation (RFC 5546) to the attendees."""
+    """Return a booking as a calendar file.
+
+    With an `organizer`, it is an invitation (RFC 5546) to the attendees and the invitees.
+    """
     uid = build_booking_uid(booking_id, aggregate.event)
     calendar = build_meeting_calendar(build_meeting(aggregate, uid=uid, description=""))
     if organizer:
-        ical.add_attendees(calendar.events[0], organizer, list(aggregate.participants))
+        emails = dict.fromkeys([*aggregate.participants, *aggregate.event.subscribers])
+        ical.add_attendees(calendar.events[0], organizer, list(emails))
         calendar.add("METHOD", "REQUEST")
     return calendar
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from icalendar import Calendar
 
-from tests.support.events import ANN, FIRST, SEMINAR, hour
+from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
 from tests.support.problems import assert_problem
 
 FIELDS = {
@@ -56,6 +56,19 @@ def test_description_stays_text_in_the_calendar_file(api_request: Any, book: Any
 
     assert b"DESCRIPTION:Bring <b>ID</b>\\; ask for Ann\\, floor 2.\\n\\n\tC:\\\\New\\nEND:VEVENT\r\n" in content
     assert len(Calendar.from_ical(content).events) == 1
+
+
+@pytest.mark.usefixtures("mail_server")
+def test_invitation_file_lists_attendees_and_invitees_once(api_request: Any, book: Any) -> None:
+    book("one", hour(10), ANN, BEN, invite=["candidate@example.org", ANN])
+
+    [vevent] = Calendar.from_ical(api_request("GET", f"/bookings/one?format=ics&organizer={RED}").content).events
+
+    assert [(attendee.email, attendee.params["RSVP"]) for attendee in vevent["ATTENDEE"]] == [
+        (ANN, "TRUE"),
+        (BEN, "TRUE"),
+        ("candidate@example.org", "TRUE"),
+    ]
 
 
 @pytest.mark.parametrize(
