@@ -67,7 +67,9 @@ class UnknownEvent(APIProblem):
 
     status_code = HTTPStatus.NOT_FOUND
     default_code = "unknown-event"
-    default_detail = gettext_lazy("There is no such event. It may have been deleted, or the link is not complete.")
+    default_detail = gettext_lazy(
+        "There is no such poll or meeting. It may have been deleted, or the link is not complete."
+    )
 
 
 class PreconditionFailed(APIProblem):

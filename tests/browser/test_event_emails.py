@@ -49,6 +49,6 @@ def test_participants_subscribe_to_emails_and_unsubscribe(browser: Browser, tmp_
         assert_accessible(page)
         page.get_by_role("button", name="Unsubscribe").click()
         expect(page.get_by_role("heading", name="You are unsubscribed")).to_be_visible()
-        page.get_by_role("link", name="Back to the event").click()
+        page.get_by_role("link", name="Continue").click()
         expect(page.get_by_role("heading", name="Team lunch")).to_be_visible()
         page.close()

@@ -55,7 +55,7 @@ def test_last_guest_responds_and_prints_and_the_next_is_rejected(open_page: Open
     late.get_by_label("Your name", exact=True).fill("Cleo")
     late.get_by_role("button", name="Save", exact=True).click()
 
-    late.get_by_text("An event has at most 250 people").wait_for()
+    late.get_by_text("A poll or meeting has at most 250 people").wait_for()
     assert len(event.participant_names) == 250
     ben.get_by_text("Table of all answers").click()
     ben.emulate_media(media="print")

@@ -105,7 +105,7 @@ def test_query_about_an_event_returns_404(core: Core) -> None:
     for name, path in (("availability-service", "/availability/common"), ("suggestion-service", "/suggestions")):
         response = requests.get(f"{core.urls[name]}{path}?event=7k3m9q2x4p8r5t6w", headers=core.headers, timeout=30)
 
-        assert_problem(response, 404, "There is no such event.", code="unknown-event")
+        assert_problem(response, 404, "There is no such poll or meeting.", code="unknown-event")
 
 
 def test_schema_and_forms_omit_event_and_booking(core: Core) -> None:

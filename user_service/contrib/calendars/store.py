@@ -155,7 +155,9 @@ def change_calendar(
         current = calendars.get(name)
         # Earlier releases allowed this name, so a user may still have an ordinary calendar under it.
         if name == RESERVATIONS_CALENDAR and (current is None or is_reservations_calendar(current)):
-            detail = f"The calendar {name} follows the agreed times of events. Use another name, or change the event."
+            detail = (
+                f"The calendar {name} holds the times of scheduled meetings. Use another name, or change the meeting."
+            )
             raise Conflict(detail, "reserved-calendar")
         return edit(user, current)
 

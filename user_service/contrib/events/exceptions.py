@@ -50,14 +50,14 @@ class EventClosed(Conflict):
     """The event accepts no more responses. If it is scheduled, the extra member `slot` has the time."""
 
     default_code = "event-closed"
-    default_detail = gettext_lazy("This event takes no more answers. Only the organizer can still change them.")
+    default_detail = gettext_lazy("This poll takes no more answers. Only the organizer can still change them.")
 
 
 class TooManyParticipants(Conflict):
     """The event already has the maximum number of participants."""
 
     default_code = "too-many-people"
-    default_detail = format_lazy(gettext_lazy("An event has at most {count} people."), count=MAX_PARTICIPANTS)
+    default_detail = format_lazy(gettext_lazy("A poll or meeting has at most {count} people."), count=MAX_PARTICIPANTS)
 
 
 class NotFree(Conflict):
@@ -98,4 +98,4 @@ class LeaseLost(Conflict):
 class TooManyEventChanges(ServiceUnavailable):
     """Concurrent changes of the same event made every attempt fail."""
 
-    default_detail = gettext_lazy("This event is being changed too often at the moment.")
+    default_detail = gettext_lazy("Too many changes are being made at the moment.")

@@ -159,6 +159,6 @@ def owns_email(participant: Participant) -> bool:
 def check_can_create(caller: Caller | None) -> None:
     """Raise KeyRequired or PermissionDenied unless the EVENTS setting lets the caller create an event."""
     if settings.EVENTS == "nobody":
-        raise DeniedForEveryAccount(gettext("Creating events is disabled: EVENTS=nobody."))
+        raise DeniedForEveryAccount(gettext("Creating polls and meetings is disabled: EVENTS=nobody."))
     if settings.EVENTS == "users" and caller is None:
         raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")

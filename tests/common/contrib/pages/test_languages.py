@@ -114,3 +114,12 @@ def test_dates_follow_the_active_language(language: str | None, tag: str, day: s
 def test_all_variants_of_english_parse_a_date_alike(language: str) -> None:
     with override(language):
         assert AvailabilityQueryForm.base_fields["last_day"].clean("01/02/2030") == date(2030, 1, 2)
+
+
+def test_only_texts_about_calendars_say_event() -> None:
+    """Pages say "poll" or "meeting". An event is an entry in the visitor's own calendar."""
+    about_calendars = re.compile("calendar|tentative|marked as free|couldn’t be read|that are not over", re.IGNORECASE)
+
+    messages = [text for text in texts.load_catalog("de") if re.search(r"\b[Ee]vents?\b", text)]
+
+    assert [text for text in messages if not about_calendars.search(text)] == []

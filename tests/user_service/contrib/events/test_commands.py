@@ -69,7 +69,7 @@ def test_unknown_event_is_an_error() -> None:
     shown = call_command("show_event", "0000000000000000")
 
     assert shown.code == 1
-    assert "There is no such event." in shown.err
+    assert "There is no such poll or meeting." in shown.err
 
 
 def test_responses_saved_with_the_organizer_key_move_to_the_new_key(api_request: Any, lunch: Any, respond: Any) -> None:

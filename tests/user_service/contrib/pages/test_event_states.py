@@ -115,7 +115,7 @@ def test_past_event_has_no_response_form(organizer: Client, guest: Client, time_
 
     for browser in (organizer, guest):
         page = fetch_page(browser, path)
-        assert "This event is over." in page
+        assert "This poll is over." in page
         for text in ("people are needed", "Best times", "who must come", "for someone else", "Invite others", ">Edit<"):
             assert text not in page
 
@@ -133,7 +133,7 @@ def test_scheduled_event_is_over_when_the_meeting_ends(
     time_machine.move_to(datetime.combine(DAY, time(18, 1), BERLIN))
     for browser in (organizer, guest):
         page = fetch_page(browser, path)
-        assert "This event is over." in page
+        assert "This meeting is over." in page
         assert "Add to my calendar" not in page
         assert "Tell everyone" not in page
 
@@ -148,11 +148,11 @@ def test_event_is_over_once_no_meeting_can_begin(
 
     time_machine.move_to(datetime.combine(DAY, time(16, 58), BERLIN))
     page = fetch_page(organizer, path)
-    assert "This event is over." not in page
+    assert "This poll is over." not in page
     assert "Best times" in page
     time_machine.move_to(datetime.combine(DAY, time(17, 1), BERLIN))
     page = fetch_page(organizer, path)
-    assert "This event is over." in page
+    assert "This poll is over." in page
     assert "Best times" not in page
 
 
@@ -294,7 +294,7 @@ def test_deadline_must_be_between_now_and_the_last_date(organizer: Client, kind:
     rejected = organizer.post("/start", read_form(organizer.get("/start")) | days | {"closes_at": timestamp})
 
     assert rejected.status_code == 400
-    assert "Choose a time between now and the last day of the event." in rejected.text
+    assert "Choose a time between now and the last day of the poll." in rejected.text
     assert re.findall(r'name="(\w+)"[^>]* autofocus', rejected.text) == ["closes_at"]
     assert "<details open>" in rejected.text
 

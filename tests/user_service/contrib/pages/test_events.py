@@ -130,7 +130,7 @@ def test_past_event_shows_a_notice(organizer: Client, guest: Client, time_machin
 
     page = guest.get(path).content.decode()
 
-    assert "This event is over." in page
+    assert "This poll is over." in page
     assert 'name="free"' not in page
 
 
@@ -363,7 +363,7 @@ def test_unknown_event_returns_a_page_with_404(guest: Client) -> None:
     page = guest.get("/event/0000000000000000")
 
     assert page.status_code == 404
-    assert "There is no such event." in page.content.decode()
+    assert "There is no such poll or meeting." in page.content.decode()
 
 
 def test_week_without_free_time_in_these_hours_is_not_offered(organizer: Client, client: Any) -> None:

@@ -91,7 +91,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         if attending:  # the form was submitted twice
             return aggregate
         if not aggregate.event.upcoming_meetings(timezone.now()):
-            raise Conflict(gettext("No time is scheduled at the moment. Go back to the event, and reload the page."))
+            raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
         return changes.undo_decline(aggregate, participant)
 
     credentials.check_rate_limit(RateLimit.UPDATE)

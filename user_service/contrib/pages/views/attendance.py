@@ -35,7 +35,7 @@ def render_attendance(
 def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpResponse:
     aggregate = event_store.get(event_id)
     if aggregate.event.slot is None:
-        raise Conflict(gettext("No time is scheduled at the moment. Go back to the event, and reload the page."))
+        raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
     data = request.POST
     credentials = Credentials(notification_email=email)
     try:

@@ -24,7 +24,7 @@ class CalendarDownloadView(EventPageView):
             aggregate = aggregate.with_event(aggregate.event.without_dates(participant.absences))
         event = aggregate.event
         if event.slot is None:
-            raise Conflict(gettext("No time is scheduled at the moment. Go back to the event, and reload the page."))
+            raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
         filename = f"{event.title.replace('/', '-')}.{ical.FORMAT}"
         return HttpResponse(
             build_event_calendar(aggregate, build_event_url(event, request)).to_ical(),

@@ -161,7 +161,7 @@ def _validate_personal_link(aggregate: EventAggregate, link: str) -> str:
     if not key and aggregate.event.id in link.lower():
         message = gettext(
             "This is the link for everyone. You find your personal link on the device with which you "
-            "created the event or answered, at the end of the event’s page."
+            "created the poll or answered, at the end of the poll’s page."
         )
         raise InvalidRequest(message)
     if not authentication.is_valid_key(aggregate, key):

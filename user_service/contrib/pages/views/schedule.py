@@ -82,7 +82,7 @@ class ScheduleView(ConfirmView):
         except NotFree as exc:
             title, text = exc.page_message, gettext("%(time)s: schedule it anyway?")
         except OutsideHours:
-            title = gettext("That’s outside the hours of this event")
+            title = gettext("That’s outside the hours of this poll")
             text = gettext("You asked about other hours than %(time)s. Schedule it anyway?")
         text %= {"time": self._format_schedule(new_event)}
         return self.render_confirmation(_build_conflict_confirmation(new_event, title, text))

@@ -127,7 +127,7 @@ def test_concurrent_responses_do_not_exceed_250_participants(api_request: Any, l
 
     assert sorted(response.status_code for response in late) == [201] * 5 + [409] * 5
     rejected = next(response for response in late if response.status_code == 409)
-    assert_problem(rejected, 409, "An event has at most 250 people.", code="too-many-people")
+    assert_problem(rejected, 409, "A poll or meeting has at most 250 people.", code="too-many-people")
     assert len(api_request("GET", lunch.path).json()["people"]) == 250
 
 
