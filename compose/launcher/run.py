@@ -93,13 +93,10 @@ def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> 
             time.sleep(0.05)
     addresses = " ".join(f"{service} {url}" for service, url in urls.items())
     public_url = os.environ[env_name("user-service", "PUBLIC_URL")]
-    path = "/start" if is_enabled("pages") else "/"
-    supervisor.announce(
-        f"ready: {addresses}",
-        f"Open {public_url}{path}",
-        f"Browsable API: {public_url}/?format=api",
-        f"API documentation: {public_url}/docs",
-    )
+    links = [f"Open the browsable API: {public_url}/?format=api", f"API documentation: {public_url}/docs"]
+    if is_enabled("pages"):
+        links.append(f"Web pages: {public_url}/start")
+    supervisor.announce(f"ready: {addresses}", *links)
 
 
 def _fetch_health_error(url: str) -> str | None:
