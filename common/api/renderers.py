@@ -67,7 +67,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         """Render the page.
 
         A query with empty parameters is redirected to one without them. If required parameters are missing because
-        there is no query yet, show only the form instead of an error.
+        there is no query yet, or if a link leads to an endpoint that needs POST, show the form instead of an error.
         """
         assert renderer_context is not None
         request, response = renderer_context["request"], renderer_context["response"]
@@ -83,6 +83,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             if not has_parameters and response.status_code == HTTPStatus.BAD_REQUEST:
                 data = None
                 response.status_code = HTTPStatus.OK
+        if _is_link_to_form(renderer_context) and response.status_code == HTTPStatus.METHOD_NOT_ALLOWED:
+            data = None
+            response.status_code = HTTPStatus.OK
         return super().render(data, accepted_media_type, renderer_context)
 
     def get_context(
@@ -94,6 +97,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
         context["service"] = settings.SERVICE_NAME
         context["curl"] = build_curl_command(request, view)
+        context["is_form_only"] = _is_link_to_form(renderer_context) and data is None
         context["query_form"] = ""
         if query_serializer_class := getattr(view, "query_serializer_class", None):
             context["query_form"] = self._render_form(query_serializer_class, request.query_params)
@@ -162,6 +166,13 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
                 if name in form_data:
                     field.initial = field.get_value(form_data)
         return self.render_form_for_serializer(serializer)
+
+
+def _is_link_to_form(renderer_context: RendererContext) -> bool:
+    """Return whether this is a GET of an endpoint that has no GET, but accepts a body in a POST."""
+    view, request = renderer_context["view"], renderer_context["request"]
+    has_form = "POST" in view.allowed_methods and getattr(view, "serializer_class", None) is not None
+    return request.method == "GET" and "GET" not in view.allowed_methods and has_form
 
 
 def _get_rejected_body(view: Any, request: Request, method: str, response_data: Any) -> Any:

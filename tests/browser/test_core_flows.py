@@ -80,7 +80,8 @@ def test_two_new_users_get_their_common_time_and_a_suggestion(system: System, to
     expect(response).to_contain_text('"start": "2030-01-07T14:00:00+01:00", "end": "2030-01-07T17:00:00+01:00"')
 
     click_link(page, "Suggestions")
-    fill_in_query(page)
+    expect(response).to_contain_text('"start": "2030-01-07T14:00:00+01:00", "end": "2030-01-07T15:00:00+01:00"')
+    page.get_by_text("Parameters", exact=True).click()
     page.get_by_label("Duration").fill("120")
     page.get_by_label("Prefer").select_option("last")
     page.get_by_role("button", name="Send").click()

@@ -1,11 +1,12 @@
-"""Filters for the forms and links of the browsable API."""
+"""Filters and tags for the forms and links of the browsable API."""
 
 import re
 from dataclasses import dataclass
-from urllib.parse import quote
+from http import HTTPStatus
+from urllib.parse import quote, urlencode
 
 from django import template
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from drf_spectacular.drainage import get_override
@@ -16,12 +17,39 @@ from common.api.emails import is_valid_email
 from common.api.fields import format_help_text
 from common.web.links import get_service_url
 
-# The service and path of each step from storing users to a suggestion, by label.
-_MAIN_ENDPOINTS = {
-    "Users": ("user-service", "/users"),
-    "Common time": ("availability-service", "/availability/common"),
-    "Suggestions": ("suggestion-service", "/suggestions"),
-}
+
+@dataclass(frozen=True, slots=True)
+class MainEndpoint:
+    """One step from storing users to a suggestion. `role` completes a sentence that starts with the service's name."""
+
+    label: str
+    service: str
+    path: str
+    role: str
+
+
+_USERS = MainEndpoint("Users", "user-service", "/users", "stores users and their availability in Redis")
+_COMMON_TIME = MainEndpoint(
+    "Common time",
+    "availability-service",
+    "/availability/common",
+    "calls user-service, and computes when a group is free",
+)
+_SUGGESTIONS = MainEndpoint(
+    "Suggestions", "suggestion-service", "/suggestions", "calls availability-service, and picks a slot"
+)
+# The parameters of common time that say who meets and when. They mean the same for suggestions.
+_SHARED_PARAMETERS = (
+    "attendees",
+    "optional_attendees",
+    "min_attendees",
+    "event",
+    "booking",
+    "buffer",
+    "start",
+    "end",
+    "timezone",
+)
 # The last string of a truncated response may have no closing quote.
 _JSON_STRING = re.compile(r'("(?:[^"\\]|\\.)*+"?)')
 _QUOTED_WORD = re.compile(r'"([^"\\\s]+)"')
@@ -61,11 +89,21 @@ def inline_code(text: str) -> SafeString:
     return mark_safe(re.sub("`([^`]*)`", r"<code>\1</code>", escape(text)))  # noqa: S308  the text is escaped
 
 
-@register.filter
-def main_endpoints(request: HttpRequest) -> list[tuple[str, str]]:
-    """Return the label and URL of the main endpoint of each service that this browser can reach."""
-    urls = {label: get_service_url(request, service, path) for label, (service, path) in _MAIN_ENDPOINTS.items()}
-    return [(label, url) for label, url in urls.items() if url]
+@register.simple_tag
+def main_endpoints(request: HttpRequest, response: HttpResponse) -> list[tuple[MainEndpoint, str]]:
+    """Return the main endpoint of each service with its URL, which is "" if this browser cannot reach the service.
+
+    On a result of common time, the URL of suggestions continues with the same query.
+    """
+    urls = {
+        endpoint: get_service_url(request, endpoint.service, endpoint.path)
+        for endpoint in (_USERS, _COMMON_TIME, _SUGGESTIONS)
+    }
+    is_common_time = request.path == urls[_COMMON_TIME] and response.status_code == HTTPStatus.OK
+    query = {name: values for name, values in request.GET.lists() if name in _SHARED_PARAMETERS}
+    if is_common_time and query and urls[_SUGGESTIONS]:
+        urls[_SUGGESTIONS] += "?" + urlencode(query, doseq=True, safe="/@:,")
+    return list(urls.items())
 
 
 @register.filter

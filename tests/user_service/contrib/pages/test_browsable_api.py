@@ -68,7 +68,6 @@ def test_links_within_the_api_stay_there(client: APIClient) -> None:
         ("/nothing", 404, "Go to the start page"),
         ("/users/nobody@example.org", 404, "There is no user with the email"),
         ("/users?limit=0", 400, "limit"),
-        ("/users/availability/query", 405, "not allowed"),
         (f"{ANN}/calendars/team/refresh", 405, "not allowed"),
         (f"/users{'/a@b.org' * 5000}", 404, "There is no user with the email"),
     ],
@@ -186,6 +185,8 @@ def test_endpoint_without_get_points_to_its_form(client: APIClient) -> None:
 
     assert "Fill in the form below" in page
     assert 'name="title"' in page
+    assert "response-info" not in page
+    assert client.get("/events").status_code == 405
 
 
 def test_names_are_escaped_in_the_browsable_api(client: APIClient, create_user: Callable[..., Any]) -> None:
