@@ -10,7 +10,7 @@ from django.conf import settings
 from common.api.exceptions import ServiceUnavailable
 from common.redis_url import CLUSTER
 from user_service.exceptions import RedisRejected
-from user_service.store import keys, legacy, locks
+from user_service.store import keys, locks
 from user_service.store.connection import (
     DOWNSTREAM_NAME,
     HEALTH_ALIAS,
@@ -21,6 +21,7 @@ from user_service.store.connection import (
     write_all,
 )
 from user_service.store.errors import RedisWarning
+from user_service.upgrades import layout
 
 logger = logging.getLogger(__name__)
 
@@ -95,8 +96,8 @@ class RedisCheck:
         details: dict[str, Any] = {}
         if warnings := get_redis_status().warnings:
             details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]
-        if legacy.count_legacy_users(HEALTH_ALIAS):
-            legacy.LegacyUpgrade.due_at = 0.0  # an old backup was restored: upgrade it before the next command
+        if layout.count_legacy_users(HEALTH_ALIAS):
+            layout.LegacyUpgrade.due_at = 0.0  # an old backup was restored: upgrade it before the next command
             details["layout"] = "old, to be moved by migrate_store"
         else:
             details["layout"] = "buckets"

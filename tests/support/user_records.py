@@ -8,7 +8,7 @@ import django_redis
 
 from tests.support.user_data import interval
 from user_service.store import keys
-from user_service.store.legacy import LegacyUpgrade
+from user_service.upgrades.layout import LegacyUpgrade
 
 ANN = "ann@example.org"
 ANN_PATH = f"/users/{ANN}"

@@ -12,7 +12,7 @@ from redis.retry import Retry
 
 from common.redis_url import CLUSTER, SENTINEL, RedisURL
 
-# Connections of the first release have no name (CLIENT SETNAME), which is how `legacy.py` recognizes them.
+# Connections of the first release have no name (CLIENT SETNAME), which is how `upgrades` recognizes them.
 CLIENT_NAME = "w2meet"
 # Each Sentinel gets only this fraction of the timeout, so that there is time to try the next one if it hangs.
 SENTINEL_TIMEOUT_FRACTION = 0.25

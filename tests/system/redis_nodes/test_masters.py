@@ -14,7 +14,7 @@ from tests.support.redis_nodes.node import DataNode
 from tests.support.redis_nodes.nodes import Nodes
 from tests.support.redis_nodes.sentinels import RedisWithSentinels
 from tests.support.servers import Service, eventually
-from user_service.store.legacy import UPGRADE_INTERVAL_SECONDS
+from user_service.upgrades.layout import UPGRADE_INTERVAL_SECONDS
 
 pytestmark = pytest.mark.nodes
 

@@ -21,7 +21,7 @@ from tests.support.redis_data import stored_emails
 from tests.support.servers import ROOT, Service, eventually
 from tests.support.user_data import user_path
 from user_service.store import keys
-from user_service.store.legacy import LegacyUpgrade
+from user_service.upgrades.layout import LegacyUpgrade
 
 ANN, BOB, IDN_EMAIL = "ann@example.org", "bob@example.org", "bob@bücher.example"
 COUNT = 11

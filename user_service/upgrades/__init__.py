@@ -1,0 +1,1 @@
+"""Upgrade the data of earlier releases."""
