@@ -96,11 +96,7 @@ class RedisCheck:
         details: dict[str, Any] = {}
         if warnings := get_redis_status().warnings:
             details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]
-        if layout.count_legacy_users(HEALTH_ALIAS):
-            layout.LegacyUpgrade.due_at = 0.0  # an old backup was restored: upgrade it before the next command
-            details["layout"] = "old, to be moved by migrate_store"
-        else:
-            details["layout"] = "buckets"
+        details["layout"] = layout.check_layout()
         return details
 
 

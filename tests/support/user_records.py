@@ -8,7 +8,7 @@ import django_redis
 
 from tests.support.user_data import interval
 from user_service.store import keys
-from user_service.upgrades.layout import LegacyUpgrade
+from user_service.upgrades.layout import schedule_upgrade
 
 ANN = "ann@example.org"
 ANN_PATH = f"/users/{ANN}"
@@ -92,7 +92,7 @@ def store_legacy_user(email: str, record: bytes) -> None:
     redis = django_redis.get_redis_connection()
     redis.set(f"user:{email}", record)
     redis.zadd("users", {email: 0})
-    LegacyUpgrade.due_at = 0.0
+    schedule_upgrade()
 
 
 SHORT_LIVED_PREFIXES = (b"rate:", b"closed:", b"claims:", b"heartbeat", b"normal-emails")

@@ -1,4 +1,4 @@
-"""Upgrade the data of the first release, so that no other module has to know its layout.
+"""Upgrade the keys of the first release, so that no other module has to know its layout.
 
 That release stored each record under `user:EMAIL`, and all emails under `users`. The users are moved to their buckets
 before anything else is read. A user-service of that release would not find moved users and would create them again, so
@@ -11,8 +11,8 @@ and requests are normalized to the second form. Users who are stored under the f
 import threading
 import time
 from collections.abc import Iterator
+from dataclasses import dataclass
 from math import inf
-from typing import ClassVar
 
 from django.conf import settings
 
@@ -23,6 +23,7 @@ from user_service.exceptions import LegacyServiceRunning
 from user_service.store import keys
 from user_service.store.connection import (
     DEFAULT_ALIAS,
+    HEALTH_ALIAS,
     Command,
     bucket_script,
     command,
@@ -58,34 +59,56 @@ return redis.call('ZREM', 'users', ARGV[1])
 """
 
 
-class LegacyUpgrade:
-    """Schedules `upgrade`: before the first command, and then periodically while old data can still appear."""
+@dataclass(slots=True)
+class _Schedule:
+    """When this process runs `_upgrade`: before its first command, and periodically while old data can still appear."""
 
-    due_at: ClassVar[float] = 0.0  # compared with time.monotonic()
-    is_running: ClassVar[bool] = False  # prevents recursion: the commands of the upgrade also call `run`
-    lock = threading.RLock()
+    due_at: float = 0.0  # compared with time.monotonic()
+    is_running: bool = False  # prevents recursion: the commands of the upgrade also call `upgrade_if_due`
 
-    @classmethod
-    def run(cls) -> None:
-        """Upgrade the data if that is due. Commands of other threads wait until it is done."""
-        if time.monotonic() < cls.due_at:
+
+_schedule = _Schedule()
+_schedule_lock = threading.RLock()
+
+
+def upgrade_if_due() -> None:
+    """Upgrade the data if that is due. Commands of other threads wait until it is done."""
+    if time.monotonic() < _schedule.due_at:
+        return
+    if not _schedule_lock.acquire(timeout=settings.REDIS_SECONDS):
+        raise ServiceUnavailable(str(TIMEOUT_MESSAGE))
+    try:
+        if _schedule.is_running or time.monotonic() < _schedule.due_at:
             return
-        if not cls.lock.acquire(timeout=settings.REDIS_SECONDS):
-            raise ServiceUnavailable(str(TIMEOUT_MESSAGE))
+        _schedule.is_running = True
         try:
-            if cls.is_running or time.monotonic() < cls.due_at:
-                return
-            cls.is_running = True
-            try:
-                is_final = upgrade()
-            finally:
-                cls.is_running = False
-            cls.due_at = inf if is_final else time.monotonic() + UPGRADE_INTERVAL_SECONDS
+            is_final = _upgrade()
         finally:
-            cls.lock.release()
+            _schedule.is_running = False
+        _schedule.due_at = inf if is_final else time.monotonic() + UPGRADE_INTERVAL_SECONDS
+    finally:
+        _schedule_lock.release()
 
 
-def upgrade() -> bool:
+def schedule_upgrade() -> None:
+    """Make this process upgrade the data before its next command."""
+    _schedule.due_at = 0.0
+
+
+def cancel_scheduled_upgrades() -> None:
+    """Keep this process from upgrading the data by itself, until `schedule_upgrade` is called."""
+    _schedule.due_at = inf
+
+
+def check_layout() -> str:
+    """Return the layout as /health reports it. If an old backup was restored, schedule its upgrade."""
+    if not count_legacy_users(HEALTH_ALIAS):
+        return "buckets"
+    schedule_upgrade()
+    return "old, to be moved by migrate_store"
+
+
+def _upgrade() -> bool:
     """Move and rename all users of the first release. Return True if this never has to run again.
 
     A cluster needs only one successful run, because the first release did not support clusters. Repeating the check

@@ -21,15 +21,11 @@ from tests.support.redis_data import stored_emails
 from tests.support.servers import ROOT, Service, eventually
 from tests.support.user_data import user_path
 from user_service.store import keys
-from user_service.upgrades.layout import LegacyUpgrade
+from user_service.upgrades.layout import schedule_upgrade
 
 ANN, BOB, IDN_EMAIL = "ann@example.org", "bob@example.org", "bob@bücher.example"
 COUNT = 11
 QUERY = "/users/availability/query"
-
-
-def make_upgrade_due() -> None:
-    LegacyUpgrade.due_at = 0.0
 
 
 @pytest.fixture
@@ -37,7 +33,7 @@ def legacy_redis() -> redis.Redis:
     """A Redis with data of the first release."""
     client = django_redis.get_redis_connection()
     stores.load("afa9168", client)
-    make_upgrade_due()
+    schedule_upgrade()
     return client
 
 
@@ -126,7 +122,7 @@ def test_command_moves_all_users(legacy_redis: redis.Redis, client: APIClient) -
     assert (moved.code, moved.out, moved.err) == (0, f"moved {COUNT}\n", "")
     assert legacy_redis.get(keys.user(ANN)) == record
     assert {key for key in legacy_redis.scan_iter() if b"{" not in key} == {keys.EMAILS_NORMALIZED.encode()}
-    make_upgrade_due()
+    schedule_upgrade()
     assert "\tbuckets\t" in call("check_health").out
     assert call("migrate_store", "--json").out == '{"moved": 0}\n'
 
