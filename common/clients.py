@@ -49,23 +49,6 @@ class UnknownDownstreamPath(BadGateway):
     """The downstream service lacks an optional app, or the URL belongs to another service."""
 
 
-class _PoolCachingAdapter(HTTPAdapter):
-    """Caches the connection pool by URL, which saves 2 % of a small request's time. TLS settings must not vary."""
-
-    def __init__(self, pool_maxsize: int) -> None:
-        super().__init__(pool_maxsize=pool_maxsize)
-        self._pools_by_url: dict[str | None, Any] = {}
-
-    def get_connection_with_tls_context(self, request: requests.PreparedRequest, *args: Any, **kwargs: Any) -> Any:
-        if request.url not in self._pools_by_url:
-            self._pools_by_url[request.url] = super().get_connection_with_tls_context(request, *args, **kwargs)
-        return self._pools_by_url[request.url]
-
-    def close(self) -> None:
-        self._pools_by_url.clear()
-        super().close()
-
-
 class ServiceClient:
     """A client for one service. `timeout` is in seconds, covers a whole response, and must be below our caller's.
 
@@ -78,7 +61,7 @@ class ServiceClient:
         self.timeout = timeout
         downstream.get_outage(name)  # create it before gunicorn forks
         self._request_counter = itertools.count(1)
-        self._adapter = _PoolCachingAdapter(pool_maxsize=settings.MAX_IN_FLIGHT)
+        self._adapter = HTTPAdapter(pool_maxsize=settings.MAX_IN_FLIGHT)
         self._verify = os.environ.get("REQUESTS_CA_BUNDLE") or True
 
     def request(
