@@ -5,20 +5,17 @@ is therefore copied to the new email, all references are moved, and the old user
 user is the original, and every step can be repeated. Both emails are locked throughout: see `store/locks.py`.
 """
 
-from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
 from django.utils import timezone
 
 from common.api.exceptions import Conflict
-from common.optional_apps import is_enabled
 from user_service import signals
 from user_service.exceptions import CannotChangeEmail, EmailTaken, UnfinishedEmailChange, UnknownUser
 from user_service.models import Sharing, User
 from user_service.services.sharing import edit_all_sharing_lists
-from user_service.store import keys, locks, tokens, users
-from user_service.store.connection import scan
+from user_service.store import locks, optional_apps, tokens, users
 from user_service.store.locks import EmailChange
 
 
@@ -96,22 +93,11 @@ def _validate(user: User, new_email: str) -> None:
     [record] = users.get_records([new_email])
     if record and users.get_ids([new_email]).get(new_email) != user.id:
         raise EmailTaken(new_email)
-    if disabled_apps := _get_disabled_apps_with_data(user):
+    if disabled_apps := optional_apps.get_disabled_apps_with_data(user):
         raise CannotChangeEmail(
             f"The data of disabled apps would be lost. Add {', '.join(disabled_apps)} to ADDITIONS for this command."
         )
     signals.email_change_requested.send(User, user=user)
-
-
-def _get_disabled_apps_with_data(user: User) -> list[str]:
-    """Return the optional apps that may have data of this user, but would not receive the signals."""
-    has_data: dict[str, Callable[[], object]] = {
-        "openid": lambda: user.accounts,
-        "calendars": lambda: user.sync_status,
-        "events": lambda: any(scan(keys.EVENT_PATTERN)),
-        "notifications": lambda: any(scan(keys.DELIVERY_LOG_PATTERN)),
-    }
-    return [name for name, check in has_data.items() if not is_enabled(name) and check()]
 
 
 def _copy(old_user: User, new_email: str) -> User:

@@ -17,11 +17,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Any
 
-import orjson
 from django.conf import settings
 
 from user_service.exceptions import InvalidTransferTarget
-from user_service.store import keys
+from user_service.store import keys, optional_apps
 from user_service.store.connection import (
     DEFAULT_ALIAS,
     Command,
@@ -36,7 +35,7 @@ from user_service.store.connection import (
 TARGET_ALIAS = "target"
 BATCH_SIZE = 500  # users per round trip
 
-_USER_PREFIXES = {"user", "users", "calendars", "kept", "due", "claims"}  # handled together with each user
+_USER_PREFIXES = {"user", "users", *optional_apps.CALENDAR_PREFIXES}  # handled together with each user
 _SKIPPED_PREFIXES = {"rate", "login", "closed", "mover"}
 _OTHER_PREFIXES = keys.PREFIXES - _USER_PREFIXES - _SKIPPED_PREFIXES  # copied key by key
 _COPIED_TYPES = {"hash", "set", "zset"}
@@ -121,8 +120,7 @@ def _copy_changed_users(migration_id: str, emails: Sequence[str]) -> None:
         for email, record, target_record in zip(emails, source_records, target_records, strict=True)
         if record is not None and record != target_record
     }
-    calendar_counts = run_all([command("HLEN", keys.calendars(email)) for email in changed])
-    emails_with_calendars = [email for email, count in zip(changed, calendar_counts, strict=True) if count]
+    emails_with_calendars = [email for email, names in optional_apps.get_calendar_names(list(changed)).items() if names]
     _replace_users(
         migration_id,
         {
@@ -133,7 +131,8 @@ def _copy_changed_users(migration_id: str, emails: Sequence[str]) -> None:
     )
     # One at a time, because the calendars of a single user can have many megabytes.
     for email in emails_with_calendars:
-        _replace_users(migration_id, {email: [*_user_commands(email, changed[email]), *_calendar_commands(email)]})
+        commands = [*_user_commands(email, changed[email]), *optional_apps.build_copy_calendars_commands(email)]
+        _replace_users(migration_id, {email: commands})
 
 
 def _remove_deleted_users(migration_id: str, emails: Sequence[str]) -> None:
@@ -145,41 +144,22 @@ def _remove_deleted_users(migration_id: str, emails: Sequence[str]) -> None:
 
 def _replace_users(migration_id: str, commands_by_email: Mapping[str, Sequence[Command]]) -> None:
     """For each user, atomically delete their data in the target and run their commands there."""
-    calendar_names = run_all([command("HKEYS", keys.calendars(email)) for email in commands_by_email], TARGET_ALIAS)
-    transactions = []
-    for (email, commands), names in zip(commands_by_email.items(), calendar_names, strict=True):
-        tag = keys.bucket_tag(email)
-        transactions.append(
-            [
-                command("DEL", keys.user(email)),
-                command("DEL", keys.calendars(email)),
-                command("DEL", keys.sync_cache(email)),
-                *(
-                    command("ZREM", keys.sync_queue(tag), keys.sync_queue_member(email, name.decode()))
-                    for name in names
-                ),
-                command("ZREM", keys.user_index(tag), email),
-                *commands,
-            ]
-        )
+    calendar_names = optional_apps.get_calendar_names(list(commands_by_email), TARGET_ALIAS)
+    transactions = [
+        [
+            command("DEL", keys.user(email)),
+            command("ZREM", keys.user_index(keys.bucket_tag(email)), email),
+            *optional_apps.build_delete_calendars_commands(email, calendar_names[email]),
+            *commands,
+        ]
+        for email, commands in commands_by_email.items()
+    ]
     _write_to_target(migration_id, transactions)
 
 
 def _user_commands(email: str, record: bytes) -> list[Command]:
     index = keys.user_index(keys.bucket_tag(email))
     return [command("SET", keys.user(email), record), command("ZADD", index, 0, email)]
-
-
-def _calendar_commands(email: str) -> Iterator[Command]:
-    """Yield the commands that recreate a user's calendars, their entries in the sync queue, and their sync cache."""
-    queue = keys.sync_queue(keys.bucket_tag(email))
-    for name, record in run(command("HGETALL", keys.calendars(email))).items():
-        yield command("HSET", keys.calendars(email), name, record)
-        due_minute = orjson.loads(record).get("next_read")  # the stored name of `Calendar.next_sync`
-        if due_minute is not None:
-            yield command("ZADD", queue, due_minute * 60, keys.sync_queue_member(email, name.decode()))
-    for name, content in run(command("HGETALL", keys.sync_cache(email))).items():
-        yield command("HSET", keys.sync_cache(email), name, content)
 
 
 def _copy_other_keys(migration_id: str) -> None:

@@ -90,6 +90,20 @@ def test_everything_is_copied_and_the_source_becomes_read_only(
 
 
 @pytest.mark.long
+def test_data_of_disabled_apps_is_copied(source_redis: redis.Redis, target_server: Redis) -> None:
+    source_redis.hset(keys.sync_cache(CYD), "work", "{}")
+    for key in (keys.event("0" * 16), keys.delivery_log("0" * 16)):
+        source_redis.hset(key, "field", "value")
+
+    assert run("user_service", "migrate_store", "--to", target_server.url, ADDITIONS="none").code == 0
+
+    with target_server.client() as target:
+        copied = dump_transferred_data(target)
+    assert copied == dump_transferred_data(source_redis)
+    assert {key.partition(":")[0] for key in copied} > {"calendars", "kept", "due", "event", "told", "accounts"}
+
+
+@pytest.mark.long
 def test_users_and_tokens_deleted_during_the_copy_are_not_copied(
     source_redis: redis.Redis, token: str, target_server: Redis, client: APIClient
 ) -> None:
