@@ -58,6 +58,8 @@ def _dump(key: bytes, client: redis.Redis) -> Iterator[str]:
         yield _format("SET", key, client.get(key))
     elif kind == b"hash":
         yield _format("HSET", key, *(part for pair in sorted(client.hgetall(key).items()) for part in pair))
+    elif kind == b"set":
+        yield _format("SADD", key, *sorted(client.smembers(key)))
     elif kind == b"zset":
         pairs = client.zrange(key, 0, -1, withscores=True)
         yield _format("ZADD", key, *(part for member, score in pairs for part in (f"{score:.0f}".encode(), member)))

@@ -11,6 +11,8 @@ from tests.compat import stores
 from tests.compat.calls import compare
 from tests.support.commands import run
 from tests.support.servers import Redis, Service
+from user_service.contrib.notifications import codec
+from user_service.contrib.notifications.models import NotificationKey, NotificationKind
 
 # Intended differences: this version normalizes emails, and replaces the invalid time zone.
 CORRECTED = {
@@ -20,7 +22,7 @@ CORRECTED = {
 }
 # This address now belongs to the user both@bücher.example, so only the list shows both users.
 AMBIGUOUS = "both@xn--bcher-kva.example"
-NEWEST = "eea8721f"
+NEWEST = "69f32944"
 
 
 def correct(value: Any) -> Any:
@@ -55,9 +57,29 @@ def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_p
             assert migrated.code == 0, migrated.err
             assert find_differences(responses, service.url) == {}
         with redis.client() as client:
-            assert [key for key in client.scan_iter() if b"{" not in key and not key.startswith(b"token:")] == [
-                b"normal-emails"
-            ]
+            unbucketed = [key for key in client.scan_iter() if b"{" not in key]
+            assert [key for key in unbucketed if not key.startswith((b"token:", b"asked:"))] == [b"normal-emails"]
+
+
+def test_every_stored_email_re_encodes_unchanged(tmp_path: Path) -> None:
+    states = set()
+    with Redis(tmp_path) as redis, redis.client() as client:
+        for name in stores.NAMES:
+            client.flushdb()
+            stores.load(name, client)
+            for field, stored in (item for log in client.scan_iter("told:*") for item in client.hgetall(log).items()):
+                key = NotificationKey.decode(field.decode())
+                notification = codec.decode(key, stored)
+                assert codec.encode(notification) == stored, (name, key)
+                states.add((key.kind, notification.is_final, notification.is_sent))
+
+    # A cancellation and an opt-in email are final: they leave the log once they are sent.
+    lasting_kinds = set(NotificationKind) - {NotificationKind.OPT_IN}
+    assert states == {
+        *((kind, False, is_sent) for kind in lasting_kinds for is_sent in (False, True)),
+        (NotificationKind.INVITATION, True, False),
+        (NotificationKind.OPT_IN, True, False),
+    }
 
 
 @pytest.mark.long
