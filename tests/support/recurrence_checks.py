@@ -19,7 +19,7 @@ def format_value(value: date) -> str:
 
 def assert_busy(content: bytes, home: ZoneInfo, window: tuple[int, int], expected: set[int]) -> None:
     """Check that exactly the expected minutes of the window are busy. Show the first differences only."""
-    intervals, unread = compute_busy_times(
+    intervals, _, unread = compute_busy_times(
         extract_calendars(content, [ANN], window[0]), home, *window, tentative_is_busy=True
     )
     found = {at for first, last in intervals for at in range(first, last)}

@@ -11,6 +11,7 @@ from tests.support.servers import ROOT, Service
 
 RELEASE, WITH_EVENTS, WITH_SERIES = "e898f72", "0019db7", "17b42a2"
 RELEASE_1_7 = "eea8721f"
+RELEASE_1_8 = "69f32944"
 
 
 class OldService(Service):

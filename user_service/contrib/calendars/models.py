@@ -3,7 +3,7 @@
 import base64
 import secrets
 import zlib
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, NamedTuple, Self, TypedDict
@@ -12,6 +12,7 @@ import orjson
 
 from common.domain.intervals import Interval, Intervals, pack, unpack
 from common.domain.sync_status import NEXT_SYNC_KEY, CalendarSyncStatus
+from user_service.contrib.calendars.appointments import pack_appointments, unpack_appointments
 
 # The reserved name of the calendar that holds a user's reservations for events and bookings.
 RESERVATIONS_CALENDAR = "w2meet-events"
@@ -102,6 +103,7 @@ class RemoteBusyTimes(NamedTuple):
 
     busy: Intervals
     unread_events: int
+    packed_appointments: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +111,8 @@ class SyncState:
     """What the sync of an account stores for its next run.
 
     Attributes:
-        remote_calendars: The busy times of each calendar of the account, by a hash of its id or URL.
+        remote_calendars: The busy times of each calendar of the account, by a hash of its id or URL. Their
+            appointments are outdated if the account's `packed_appointments` is None.
         caldav_state: The discovery result and the sync tokens of the CalDAV client.
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The names of all calendars of a CalDAV account.
@@ -127,7 +130,8 @@ class SyncState:
     unknown_notes: Mapping[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
-        parts = {key: (pack(busy), unread) for key, (busy, unread) in self.remote_calendars.items()}
+        remotes = self.remote_calendars.items()
+        parts = {key: (pack(remote.busy), remote.unread_events) for key, remote in remotes}
         notes = {
             "state": self.caldav_state,
             "timezone": self.timezone,
@@ -135,6 +139,8 @@ class SyncState:
             "far_due": self.full_sync_due,
         }
         stored: dict[str, Any] = {"parts": parts} if parts else {}
+        if appointments := {key: remote.packed_appointments for key, remote in remotes if remote.packed_appointments}:
+            stored["appointments"] = appointments
         stored["notes"] = {key: value for key, value in notes.items() if value is not None}
         stored["notes"].update(self.unknown_notes)
         stored.update(self.unknown_fields)
@@ -143,9 +149,11 @@ class SyncState:
     @classmethod
     def decode(cls, data: bytes) -> Self:
         stored = orjson.loads(data or b"{}")
-        parts, notes = stored.pop("parts", {}), stored.pop("notes", {})
+        parts, appointments, notes = stored.pop("parts", {}), stored.pop("appointments", {}), stored.pop("notes", {})
         return cls(
-            remote_calendars={key: RemoteBusyTimes(unpack(part[0]), part[1]) for key, part in parts.items()},
+            remote_calendars={
+                key: RemoteBusyTimes(unpack(part[0]), part[1], appointments.get(key, "")) for key, part in parts.items()
+            },
             caldav_state=notes.pop("state", None),
             timezone=notes.pop("timezone", None),
             encrypted_names=notes.pop("names", None),
@@ -197,6 +205,8 @@ class Calendar:
         account: The email of the connected Google or Microsoft account.
         as_of: The time of the last successful sync.
         covers: The interval for which the busy times are known.
+        packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
+            if the busy time was pushed, or if the last sync was that of a release that does not store appointments.
         unread_events: The number of events that could not be parsed completely.
         failures: The number of consecutive failed or incomplete syncs.
         secret: The encrypted CalendarCredentials.
@@ -222,6 +232,7 @@ class Calendar:
     next_sync: int | None = None
     covers: Interval | None = None
     busy: Intervals = ()
+    packed_appointments: str | None = None
     unread_events: int = 0
     missing: tuple[MissingCalendar, ...] = ()
     failures: int = 0
@@ -275,6 +286,13 @@ class Calendar:
     def transparent_is_busy(self) -> bool:
         return self.transparent == TransparentPolicy.BUSY
 
+    def get_appointments(self, during: Iterable[Interval]) -> Intervals:
+        """Return the known appointments of the busy intervals that overlap `during`."""
+        return unpack_appointments(self.packed_appointments or "", self.busy, during)
+
+    def with_busy(self, busy: Intervals, appointments: Iterable[Interval]) -> Self:
+        return replace(self, busy=busy, packed_appointments=pack_appointments(appointments, busy))
+
     def with_file(self, file: bytes) -> Self:
         return replace(self, cached_content=zlib.compress(file))
 
@@ -290,6 +308,8 @@ class Calendar:
         record = {key: getattr(self, attribute) for attribute, key in _RECORD_KEYS.items()}
         record["busy"] = pack(self.busy)
         record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
+        if self.packed_appointments is not None:
+            record["appointments"] = _compute_sync_checksum(record), self.packed_appointments
         record.update(self.unknown_fields)
         return orjson.dumps(record)
 
@@ -304,6 +324,9 @@ class Calendar:
         if sync_cache:
             stored.update(orjson.loads(sync_cache))
         values = {attribute: stored.pop(key) for attribute, key in _RECORD_KEYS.items() if key in stored}
+        checksum, packed_appointments = stored.pop("appointments", (None, None))
+        if checksum is not None and checksum == _compute_sync_checksum(values):
+            values["packed_appointments"] = packed_appointments
         for attribute, key in _SYNC_CACHE_KEYS.items():
             values[attribute] = base64.b64decode(stored.pop(key, ""))
         values["busy"] = unpack(values["busy"])
@@ -311,6 +334,11 @@ class Calendar:
         values["covers"] = tuple(values["covers"]) if values["covers"] else None
         values["missing"] = tuple(MissingCalendar(item["name"], item["reason"]) for item in values.get("missing", []))
         return cls(**values, unknown_fields=stored)
+
+
+def _compute_sync_checksum(record: Mapping[str, Any]) -> int:
+    """Identify the sync that appointments belong to. Releases up to 1.8 sync a calendar, but keep its old ones."""
+    return zlib.crc32(f"{record['as_of']} {record['busy']}".encode())
 
 
 def is_reservations_calendar(calendar: Calendar) -> bool:

@@ -18,6 +18,7 @@ from django.conf import settings
 from common.clock import current_minute
 from common.domain.intervals import FOREVER, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES
+from user_service.contrib.calendars.appointments import pack_appointments, unpack_appointments
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt, encrypt_credentials
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
@@ -124,8 +125,7 @@ def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     if result["error"]:
         raise CalendarParseError(result["error"])
     return replace(
-        calendar,
-        busy=_to_intervals(result["busy"]),
+        calendar.with_busy(_to_intervals(result["busy"]), _to_intervals(result["appointments"])),
         covers=(start, result["covers_until"]),
         cached_content=reduced_file,
         unread_events=result["unread_events"],
@@ -138,9 +138,10 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     The window moves once a day. Each feed is then parsed again, so improvements of the parser reach all of them.
     """
     parameters = f"{user.timezone} {calendar.owner} {calendar.tentative} {calendar.transparent} {start} {end} "
-    # A feed has cached content only if an earlier release synced it last, as after a rollback. Those releases do not
-    # update the digest, so it may be outdated.
-    previous_digest = "" if calendar.cached_content else calendar.digest
+    # If an earlier release synced the feed last, as after a rollback, its appointments are missing. The earliest
+    # releases also cache its content, and do not update the digest.
+    is_legacy = calendar.packed_appointments is None or bool(calendar.cached_content)
+    previous_digest = "" if is_legacy else calendar.digest
     etag, last_modified = calendar.validators if previous_digest.startswith(parameters) else ("", "")
     url = decrypt_credentials(calendar, user)["url"]
     (etag, last_modified, content_hash), contents = run_in_sandbox(
@@ -175,7 +176,8 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
             if result["error"]:
                 errors[url] = CalendarParseError(result["error"])
             else:
-                busy_times[url] = RemoteBusyTimes(_to_intervals(result["busy"]), result["unread_events"])
+                busy, appointments = _to_intervals(result["busy"]), _to_intervals(result["appointments"])
+                busy_times[url] = RemoteBusyTimes(busy, result["unread_events"], pack_appointments(appointments, busy))
 
     # Without its version, a calendar that failed is fetched again next time.
     versions = {url: version for url, version in caldav_state.versions.items() if url not in errors}
@@ -209,6 +211,8 @@ def _fetch_caldav_account(
     credentials = decrypt_credentials(calendar, user)
     # All-day events depend on the user's time zone, so a new one invalidates the state.
     caldav_state = sync_state.caldav_state if sync_state.timezone == user.timezone else None
+    if calendar.packed_appointments is None:  # an earlier release synced it last, so fetch unchanged calendars too
+        caldav_state = caldav_state and caldav.without_versions(caldav_state)
     return run_in_sandbox(
         caldav.CALDAV_TIMEOUT_SECONDS,
         RetryableSyncError,
@@ -275,8 +279,11 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
             covers_until = max(covers_until, calendar.covers[1])
     elif covers_until == end:
         sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60)
-    for calendar_id, (busy, unread_events) in account["busy_times"].items():
-        busy_times[calendar_id] = RemoteBusyTimes(_to_intervals(busy), unread_events)
+    for calendar_id, (pairs, unread_events) in account["busy_times"].items():
+        intervals = _to_intervals(pairs)
+        busy = merge(intervals)
+        appointments = intervals if calendar.kind == CalendarKind.MICROSOFT else ()
+        busy_times[calendar_id] = RemoteBusyTimes(busy, unread_events, pack_appointments(appointments, busy))
     synced = replace(calendar, covers=(start, covers_until))
     try:
         return _merge_account(synced, busy_times, errors, credentials.get("names", {}), sync_state)
@@ -336,6 +343,8 @@ def _get_stored_busy_times(
 ) -> dict[str, RemoteBusyTimes]:
     """Return the last synced busy times of these calendars of an account, by id or URL."""
     stored = sync_state.remote_calendars
+    if calendar.packed_appointments is None:
+        stored = {key: remote._replace(packed_appointments="") for key, remote in stored.items()}
     # Earlier releases stored only the merged busy times of the account. Use them until each calendar has its own.
     is_legacy = not stored and calendar.state != CalendarState.WAITING
     default = RemoteBusyTimes(calendar.busy if is_legacy else (), 0)
@@ -357,10 +366,15 @@ def _merge_account(
         CalendarParseError: There are too many busy times.
     """
     start = calendar.covers[0] if calendar.covers else 0
-    remote_calendars = {
-        _hash_id(calendar_id): RemoteBusyTimes(tuple(clip(busy, start, FOREVER)), unread_events)
-        for calendar_id, (busy, unread_events) in busy_times.items()
-    }
+    window = (start, FOREVER)
+    remote_calendars = {}
+    all_appointments = []
+    for calendar_id, remote in busy_times.items():
+        busy = tuple(clip(remote.busy, *window))
+        appointments = clip(unpack_appointments(remote.packed_appointments, remote.busy, [window]), *window)
+        packed_appointments = pack_appointments(appointments, busy)
+        remote_calendars[_hash_id(calendar_id)] = RemoteBusyTimes(busy, remote.unread_events, packed_appointments)
+        all_appointments += appointments
     merged = merge(interval for remote in remote_calendars.values() for interval in remote.busy)
     if len(merged) > MAX_BUSY_TIMES:
         raise CalendarParseError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
@@ -370,9 +384,9 @@ def _merge_account(
         for calendar_id, error in errors.items()
     )
     retry_after = max((error.retry_after for error in errors.values()), default=0)
+    calendar = calendar.with_busy(merged, all_appointments)
     return replace(
         calendar.with_sync_state(replace(sync_state, remote_calendars=remote_calendars)),
-        busy=merged,
         unread_events=sum(remote.unread_events for remote in remote_calendars.values()),
         missing=missing,
         next_sync=math.ceil((time.time() + retry_after) / 60),

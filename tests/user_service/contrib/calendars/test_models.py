@@ -44,6 +44,17 @@ def test_sync_state_is_stored_under_its_released_keys() -> None:
     assert [SyncState.decode(state.encode()) for state in (caldav, google)] == [caldav, google]
 
 
+def test_appointments_are_stored_under_keys_that_earlier_releases_ignore() -> None:
+    calendar = Calendar(name="work", kind=CalendarKind.FEED, as_of=1).with_busy(((10, 30),), [(10, 20), (20, 30)])
+    state = SyncState({"a": RemoteBusyTimes((), 2, "packed")})
+    stored = json.loads(calendar.encode()) | {"appointments": [4257116682, "eNqLjjbQMTTQAcLYWAASzALm"]}
+
+    assert Calendar.decode(json.dumps(stored).encode()).get_appointments([(10, 11)]) == ((10, 20), (20, 30))
+    assert Calendar.decode(calendar.encode()) == calendar
+    assert state.encode() == b'{"parts":{"a":["",2]},"appointments":{"a":"packed"},"notes":{}}'
+    assert SyncState.decode(state.encode()) == state
+
+
 def test_caldav_state_is_stored_under_its_released_keys() -> None:
     location = Location(["/home/"], emails=["ann@example.org"], shared_urls=["/bob/"])
     state = AccountState(

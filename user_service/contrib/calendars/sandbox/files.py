@@ -53,6 +53,7 @@ class ParseResult(TypedDict):
 
     error: str  # empty on success
     busy: Intervals
+    appointments: Intervals
     unread_events: int  # events that could not be parsed completely
     covers_until: int
 
@@ -81,7 +82,7 @@ def parse_calendars(
         try:
             result, reduced_file = _parse_calendar(files, options)
         except CalendarError as exc:
-            result = ParseResult(error=str(exc), busy=(), unread_events=0, covers_until=options.end)
+            result = ParseResult(error=str(exc), busy=(), appointments=(), unread_events=0, covers_until=options.end)
             reduced_file = b""
         results.append(result)
         reduced_files.append(reduced_file)
@@ -104,13 +105,16 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
     if errors and len(errors) == len(contents):
         raise errors[0]
 
-    busy, unread_events = compute_busy_times(
+    busy, appointments, unread_events = compute_busy_times(
         calendars, user_tz, options.start, options.end, tentative_is_busy=options.tentative_is_busy
     )
     reduced_file = zlib.compress(serialize(*calendars))
     published_end = _compute_published_end(calendars, options.start)
     covers_until = min(published_end, options.end) if published_end else options.end
-    return ParseResult(error="", busy=busy, unread_events=unread_events, covers_until=covers_until), reduced_file
+    result = ParseResult(
+        error="", busy=busy, appointments=appointments, unread_events=unread_events, covers_until=covers_until
+    )
+    return result, reduced_file
 
 
 def looks_like_calendar(content: bytes) -> bool:

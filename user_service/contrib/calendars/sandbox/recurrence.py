@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Interval, Intervals, clip, merge
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local
+from user_service.contrib.calendars.appointments import MAX_APPOINTMENTS
 from user_service.contrib.calendars.sandbox.rrules import RecurrenceRule
 from user_service.contrib.calendars.sandbox.times import (
     LAST_YEAR,
@@ -32,14 +33,23 @@ _END_OF_TIME = datetime(LAST_YEAR, 12, 31)  # noqa: DTZ001  local time
 _cached_from_local = lru_cache(maxsize=1 << 12)(from_local)
 
 
+class ExpandedCalendar(NamedTuple):
+    """Merged busy times, the appointments among them, and the number of events that were not parsed completely."""
+
+    busy: Intervals
+    appointments: Intervals
+    unread_events: int
+
+
 def compute_busy_times(
     calendars: list[Component], user_tz: ZoneInfo, start: int, end: int, *, tentative_is_busy: bool
-) -> tuple[Intervals, int]:
-    """Return the merged busy times between two minutes, and the number of events that were not parsed completely.
+) -> ExpandedCalendar:
+    """Return the busy times between two minutes. Free/busy periods are no appointments, because they may be merged.
 
     `calendars` come from `extract_calendars`. Raise CalendarError if there are too many busy times.
     """
     intervals: list[Interval] = []
+    appointments: set[Interval] = set()
     unread_events = 0
     for calendar in calendars:
         resolver = TimeZoneResolver(calendar, user_tz)
@@ -48,15 +58,18 @@ def compute_busy_times(
         unread_events += parse_failures
         for events in events_by_uid.values():
             try:
-                intervals += clip(expand_events(events, resolver, start, end), start, end)
+                occurrences = clip(expand_events(events, resolver, start, end), start, end)
             except PARSE_ERRORS:
                 unread_events += 1
+                continue
+            intervals += occurrences
+            appointments.update(occurrences[: MAX_APPOINTMENTS - len(appointments)])
             if len(intervals) > _MERGE_THRESHOLD:
                 intervals = list(merge(intervals))
     busy = merge(intervals)
     if len(busy) > MAX_BUSY_TIMES:
         raise CalendarError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
-    return busy, unread_events
+    return ExpandedCalendar(busy, tuple(sorted(appointments)), unread_events)
 
 
 def _parse_components(
@@ -92,7 +105,7 @@ def expand_events(events: list[VEvent], resolver: TimeZoneResolver, start: int, 
     first = events[0]
     if len(events) == 1 and not (first.rrules or first.rdates or first.exdates):
         if not first.is_free:
-            yield to_interval(first.start, first.duration, resolver.user_tz, first.travel_time)
+            yield from _to_appointments(first.start, first.duration, resolver.user_tz, first.travel_time)
         return
 
     masters = _keep_highest_sequence([(event.start, event) for event in events if not event.recurrence_id])
@@ -101,7 +114,7 @@ def expand_events(events: list[VEvent], resolver: TimeZoneResolver, start: int, 
     overrides = [override for override in overrides if not any(series.has_deleted(override) for series in all_series)]
     for override in overrides:
         if not override.is_free:
-            yield to_interval(override.start, override.duration, resolver.user_tz, override.travel_time)
+            yield from _to_appointments(override.start, override.duration, resolver.user_tz, override.travel_time)
     for series in all_series:
         yield from series.expand(overrides, start, end)
 
@@ -126,6 +139,17 @@ def _keep_highest_sequence(keyed_events: list[tuple[DateOrTime, VEvent]]) -> lis
     for key, event in keyed_events:
         highest[key] = max(event.sequence, highest.get(key, event.sequence))
     return [event for key, event in keyed_events if event.sequence == highest[key]]
+
+
+def _to_appointments(
+    start: DateOrTime, duration: timedelta, user_tz: ZoneInfo, travel_time: timedelta
+) -> tuple[Interval, ...]:
+    """Return an occurrence and any travel to it separately, so that a meeting's copy keeps the meeting's start."""
+    departure, end = to_interval(start, duration, user_tz, travel_time)
+    if not travel_time:
+        return ((departure, end),)
+    arrival, _ = to_interval(start, duration, user_tz)
+    return (departure, arrival), (arrival, end)
 
 
 def to_interval(
@@ -211,7 +235,7 @@ class _Series:
             local_start = occurrence + shift
             begin = local_start.replace(tzinfo=self._tz) if isinstance(event.start, datetime) else local_start.date()
             duration = event.duration if own_duration is None else own_duration
-            yield to_interval(begin, duration, self._resolver.user_tz, event.travel_time)
+            yield from _to_appointments(begin, duration, self._resolver.user_tz, event.travel_time)
 
     def _iter_starts(self, earliest: datetime, latest: datetime) -> Iterator[datetime]:
         """Yield DTSTART, which counts even if it matches no rule, and the rules' occurrences between two times."""

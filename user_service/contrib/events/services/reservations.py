@@ -28,6 +28,7 @@ from common.clock import current_minute
 from common.domain.intervals import Intervals, clip, intersect, merge, subtract
 from common.domain.timezones import MINUTE
 from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.calendars.copies import exclude_copies
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import LeaseLost, ReservationConflict, TooManyEventChanges
@@ -47,7 +48,6 @@ from user_service.store.users import MAX_ATTEMPTS
 # How often and how long to wait for a competing request to back off.
 _MAX_POLLS = 40
 _POLL_SECONDS = 0.05
-_SHORTEST_DAY_MINUTES = 23 * 60  # the day on which DST starts
 
 
 def sync_reservations(event_id: str, extra_emails: Collection[str] = ()) -> None:
@@ -125,48 +125,21 @@ def get_other_busy_intervals(
 ) -> Intervals:
     """Return when a user with these calendars is busy during `slots`, for other reasons than these events.
 
-    The user's external calendars may contain the invitations to these events, so this busy time is ignored:
-
-    - A reserved slot that the calendars cover completely, unless the user was already busy when it was scheduled.
-    - One of the `past_slots`, in a calendar that has not been synced since the meeting was moved or canceled.
-
-    An absence of a day or more is never the copy of a shorter meeting.
+    The user's external calendars may contain copies of these events, which `exclude_copies` recognizes. Nothing is a
+    copy at a time at which the user was already busy when the event was scheduled.
     """
     own, others = _split_reservations(calendars, event_ids)
     prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
-    reserved = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
+    own_slots = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
     vacated = [(changed_at, slot) for changed_at, slot in past_slots if not clip(prior_conflicts, *slot)]
-    external_busy = _get_external_busy(calendars, vacated)
-    ignored = [slot for slot in reserved if _covers(external_busy, slot)]
-    absences = _get_absences(calendars, [*(other.slot for other in (*own, *others)), *(slot for _, slot in vacated)])
+    reserved = [reservation.slot for reservation in (*own, *others)]
 
     now = current_minute()
-    other_reservations = [reservation.slot for reservation in others if reservation.end > now]
-    busy = merge([*other_reservations, *absences, *subtract(external_busy, merge(ignored))])
-    return intersect(slots, busy)
-
-
-def _get_external_busy(calendars: Mapping[str, Calendar], vacated: Sequence[tuple[int, Slot]]) -> Intervals:
-    """Return the busy time of all external calendars, except slots that were vacated after a calendar's last sync."""
-    busy: list[Slot] = []
+    busy = [reservation.slot for reservation in others if reservation.end > now]
     for name, calendar in calendars.items():
         if name != RESERVATIONS_CALENDAR:
-            outdated = merge(slot for changed_at, slot in vacated if (calendar.as_of or 0) <= changed_at)
-            busy += subtract(calendar.busy, outdated)
-    return merge(busy)
-
-
-def _get_absences(calendars: Mapping[str, Calendar], meetings: Sequence[Slot]) -> list[Slot]:
-    """Return the external busy intervals that last a day or more, unless these meetings account for all of one."""
-    long_intervals = [
-        (start, end)
-        for name, calendar in calendars.items()
-        if name != RESERVATIONS_CALENDAR
-        for start, end in calendar.busy
-        if end - start >= _SHORTEST_DAY_MINUTES
-    ]
-    explained = merge(meetings) if long_intervals else ()
-    return [interval for interval in long_intervals if not _covers(explained, interval)]
+            busy += exclude_copies(calendar, own_slots, vacated, reserved)
+    return intersect(slots, merge(busy))
 
 
 def _wait_for_competitors(lease: Lease, emails: Sequence[str], has_conflicts: Callable[[], object]) -> None:

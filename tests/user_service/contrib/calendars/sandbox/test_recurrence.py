@@ -230,7 +230,7 @@ def test_event_with_a_valid_start_is_always_busy(odd):
     )
     first = (datetime(2026, 11, 1, tzinfo=UTC) - EPOCH) // MINUTE
 
-    busy, unread = compute_busy_times(
+    busy, _, unread = compute_busy_times(
         extract_calendars(content, [ANN], first), UTC_ZONE, first, first + 60 * 24 * 60, tentative_is_busy=True
     )
 

@@ -96,6 +96,11 @@ class AccountState:
         )
 
 
+def without_versions(state: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a stored AccountState with which the next sync fetches every calendar, even an unchanged one."""
+    return {**state, "seen": dict.fromkeys(state.get("seen", ()), "")}
+
+
 class AccountResult(TypedDict):
     """The result of `fetch_account`. Calendars are keyed by URL."""
 

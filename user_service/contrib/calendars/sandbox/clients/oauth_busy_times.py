@@ -58,7 +58,8 @@ class AccountResult(TypedDict):
     """The result of `fetch_account`. Calendars are keyed by id, and a partly fetched one is in both mappings."""
 
     credentials: CalendarCredentials  # with any refreshed tokens
-    busy_times: dict[str, tuple[Intervals, int]]  # each with its number of unread events
+    # Google's merged busy times or Microsoft's appointments, each with the number of unread events
+    busy_times: dict[str, tuple[Intervals, int]]
     errors: dict[str, SerializedError]
     covers_until: int
 
@@ -193,7 +194,7 @@ def _fetch_microsoft(
                     busy.append(_parse_microsoft_interval(event, options))
             except _MALFORMED_JSON_ERRORS:
                 unread_events += 1
-        fetched.busy_times[calendar_id] = merge(busy), unread_events
+        fetched.busy_times[calendar_id] = tuple(busy), unread_events
     return fetched
 
 

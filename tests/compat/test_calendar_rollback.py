@@ -1,0 +1,59 @@
+"""Release 1.8 and this one take turns to sync a calendar, as during a rolling upgrade or after a rollback."""
+
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+import requests
+from cryptography.fernet import Fernet
+
+from tests.support import factories
+from tests.support.calendar_api import NINE, calendar, event, interval
+from tests.support.commands import command
+from tests.support.releases import RELEASE_1_8, OldService, unpack_release
+from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
+from tests.support.stub_server import StubServer, respond_with
+
+pytestmark = pytest.mark.long
+ANN = factories.email("ann")
+
+
+def test_releases_agree_on_busy_times_and_outdated_appointments_are_not_used(tmp_path: Path) -> None:
+    source = unpack_release(RELEASE_1_8, tmp_path / "source")
+    env = {"CALENDAR_KEYS": Fernet.generate_key().decode(), "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32"}
+    with (
+        Redis(tmp_path) as redis,
+        StubServer() as feed,
+        Service("user-service", REDIS_URL=redis.url, **env) as new,
+        OldService(source, "user-service", REDIS_URL=redis.url, **env) as old,
+    ):
+
+        def sync(folder: Path, end: int) -> None:
+            """Sync an absence that ends this many hours after 9:00 with the worker in this folder."""
+            feed.behave = respond_with(calendar(event(0, end)), "200 OK", "text/calendar")
+            assert requests.post(f"{old.url}/users/{ANN}/calendars/work/refresh", timeout=30).status_code == 202
+            worker_env = os.environ | env | {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
+            worker = command("user_service", "run_worker", "--once")
+            subprocess.run(worker, cwd=folder, env=worker_env, check=True, timeout=TIMEOUT_SECONDS)
+
+        def query(service: Service) -> list[tuple[int, int]]:
+            """Return when Ann is busy apart from the booking, in hours after 9:00."""
+            nine = int(NINE.timestamp()) // 60
+            body = {"emails": [ANN], "start": nine, "end": nine + 600, "booking": "one"}
+            busy = requests.post(f"{service.url}/users/availability/query", json=body, timeout=30).json()["busy"]
+            return [((start - nine) // 60, (end - nine) // 60) for start, end in busy[ANN]]
+
+        factories.create_user(new.url, "ann", *factories.ALWAYS)
+        booking = {"title": "Interview", "attendees": [ANN], **interval(1, 2)}
+        assert requests.put(f"{new.url}/bookings/one", json=booking, timeout=30).ok
+        assert requests.put(f"{new.url}/users/{ANN}/calendars/work", json={"kind": "feed", "url": feed.url}, timeout=30)
+
+        sync(ROOT, end=5)
+        assert (query(new), query(old)) == ([(0, 5)], [(0, 1), (2, 5)])
+
+        sync(source, end=3)
+        assert query(new) == query(old) == [(0, 1), (2, 3)]
+
+        sync(ROOT, end=3)
+        assert query(new) == [(0, 3)]

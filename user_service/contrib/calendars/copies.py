@@ -1,0 +1,39 @@
+"""Tells a meeting's own copy, which an accepted invitation puts into a user's calendar, from other busy time."""
+
+from collections.abc import Sequence
+
+from common.domain.intervals import Interval, Intervals, merge, subtract
+from user_service.contrib.calendars.models import Calendar
+
+_SHORTEST_DAY_MINUTES = 23 * 60  # the day on which DST starts
+
+
+def exclude_copies(
+    calendar: Calendar,
+    slots: Sequence[Interval],
+    past_slots: Sequence[tuple[int, Interval]],
+    reserved: Sequence[Interval],
+) -> Intervals:
+    """Return a calendar's busy time without the copies of a meeting.
+
+    An appointment can be a copy only if it has the start and end of one of the meeting's slots. Where the calendar has
+    only merged busy time, anything that covers a slot is assumed to be its copy, except an absence of a day or more.
+
+    Args:
+        calendar: Any but the reservations calendar.
+        slots: The meeting's intervals, one for each date.
+        past_slots: Those that it has vacated, each after the minute of that change. Their copies are ignored until the
+            calendar's next sync.
+        reserved: The slots of all the user's meetings. A long busy interval that consists of these is no absence.
+    """
+    own_slots = {*slots, *(slot for _, slot in past_slots)}
+    appointments = set(calendar.get_appointments(own_slots))
+
+    outdated = merge(slot for changed_at, slot in past_slots if (calendar.as_of or 0) <= changed_at)
+    busy = subtract(calendar.busy, outdated)
+    copies = merge(slot for slot in slots if slot in appointments or not subtract([slot], busy))
+
+    long_intervals = [(start, end) for start, end in calendar.busy if end - start >= _SHORTEST_DAY_MINUTES]
+    explained = merge([*reserved, *own_slots, *appointments]) if long_intervals else ()
+    absences = [interval for interval in long_intervals if subtract([interval], explained)]
+    return merge([*subtract(busy, copies), *(appointments - own_slots), *absences])
