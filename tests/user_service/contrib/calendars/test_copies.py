@@ -280,6 +280,19 @@ def test_appointments_are_outdated_after_a_sync_by_an_earlier_release(client: AP
 
 
 @pytest.mark.usefixtures("booked")
+def test_failing_calendar_of_an_account_does_not_bring_back_outdated_appointments(client: APIClient) -> None:
+    with dav.Nextcloud() as server:
+        put(client, WORK, serve_caldav(server, work=[vevent("10:00/10:30"), vevent("10:30/11:00")], home=[]))
+        sync_due()
+        edit_record(as_of=1)
+        del server.routes["REPORT /remote.php/dav/calendars/ann@example.org/work/"]
+
+        assert sync_again(client)["missing"]
+
+    assert (busy(client), query(client)) == ([hour(10)], [])
+
+
+@pytest.mark.usefixtures("booked")
 def test_replaced_calendar_keeps_its_appointments_until_it_is_synced(client: APIClient) -> None:
     upload(client, vevent(ABSENCE))
 
