@@ -114,6 +114,15 @@ def test_changed_event_is_detected(feed: Feed) -> None:
     assert feed.refresh() == [interval(0, 2)]
 
 
+def test_unchanged_feed_is_parsed_again_in_the_users_new_time_zone(client: APIClient, any_feed: Feed) -> None:
+    any_feed.events = [WHOLE_DAY]
+    any_feed.add()
+
+    client.patch("/users/ann@example.org", {"timezone": "Asia/Tokyo"}, format="json")
+
+    assert any_feed.refresh() == [interval(2 * 24 + 6, 3 * 24 + 6)]  # midnight in Tokyo is 15:00 UTC
+
+
 @pytest.mark.long
 def test_new_time_zone_of_the_user_is_detected(client: APIClient, any_feed: Feed) -> None:
     first = any_feed.add()

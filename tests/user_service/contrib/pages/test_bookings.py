@@ -45,6 +45,16 @@ def test_booking_reserves_all_attendees_and_redirects_to_its_page(
     assert [get_busy_times(api_request, email) for email in attendees] == 3 * [["07 09:00"]]
 
 
+def test_booking_can_end_at_midnight(organizer: Client, create_user: Any, api_request: Any) -> None:
+    create_user(ANN, name="Ann", timezone="Europe/Berlin", availability=hours("20:00", "24:00"))
+    late = {"start": "2030-01-07T23:00:00+01:00", "end": "2030-01-08T00:00:00+01:00"}
+
+    path = book(organizer, [ANN], **late)
+
+    event = api_request("GET", path.replace("event", "events")).json()
+    assert (event["slot"], event["dates"], event["start"], event["end"]) == (late, ["2030-01-07"], "23:00", "24:00")
+
+
 def test_title_defaults_to_the_participant_names(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees)
 

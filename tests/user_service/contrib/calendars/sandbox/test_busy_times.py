@@ -196,6 +196,11 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
         ALL_THREE,
         0,
     ),
+    "an additional time of an event that began long ago": (
+        calendar(event("DTSTART:20200106T080000Z", "DTEND:20200106T090000Z", "RDATE:20261123T080000Z")),
+        [NINE_IS_BUSY],
+        0,
+    ),
     "additional periods": (
         calendar(
             event(

@@ -45,6 +45,26 @@ def test_series_reserves_each_meeting_in_the_events_local_time(choir, api_reques
     assert busy_starts(api_request) == []
 
 
+@pytest.mark.parametrize(("required", "is_restored"), [("Ann", True), ("Ben", False)])
+def test_restoring_a_date_checks_only_required_participants(
+    choir: Any, api_request: Any, join: Any, organizer: Client, required: str, is_restored: bool
+) -> None:
+    page, away = choir.path.replace("events", "event"), {"start": "2030-03-26", "end": "2030-03-27"}
+    organizer.cookies[KEY_COOKIE] = choir.key
+    with time_machine.travel("2030-03-01T12:00:00Z"):
+        ben = join(choir, "Ben")
+        assert (
+            api_request("PUT", f"/users/{ben}/calendars/own", {"kind": "busy", "intervals": [away]}).status_code == 201
+        )
+        assert api_request("PATCH", choir.path, {"required_people": [required]}, choir.key).status_code == 200
+        assert api_request("PUT", f"{choir.path}/slot", SERIES, choir.key).status_code == 200
+
+        response = organizer.post(f"{page}/slot", read_form(organizer.get(page)) | {"hold": "2030-03-26"})
+
+        assert ("Ben isn’t free" not in response.text) == is_restored
+        assert api_request("GET", choir.path).json()["series"]["skipped"] == ([] if is_restored else ["2030-03-26"])
+
+
 def test_whole_days_stay_whole_across_dst(organizer: Client, api_request: Any, create_event: Any) -> None:
     """31 March has 23 hours in Berlin."""
     path = create(organizer, kind="weekdays", weekdays=["sunday"], all_day="on", duration="1440")
