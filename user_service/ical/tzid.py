@@ -13,6 +13,12 @@ from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, C
 # `normalize_timezones` removes VTIMEZONEs, and records their IANA names in this property of the VCALENDAR.
 USED_TIMEZONES_PROPERTY = "X-W2MEET-ZONES"
 
+# icalendar's table lacks these. They have no DST.
+_RECENT_WINDOWS_NAMES = {
+    "Alberta Standard Time": "America/Edmonton",
+    "British Columbia Standard Time": "America/Vancouver",
+    "Manitoba Standard Time": "America/Winnipeg",
+}
 _LOCATION_PROPERTY = "X-LIC-LOCATION"  # the IANA name of a VTIMEZONE, as libical writes it
 _FIXED_OFFSET = re.compile(r"(?:UTC|GMT)([+-])(\d\d?)(?::?00)?", re.ASCII)
 # For example "(UTC+01:00) Amsterdam, Berlin, Bern, Rome, Stockholm". The offset can be missing.
@@ -143,7 +149,8 @@ def _guess_from_display_name(tzid: str) -> str | None:
 @functools.cache
 def _get_timezones_by_name() -> dict[str, str]:
     """Return IANA names by lower-case IANA and Windows names."""
-    by_name = {windows_name.lower(): name for windows_name, name in WINDOWS_TO_OLSON.items()}
+    windows_names = _RECENT_WINDOWS_NAMES | WINDOWS_TO_OLSON
+    by_name = {windows_name.lower(): name for windows_name, name in windows_names.items()}
     by_name["asia/beijing"] = "Asia/Shanghai"  # not an IANA name, although it looks like one
     by_name.update({name.lower(): name for name in sorted(timezones.get_timezone_names())})
     return by_name

@@ -182,6 +182,12 @@ def test_time_zones_may_have_the_names_of_windows(name: str) -> None:
     assert read_rows("Email;Name;Time zone\nann@example.org;Ann;GMT+1\n")[0].errors, "it may have a summer time"
 
 
+def test_time_zone_may_be_a_recent_one_of_windows() -> None:
+    file = "Email;Name;Time zone\nann@example.org;Ann Albers;British Columbia Standard Time\n"
+
+    assert read_users(file) == [ANN | {"timezone": "America/Vancouver"}]
+
+
 def test_columns_that_are_not_used_are_named() -> None:
     file = io.BufferedReader(io.BytesIO(b"E-Mail,Name,Shoe size,,Created at\nann@example.org,Ann,1,,yesterday\n"))
 
