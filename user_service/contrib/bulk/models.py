@@ -24,13 +24,14 @@ class ColumnSelection:
 class ImportRow:
     """One user in a file: either the validated `values` or the validation `errors`.
 
-    A row that is skipped has neither: a CSV header, a heading, which has a warning, or a contact without an email.
+    A row that is skipped has neither: a CSV header, a row with only a warning, or a contact without an email.
 
     Attributes:
         line: The number of the row's first line.
         other_emails: Further addresses of the same person, best first.
         warnings: Messages that do not count as errors.
         columns: Only for a CSV header: how the rows below it are read.
+        may_rename: False if the email may not belong to the name, which then applies only to a new user.
     """
 
     line: int
@@ -39,6 +40,7 @@ class ImportRow:
     other_emails: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
     columns: ColumnSelection | None = None
+    may_rename: bool = True
 
     @property
     def email(self) -> str:

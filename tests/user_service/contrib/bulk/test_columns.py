@@ -70,6 +70,9 @@ TABLES = {
     "nickname beside a student": ("Nickname,Student name,Email", "Sunny,{name},{email}"),
     "name in a remark": ("Vorname (Rufname),Name (initials ok),Email", "{first},{last},{email}"),
     "login as a name": ("name,longName,foreName,email", "AlbAnn,{last},{first},{email}"),
+    "third party's header that resembles": ("Name,Coach Email", "{name},{email}"),
+    "unknown role that resembles": ("Name,Volunteer Email", "{name},{email}"),
+    "first as a choice": ("Name,Email,First,Second", "{name},{email},Chess,Go"),
     "participant with plain email": ("Participant Name,Email", "{name},{email}"),
 }
 
@@ -128,16 +131,14 @@ def test_other_delimiters_encodings_and_line_ends_give_the_same_users(delimiter,
         ("Name,Buddy name,Buddy email", "Hal {last},{name},{email}", "belong to a host or a third party"),
         ("Name,Host email,Guest email", "Kick-off,hal@example.org,{email}", NO_OWNER),
         ("Name,Account name,Account email", "Kid {last},{name},{email}", "belong to a host or a third party"),
-        ("Name,Account holder email", "{name},hal.{last}@example.org", NO_OWNER),
         ("Name,Sähköposti", "{name},hal@example.org", NO_OWNER),
-        ("Name,Buddy email", "{name},pal{last}@example.org", NO_OWNER),
         ("Name,Sähköposti,Parent", "{name},pal{last}@example.org,Hal Host", NO_OWNER),
         ("Name,Manager", "{name},hal@example.org", NO_OWNER),
         ("Name,Host email", "{name},hal@example.org", NO_OWNER),
         ("Name,Coach's address", "{name},hal@example.org", NO_OWNER),
         ("Name,Your neighbor's email", "{name},hal@example.org", NO_OWNER),
-        ("Name,Team Lead Email", "{name},{email}", NO_OWNER),
-        ("Name,Huoltajan sähköposti", "{name},pia.{last}@example.org", NO_OWNER),
+        ("Name,Team Lead Email", "{name},pia.{last}@example.org", NO_OWNER),
+        ("Parent name,Email", "{name},pia.{last}@example.org", NO_OWNER),
         ("Student Name,Teacher Email", "{name},hal@example.org", NO_OWNER),
         ("Student Name,Parent Name,Email", "{name},Hal {last},{last}@example.org", NO_OWNER),
         ("Name,Email,Osasto", f"{GUID},{{email}},Human Resources", NO_OWNER),
@@ -186,8 +187,6 @@ def test_file_without_a_header_is_rejected():
         ("Student name,Email,Guest name", "{name},fish@example.org,Gus Guest"),
         ("User name,Email,Last login", "{name},fish@example.org,Jan 2"),
         ("Nickname,Student name,Email", "Sunny,{name},fish@example.org"),
-        ("Name,Sähköposti", "{name},s1234@example.org"),
-        ("Name,Sähköposti,Osasto", "{name},fish@example.org,Human Resources"),
         ("Name,Account", "{name},fish@example.org"),
         ("Name,Email to use", "{name},fish@example.org"),
         ("Name,Gmail", "{name},fish@example.org"),
@@ -199,8 +198,73 @@ def test_file_without_a_header_is_rejected():
 def test_address_need_not_resemble_the_name(header, row):
     [user] = read_users(fill(header, row, [ANN]))
 
-    assert user["name"] == "Ann Albers"
-    assert user["email"] in ("fish@example.org", "s1234@example.org")
+    assert user == ANN | {"email": "fish@example.org"}
+
+
+@pytest.mark.parametrize("email", ["sunflower77@example.org", "s1234@example.org", "pia.albers@example.org"])
+@pytest.mark.parametrize(
+    "header",
+    [
+        "Name,Volunteer Email",
+        "Name,Player Email",
+        "Name,Speaker Email",
+        "Name,ACME Email",
+        "Name,Sähköposti",
+        "Volunteer name,Email",
+    ],
+)
+def test_only_name_and_email_are_imported_with_a_warning_if_a_header_is_unknown(header, email):
+    warning, ann = read(f"{header},Osasto\nAnn Albers,{email},Human Resources\n")
+
+    assert ann.values == ANN | {"email": email}
+    assert f"{header.split(',')[1]!r} may be someone else's" in warning.warnings[0]
+
+
+@pytest.mark.parametrize(
+    ("header", "row", "name"),
+    [
+        ("Name,First", "Bo Berg,Chess", "Bo Berg"),
+        ("Name,Last", "Bo Berg,Tuesday", "Bo Berg"),
+        ("Name,Age,First", "Bo,7,Chess", "Bo"),
+        ("First,Name", "Bo,Berg", "Bo Berg"),
+        ("Full name,First name", "Bo Berg,Robert", "Bo Berg"),
+        ("Vorname,Name", "Bo,van der Berg", "Bo van der Berg"),
+        ("Nombre,Apellidos", "María José,García López", "María José García López"),
+    ],
+)
+def test_part_of_a_name_joins_only_another_part(header, row, name):
+    assert read_users(f"{header},Email\n{row},b@example.org\n") == [{"email": "b@example.org", "name": name}]
+
+
+def test_other_rows_show_that_a_column_has_whole_names():
+    file = fill("Name,First name,Email", "{name},{first},{email}") + "Bo Berg,Robert,bo@example.org\n"
+
+    assert read_users(file) == [ANN, BOB, {"email": "bo@example.org", "name": "Bo Berg"}]
+
+
+@pytest.mark.parametrize(
+    ("header", "row", "name"),
+    [
+        ("First Name,Last Name", "Room,101", "Room 101"),
+        ("First Name,Last Name", "2nd,Floor", "2nd Floor"),
+        ("Vorname,Name", "Raum,4.01", "Raum 4.01"),
+        ("Name,First Name,Last Name", "1001,Ann,Albers", "Ann Albers"),
+        ("First Name,Last seen", "Ann,2030-01-07", "Ann"),
+        ("Name,SN", "Projector,12345", "Projector"),
+    ],
+)
+def test_one_half_of_a_name_may_be_a_number(header, row, name):
+    assert read_users(f"{header},Email\n{row},r1@example.org\n") == [{"email": "r1@example.org", "name": name}]
+
+
+@pytest.mark.parametrize("email", ["anna.albers@example.org", "fish@example.org"])
+@pytest.mark.parametrize("preferred", ["Sunny Albers", "Sunny", ""])
+def test_preferred_name_comes_before_the_legal_one(preferred, email):
+    header = "Name (bevorzugt),Vorname (bürgerlich),Nachname (bürgerlich),E-Mail"
+
+    users = read_users(f"{header}\n{preferred},Anna,Albers,{email}\n")
+
+    assert users == [{"email": email, "name": preferred or "Anna Albers"}]
 
 
 @pytest.mark.parametrize("name", ["101", "4.01", "2nd floor"])

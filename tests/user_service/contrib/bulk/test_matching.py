@@ -69,3 +69,16 @@ def test_siblings_are_distinguished_below_a_line_without_a_name():
 
     assert result.out == "created 2, updated 1, unchanged 0, bad 1\n"
     assert "line 5: line 2 has the same email" in result.err
+
+
+def test_list_with_an_unknown_email_header_renames_nobody_until_the_column_is_chosen(client):
+    client.post("/users", {"email": HOME, "name": "Pia"}, format="json")
+    file = f"Name,Volunteer Email\nKim Lee,{HOME}\nSam Roe,sunflower77@example.org\n"
+
+    result = import_text(file)
+
+    assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 1, bad 0\n")
+    assert "line 1: warning: The addresses in 'Volunteer Email' may be someone else's" in result.err
+    assert get_names(client) == {HOME: "Pia", "sunflower77@example.org": "Sam Roe"}
+    assert "warning" not in import_text(file, "--email-column", "Volunteer Email").err
+    assert get_names(client)[HOME] == "Kim Lee"

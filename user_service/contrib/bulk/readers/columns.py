@@ -6,11 +6,14 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
+from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, normalize_header, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list, is_identifier, is_usual, resembles
 
 MOST = 0.5  # a resemblance above this share of the rows is evidence
 _ORDINAL = re.compile(r"(?:first|last)[ _](?!.*name)\w", re.IGNORECASE)  # "Last status"
+_VAGUE_HEADERS = ("first", "last", "sn")  # also a first choice, a last visit or a serial number
+_FULL = re.compile("full|complet|voll", re.IGNORECASE)
+_HALVES = frozenset({"first_name", "last_name"})
 _NO_QUALIFIERS: frozenset[str] = frozenset()
 
 
@@ -30,6 +33,7 @@ class Column:
         is_enough = any if parse_header(text).kind in ("email", "login") else is_usual
         self.holds_emails = is_enough(map(is_email_list, self.values))
         self.header = parse_header(text, holds_emails=self.holds_emails)
+        self.is_vague = normalize_header(text) in _VAGUE_HEADERS
         texts = [value for value in self.values if any(map(str.isalpha, value)) and not value[0].isdigit()]
         self.may_hold_names = not self.values or not (self.holds_emails or all(map(is_identifier, texts)))
 
@@ -60,6 +64,14 @@ class Name:
     def has_several_words(self) -> bool:
         return is_usual(" " in name for name in self.cells if name)
 
+    @cached_property
+    def has_whole_names(self) -> bool:
+        """Whether the column of the kind `any_name` has whole names: its header says so, or most contain their half."""
+        column = self.parts["any_name"][0]
+        halves = [half for half in self.columns if half.header.kind in _HALVES]
+        pairs = [pair for half in halves for pair in zip(column.cells, half.cells, strict=True) if all(pair)]
+        return bool(_FULL.search(column.header.text)) or is_usual(_contains(name, half) for name, half in pairs)
+
     def compute_resemblance(self, email: Column) -> float:
         """Return the share of addresses that resemble their row's name. One that several names share does not count."""
         names: dict[str, set[str]] = defaultdict(set)
@@ -78,7 +90,8 @@ class Name:
         first, last = values["first_name"], f"{values['name_part']} {values['last_name']}".strip()
         inverted = " ".join(reversed(values["inverted_name"].split(",", 1)))
         name = values["name"] or inverted or values["any_name"]
-        is_login = " " not in name and name.lower() != name.upper()  # scripts without case may not use spaces
+        is_one_word = " " not in name and name.lower() != name.upper()  # scripts without case may not use spaces
+        is_login = is_one_word and not values["name"]
         if first and last and (not name or is_login):
             return f"{first} {last}"
         if not name:
@@ -86,8 +99,12 @@ class Name:
         if name != values["any_name"] or self.parts.keys() >= {"first_name", "last_name"}:
             return name
         # In "Vorname, Name", the second column may be the last name or the full name. Add the half that it lacks.
-        words = set(name.casefold().replace(",", " ").split())
-        return name if set((first or last).casefold().split()) < words else f"{first} {name} {last}".strip()
+        is_whole = _contains(name, first or last) or (not is_one_word and self.has_whole_names)
+        return name if is_whole else f"{first} {name} {last}".strip()
+
+
+def _contains(name: str, part: str) -> bool:
+    return set(part.casefold().split()) < set(name.casefold().replace(",", " ").split())
 
 
 def find_names(columns: list[Column]) -> list[Name]:
@@ -104,11 +121,15 @@ def find_names(columns: list[Column]) -> list[Name]:
         elif not header.kind and column.values and column.may_hold_names and header.role != Role.THING:
             others.append(Name({"name": [column]}, header.qualifiers, header.role, is_labeled=False))
     groups = _group_by_qualifiers(labeled)
-    names = [Name(_sort_parts(group, logins), key, group[0].header.role) for key, group in groups.items()] + others
+    emails = [column for column in columns if column.holds_emails]
+    names = _merge_variants(groups, emails) or [
+        Name(_sort_parts(_select_parts(group, columns), logins), key, group[0].header.role)
+        for key, group in groups.items()
+    ]
+    names += others
     if any(name.is_labeled and name.role in (Role.SUBJECT, Role.STAFF) and name.has_several_words for name in names):
         # Beside "Student name", a nickname is no second person.
         names = [name for name in names if name.has_several_words or name.parts.keys() != {"display_name"}]
-    emails = [column for column in columns if column.holds_emails]
     has_resemblance = any(name.compute_resemblance(email) > MOST for name in names for email in emails)
     numbered = [column for column in columns if column.header.text.lower() == "name" and column.starts_with_digits]
     if numbered and not has_resemblance and all(name.role >= Role.UNKNOWN for name in names):
@@ -131,6 +152,42 @@ def _group_by_qualifiers(columns: list[Column]) -> dict[frozenset[str], list[Col
         if is_pair and groups.get(_NO_QUALIFIERS) in (left, right):
             (right if groups[_NO_QUALIFIERS] is left else left).extend(groups.pop(_NO_QUALIFIERS))
     return groups
+
+
+def _merge_variants(groups: dict[frozenset[str], list[Column]], emails: list[Column]) -> list[Name]:
+    """Return one name for "Name (preferred), First name (civil), Last name (civil)", and none for other headers.
+
+    Remarks in brackets describe the names of one person, unless they name a role or an email has one of them too.
+    """
+    columns = [column for group in groups.values() for column in group]
+    by_kind = {column.header.kind: column for column in columns}
+    are_remarks = all(column.header.is_bare and column.header.role == Role.UNKNOWN for column in columns)
+    has_own_email = any(email.header.qualifiers in groups for email in emails)
+    if len(groups) < 2 or len(columns) != 3 or by_kind.keys() != {"any_name", *_HALVES} or has_own_email:
+        return []
+    by_kind["name"] = by_kind.pop("any_name")
+    return [Name({kind: [column] for kind, column in by_kind.items()})] if are_remarks else []
+
+
+def _select_parts(group: list[Column], columns: list[Column]) -> list[Column]:
+    """Return the parts of a name. Add the number in "Room, 101", and omit the "First" in "Name, Email, First"."""
+    by_kind = {column.header.kind: column for column in group}
+    if len(by_kind.keys() & _HALVES) == 1 and (name := by_kind.get("any_name") or by_kind.get("name")):
+        return [
+            column
+            for column in group
+            if not column.is_vague or (abs(column.index - name.index) == 1 and not name.has_several_words)
+        ]
+    kinds = {"any_name", *_HALVES}
+    if len(group) > 1 or group[0].header.kind not in kinds:
+        return group
+    numbers = [
+        column
+        for column in columns
+        if column.header.kind in kinds - by_kind.keys() and column.header.qualifiers == group[0].header.qualifiers
+        if column.starts_with_digits and not column.is_vague
+    ]
+    return group + numbers[:1]
 
 
 def _sort_parts(columns: list[Column], logins: list[Column]) -> dict[str, list[Column]]:

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 from functools import lru_cache, partial
 from itertools import chain
 from typing import Any
@@ -61,6 +62,12 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
     headers = {field: [column.header.text for column in columns] for field, columns in used.items()}
     ignored = [column.header.text for column in layout.columns if column not in chain(*used.values())]
     yield ImportRow(table.header.line, columns=ColumnSelection(headers, list(filter(None, ignored))))
+    if layout.person.is_assumed:
+        warning = (
+            f"The addresses in {headers['email'][0]!r} may be someone else's, so existing users keep their names. "
+            "To rename them, choose the columns with --email-column and --name-column."
+        )
+        yield ImportRow(table.header.line, warnings=[warning])
     # A display name or nickname is often left empty.
     requires_name = layout.person.name.parts.keys() != {"display_name"}
     serializer = UserImportSerializer() if requires_name else OptionalNameImportSerializer()
@@ -77,6 +84,8 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
             errors, row = row.errors, validate_row(csv_row.line, serializer, partial(parse, skips_availability=True))
             if not row.errors:
                 row.warnings.append(f"The availability is not imported. {format_error(errors[0])}")
+        if layout.person.is_assumed:
+            row = replace(row, may_rename=False)
         yield skip_if_without_email(row) if is_address_book else row
 
 

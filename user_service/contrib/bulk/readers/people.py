@@ -3,7 +3,8 @@
 1. Each email column gets an owner: the name with the same qualifiers, as in "Buyer name, Buyer email", or the name that
    resembles its addresses. An unknown header proves nothing, so the values must then support the match.
 2. Among the owners, their `Role` decides, and then the number of different addresses.
-3. If doubt remains, nobody is imported.
+3. If doubt remains, nobody is imported. But the only name and the only email of a row are assumed to belong together,
+   unless a header or the values contradict that.
 """
 
 import re
@@ -16,14 +17,17 @@ from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, is_secon
 from user_service.contrib.bulk.readers.values import is_usual
 
 _OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  # s1234567@, ab123@
-_FULL_NAME_ADDRESS = re.compile(r"[a-z]+[._-][a-z]{2,}\d*@", re.IGNORECASE)  # pia.albers@, p.albers@
 
 
 class Person(NamedTuple):
-    """A name and the columns with this person's addresses, best first."""
+    """A name and the columns with this person's addresses, best first.
+
+    If the person `is_assumed`, neither the headers nor the values show that the addresses belong to the name.
+    """
 
     name: Name
     emails: list[Column]
+    is_assumed: bool = False
 
     @property
     def distinct_count(self) -> int:
@@ -45,10 +49,9 @@ def select_person(columns: list[Column], emails: list[Column], names: list[Name]
     ranked_emails = sorted(emails, key=_rank_email)
     distinct_owners = dict.fromkeys(filter(None, owners.values()))
     people = [Person(name, [email for email in ranked_emails if owners[email] is name]) for name in distinct_owners]
-    if not people:
-        raise ColumnError("No column for the name was found that clearly belongs to the email.")
-    person, *others = sorted(people, key=lambda person: (person.name.role, -person.distinct_count))
-    unowned = [email for email, owner in owners.items() if not owner and email.values]
+    people.sort(key=lambda person: (person.name.role, -person.distinct_count))
+    person, *others = people or [_select_only_person(emails, names)]
+    unowned = [email for email, owner in owners.items() if not owner and email.values and email not in person.emails]
     if any(_is_rival(other, person) for other in others) or any(_may_be_better(email, person) for email in unowned):
         raise ColumnError("The rows have the emails of different people.")
     if _is_about_someone_else(person, columns, names):
@@ -58,7 +61,30 @@ def select_person(columns: list[Column], emails: list[Column], names: list[Name]
     for left, right in combinations([column for column in person.emails + person.name.columns if column.values], 2):
         if normalize_header(left.header.text) == normalize_header(right.header.text) and left.cells != right.cells:
             raise ColumnError(f"The columns {left.index + 1} and {right.index + 1} are both {left.header.text!r}.")
-    return person
+    return person._replace(is_assumed=_is_assumed(person))
+
+
+def _select_only_person(emails: list[Column], names: list[Name]) -> Person:
+    """Pair the only name with the only email. Raise ColumnError if there are more, or if it is someone else's."""
+    possible = [name for name in names if any(name.cells) and (name.is_labeled or name.has_several_words)]
+    known = [name for name in possible if name.is_labeled or name.role != Role.UNKNOWN]
+    if len(known) == len(emails) == 1 and known[0].is_labeled:
+        name, email = known[0], emails[0]
+        similar = [other for other in possible if other.compute_resemblance(email) > MOST]
+        has_third_party = max(name.role, email.header.role) > Role.UNKNOWN
+        is_shared = email.is_constant and len(set(filter(None, name.cells))) > 1
+        if name in similar or not (similar or has_third_party or is_shared):
+            return Person(name, emails)
+    raise ColumnError("No column for the name was found that clearly belongs to the email.")
+
+
+def _is_assumed(person: Person) -> bool:
+    """Return whether one header has an unknown qualifier that the other lacks, and the values do not help."""
+    name, email = person.name, person.emails[0]
+    headers = (name.columns[0].header, email.header)
+    has_unknown_header = any(header.role == Role.UNKNOWN and not header.is_bare for header in headers)
+    are_namesakes = all(map(str.isdigit, name.qualifiers ^ email.header.qualifiers))
+    return has_unknown_header and not are_namesakes and name.compute_resemblance(email) <= MOST
 
 
 def _rank_email(column: Column) -> tuple[bool, bool, bool, bool]:
@@ -108,13 +134,10 @@ def _find_owner_by_headers(email: Column, emails: list[Column], names: list[Name
         free = [name for name in labeled if name.qualifiers not in taken or name.role == Role.SUBJECT]
         return _find_owner_of_plain_email(email, free, is_opaque=is_opaque)
 
-    # Below "Sähköposti", addresses such as fish@ belong to the only person. A full name has to resemble theirs.
-    is_alone = is_distinct and sum(name.is_labeled or name.role != Role.UNKNOWN for name in names) == len(emails) == 1
-    is_own = is_alone and not header.kind and not is_usual(map(_FULL_NAME_ADDRESS.match, email.values))
     other_roles = {other.header.role for other in emails if other is not email} - {Role.THIRD_PARTY}
     is_plausible = (
         (header.role < Role.UNKNOWN and other_roles <= {Role.UNKNOWN})
-        or (header.role == Role.UNKNOWN and not other_roles and (header.is_bare or is_opaque or is_own))
+        or (header.role == Role.UNKNOWN and not other_roles and (header.is_bare or is_opaque))
         or (header.role == Role.SUBJECT and is_opaque)
     )
     subjects = [name for name in labeled if name.role <= Role.SUBJECT]
