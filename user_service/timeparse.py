@@ -2,6 +2,8 @@
 
 import re
 from collections.abc import Callable, Sequence
+from functools import reduce
+from operator import or_
 from typing import NamedTuple
 
 from common.domain import week
@@ -47,6 +49,19 @@ class _Range(NamedTuple):
     is_explicit: bool
     has_24_hour_time: bool
 
+    @property
+    def minutes(self) -> int:
+        """A bitmask with one bit for each minute of the day."""
+        start, end = (int(time[:2]) * 60 + int(time[3:]) for time in (self.start, self.end))
+        return (1 << end) - (1 << start)
+
+
+class _Group(NamedTuple):
+    """A list of days, such as "Mon, Wed", and the ranges that follow it."""
+
+    days: list[str]
+    ranges: list[_Range]
+
 
 def normalize_time(text: str) -> str:
     """Return `9:00`, `9.00` and `9am` as `09:00`, and any other text unchanged."""
@@ -65,14 +80,34 @@ def parse_ranges(
     """Parse a text such as `Mon-Fri 9-12, 13:00-17:00; sat 9am-12pm` into input for `IntervalSerializer`.
 
     `days` applies to the ranges before the first day in the text. The serializer checks that the times are quarters of
-    an hour. `warn` receives a message for each range that is taken for an early shift, such as `4-12`.
+    an hour. `warn` receives a message for each guess: an early shift such as `4-12`, and overlapping hours of a day.
 
     Raises:
         ValueError: With a message for the user.
     """
-    ranges = []
-    current_days = list(days)
-    range_groups: list[list[_Range]] = [[]]  # one group for each list of days, such as "Mon, Wed"
+    groups = _parse_groups(text, days)
+    for group in groups:
+        _check_half_of_day(group.ranges, warn)
+    first_groups = _find_first_groups(groups, warn)
+    return [
+        {"day": day, "start": time_range.start, "end": time_range.end}
+        for index, group in enumerate(groups)
+        for time_range in group.ranges
+        for day in group.days
+        if index >= first_groups.get(day, 0)
+    ]
+
+
+def parse_times(text: str) -> list[dict[str, str]]:
+    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
+    ranges = parse_ranges(text, days=[_NO_DAY])
+    if any(time_range["day"] != _NO_DAY for time_range in ranges):
+        raise ValueError("These times are for the dates above, so leave out the days of the week.")
+    return [{"start": time_range["start"], "end": time_range["end"]} for time_range in ranges]
+
+
+def _parse_groups(text: str, days: Sequence[str]) -> list[_Group]:
+    groups = [_Group(list(days), [])]
     is_awaiting_times = False
     part = ""
     for part in _split(text):
@@ -82,31 +117,49 @@ def parse_ranges(
         first_day, last_day, start_hour = match.group(1, 2, 3)
         if first_day:
             if not is_awaiting_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
-                current_days = []
-                range_groups.append([])
+                groups.append(_Group([], []))
             # Without duplicates, the result grows only in proportion to the text.
-            current_days += [day for day in _expand_days(first_day, last_day or first_day) if day not in current_days]
+            new_days = [day for day in _expand_days(first_day, last_day or first_day) if day not in groups[-1].days]
+            groups[-1].days.extend(new_days)
             is_awaiting_times = True
         if start_hour:
-            if not current_days:
-                raise _syntax_error(part)
-            time_range = _parse_range(match)
-            range_groups[-1].append(time_range)
-            ranges += [{"day": day, "start": time_range.start, "end": time_range.end} for day in current_days]
+            if not groups[-1].days:
+                raise ValueError(f"{part!r} has no days.")
+            groups[-1].ranges.append(_parse_range(match))
             is_awaiting_times = False
     if is_awaiting_times:
         raise ValueError(f"{part!r} has no times.")
-    for day_ranges in range_groups:
-        _check_half_of_day(day_ranges, warn)
-    return ranges
+    return groups
 
 
-def parse_times(text: str) -> list[dict[str, str]]:
-    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
-    ranges = parse_ranges(text, days=[_NO_DAY])
-    if any(time_range["day"] != _NO_DAY for time_range in ranges):
-        raise ValueError("These times are for the dates above, so leave out the days of the week.")
-    return [{"start": time_range["start"], "end": time_range["end"]} for time_range in ranges]
+def _find_first_groups(groups: Sequence[_Group], warn: Callable[[str], None] | None) -> dict[str, int]:
+    """Return the index of the first group that counts, for each day whose earlier hours are replaced.
+
+    A range inside the earlier hours of its day would add nothing. So its group is an exception, as Friday is in
+    `Mon-Fri 9-17; Fri 9-13`.
+    """
+    first_groups: dict[str, int] = {}
+    minutes_by_day: dict[str, int] = {}
+    for index, group in enumerate(groups):
+        masks = [time_range.minutes for time_range in group.ranges]
+        minutes = reduce(or_, masks, 0)
+        replaced_days, overlapping_days = [], []
+        for day in group.days:
+            earlier = minutes_by_day.get(day, 0)
+            if any(mask & earlier == mask for mask in masks):
+                first_groups[day], minutes_by_day[day] = index, minutes
+                if earlier & ~minutes:
+                    replaced_days.append(day.title())
+            else:
+                minutes_by_day[day] = earlier | minutes
+                if earlier & minutes:
+                    overlapping_days.append(day.title())
+        text = ", ".join(time_range.text for time_range in group.ranges)
+        if warn and replaced_days:
+            warn(f"{text!r} replaces the earlier hours of {', '.join(replaced_days)}.")
+        if warn and overlapping_days:
+            warn(f"{text!r} overlaps the earlier hours of {', '.join(overlapping_days)}, and is added to them.")
+    return first_groups
 
 
 def _split(text: str) -> list[str]:
@@ -120,9 +173,10 @@ def _parse_range(match: re.Match[str]) -> _Range:
     start_hour, start_minute, start_meridiem, end_hour, end_minute, end_meridiem = match.groups()[2:]
     start = _format_time(start_hour, start_minute, start_meridiem)
     end = _format_time(end_hour, end_minute, end_meridiem)
-    is_ambiguous = bool(start_meridiem) != bool(end_meridiem)  # 8-10pm could start in the morning
-    if start is None or end is None or is_ambiguous:
+    if start is None or end is None:
         raise _syntax_error(part)
+    if bool(start_meridiem) != bool(end_meridiem):  # 8-10pm could start in the morning
+        raise AmbiguousRangeError(f"{part!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
     if end == "00:00":
         end = MIDNIGHT
     if end <= start:  # 9-5 could be a day or a night

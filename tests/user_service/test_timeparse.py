@@ -98,8 +98,9 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
         ("Mon 9-12, 5-11", "'5-11' could be before or after noon."),
         ("Mon 13-17; Tue 1-5", "'tue 1-5' could be before or after noon."),
         ("Mon 9 a", "Cannot read 'mon 9 a'."),
-        ("Mon 8-10pm", "Cannot read 'mon 8-10pm'."),
-        ("9-12", "Cannot read '9-12'."),
+        ("Mon-Fri 9-5pm", "'mon-fri 9-5pm' has am or pm on only one time. Add it to both, as in 9am-5pm."),
+        ("Mon 8am-10", "'mon 8am-10' has am or pm on only one time."),
+        ("9-17", "'9-17' has no days."),
         ("Monday", "'monday' has no times."),
         ("Di 9-12", "'di' is no day."),
         ("T 9-12", "'t' is no day."),
@@ -127,6 +128,42 @@ def test_early_shift_is_read_as_written(times, start, end, has_warning):
 
     assert parse_ranges(f"Mon {times}", warn=warnings.append) == [{"day": "monday", "start": start, "end": end}]
     assert warnings == [f"'mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
+
+
+@pytest.mark.parametrize(
+    ("text", "friday", "warning"),
+    [
+        ("Mon-Fri 9-17; Fri 9-13", ["09:00-13:00"], "'fri 9-13' replaces the earlier hours of Friday."),
+        ("Mon-Fri 9-17; Thu, Fri 9-13", ["09:00-13:00"], "'fri 9-13' replaces the earlier hours of Thursday, Friday."),
+        ("Mon-Fri 9-12, 13-17; Fri 9-12", ["09:00-12:00"], "'fri 9-12' replaces the earlier hours of Friday."),
+        ("Mon-Fri 9-12, 12-17; Fri 10-14", ["10:00-14:00"], "'fri 10-14' replaces the earlier hours of Friday."),
+        (
+            "Mon-Fri 9-17; Fri 9-13, 19-21",
+            ["09:00-13:00", "19:00-21:00"],
+            "'fri 9-13, 19-21' replaces the earlier hours of Friday.",
+        ),
+        (
+            "Mon-Fri 9-17; Fri 9-11; Fri 14-16",
+            ["09:00-11:00", "14:00-16:00"],
+            "'fri 9-11' replaces the earlier hours of Friday.",
+        ),
+        (
+            "Mon-Fri 9-17; Fri 8-13",
+            ["09:00-17:00", "08:00-13:00"],
+            "'fri 8-13' overlaps the earlier hours of Friday, and is added to them.",
+        ),
+        ("Mon-Fri 9-17; Fri 19-21", ["09:00-17:00", "19:00-21:00"], None),
+        ("Mon-Fri 9-17; Fri 9-17", ["09:00-17:00"], None),
+    ],
+)
+def test_hours_inside_earlier_ones_replace_those_of_their_day(text, friday, warning):
+    warnings = []
+
+    parsed = parse_ranges(text, warn=warnings.append)
+
+    assert [f"{item['start']}-{item['end']}" for item in parsed if item["day"] == "friday"] == friday
+    assert [item["end"] for item in parsed if item["day"] == "monday"][-1] == "17:00"
+    assert warnings == ([warning] if warning else [])
 
 
 def test_repeated_days_do_not_multiply_the_ranges() -> None:
