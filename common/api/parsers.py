@@ -106,6 +106,10 @@ class FormTextField(serializers.Field[Any, Any, Any, Any]):
         """Return the value that a JSON body would have instead of the text, or raise ValidationError."""
         raise NotImplementedError
 
+    def get_warnings(self, text: str) -> list[str]:
+        """Return a message for each guess that was needed to parse a valid text."""
+        raise NotImplementedError
+
 
 def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
     """Drop the empty fields of a submitted form, and split the text of each list field at whitespace."""

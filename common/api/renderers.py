@@ -18,7 +18,7 @@ from rest_framework.settings import api_settings
 
 from common.api.curl import build_curl_command
 from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
-from common.api.parsers import clean_form_data, get_form_serializer_class
+from common.api.parsers import FormTextField, clean_form_data, get_form_serializer_class, is_form
 from common.api.serializers import StrictSerializer
 
 HTML_MEDIA_TYPE = "text/html"
@@ -98,6 +98,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         context["service"] = settings.SERVICE_NAME
         context["curl"] = build_curl_command(request, view)
         context["is_form_only"] = _is_link_to_form(renderer_context) and data is None
+        context["warnings"] = [] if is_problem_document(data) else _get_form_warnings(view, request)
         context["query_form"] = ""
         if query_serializer_class := getattr(view, "query_serializer_class", None):
             context["query_form"] = self._render_form(query_serializer_class, request.query_params)
@@ -173,6 +174,19 @@ def _is_link_to_form(renderer_context: RendererContext) -> bool:
     view, request = renderer_context["view"], renderer_context["request"]
     has_form = "POST" in view.allowed_methods and getattr(view, "serializer_class", None) is not None
     return request.method == "GET" and "GET" not in view.allowed_methods and has_form
+
+
+def _get_form_warnings(view: Any, request: Request) -> list[str]:
+    """Return the warnings about the texts in a form that the view has accepted."""
+    serializer_class = getattr(view, "form_serializer_class", None)
+    if serializer_class is None or request.method not in ("POST", "PUT") or not is_form(request):
+        return []
+    return [
+        warning
+        for name, field in serializer_class().fields.items()
+        if isinstance(field, FormTextField) and name in request.data
+        for warning in field.get_warnings(request.data[name])
+    ]
 
 
 def _get_rejected_body(view: Any, request: Request, method: str, response_data: Any) -> Any:

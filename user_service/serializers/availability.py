@@ -34,6 +34,8 @@ PLAIN_ENCODING = "plain"
 COMPACT_ENCODING = "compact"
 
 WEEK_EXAMPLE = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
+# REST framework formats its error messages, so the braces are doubled.
+_INTERVALS_IN_MESSAGE = '[{{"day": "monday", "start": "09:00", "end": "12:00"}}]'
 
 
 class IntervalSerializer(StrictSerializer):
@@ -51,6 +53,7 @@ class WeekIntervalsField(ListField):
     """The intervals of a week. They can overlap, and be in any order. The internal value is the week's bitmask."""
 
     child = IntervalSerializer()
+    default_error_messages = {"not_a_list": "Send a list, such as " + _INTERVALS_IN_MESSAGE + "."}
 
     def to_internal_value(self, data: Any) -> int:  # type: ignore[override]
         return week.from_intervals(
@@ -98,6 +101,7 @@ class AvailabilityInputSerializer(FreeTimeSerializer):
 
     alternatives = ("grid", "intervals")
     hours_field = "grid"
+    default_error_messages = {"invalid": 'Send an object, such as {{"intervals": ' + _INTERVALS_IN_MESSAGE + "}}."}
 
     grid = GridField(required=False, help_text=GRID_HELP)
     intervals = WeekIntervalsField(

@@ -39,6 +39,11 @@ class IntervalsTextField(FormTextField):
     def to_json(self, text: str) -> Any:
         return _parse_intervals(text)
 
+    def get_warnings(self, text: str) -> list[str]:
+        warnings: list[str] = []
+        parse_ranges(text, warn=warnings.append)
+        return warnings
+
     def to_representation(self, value: Iterable[Mapping[str, str]]) -> str:
         """Format the `intervals` of a response. Consecutive days with the same times become a range of days."""
         times_by_day: dict[str, list[str]] = {day: [] for day in DAYS}

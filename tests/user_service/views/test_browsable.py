@@ -111,6 +111,25 @@ def test_invalid_availability_stays_in_the_form(client: APIClient, text: str, me
     assert client.get("/users/eve@example.org").status_code == 404
 
 
+def test_form_shows_how_the_availability_was_read(client: APIClient) -> None:
+    text = "Mon-Fri 5-10; Fri 6-8"
+
+    for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
+        assert page.status_code in (200, 201)
+        assert html.escape("'mon-fri 5-10' is read as 05:00-10:00. For the afternoon, add pm.") in page.text
+        assert html.escape("'fri 6-8' replaces the earlier hours of Friday.") in page.text
+    assert client.get(ANN_WEEK).json()["intervals"][-1] == {"day": "friday", "start": "06:00", "end": "08:00"}
+    assert "Warning:" not in submit(client.put, ANN_WEEK, intervals="Mon-Fri 9-17").text
+
+
+@pytest.mark.parametrize("availability", ["Mon-Fri 9-17", {"intervals": "Mon-Fri 9-17"}])
+def test_text_of_the_form_in_json_is_rejected_with_an_example(client: APIClient, availability: object) -> None:
+    response = client.post("/users", {**EVE, "availability": availability}, format="json")
+
+    assert response.status_code == 400
+    assert '[{"day": "monday", "start": "09:00", "end": "12:00"}]' in response.json()["detail"]
+
+
 def test_incomplete_or_foreign_form_keeps_the_availability(client: APIClient) -> None:
     before = client.get(ANN_WEEK).json()
 
