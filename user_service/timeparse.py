@@ -18,7 +18,8 @@ _DAYS_PATTERN = r"([a-z]+)\.?(?:-([a-z]+)\.?)?:?"
 _TIME = re.compile(_TIME_PATTERN, re.ASCII | re.IGNORECASE)
 _PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})?", re.ASCII)
 # The words are English, German, French and Spanish.
-_DASH = re.compile(r"\s*(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
+# The lookbehind tries a run of whitespace only once, from its start. Otherwise the time would grow with its square.
+_DASH = re.compile(r"(?:(?<!\s)\s+)?(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
 _SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
 _UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
 # Without am or pm, a range that starts before the first of these times and ends before the second, such as 1-5 or 5-9,
@@ -65,7 +66,7 @@ class _Group(NamedTuple):
 
 def normalize_time(text: str) -> str:
     """Return `9:00`, `9.00` and `9am` as `09:00`, and any other text unchanged."""
-    match = _TIME.fullmatch(_UNICODE_SPACE.sub(" ", text).strip())
+    match = _TIME.fullmatch(" ".join(text.split()))
     if match is None:
         return text
     hour, minute, meridiem = match.groups()

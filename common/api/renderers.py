@@ -27,7 +27,7 @@ MAX_BREADCRUMB_PATH_LENGTH = 500  # longer than any valid path
 
 RendererContext = Mapping[str, Any]
 
-_NUMBER_LIST = re.compile(r"\[\s*([\d,\s]+?)\s*\]")
+_NUMBER_LIST = re.compile(r"\[\n([\d,\s]+)\]")  # a JSON string has no line break, so this never matches in one
 _encode_other_types = renderers.JSONRenderer.encoder_class().default
 
 

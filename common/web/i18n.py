@@ -41,6 +41,7 @@ _SUNDAY_REGIONS = (
     "pk|pr|pt|py|sa|sg|sv|th|tt|tw|um|us|ve|vi|ws|ye|za|zw"
 )
 _SUNDAY_LANGUAGE_TAG = re.compile(rf"({_SUNDAY_LANGUAGES}|[\w-]+-({_SUNDAY_REGIONS}))(?![\w-])", re.IGNORECASE)
+_MAX_TRANSLATED_LENGTH = 10_000  # an error may quote a value of any length, and each sentence is tried on every pattern
 
 
 def activate_language(request: HttpRequest) -> override:
@@ -92,6 +93,8 @@ def translate_message(message: str) -> str:
     API errors, stored sync errors and the errors of other services are English text. Each sentence is looked up in the
     catalog, where a placeholder such as {a} matches any text. A sentence that the catalog lacks stays in English.
     """
+    if len(message) > _MAX_TRANSLATED_LENGTH:
+        return message
     sentences = re.split(r"(?<=\.) ", message)
     return " ".join(_translate_sentence(sentence) for sentence in sentences)
 
@@ -112,5 +115,12 @@ def _compile_message_patterns(language: str) -> dict[str, re.Pattern[str]]:
     `language` must be the active language. It only serves as the cache key.
     """
     catalog = orjson.loads(JSONCatalog(domain="django").get(HttpRequest()).content)["catalog"]
-    msgids = sorted((msgid for msgid in catalog if "{" in msgid), key=len, reverse=True)
-    return {msgid: re.compile(re.sub(r"\\{\w+\\}", "(.*)", re.escape(msgid))) for msgid in msgids}
+    msgids = sorted((msgid for msgid in catalog if re.search(r"{\w+}", msgid)), key=len, reverse=True)
+    return {msgid: _compile_message_pattern(msgid) for msgid in msgids}
+
+
+def _compile_message_pattern(msgid: str) -> re.Pattern[str]:
+    """Each value but the last ends at the first possible place. Backtracking would take too long on a user's text."""
+    start, *separators, end = map(re.escape, re.split(r"{\w+}", msgid))
+    inner_values = "".join(f"(?>(.*?){separator})" for separator in separators)
+    return re.compile(f"{start}{inner_values}(.*){end}")

@@ -36,6 +36,13 @@ def test_user_links_to_week_overrides_and_sharing(client: APIClient) -> None:
     assert [client.get(link).status_code for link in links] == [200] * len(links)
 
 
+def test_text_that_looks_like_a_list_of_numbers_is_shown_unchanged(client: APIClient) -> None:
+    client.post("/users", {**EVE, "name": "Room [ 1, 2 ]"}, format="json")
+
+    assert "[1, 2]" not in get_page(client, "/users/eve@example.org")
+    assert "Room [ 1, 2 ]" in get_page(client, "/users/eve@example.org")
+
+
 def test_grid_has_one_line_for_each_day(client: APIClient) -> None:
     page = get_page(client, "/users/ann@example.org/availability")
 

@@ -83,6 +83,13 @@ def test_formatted_api_messages_are_translated_with_their_values(language: str) 
             assert translate_message(msgid.format(**values)) == translation.format(**values)
 
 
+def test_message_that_quotes_a_huge_value_is_not_translated() -> None:
+    message = f"{'a' * 10_000} is not found."
+
+    with override("de"):
+        assert translate_message(message) == message
+
+
 def test_api_messages_are_translated_sentence_by_sentence() -> None:
     message = "a.example.org is not found. Connect it again."
     with override("de"):

@@ -9,7 +9,7 @@ from common.api.emails import INVISIBLE_CHARACTERS
 
 _EMAIL_SEPARATOR = re.compile("[;,]|:::")  # Google Contacts joins the values of a cell with ":::"
 _MAILBOX = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # Ann Albers <ann@example.org>
-_ENTRA_GUEST = re.compile(r"(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
+_ENTRA_GUEST = re.compile(r"^(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
 _ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
 _IDENTIFIER = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}", re.IGNORECASE)
 _UMLAUT = re.compile("(?<=[aou])e")  # addresses spell ü as u or as ue

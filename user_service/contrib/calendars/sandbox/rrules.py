@@ -177,7 +177,7 @@ def _split_rule(text: str) -> dict[str, str]:
     """Return a rule's parts by name. Tolerates whitespace, backslashes, and semicolons within lists (BYDAY=MO;TU)."""
     text = re.sub(r"[\s\\]", "", text).strip(";")
     parts = {}
-    for part in re.split(r";+(?=[A-Z-]+=)", text):
+    for part in re.split(r"(?<!;);+(?=[A-Z-]+=)", text):
         name, _, value = part.replace(";", ",").partition("=")
         parts[name] = value
     return parts

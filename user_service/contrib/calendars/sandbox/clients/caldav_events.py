@@ -36,7 +36,7 @@ _MULTIGET = f"<C:calendar-multiget {NAMESPACES}><prop><C:calendar-data/></prop>{
 # A placeholder for an event that the server lists but does not send. The parser counts it as unread.
 _UNREADABLE_EVENT = b"BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
 _PLACEHOLDER_PATH = ""  # no real event has this path
-_VTIMEZONE = re.compile(rb"^BEGIN:VTIMEZONE.*?^END:VTIMEZONE", re.DOTALL | re.MULTILINE)
+_VTIMEZONE = re.compile(rb"^BEGIN:VTIMEZONE.*?(?:^END:VTIMEZONE|\Z)", re.DOTALL | re.MULTILINE)
 _START_OR_END_DATE = re.compile(rb"^DT(?:START|END)\b.*?:(\d{8})", re.MULTILINE)
 
 
