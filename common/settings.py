@@ -15,6 +15,7 @@ DEBUG = env.boolean("DEBUG", default=False)
 if DEBUG:
     # W2Meet signs nothing, so it needs no key. But Django's error pages read every setting, and fail on an empty one.
     SECRET_KEY = secrets.token_urlsafe()
+DEFAULT_EXCEPTION_REPORTER_FILTER = "common.debug.URLMaskingFilter"
 ALLOWED_HOSTS = env.string_list(
     "ALLOWED_HOSTS", "localhost,127.0.0.1,[::1],user-service,availability-service,suggestion-service"
 )
