@@ -36,13 +36,14 @@ user_deleted = Signal()
 # - `report`: call it with a user's email and the URL of each event that they organize and that continues without them.
 deletion_scan_requested = Signal()
 
-# An email is about to change, and nothing has been written yet. Receivers may raise to prevent it. Argument: `user`.
+# An email is about to change, and the user has not been copied. Receivers may raise to prevent it. Argument: `user`.
 email_change_requested = Signal()
 
-# A user exists under both emails. Receivers move the data that has an index. Arguments: `old_user`, `new_user`.
+# A user exists under both emails. Receivers move the data that has an index. Arguments: `old_user`, `new_user`,
+# and `warn`, which shows the operator a message about data that could not be moved intact.
 email_changing = Signal()
 
-# Like `email_changing`, for the references that need a scan. It also has the argument `track`, a ProgressTracker.
+# Like `email_changing`, for the references that need a scan. Instead of `warn`, it has `track`, a ProgressTracker.
 email_change_scan_requested = Signal()
 
 # `seed_demo` needs a calendar for a demo user. Arguments: `email`, the calendar's `name`, and `busy`, its intervals in

@@ -5,6 +5,7 @@ is therefore copied to the new email, all references are moved, and the old user
 user is the original, and every step can be repeated. Both emails are locked throughout: see `store/locks.py`.
 """
 
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
@@ -35,10 +36,10 @@ def prepare_change(old_email: str, new_email: str) -> EmailChange:
     return EmailChange(old_email, new_email, users.get_and_ensure_id(old_email).id)
 
 
-def change_email(change: EmailChange, *, track: signals.ProgressTracker) -> None:
+def change_email(change: EmailChange, *, track: signals.ProgressTracker, warn: Callable[[str], None]) -> None:
     """Move a user with all their data to another email, and revoke their tokens.
 
-    Raises the same errors as `prepare_change` and `locks.acquire`.
+    For `warn`, see the signal `email_changing`. Raises the same errors as `prepare_change` and `locks.acquire`.
     """
     old_email, new_email, user_id = change
     with locks.acquire(change):
@@ -51,21 +52,21 @@ def change_email(change: EmailChange, *, track: signals.ProgressTracker) -> None
                 if not has_copy:
                     locks.release()
                 raise
-            _move(change, track)
+            _move(change, track, warn)
         elif not has_copy:  # deleted before the lock was complete
             locks.release()
             raise UnknownUser(old_email)
         locks.release()
 
 
-def _move(change: EmailChange, track: signals.ProgressTracker) -> None:
+def _move(change: EmailChange, track: signals.ProgressTracker, warn: Callable[[str], None]) -> None:
     old_email, new_email, user_id = change
     old_user = users.transform(old_email, lambda user: replace(user, new_email=new_email))
     tokens.revoke_all(old_email)
     tokens.revoke_all(new_email)  # the sessions of someone who has logged in at a provider, but has not signed up
 
     new_user = _copy(old_user, new_email)
-    signals.email_changing.send(User, old_user=old_user, new_user=new_user)
+    signals.email_changing.send(User, old_user=old_user, new_user=new_user, warn=warn)
     signals.email_change_scan_requested.send(User, old_user=old_user, new_user=new_user, track=track)
     edit_all_sharing_lists(partial(_replace_in_list, old_user, new_email), track)
 
@@ -97,7 +98,8 @@ def _validate(user: User, new_email: str) -> None:
         raise CannotChangeEmail(
             f"The data of disabled apps would be lost. Add {', '.join(disabled_apps)} to ADDITIONS for this command."
         )
-    signals.email_change_requested.send(User, user=user)
+    if record is None:  # once the copy exists, only finishing the change unlocks the user
+        signals.email_change_requested.send(User, user=user)
 
 
 def _copy(old_user: User, new_email: str) -> User:

@@ -1,5 +1,6 @@
 """App configuration."""
 
+from collections.abc import Callable
 from typing import Any
 
 from django.apps import AppConfig
@@ -45,10 +46,10 @@ def on_email_change_requested(*, user: Any, **kwargs: Any) -> None:
     email_change.validate_credentials(user)
 
 
-def on_email_changing(*, old_user: Any, new_user: Any, **kwargs: Any) -> None:
+def on_email_changing(*, old_user: Any, new_user: Any, warn: Callable[[str], None], **kwargs: Any) -> None:
     from user_service.contrib.calendars import email_change  # noqa: PLC0415
 
-    email_change.copy_calendars(old_user, new_user)
+    email_change.copy_calendars(old_user, new_user, warn)
 
 
 def on_demo_calendar_requested(*, email: str, name: str, busy: Intervals, **kwargs: Any) -> bool:

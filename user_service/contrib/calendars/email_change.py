@@ -1,5 +1,6 @@
 """Move calendars to a user's new email, to which their credentials are bound."""
 
+from collections.abc import Callable
 from dataclasses import replace
 
 from common.clock import current_minute
@@ -20,13 +21,30 @@ from user_service.models import User
 def validate_credentials(user: User) -> None:
     """Raise CannotChangeEmail unless the credentials of all calendars can be encrypted for another email."""
     for calendar in store.get_calendars_with_caches(user.email).values():
-        _rebind_calendar(calendar, user, user)
+        if not _can_decrypt(calendar, user):
+            raise CannotChangeEmail(
+                f"The credentials of the calendar {calendar.name} cannot be decrypted. "
+                "Set CALENDAR_KEYS as for user-service, or delete this calendar."
+            )
 
 
-def copy_calendars(old_user: User, new_user: User) -> None:
-    """Replace the calendars under the new email by those under the old one."""
+def copy_calendars(old_user: User, new_user: User, warn: Callable[[str], None]) -> None:
+    """Replace the calendars under the new email by those under the old one.
+
+    If CALENDAR_KEYS has changed since an interrupted attempt, warn of each calendar that cannot be decrypted. The copy
+    of that attempt is kept, because it works again if its key comes back.
+    """
     originals = store.get_calendars_with_caches(old_user.email)
+    earlier_copies = store.get_calendars_with_caches(new_user.email)
     copies = {name: _rebind_calendar(calendar, old_user, new_user) for name, calendar in originals.items()}
+    for name, calendar in originals.items():
+        if _can_decrypt(calendar, old_user):
+            continue
+        remedy = f"{new_user.email} must connect it again"
+        if name in earlier_copies and earlier_copies[name].generation == calendar.generation:
+            copies[name] = earlier_copies[name]
+            remedy += ", unless user-service still has its key in CALENDAR_KEYS"
+        warn(f"The credentials of the calendar {name} cannot be decrypted. {remedy}.")
 
     def edit(current: store.CalendarsByName) -> store.CalendarsByName:
         # An event that already refers to the new email updates its reservations only there, so the reservations
@@ -39,6 +57,15 @@ def copy_calendars(old_user: User, new_user: User) -> None:
     store.replace_calendars(new_user.email, edit)
 
 
+def _can_decrypt(calendar: Calendar, user: User) -> bool:
+    try:
+        for ciphertext in filter(None, [calendar.secret, calendar.sync_state.encrypted_names]):
+            decrypt(ciphertext, calendar, user)
+    except UserActionRequired:
+        return False
+    return True
+
+
 def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
     """Return the calendar with its secrets encrypted for `new_user`, and the old email added to `owner`.
 
@@ -49,10 +76,7 @@ def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Cale
         try:
             return encrypt(decrypt(ciphertext, calendar, old_user), calendar, new_user)
         except UserActionRequired:
-            raise CannotChangeEmail(
-                f"The credentials of the calendar {calendar.name} cannot be decrypted. "
-                "Set CALENDAR_KEYS as for user-service, or delete this calendar."
-            ) from None
+            return ciphertext  # the next sync fails, and asks the user to add the calendar again
 
     if calendar.secret:
         calendar = replace(calendar, secret=reencrypt(calendar.secret))

@@ -37,7 +37,7 @@ class Command(ServiceCommand):
             "The change is not undone: writes that name either email may return 503 until you finish it with: "
             + shlex.join(["change_email", change.old_email, change.new_email])
         ):
-            change_email(change, track=self.track_pages)
+            change_email(change, track=self.track_pages, warn=self.warn)
         self.log_change("changed", identify_user(change.user_id))
         if options["json"]:
             self.write_json({"old": change.old_email, "new": change.new_email})

@@ -31,7 +31,7 @@ from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims
-from user_service.store import keys, tokens, users
+from user_service.store import keys, locks, tokens, users
 
 
 def change_email() -> None:
@@ -217,6 +217,42 @@ def test_wrong_calendar_key_changes_nothing(team: Team, primaries: Primaries, se
     assert "Set CALENDAR_KEYS as for user-service" in call("change_email", BOB, ROBERT).err
 
     assert primaries.read_all() == before
+
+
+@pytest.mark.parametrize("has_other_key", [True, False])
+def test_interrupted_change_finishes_without_the_calendar_key(team: Team, settings: Any, has_other_key: bool) -> None:
+    busy, original_keys = team.busy(BOB), settings.CALENDAR_KEYS
+    assert run_until_write(change_email, 16)
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()] if has_other_key else []
+
+    result = call("change_email", "--resume")
+
+    assert (result.code, locks.get_lock()) == (0, None)
+    assert "calendar work cannot be decrypted" in result.err
+    assert team.busy(ROBERT) == busy
+    # The key may only have been missing from this command. What was copied with it stays usable.
+    settings.CALENDAR_KEYS = original_keys
+    assert decrypt_calendar(ROBERT) == ("secret", {"/home/": "Home"})
+
+
+def test_calendar_that_was_not_copied_before_its_key_was_lost_is_kept(
+    team: Team, primaries: Primaries, settings: Any
+) -> None:
+    busy, restore = team.busy(BOB), primaries.snapshot()
+    for step in count(1):
+        restore()
+        assert run_until_write(change_email, step)
+        if users.get_ids([ROBERT]):
+            break
+    assert calendar_store.get_calendars_with_caches(ROBERT) == {}
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+
+    result = call("change_email", "--resume")
+
+    assert (result.code, locks.get_lock()) == (0, None)
+    assert f"{ROBERT} must connect it again" in result.err
+    assert team.busy(ROBERT) == busy
+    team.send("DELETE", f"/users/{ROBERT}/calendars/work")
 
 
 def test_interrupted_change_must_be_finished_first(team: Team, api_request: Any) -> None:
