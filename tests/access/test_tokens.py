@@ -89,6 +89,11 @@ def test_scopes_that_the_caller_lacks_are_rejected(scope: str, ann: str, api_req
     assert len(api_request("GET", "/tokens", ann).json()["results"]) == 1
 
 
+def test_users_write_grants_bookings(ann: str, root: str, api_request: APIRequest) -> None:
+    assert api_request("POST", "/tokens", root, {"scopes": ["bookings"]}).json().get("scopes") == ["bookings"]
+    assert_problem(api_request("POST", "/tokens", ann, {"scopes": ["bookings"]}), 403)
+
+
 def test_tokens_need_the_scope_self(bob: str, create_token: CreateToken, api_request: APIRequest) -> None:
     reader = create_token(BOB, "freebusy:read")
 

@@ -133,7 +133,8 @@ class Caller:
         return tuple(scope for scope in ALL_SCOPES if scope in self.scopes)
 
     def has_scope(self, scope: str) -> bool:
-        return scope in self.scopes
+        """Return whether the caller has a scope, or one that includes it: `users:write` includes `bookings`."""
+        return scope in self.scopes or (scope == Scope.BOOKINGS and Scope.WRITE_USERS in self.scopes)
 
     def is_self(self, email: str) -> bool:
         """Return whether the caller may act as the user with this normalized email."""
