@@ -2,9 +2,14 @@
 
 import html
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
+from unittest import mock
 
+import redis
 from django.test import Client
+from redis.connection import AbstractConnection
 
 SAME_ORIGIN = "http://testserver"
 OTHER_ORIGIN = "http://testserver:8002"
@@ -24,3 +29,10 @@ def log_in(token: str) -> Client:
     browser = Client(enforce_csrf_checks=True)
     assert submit_form(browser, "/login", token=token).status_code == 302
     return browser
+
+
+@contextmanager
+def unreachable_redis() -> Iterator[None]:
+    """Break the connections of this process to Redis, which keeps its data."""
+    with mock.patch.object(AbstractConnection, "send_packed_command", side_effect=redis.ConnectionError):
+        yield

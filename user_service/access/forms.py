@@ -35,6 +35,8 @@ class LoginForm(forms.Form):
             raise forms.ValidationError(format_exception(exc)) from None
         if self.caller.email is None:
             raise forms.ValidationError(gettext("This token belongs to a program. Use the token of a person."))
+        if self.caller.token and self.caller.token.is_session:
+            raise forms.ValidationError(gettext("This is the cookie of a session. Log in with a token."))
         return token
 
     def clean(self) -> None:

@@ -110,6 +110,7 @@ class Caller:
         email: None for a program, which has no user of its own.
         token_id: Identifies the credentials in the audit log.
         token: The W2Meet token or session. None for an access token of an OpenID provider.
+        expires_at: When the caller's token expires, whoever issued it. None for a login at an OpenID provider.
         is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
         sees_all: Whether the caller bypasses all sharing settings.
         user_id: Empty if no user has this email.
@@ -122,6 +123,7 @@ class Caller:
     scopes: frozenset[str]
     token_id: str
     token: Token | None = None
+    expires_at: datetime | None = None
     is_provider_verified: bool = False
     sees_all: bool = False
     user_id: str = ""

@@ -15,7 +15,7 @@ from common import audit
 from common.api import authentication
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
 from user_service.access.models import Caller, CallerProfile, IssuedToken, Token
-from user_service.audit import identify_token, identify_user
+from user_service.audit import identify_token, identify_user, look_up_user
 from user_service.exceptions import UnknownToken, UnknownUser
 from user_service.models import User
 from user_service.store import tokens, users
@@ -67,13 +67,14 @@ def issue_token(
 def start_session(caller: Caller, secret: str = "") -> IssuedToken:
     """Create a session with the email and the scopes of a caller, or raise TooManyTokens.
 
-    If the caller logged in with a W2Meet token, pass its secret. The session then ends with that token at the latest.
+    It expires with the caller's token at the latest. If that is a W2Meet token, pass its secret, so that revoking it
+    ends the session too.
     """
     assert caller.email is not None, "a program cannot log in"
     parent = caller.token
     session = _create_token(
         days=SESSION_DAYS,
-        max_expiry=parent.expires_at if parent else None,
+        max_expiry=caller.expires_at,
         email=caller.email,
         user_id=parent.user_id if parent else "",
         scopes=caller.known_scopes,
@@ -85,6 +86,21 @@ def start_session(caller: Caller, secret: str = "") -> IssuedToken:
         ancestor_ids=_build_ancestor_ids(caller) if parent else (),
     )
     _log_change("created", caller, caller.user_id, session.token.id)
+    return session
+
+
+def end_session(secret: str) -> Token | None:
+    """Revoke the session with this secret and return it, or return None if there is none.
+
+    This does not count towards the rate limit, which must not keep anyone from logging out.
+    """
+    session = tokens.get_by_digest(hash_secret(secret)) if is_well_formed(secret) else None
+    if session is None or not session.is_session:
+        return None
+    user = look_up_user(session.email)
+    with suppress(UnknownToken):  # it has just expired, or was revoked
+        tokens.revoke(session.email, session.id)
+        audit.log_token_change("revoked", session.id, [user, identify_token(session.id)])
     return session
 
 
@@ -127,14 +143,13 @@ def revoke_own_token(caller: Caller, token_id: str) -> None:
 
 def find_valid_descendants(email: str, token_id: str) -> list[Token]:
     """Return the valid tokens and sessions that a token has created, directly or through others, oldest first."""
-    stored = tokens.get_all(email)
-    stored_ids = {token.id for token in stored}
-    return [
-        token
-        for token in stored
+    stored = {token.id: token for token in tokens.get_all(email)}
+
+    def is_valid(token: Token | None) -> bool:
         # A session ends with the token that started it, although it stays stored.
-        if token_id in token.ancestor_ids and (not token.is_session or token.created_by in stored_ids)
-    ]
+        return token is not None and (not token.parent or is_valid(stored.get(token.created_by or "")))
+
+    return [token for token in stored.values() if token_id in token.ancestor_ids and is_valid(token)]
 
 
 def revoke_descendants(email: str, token_id: str) -> Iterator[Token]:
@@ -175,6 +190,7 @@ def verify_token(secret: str) -> Caller:
         scopes=frozenset(token.scopes),
         token_id=token.id,
         token=token,
+        expires_at=token.expires_at,
         is_provider_verified=token.is_provider_verified,
         user_id=user.id if user else "",
         account=token.account,

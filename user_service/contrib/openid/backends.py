@@ -49,6 +49,7 @@ def authenticate_claims(claims: Claims) -> Caller:
         email=email,
         scopes=scopes,
         token_id=claims.token_id,
+        expires_at=claims.expires_at,
         is_provider_verified=email is not None,
         user_id=user.id if user else "",
         account=claims.account,

@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import dataclass
+from datetime import datetime
 
 # An account id is `NAMESPACE-DIGEST`. The namespace is a hash of the issuer and the audience, because one person may
 # have a different subject for each. The digest is a hash of the subject.
@@ -18,6 +19,7 @@ class Claims:
         email: The verified, normalized email. None for a machine client, or if the email is not verified.
         scopes: All scopes of an access token, including those that W2Meet does not know.
         token_id: Identifies the token in the audit log. It is not a secret.
+        expires_at: When an access token is no longer accepted. None for an ID token, which only proves a login.
     """
 
     subject: str
@@ -25,3 +27,4 @@ class Claims:
     email: str | None
     scopes: frozenset[str]
     token_id: str
+    expires_at: datetime | None = None

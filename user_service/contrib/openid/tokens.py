@@ -4,6 +4,8 @@ import hashlib
 import json
 import re
 from collections.abc import Callable, Mapping
+from dataclasses import replace
+from datetime import UTC, datetime
 from functools import partial
 from typing import Any
 from urllib.parse import urlsplit
@@ -41,7 +43,8 @@ def verify_access_token(token: str) -> Claims:
     """
     try:
         payload = _decode_access_token(token)
-        return build_claims(payload, token, settings.OIDC_AUDIENCE, _parse_scopes(payload))
+        claims = build_claims(payload, token, settings.OIDC_AUDIENCE, _parse_scopes(payload))
+        return replace(claims, expires_at=datetime.fromtimestamp(int(payload["exp"]) + LEEWAY_SECONDS, UTC))
     # PyJWT raises the built-in ones for unknown keys, numbers sent as strings, and invalid base64, UTF-8 or JSON.
     except (jwt.PyJWTError, KeyError, TypeError, ValueError, RecursionError):
         raise AuthenticationFailed(gettext("This token is not valid.")) from None

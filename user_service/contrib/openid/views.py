@@ -16,7 +16,7 @@ from common.web.views import format_exception
 from user_service.access import views as access_views
 from user_service.access.authentication import set_session_cookie
 from user_service.access.forms import LoginForm
-from user_service.access.models import Caller
+from user_service.access.models import Token
 from user_service.access.services.tokens import start_session
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import authenticate_claims
@@ -85,9 +85,10 @@ class ProviderCallbackView(LoginView):
 
 
 class LogoutView(access_views.LogoutView):
-    """End the session. If it started at the provider, the next login prompts for an account there."""
+    """End the session. If it may have started at the provider, the next login prompts for an account there."""
 
-    def log_out(self, caller: Caller, response: HttpResponse) -> None:
-        super().log_out(caller, response)
-        if caller.is_provider_verified:
+    def update_cookies(self, session: Token | None, response: HttpResponse) -> None:
+        super().update_cookies(session, response)
+        may_be_from_provider = session.is_provider_verified if session else bool(settings.OIDC_CLIENT_ID)
+        if may_be_from_provider:
             services.prompt_at_next_login(self.request, response)

@@ -13,7 +13,7 @@ from django.test import Client
 
 from common.api import authentication
 from tests.support.access import ANN, BOB, ROOT, APIRequest
-from tests.support.login import log_in, submit_form
+from tests.support.login import log_in, submit_form, unreachable_redis
 from tests.support.servers import Service
 from tests.support.stub_server import closed_port
 from user_service.access.services.tokens import issue_token, start_session
@@ -141,6 +141,31 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(api_request: APIRequ
         {(f"w2meet_event{part}", page) for part in ("", "_clock", "_others") for page in pages} if forget else set()
     )
     assert ann_browser.get("/start").text.count(">Lunch") == (0 if forget else 2)
+
+
+def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str, settings: Any) -> None:
+    settings.OIDC_CLIENT_ID = "w2meet"
+    browser = Client()
+    browser.cookies[authentication.SESSION_COOKIE] = log_in_at_provider(ANN)
+    browser.cookies["w2meet_events"] = "0" * 16
+
+    with unreachable_redis():
+        response = submit_form(browser, "/logout", "/login", forget="on")
+
+    assert (response.status_code, browser.cookies["w2meet_events"].value) == (503, "")
+    assert services.PROMPT_COOKIE in browser.cookies
+
+
+def test_throttled_user_is_not_treated_as_a_guest(api_request: APIRequest, ann: str, settings: Any) -> None:
+    """Otherwise the page would save a response that does not belong to the user."""
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
+    page = api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/")
+    browser = log_in(ann)
+    settings.RATE_PER_MINUTE = 1
+    while browser.get("/me").status_code == 200:
+        pass
+
+    assert [browser.get(path).status_code for path in (page, "/start", "/event/new")] == [429] * 3
 
 
 @pytest.mark.parametrize("path", ["/start", "/login", "/event/new"])

@@ -48,8 +48,8 @@ def test_session_can_be_ended_from_another_browser(ann: str) -> None:
     assert submit_form(here, PATH, revoke=other)["Location"] == PATH
     assert there.get(PATH).status_code == 302
 
-    (own,) = re.findall(r'name="revoke" value="(\w+)">Log out<', here.get(PATH).text)
-    assert submit_form(here, PATH, revoke=own)["Location"] == "/login"
+    (action,) = re.findall(r'formaction="([^"]+)">Log out<', here.get(PATH).text)
+    assert submit_form(here, action, PATH)["Location"] == "/login"
     assert here.get(PATH).status_code == 302
 
 

@@ -6,9 +6,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
-from common.web.links import LOGIN_PATH
 from common.web.views import PageView
-from user_service.access.authentication import end_session
 from user_service.access.models import Caller, Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope, validate_grant
@@ -29,10 +27,6 @@ class TokensPageView(PageView):
         caller = get_caller(request)
         email = _require_token_owner(caller)
         if token_id := request.POST.get("revoke"):
-            if token_id == caller.token_id:
-                response = HttpResponseRedirect(LOGIN_PATH)
-                end_session(caller, response)
-                return response
             revoke_own_token(caller, token_id)
             return HttpResponseRedirect(request.path)
 
