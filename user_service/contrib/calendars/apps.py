@@ -66,15 +66,12 @@ def on_demo_calendar_requested(*, email: str, name: str, busy: Intervals, **kwar
 
 
 def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
-    from user_service.contrib.calendars import tasks  # noqa: PLC0415
+    from user_service.contrib.calendars import upgrades  # noqa: PLC0415
 
-    tasks.resume_abandoned_calendars(page)
-    tasks.repair_sync_statuses(page)
-    tasks.index_failing_calendars(page)
+    upgrades.repair_users(page)
 
 
 def on_repair_finished(**kwargs: Any) -> None:
-    """Releases up to 1.7 delete a failing calendar without removing it from the index."""
-    from user_service.contrib.calendars import store  # noqa: PLC0415
+    from user_service.contrib.calendars import upgrades  # noqa: PLC0415
 
-    store.prune_failing_calendars()
+    upgrades.prune_failing_calendars()

@@ -5,7 +5,6 @@ The user's record holds the merged busy times of all their calendars. It is upda
 
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -21,7 +20,7 @@ from user_service.contrib.calendars.models import (
     is_reservations_calendar,
     summarize_sync_status,
 )
-from user_service.exceptions import RedisRejected, TooManyChanges, UnknownUser, UserLocked
+from user_service.exceptions import TooManyChanges, UnknownUser
 from user_service.models import User, decode_user
 from user_service.store import keys
 from user_service.store.connection import (
@@ -221,7 +220,7 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
             command("HDEL", cache_key, name),
             save_user,
             *_build_queue_commands(user.email, name, None),
-            _build_failing_command(user.email, name, is_failing=False),
+            build_failing_command(user.email, name, is_failing=False),
         ]
     commands = [
         save_user,
@@ -232,7 +231,7 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
     # the reservations of one event must leave that queue entry in place for the other events.
     if not is_reservations_calendar(new):
         commands += _build_queue_commands(user.email, name, new.next_sync)
-        commands.append(_build_failing_command(user.email, name, is_failing=bool(new.sync_error)))
+        commands.append(build_failing_command(user.email, name, is_failing=bool(new.sync_error)))
     return commands
 
 
@@ -313,37 +312,7 @@ def count_failing_calendars() -> int:
     return sum(run_all([command("SCARD", keys.failing_calendars(tag)) for tag in keys.TAGS]))
 
 
-def index_failing_calendars(emails: Sequence[str]) -> None:
-    """Add the failing calendars of these users to the index, except for users who change in the meantime."""
-    writes = []
-    for record, user, calendars in iter_user_calendars(emails):
-        commands = [
-            _build_failing_command(user.email, name, is_failing=bool(calendar.sync_error))
-            for name, calendar in calendars.items()
-        ]
-        writes.append(compare_and_set({command("GET", keys.user(user.email)): record}, commands))
-    _repair_index(writes)
-
-
-def prune_failing_calendars() -> None:
-    """Remove calendars that no longer exist from the index."""
-    for tag in keys.TAGS:
-        writes = []
-        for member in run(command("SMEMBERS", keys.failing_calendars(tag))):
-            email, _, name = member.decode().partition("\n")
-            is_deleted = {command("HEXISTS", keys.calendars(email), name): 0}
-            writes.append(compare_and_set(is_deleted, [_build_failing_command(email, name, is_failing=False)]))
-        _repair_index(writes)
-
-
-def _repair_index(writes: Sequence[Command]) -> None:
-    """Apply those writes that Redis accepts. Only a metric depends on them, so they must not hold up the worker."""
-    if writes:
-        with suppress(RedisRejected, UserLocked):
-            write_all(writes)
-
-
-def _build_failing_command(email: str, name: str, *, is_failing: bool) -> Command:
+def build_failing_command(email: str, name: str, *, is_failing: bool) -> Command:
     """Return the command that adds a calendar to the index of failing calendars, or removes it."""
     index = keys.failing_calendars(keys.bucket_tag(email))
     return command("SADD" if is_failing else "SREM", index, keys.sync_queue_member(email, name))

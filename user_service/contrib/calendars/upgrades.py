@@ -1,0 +1,95 @@
+"""Repair the calendars that earlier releases have stored.
+
+| step                          | data of   | what those releases did                                         |
+| ----------------------------- | --------- | --------------------------------------------------------------- |
+| `_resume_abandoned_calendars` | up to 1.2 | stopped syncing a calendar after a single bad response          |
+| `_repair_sync_statuses`       | up to 1.6 | stored the time of a user's last booking as `as_of`             |
+| `_index_failing_calendars`    | up to 1.7 | did not add a failing calendar to the index                     |
+| `prune_failing_calendars`     | up to 1.7 | deleted a failing calendar without removing it from the index   |
+
+The worker runs all steps when it starts, and once more after a rolling upgrade has had time to finish. What an earlier
+release did not store of a calendar's source needs no step: the next sync fetches it.
+"""
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+
+from common.domain.sync_status import NEXT_SYNC_KEY
+from user_service.contrib.calendars import store
+from user_service.contrib.calendars.exceptions import UnknownCalendar
+from user_service.contrib.calendars.models import (
+    RESERVATIONS_CALENDAR,
+    CalendarKind,
+    CalendarState,
+    may_have_sync_error,
+)
+from user_service.contrib.calendars.services import refresh_calendar
+from user_service.exceptions import RedisRejected, UnknownUser, UserLocked
+from user_service.models import User
+from user_service.store import keys
+from user_service.store.connection import Command, command, compare_and_set, run, write_all
+
+
+def repair_users(users: Sequence[User]) -> None:
+    """Run the steps that start from a user."""
+    _resume_abandoned_calendars(users)
+    _repair_sync_statuses(users)
+    _index_failing_calendars(users)
+
+
+def _resume_abandoned_calendars(users: Iterable[User]) -> None:
+    for email in [user.email for user in users if user.sync_status.get("is_stale")]:
+        # An error would restart the whole repair, and the lock of an interrupted change_email can last for days.
+        with suppress(UnknownUser, UnknownCalendar, UserLocked):
+            _, calendars = store.get_user_calendars(email)
+            for name, calendar in calendars.items():
+                is_connected = calendar.account or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)
+                if is_connected and calendar.state == CalendarState.REFUSED and calendar.next_sync is None:
+                    refresh_calendar(email, name)
+
+
+def _repair_sync_statuses(users: Iterable[User]) -> None:
+    """Recompute the sync status of users who may have only reservations, and therefore a wrong `as_of`."""
+    emails = [
+        user.email
+        for user in users
+        if user.sync_status.get("as_of")
+        and not user.sync_status.get("until")  # no calendar has been synced, so `as_of` may come from a booking
+        and NEXT_SYNC_KEY not in user.sync_status  # later releases always store this key
+    ]
+    if not emails:
+        return
+    with suppress(UserLocked):  # the other users are still saved
+        # Saving any calendar, even unchanged, computes the status again.
+        store.change_calendars(emails, RESERVATIONS_CALENDAR, lambda _, calendars: calendars.get(RESERVATIONS_CALENDAR))
+
+
+def _index_failing_calendars(users: Iterable[User]) -> None:
+    """Add the failing calendars of these users to the index, except for users who change in the meantime."""
+    emails = [user.email for user in users if may_have_sync_error(user.sync_status)]
+    writes = []
+    for record, user, calendars in store.iter_user_calendars(emails):
+        commands = [
+            store.build_failing_command(user.email, name, is_failing=bool(calendar.sync_error))
+            for name, calendar in calendars.items()
+        ]
+        writes.append(compare_and_set({command("GET", keys.user(user.email)): record}, commands))
+    _repair_index(writes)
+
+
+def prune_failing_calendars() -> None:
+    """Remove calendars that no longer exist from the index."""
+    for tag in keys.TAGS:
+        writes = []
+        for member in run(command("SMEMBERS", keys.failing_calendars(tag))):
+            email, _, name = member.decode().partition("\n")
+            is_deleted = {command("HEXISTS", keys.calendars(email), name): 0}
+            writes.append(compare_and_set(is_deleted, [store.build_failing_command(email, name, is_failing=False)]))
+        _repair_index(writes)
+
+
+def _repair_index(writes: Sequence[Command]) -> None:
+    """Apply those writes that Redis accepts. Only a metric depends on them, so they must not hold up the worker."""
+    if writes:
+        with suppress(RedisRejected, UserLocked):
+            write_all(writes)
