@@ -1,6 +1,7 @@
 """The lock files of the images, written by `make lock`."""
 
 import importlib.metadata
+import re
 import tomllib
 from collections.abc import Iterable, Iterator
 
@@ -53,6 +54,20 @@ def test_images_install_the_tested_versions(service: str) -> None:
     assert "django" in {pin.partition("==")[0] for pin in pinned}
     # Environment markers may differ between the files.
     assert versions(pinned) <= versions(pins("run.lock"))
+
+
+def test_every_imported_package_is_declared() -> None:
+    """A package that only comes with another one can change or disappear with any upgrade."""
+    dependencies = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
+    declared = {canonicalize_name(Requirement(entry).name) for entry in dependencies}
+    sources = [path.read_text() for folder in ("common", *SERVICES) for path in (ROOT / folder).rglob("*.py")]
+    modules = {module for source in sources for module in re.findall(r"^(?:from|import) (\w+)", source, re.MULTILINE)}
+
+    packages_by_module = importlib.metadata.packages_distributions()
+    imported = {canonicalize_name(name) for module in modules for name in packages_by_module.get(module, [])}
+
+    assert "django" in imported
+    assert {name for name in imported - declared if not name.endswith("-stubs")} == set()
 
 
 def versions(pinned: set[str]) -> set[str]:
