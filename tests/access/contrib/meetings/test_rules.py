@@ -8,6 +8,7 @@ from tests.access.contrib.meetings.office import local
 from tests.support import commands
 from tests.support.meeting_model import FIRST_TIME, TIMEZONE, Meeting, Time
 from tests.support.pages import read_markup
+from user_service.access.models import ALL_SCOPES
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import generate_key, hash_key
 from user_service.contrib.events.models import changes
@@ -398,6 +399,37 @@ def test_organizer_who_declined_in_an_earlier_release_does_not_block_a_move(offi
     assert office.reschedule(path, moved).status_code == 302
 
     assert (get_attended(office, "Ann"), get_attended(office, "Ben")) == ([], [moved.slot(0)])
+
+
+@pytest.mark.parametrize("name", ["Ben", "Dan"])  # a user and a guest
+@pytest.mark.parametrize("has_unsubscribed", [False, True])
+def test_participant_who_declined_and_is_added_again_keeps_their_subscription(office, name, has_unsubscribed):
+    path = office.create_poll()
+    office.put_slot(path, ONCE)
+    office.receive()
+    office.use_link(name, path, remove=name)
+    office.receive()
+    if has_unsubscribed:
+        office.use_link(name, path)
+
+    body = {"email": office.emails["Ben"]} if name == "Ben" else {"intervals": []}
+    token = office.create_token(office.emails["Ann"], *ALL_SCOPES)
+    office.call("PUT", f"{path.replace('event', 'events')}/people/{name}", body, token)
+
+    assert get_recipients(office) == ([] if has_unsubscribed else [name])
+    assert office.read_calendar(name) == (set() if has_unsubscribed else {("Choir", ONCE.slot(0))})
+
+
+def test_guest_who_takes_the_name_of_a_user_who_declined_gets_none_of_their_emails(office):
+    path = office.create_poll()
+    office.put_slot(path, ONCE)
+    office.receive()
+    office.use_link("Ben", path, remove="Ben")
+    office.receive()
+
+    office.call("PUT", f"{path.replace('event', 'events')}/people/Ben", {"intervals": []}, office.poll_key)
+
+    assert get_recipients(office) == []
 
 
 def test_unsubscribing_right_after_declining_stops_the_cancellation(office):
