@@ -23,3 +23,16 @@ def unwritable(client: redis.Redis, family: str) -> Iterator[None]:
         yield
     finally:
         client.execute_command("ACL", "SETUSER", "default", "allkeys")
+
+
+def find_keys_containing(client: redis.Redis, *texts: str) -> list[str]:
+    """Return the keys that have one of these texts in their name or their value."""
+    readers = {
+        b"string": client.get,
+        b"hash": client.hgetall,
+        b"set": client.smembers,
+        b"zset": lambda key: client.zrange(key, 0, -1),
+        b"none": lambda key: None,  # it has just expired
+    }
+    contents = {key.decode(): repr((key, readers[client.type(key)](key))) for key in client.scan_iter()}
+    return sorted(key for key, content in contents.items() if any(text in content for text in texts))

@@ -8,7 +8,7 @@ After each step, these invariants hold:
 3. A change that takes no busy person's time is not rejected, and a rejected change changes nothing.
 4. A decline holds while the meeting overlaps the declined time. A skipped week does not return unasked.
 5. Each person whom a change concerns gets exactly one email, and nobody else gets any.
-6. All of this holds after `change_email`. After `delete_user`, no export or page names the user.
+6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 
 The reference model decides who is expected when, and so checks 3 and 4.
 """
@@ -17,6 +17,7 @@ from collections import Counter
 from dataclasses import replace
 from itertools import combinations
 
+import django_redis
 import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
@@ -26,6 +27,7 @@ from common.domain.timezones import from_epoch_minutes
 from tests.access.contrib.meetings.office import GUEST, USERS, format_schedule, local
 from tests.support import commands
 from tests.support.meeting_model import TIMEZONE, Meeting, Time, minutes, periods, repeats, times
+from tests.support.redis_data import find_keys_containing
 
 attendees = st.sampled_from(["Ben", "Ben", "Cleo", GUEST])
 buffers = st.sampled_from([0, 0, 15])
@@ -334,6 +336,7 @@ class MeetingMachine(RuleBasedStateMachine):
         for text in (commands.call("export_users").out, *pages):
             assert "Cleo" not in text
             assert self.office.emails["Cleo"] not in text
+        assert find_keys_containing(django_redis.get_redis_connection(), "Cleo", self.office.emails["Cleo"]) == []
 
     # The invariants
 
