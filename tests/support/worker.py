@@ -2,6 +2,7 @@
 
 import sys
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import Any
 
 import requests
@@ -23,11 +24,12 @@ END:VCALENDAR
 
 
 class Worker(Server):
-    """The worker, `run_worker`."""
+    """The worker, `run_worker`. `code` is the folder with the files of its release."""
 
-    def __init__(self, redis_url: str, **env: str) -> None:
+    def __init__(self, redis_url: str, code: Path = ROOT, **env: str) -> None:
+        self.code = code
         settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings", "REDIS_URL": redis_url}
-        command = [sys.executable, str(ROOT / "user_service" / "manage.py"), "run_worker"]
+        command = [sys.executable, str(code / "user_service" / "manage.py"), "run_worker"]
         super().__init__(command, settings | {"CALENDAR_LEASE_SECONDS": str(LEASE_SECONDS)} | env)
 
     def ready(self) -> bool:
