@@ -1,0 +1,1 @@
+"""Code for the events that earlier releases have stored."""
