@@ -249,7 +249,7 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
     ann.get_by_role("button", name="Move this date").tap()
 
     expect(ann.get_by_role("status")).to_contain_text("Moved.")
-    expect(ann.locator(".agreed .time")).to_have_text("Tue 15 Jan, 09:00 to 10:00")
+    expect(ann).to_have_url(f"{series_url}?date=2030-01-14#date-2030-01-14")
     expect_attendees(ann, "Ann (you) Organizer", "Bob Invited", "Cyd Invited")
 
     def has_invitation() -> bool:
@@ -257,9 +257,6 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
         return any(method == "REQUEST" and start.startswith("2030-01-15") for method, start in starts)
 
     eventually(has_invitation, "Bob's invitation to the new time")
-    assert_accessible(ann)
-    ann.get_by_role("link", name="All dates of this series").tap()
-    expect(ann).to_have_url(series_url)
     expect(ann.locator("#date-2030-01-14")).to_have_text(
         "Tue 15 Jan 09:00 Move Cancel this date Moved from Mon 14 Jan, 09:00"
     )

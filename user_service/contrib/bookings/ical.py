@@ -2,16 +2,14 @@
 
 from collections.abc import Sequence
 
-from icalendar import Calendar, Component
+from icalendar import Calendar
 
 from common import ical
-from common.domain import timezones
-from common.vtimezone import build_vtimezones
 from user_service.contrib.events.ical import (
     add_subscription_properties,
     build_meeting,
     build_meeting_calendar,
-    build_vevent,
+    build_meetings,
 )
 from user_service.contrib.events.models import Event, EventAggregate
 
@@ -40,14 +38,7 @@ def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer
 
 def build_bookings_feed(aggregates: Sequence[EventAggregate]) -> Calendar:
     """Return a calendar to subscribe to. It names no attendees, and links to no event."""
-    meetings = [build_meeting(aggregate, description="") for aggregate in aggregates]
-    components: list[Component] = []
-    if timezone_names := {meeting.recurrence.timezone for meeting in meetings if meeting.recurrence}:
-        start = min(meeting.start for meeting in meetings)
-        end = max(meeting.last_end for meeting in meetings)
-        for name in sorted(timezone_names):
-            components += build_vtimezones(timezones.get_timezone(name), start, end)
-    components += [build_vevent(meeting) for meeting in meetings]
-    calendar = ical.build_calendar(*components)
+    meetings = [meeting for aggregate in aggregates for meeting in build_meetings(aggregate, description="")]
+    calendar = build_meeting_calendar(*meetings)
     add_subscription_properties(calendar, "W2Meet")
     return calendar

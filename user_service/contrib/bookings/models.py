@@ -65,7 +65,7 @@ class ListedMeeting(NamedTuple):
     """A scheduled poll or a booking in the list of one user, and what the caller may see of it.
 
     Attributes:
-        event: The event without the dates that the user has declined.
+        event: See `UserMeeting.event`.
         meetings: Those of its meetings that are in the requested window.
         shows_details: Whether the caller may see the title, the place and the id of an API booking.
     """

@@ -23,6 +23,7 @@ class EventsConfig(AppConfig):
         from user_service.contrib.calendars.signals import reservations_outdated  # noqa: PLC0415
         from user_service.contrib.events import tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.events.services import users  # noqa: PLC0415  needs the settings
+        from user_service.contrib.events.upgrades import reservations  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
         signals.user_deleting.connect(users.remove_from_meetings)
@@ -31,4 +32,5 @@ class EventsConfig(AppConfig):
         signals.email_change_scan_requested.connect(users.change_email_in_all_events)
         reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
-        worker.repair_due.connect(tasks.release_orphaned_reservations)
+        worker.repair_due.connect(reservations.release_orphaned)
+        worker.repair_due.connect(reservations.recheck_moved_dates)

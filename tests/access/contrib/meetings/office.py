@@ -65,11 +65,12 @@ def format_schedule(model):
 
 
 class Email(NamedTuple):
-    """A received email. `name` is that of its recipient."""
+    """A received email. `name` is that of its recipient, and `vevent` its calendar entry, if it has one."""
 
     name: str
     subject: str
     text: str
+    vevent: object = None
 
 
 class Office:
@@ -141,6 +142,16 @@ class Office:
         response = self.organize(url, **fields)
         if response.status_code == 200:
             return self.confirm(url, response)
+        return self._insist(url, fields, response, without_blockers=without_blockers)
+
+    def move_date(self, path, day, slot, *, without_blockers=False):
+        """Type a time on the page that moves one date of a series. Return the last response."""
+        url, (start, end) = f"{path}/reschedule?date={day}", slot
+        fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start}
+        return self._insist(url, fields, self.organize(url, **fields), without_blockers=without_blockers)
+
+    def _insist(self, url, fields, response, *, without_blockers):
+        """Press *Move without* if the page offers it, and if `without_blockers`."""
         button = re.search(r'<button[^>]* name="sure" value="(\w+)"[^>]*>Move without', response.text)
         return self.organize(url, **fields, sure=button[1]) if button and without_blockers else response
 
@@ -202,17 +213,18 @@ class Office:
         received = []
         for message in self.mail_server.take():
             email = Email(names[message["To"]], message["Subject"], message.get_body(("plain",)).get_content())
-            received.append(email)
             if "/mail?stop=" in email.text:
                 link = extract_link_path(email.text)
                 self.links.setdefault((email.name, link.partition("/mail")[0]), link)
             if part := message.get_body(("calendar",)):
                 calendar = Calendar.from_ical(part.get_content())
                 [vevent] = calendar.events
+                email = email._replace(vevent=vevent)
                 entry = (int(vevent["SEQUENCE"]), expand(calendar))
                 known = self.entries[email.name].get(vevent["UID"], (-1, set()))
                 self.entries[email.name][vevent["UID"]] = entry if entry[0] > known[0] else known
-        return sorted(received)
+            received.append(email)
+        return sorted(received, key=lambda email: email[:3])
 
     def read_calendar(self, name):
         """Return the upcoming meetings that a person's emails have left in their calendar."""

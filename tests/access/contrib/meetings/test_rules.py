@@ -10,7 +10,7 @@ from tests.support.meeting_model import FIRST_TIME, TIMEZONE, Meeting, Time
 from tests.support.pages import read_markup
 from user_service.access.models import ALL_SCOPES
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import generate_key, hash_key
+from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.models import changes
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription
@@ -459,7 +459,7 @@ def test_moving_one_date_checks_only_gained_time(office):
     path = book(office, replace(WEEKLY, buffer=15))
     office.push_calendar("Ben", "work", [WEEKLY.slot(1, Time(0, -30, 30))])  # fills the buffer
     start, end = WEEKLY.slot(1, LONGER)
-    fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start, "key": generate_key()}
+    fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start}
 
     assert office.organize(f"{path}/reschedule?date={WEEKLY.date(1)}", **fields).status_code == 302
 
@@ -478,10 +478,10 @@ def test_only_remaining_date_is_not_restored_without_an_attendee(office):
 
 def test_shortening_one_date_does_not_make_its_copy_a_conflict(office):
     path, (start, end) = book(office, WEEKLY), WEEKLY.slot(1, SHORTER)
-    fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start, "key": generate_key()}
-    moved_path = office.organize(f"{path}/reschedule?date={WEEKLY.date(1)}", **fields)["Location"]
+    fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start}
+    office.organize(f"{path}/reschedule?date={WEEKLY.date(1)}", **fields)
     office.push_calendar("Ben", "work", [(start, end)])
-    query = {"emails": [office.emails["Ben"]], "start": start, "end": end, "booking": moved_path.rpartition("/")[2]}
+    query = {"emails": [office.emails["Ben"]], "start": start, "end": end, "booking": path.rpartition("/")[2]}
 
     busy = office.call("POST", "/users/availability/query", query).json().get("busy", {})
 

@@ -138,7 +138,7 @@ def test_move_searches_the_week_of_that_date(series: str, ann: str, bob: str, se
 
 
 @pytest.mark.parametrize("time", ["09:30", "11:00"], ids=["overlapping", "apart"])
-def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann: str, bob: str, time: str) -> None:
+def test_date_is_moved_once_even_if_submitted_twice(series: str, ann: str, bob: str, time: str) -> None:
     browser = browse(ann)
     url, form = build_move_form(browser, series, f"{SECOND}T{time}")
 
@@ -147,7 +147,13 @@ def test_moved_date_becomes_one_meeting_even_if_submitted_twice(series: str, ann
     assert all(text in read_text(browser.get(path)) for text in ("Room 5", "Organized by Ann", "Bob Invited"))
     assert [when[:17] for _, when in list_meetings(bob)] == ["Mon 7 Jan, 09:00 ", f"Mon 14 Jan, {time}"]
     assert read_dates(browse(bob).get(series))[1] == f"Mon 14 Jan {time} Decline Moved from 09:00"
-    assert browser.post(url, form | {"key": "a" * 24}).status_code == 409  # another tab
+
+
+def get_busy_times(token: str) -> list[str]:
+    """Return when Bob is busy in January, each as the day and the time."""
+    query = {"start": "2030-01-01", "end": "2030-02-01"}
+    response = Client().get(f"/users/{BOB}/busy", query, headers={"Authorization": f"Bearer {token}"})
+    return [interval["start"][8:16].replace("T", " ") for interval in response.json()["busy"]]
 
 
 def list_times_on_second_date(token: str) -> list[str]:
@@ -157,7 +163,7 @@ def list_times_on_second_date(token: str) -> list[str]:
     return [meeting["start"][11:16] for meeting in response.json()["results"]]
 
 
-def test_two_tabs_that_move_a_date_at_once_book_one_meeting(
+def test_last_of_two_tabs_that_move_a_date_at_once_counts(
     series: str, ann: str, bob: str, primaries: Primaries
 ) -> None:
     moves = {
@@ -176,21 +182,18 @@ def test_two_tabs_that_move_a_date_at_once_book_one_meeting(
         if not has_paused:
             break
 
-        assert sorted(statuses.values()) == [302, 409], round_trip
-        assert list_times_on_second_date(bob) == [time for time in statuses if statuses[time] == 302], round_trip
+        assert list(statuses.values()) == [302, 302], round_trip
+        assert list_times_on_second_date(bob) in (["10:00"], ["11:00"]), round_trip
+        assert [time[3:] for time in get_busy_times(bob) if time.startswith("14")] == list_times_on_second_date(bob)
 
 
-@pytest.mark.parametrize("next_step", ["move again", "cancel and restore"])
-def test_interrupted_move_is_not_doubled(
-    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any, next_step: str
+def test_interrupted_move_leaves_one_meeting_in_its_week(
+    series: str, ann: str, bob: str, primaries: Primaries, time_machine: Any
 ) -> None:
     interrupted = partial(browse(ann).post, *build_move_form(browse(ann), series, f"{SECOND}T10:00"))
-    if next_step == "move again":
-        requests, time_if_not_moved = [build_move_form(browse(ann), series, f"{SECOND}T11:00")], "11:00"
-    else:
-        requests, time_if_not_moved = [(f"{series}/slot", {action: SECOND}) for action in ("skip", "hold")], "09:00"
     restore = primaries.snapshot()
     time_machine.move_to(timezone.now())
+    times = set()
     for write in count(1):
         restore()
         if not run_until_write(interrupted, write):
@@ -198,43 +201,26 @@ def test_interrupted_move_is_not_doubled(
         time_machine.shift(timedelta(minutes=1))
         for event_id in store.get_stalled_event_ids():
             sync_reservations(event_id)
-        assert list_times_on_second_date(bob), write
 
-        for url, form in requests:
-            browse(ann).post(url, form)
-
-        assert list_times_on_second_date(bob) in (["10:00"], [time_if_not_moved]), write
-
-
-def move_second_date(browser: Client, series: str, time: str = "11:00") -> str:
-    """Move the second date of the series, and return the path of its meeting."""
-    return str(browser.post(*build_move_form(browser, series, f"{SECOND}T{time}"))["Location"])
+        [time] = list_times_on_second_date(bob)
+        assert get_busy_times(bob) == ["07 09:00", f"14 {time}", "21 09:00"], write
+        times.add(time)
+    assert times == {"09:00", "10:00"}
 
 
-def cancel(browser: Client, path: str) -> None:
-    assert browser.post(f"{path}/change", {"delete": "1", "sure": "delete"}).status_code == 302
+def move_second_date(browser: Client, series: str, time: str = "11:00") -> None:
+    assert browser.post(*build_move_form(browser, series, f"{SECOND}T{time}")).status_code == 302
 
 
-def test_series_and_moved_date_link_to_each_other(series: str, ann: str, bob: str) -> None:
-    moved = move_second_date(browse(ann), series)
-
-    for token in (ann, bob, None):
-        series_page = browse(token).get(series)
-        assert f'href="{moved}"><b>Mon 14 Jan' in series_page.text
-        assert "Canceled" not in read_text(series_page)
-        assert "Previously: Mon 14 Jan, 09:00 to 10:00" in read_text(browse(token).get(moved))
-    assert [series in browse(token).get(moved).text for token in (ann, bob, None)] == [True, True, False]
-
-
-def test_moved_date_follows_its_week_and_its_meeting(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
+def test_moved_date_follows_its_week(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
     week = {"intervals": [{"day": day, "start": "09:00", "end": "12:00"} for day in ("monday", "tuesday")]}
     for email, token in ((ANN, ann), (BOB, bob)):
         assert api_request("PUT", f"/users/{email}/availability", token, week).status_code == 200
     browser = browse(ann)
-    moved = move_second_date(browser, series)
+    move_second_date(browser, series)
 
     submit(browser, f"{series}/reschedule?manual", begin="2030-01-08T09:00", until="2030-01-22")
-    submit(browser, f"{moved}/reschedule?manual", begin=f"{SECOND}T10:00")
+    submit(browser, f"{series}/reschedule?date=2030-01-15&manual", begin=f"{SECOND}T10:00")
 
     assert read_dates(browse().get(series)) == [
         "Tue 8 Jan 09:00",
@@ -271,65 +257,6 @@ def test_typed_start_does_not_restore_a_moved_date(series: str, ann: str) -> Non
     ]
 
 
-def test_meeting_that_is_moved_back_has_no_previous_time(series: str, ann: str) -> None:
-    browser = browse(ann)
-    moved = move_second_date(browser, series)
-
-    submit(browser, f"{moved}/reschedule?manual", begin=f"{SECOND}T09:00")
-
-    assert "Previously" not in read_text(browser.get(moved))
-
-
-def test_moved_date_is_restored_only_after_its_meeting_is_canceled(series: str, ann: str, bob: str) -> None:
-    browser = browse(ann)
-    moved = move_second_date(browser, series)
-    browser.post(f"{series}/slot", {"skip": SECOND})  # a page that was opened before the move
-
-    rejected = browser.post(f"{series}/slot", {"hold": SECOND})
-
-    assert (rejected.status_code, list_times_on_second_date(bob)) == (409, ["11:00"])
-    assert "cancel the moved meeting first" in rejected.text
-    assert "Restore" not in read_dates(browser.get(series))[1]
-
-    cancel(browser, moved)
-    assert read_dates(browser.get(series))[1] == "Mon 14 Jan Canceled Restore"
-    assert "has moved" not in browser.get(series).text
-    browser.post(f"{series}/slot", {"hold": SECOND})
-    assert list_times_on_second_date(bob) == ["09:00"]
-
-
-def test_moved_date_outlives_its_series(series: str, ann: str, bob: str) -> None:
-    browser = browse(ann)
-    moved = move_second_date(browser, series)
-
-    assert "Dates that were moved stay" in browser.post(f"{series}/change", {"delete": "1"}).text
-    cancel(browser, series)
-
-    assert list_times_on_second_date(bob) == ["11:00"]
-    assert "All dates of this series" not in read_text(browser.get(moved))
-
-
-def test_old_form_does_not_skip_a_restored_date_again(series: str, ann: str, bob: str, api_request: APIRequest) -> None:
-    browser = browse(ann)
-    url, form = build_move_form(browser, series, f"{SECOND}T11:00")
-    browser.post(url, form)
-    all_dates = {name: SERIES[name] for name in ("start", "end", "repeat", "until")}
-    assert api_request("PUT", f"{series.replace('/event/', '/events/')}/slot", ann, all_dates).status_code == 200
-
-    browser.post(url, form)
-    assert list_times_on_second_date(bob) == ["09:00", "11:00"]
-
-    move_second_date(browser, series, "10:00")
-    assert list_times_on_second_date(bob) == ["10:00", "11:00"]
-
-
-def test_form_keeps_its_key_after_an_error(series: str, ann: str) -> None:
-    browser = browse(ann)
-    url, form = build_move_form(browser, series, f"{SECOND}T13:00")
-
-    assert read_form(browser.post(url, form))["key"] == form["key"]
-
-
 @pytest.mark.parametrize("begin", ["2030-01-14T13:00", "2030-01-21T09:30"], ids=["not free", "another date"])
 def test_rejected_move_keeps_the_date(series: str, ann: str, bob: str, begin: str) -> None:
     browser = browse(ann)
@@ -349,19 +276,8 @@ def test_date_can_move_without_a_busy_attendee(series: str, ann: str, bob: str, 
     page = browser.post(url, form | {"sure": sure}, follow=True)
 
     assert "Moved." in read_text(page)
-    assert "Bob Declined" in read_text(page)
+    assert read_dates(page)[1] == "Mon 14 Jan 11:00 Move Cancel this date Moved from 09:00 Not attending: Bob"
     assert len(list_meetings(bob)) == 1
-
-
-def test_default_title_of_a_moved_date_omits_who_has_left(ann: str, bob: str) -> None:
-    browser = browse(ann)
-    series = submit(browser, BOOK_URL)["Location"]
-    browse(bob).post(f"{series}/people", {"remove": "Bob", "sure": "remove"})
-
-    page = browser.post(*build_move_form(browser, series, f"{SECOND}T11:00"), follow=True)
-
-    assert "<h1><bdi>Ann</bdi></h1>" in page.text
-    assert "Bob" not in page.text
 
 
 def test_only_the_organizer_moves_a_date(series: str, ann: str, bob: str) -> None:

@@ -11,7 +11,7 @@ from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 
 from common.api.fields import BufferField, ChoiceField, ListField, RFC3339Field
-from common.api.serializers import ServiceSerializer, StrictSerializer
+from common.api.serializers import IgnoredField, ServiceSerializer, StrictSerializer
 from common.domain.recurrence import FREQUENCIES
 from common.domain.timezones import to_epoch_minutes
 from common.domain.window import MAX_SERIES_DAYS
@@ -67,6 +67,7 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         "participants, which are all of them unless the event names some. By default, this is not checked.",
     )
     buffer = BufferField()
+    moved = IgnoredField()
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         attrs = super().validate(attrs)
@@ -94,7 +95,18 @@ class SeriesSerializer(ServiceSerializer):
 
     repeat = serializers.ChoiceField(choices=FREQUENCIES)
     until = serializers.DateField(help_text="The last possible date.")
-    skipped = serializers.ListField(child=serializers.DateField(), help_text="Dates without a meeting.")
+    skipped = serializers.ListField(
+        child=serializers.DateField(), help_text="Dates without a meeting at the regular time."
+    )
+
+
+@extend_schema_serializer(component_name="MovedDate")
+class MovedDateSerializer(ServiceSerializer):
+    """A date of a series that takes place at another time. Only the pages can move a date."""
+
+    date = serializers.DateField(help_text="Its date in the series, which is also in `skipped`.")
+    start = serializers.DateTimeField()
+    end = serializers.DateTimeField()
 
 
 def validate_series_fields(attrs: Mapping[str, Any]) -> None:

@@ -1,16 +1,13 @@
 """Decline dates of a series, and undo a decline. `participants.remove_participant` declines a whole meeting."""
 
-from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime
 
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import Conflict, UnknownEvent
+from common.api.exceptions import Conflict
 from user_service.access.models import Scope
-from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import OrganizerCannotDecline, UnknownParticipant
 from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot, changes
@@ -25,7 +22,7 @@ from user_service.store import availability
 def set_absence(event_id: str, name: str, day: date, credentials: Credentials, *, is_absent: bool) -> None:
     """Decline one date of a series, which releases a user's reservation, or accept it again.
 
-    A moved date is answered in the meeting that it has become. A date that is not part of the series changes nothing.
+    A date that is over or not part of the series cannot be declined, and changes nothing.
 
     Raises:
         UnknownEvent, UnknownParticipant: There is no such event or participant.
@@ -34,14 +31,10 @@ def set_absence(event_id: str, name: str, day: date, credentials: Credentials, *
         NotFree: The participant is a user, and is no longer free on that date.
     """
 
-    def get_participant(series: EventAggregate) -> Participant:
-        participant = series.get_participant(name)
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        participant = aggregate.get_participant(name)
         if participant is None:
             raise UnknownParticipant(name)
-        return participant
-
-    def edit(aggregate: EventAggregate) -> EventAggregate:
-        participant = get_participant(aggregate)
         credentials.check_participant_or_organizer(aggregate.event, participant)
         if not is_absent:
             return changes.accept_date(aggregate, participant, day)
@@ -49,27 +42,7 @@ def set_absence(event_id: str, name: str, day: date, credentials: Credentials, *
         return changes.decline_date(aggregate, participant, day, timezone.now())
 
     credentials.check_rate_limit(RateLimit.UPDATE)
-    series = store.get(event_id)
-    if moved := series.event.moved_dates.get(day):
-        user = get_participant(series)
-        credentials.check_participant(user)  # as in `undo_decline`, the organizer cannot answer for them
-        _answer_moved_date(moved.meeting_id, user, is_absent=is_absent)
-    else:
-        change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_seen_gains)
-
-
-def decline_moved_dates(series: Event, participant: Participant) -> None:
-    """Decline the upcoming meetings that were moved out of a series, for a participant who declines that series."""
-    for moved in series.moved_dates.values():
-        with suppress(UnknownEvent):  # the meeting was canceled
-            _answer_moved_date(moved.meeting_id, participant, is_absent=True)
-
-
-def find_same_user(participants: Mapping[str, Participant], user: Participant) -> Participant | None:
-    """Return the participant of another meeting who is the same user."""
-    identity = (user.user_id, user.email)
-    matches = (other for other in participants.values() if other.is_user and (other.user_id, other.email) == identity)
-    return next(matches, None)
+    change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_seen_gains)
 
 
 def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
@@ -130,23 +103,6 @@ def get_busy_absences(aggregate: EventAggregate, participant: Participant) -> li
     accepted = aggregate.with_participant(participant.name, replace(participant, absences=()))
     gains = _get_seen_gains(aggregate, accepted, timezone.now())
     return get_gain_conflicts(aggregate, dict.fromkeys(gains, participant), gains).get(participant.name, [])
-
-
-def _answer_moved_date(meeting_id: str, user: Participant, *, is_absent: bool) -> None:
-    """Decline a moved date or undo that, unless it is over, or the user is its organizer or is not invited to it."""
-
-    def edit(meeting: EventAggregate) -> EventAggregate:
-        now = timezone.now()
-        participant = find_same_user(meeting.participants if is_absent else meeting.declined_participants, user)
-        if (
-            participant is None
-            or meeting.event.is_organized_by(participant)
-            or not meeting.event.upcoming_meetings(now)
-        ):
-            return meeting
-        return changes.decline(meeting, participant, now) if is_absent else changes.undo_decline(meeting, participant)
-
-    change_meeting(meeting_id, edit, IfBusy.REJECT, get_gains=_get_seen_gains)
 
 
 def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> list[Participant]:

@@ -122,6 +122,6 @@ def _build_not_free_error(event: Event, conflicts: Conflicts) -> NotFree:
     subject = f"{format_names(names)} {'is' if len(names) == 1 else 'are'}"
     if not event.series:
         return NotFree(f"{subject} not free at this time.", people=names)
-    dates = {slot: day.isoformat() for day, slot in event.occurrences.items()}
+    dates = {slot: day.isoformat() for day, slot in event.meetings_by_date.items()}
     absences = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
     return NotFree(f"{subject} not free on some dates of the series.", people=names, absences=absences)

@@ -6,7 +6,7 @@ from datetime import date, datetime
 from django.utils import timezone
 
 from common.domain.recurrence import FORTNIGHTLY, get_period
-from common.domain.timezones import DAY, to_local
+from common.domain.timezones import DAY
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.models import Event, EventAggregate, Slot, changes
 from user_service.contrib.events.models.changes import IfBusy, Outcome
@@ -51,9 +51,14 @@ def preview_booking(old: EventAggregate, new: EventAggregate) -> BookingPreview:
     outcome = preview_change(old, new, IfBusy.DECLINE)
     organizer_names = [other.name for other in new.participants.values() if new.event.is_organized_by(other)]
     busy = {slot for name in organizer_names for slot in outcome.blocking.get(name, ())}
-    remaining = new.event.without_dates([day for day, slot in new.event.occurrences.items() if slot in busy])
+    remaining = new.event.without_dates([day for day, slot in new.event.meetings_by_date.items() if slot in busy])
     skipped = []
-    if remaining.slot and remaining != new.event and remaining.upcoming_meetings(timezone.now()):
+    if (
+        remaining.slot
+        and remaining.regular.slot
+        and remaining != new.event
+        and remaining.upcoming_meetings(timezone.now())
+    ):
         skipped = sorted(busy)
         event = with_booking_time(remaining, remaining.slot, remaining.series)
         outcome = preview_change(old, new.with_event(event), IfBusy.DECLINE)
@@ -74,7 +79,8 @@ def compute_search_dates(event: Event, now: datetime, single_period: str = FORTN
     or months that remain, so that every suggestion has as many meetings as the series has left.
     """
     today = now.astimezone(event.tz).date()
-    dates = [to_local(start, event.tz).date() for start, _ in event.upcoming_meetings(now)] or [today]
+    upcoming = event.upcoming_meetings(now)
+    dates = sorted(day for day, slot in event.meetings_by_date.items() if slot in upcoming) or [today]
     repeat = event.series.repeat if event.series else single_period
     start, _ = get_period(dates[0], dates[0], repeat)
     _, end = get_period(dates[-1], dates[0], repeat)

@@ -106,15 +106,19 @@ def hold_reservations(
     return aggregate
 
 
-def get_reserved_events(emails: Sequence[str], start: int, end: int) -> dict[str, int]:
-    """Return the events for which any of these users has a reservation in a window, with the first such start."""
-    first_starts: dict[str, int] = {}
+def get_reserved_starts(emails: Sequence[str], start: int, end: int) -> dict[str, list[int]]:
+    """Return the events for which any of these users has reservations in a window, each with the starts of those."""
+    starts: dict[str, list[int]] = {}
     for calendar in calendar_store.get_reservations_calendars(emails).values():
         for reservation in decode_reservations(calendar.reservations):
             if reservation.start < end and reservation.end > start:
-                earlier_start = first_starts.get(reservation.event_id, reservation.start)
-                first_starts[reservation.event_id] = min(reservation.start, earlier_start)
-    return first_starts
+                starts.setdefault(reservation.event_id, []).append(reservation.start)
+    return starts
+
+
+def get_reserved_events(emails: Sequence[str], start: int, end: int) -> dict[str, int]:
+    """Like `get_reserved_starts`, but with only the first start of each event."""
+    return {event_id: min(starts) for event_id, starts in get_reserved_starts(emails, start, end).items()}
 
 
 def get_other_busy_intervals(

@@ -11,7 +11,7 @@ from django.utils.translation import gettext
 
 from common.api.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events import store
-from user_service.contrib.events.models import EventAggregate, MovedDate, Series, Slot, changes
+from user_service.contrib.events.models import Event, EventAggregate, Series, Slot, changes
 from user_service.contrib.events.models.changes import Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import check_can_decline
@@ -71,20 +71,21 @@ def reschedule_booking(
     return change_meeting(event_id, edit, IfBusy.DECLINE)
 
 
-def skip_date(event_id: str, day: date, credentials: Credentials, moved: MovedDate | None = None) -> None:
-    """Cancel one date of a series for everyone, or record that it was `moved`. Any other date changes nothing.
+def skip_date(event_id: str, day: date, credentials: Credentials) -> None:
+    """Cancel one date of a series for everyone, moved or not. Any other date changes nothing.
 
     Raises:
         UnknownEvent, KeyRequired, PermissionDenied, PreconditionFailed: See `schedule_event`.
-        InvalidRequest: It is the only date.
+        InvalidRequest: It is the only date at the regular time.
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        event = aggregate.event.without_dates({day} & aggregate.event.occurrences.keys())
+        event = aggregate.event.without_dates({day} & aggregate.event.meetings_by_date.keys())
         if aggregate.event.slot and not event.slot:
             raise InvalidRequest(gettext("This is the only date of the series. Cancel the meeting instead."))
-        new = build_rescheduled(aggregate, event.slot, event.series, credentials)
-        return new.with_event(changes.with_moved_date(new.event, day, moved)) if moved else new
+        if event.slot and not event.regular.slot:
+            raise InvalidRequest(gettext("All other dates were moved. Move one of them back, or cancel the series."))
+        return _build_with_schedule(aggregate, event, credentials)
 
     change_meeting(event_id, edit, IfBusy.BOOK)
 
@@ -95,14 +96,13 @@ def restore_date(event_id: str, day: date, credentials: Credentials, *, despite_
     `despite_conflicts` declines the date for the attendees of a booking who are busy, except for the organizer, who
     asked for it. A poll books its participants anyway.
 
-    Raises the errors of `schedule_event`, and Conflict if the date has become a meeting of its own.
+    Raises the errors of `schedule_event`, and Conflict if the date was moved, or if a moved date has its time.
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        if day in aggregate.event.moved_dates:
+        if day in aggregate.event.moved_dates or day in aggregate.event.detached_dates:
             raise Conflict(gettext("This date was moved. To restore it, cancel the moved meeting first."))
-        event = changes.with_restored_date(aggregate.event, day)
-        return build_rescheduled(aggregate, event.slot, event.series, credentials)
+        return _build_with_schedule(aggregate, changes.with_restored_date(aggregate.event, day), credentials)
 
     def get_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
         checked = list(new.participants.values()) if new.event.is_booking else new.required_participants
@@ -121,19 +121,24 @@ def build_rescheduled(
     credentials: Credentials,
     without: Collection[str] = (),
 ) -> EventAggregate:
-    """Return a poll or a page booking with this schedule, without checking who is free."""
-    credentials.check_can_change(aggregate)
-    if aggregate.event.is_booking:
-        new = build_rescheduled_booking(aggregate, slot, series, credentials.caller)
-    else:
-        event = replace(aggregate.event, slot=slot, series=series)
-        validate_series(event)
-        new = changes.reschedule(aggregate, event, timezone.now())
+    """Return a poll or a page booking with a new schedule, without checking who is free. Moved dates carry over."""
+    requested = replace(aggregate.event, slot=slot, series=series)
+    event = changes.carry_moved_dates(aggregate.event, requested, timezone.now())
+    new = _build_with_schedule(aggregate, event, credentials)
     for name in without:
         if participant := new.get_participant(name):
             check_can_decline(new.event, participant, credentials)
             new = changes.withdraw(new, participant)
     return new
+
+
+def _build_with_schedule(aggregate: EventAggregate, event: Event, credentials: Credentials) -> EventAggregate:
+    """Return the aggregate with exactly the slot and the series of `event`."""
+    credentials.check_can_change(aggregate)
+    if event.is_booking:
+        return build_rescheduled_booking(aggregate, event.slot, event.series, credentials.caller)
+    validate_series(event)
+    return changes.reschedule(aggregate, event, timezone.now())
 
 
 def _get_selected_gains(

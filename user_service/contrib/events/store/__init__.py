@@ -17,7 +17,6 @@ from user_service.contrib.events.store.leases import (
     get_stalled_event_ids,
     release_lease,
 )
-from user_service.contrib.events.store.moves import MoveClaim, claim_move, get_move_claim, release_move
 from user_service.contrib.events.store.polls import add_created_poll, delete_created_polls, get_created_poll_ids
 from user_service.contrib.events.store.reads import (
     find_containing,
@@ -33,10 +32,8 @@ from user_service.contrib.events.store.writes import delete, update, update_for_
 __all__ = [
     "LEASE_SECONDS",
     "Lease",
-    "MoveClaim",
     "acquire_lease",
     "add_created_poll",
-    "claim_move",
     "count_participants",
     "delete",
     "delete_created_polls",
@@ -47,13 +44,11 @@ __all__ = [
     "get_created_poll_ids",
     "get_events",
     "get_many",
-    "get_move_claim",
     "get_or_none",
     "get_revisions",
     "get_stalled_event_ids",
     "iter_id_pages",
     "release_lease",
-    "release_move",
     "update",
     "update_for_user_change",
 ]

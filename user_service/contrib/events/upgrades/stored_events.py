@@ -1,11 +1,12 @@
 """Convert events that earlier releases stored. The next update of an event saves the result."""
 
 import re
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from common.domain.group import name_sort_key
 from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, choose_unique_name, normalize_name
-from user_service.contrib.events.models import EventAggregate, Participant
+from user_service.contrib.events.models import DetachedDate, Event, EventAggregate, Participant
 from user_service.models import decode_user
 from user_service.store import users
 
@@ -40,6 +41,19 @@ def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
         )
     participants = {name: participants[name] for name in sorted(participants, key=name_sort_key)}
     return replace(aggregate, event=event, participants=participants)
+
+
+def with_current_detached_dates(
+    series: EventAggregate, get_events: Callable[[Sequence[str]], list[Event]]
+) -> EventAggregate:
+    """Look up the meetings of a series' detached dates. If one was canceled, its date is merely skipped."""
+    stored = series.event.detached_dates
+    if not stored:
+        return series
+    meetings = get_events([detached.meeting_id for detached in stored.values()])
+    current = {meeting.id: DetachedDate(meeting.id, meeting.slot[0]) for meeting in meetings if meeting.slot}
+    detached_dates = {day: current[each.meeting_id] for day, each in stored.items() if each.meeting_id in current}
+    return series.with_event(replace(series.event, detached_dates=detached_dates))
 
 
 def _is_named_by_email(attendee: Participant) -> bool:

@@ -92,7 +92,7 @@ class RescheduleForm(SerializerForm):
         if validated := self.validate_with(ScheduleSerializer, data):
             typed = replace(self.event, slot=to_slot(validated), series=to_series(validated))
             carried = changes.carry_skipped_dates(self.event, typed, keeps_first_date=True)
-            self.slot, self.series = carried.meetings[0], carried.series
+            self.slot, self.series = carried.regular.meetings[0], carried.series
 
 
 def _to_form_data(event: Event) -> dict[str, str]:

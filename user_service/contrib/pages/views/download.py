@@ -12,17 +12,28 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.ical import build_event_calendar
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.views.base import EventPageView
 
 
 class CalendarDownloadView(EventPageView):
-    """The meeting as an iCalendar file. A series omits the dates that the visitor has declined."""
+    """The meeting as an iCalendar file. A series omits the dates that the visitor has declined.
+
+    With `?date=`, the file has only that moved date, so that it does not replace the visitor's own copy of the series.
+    """
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         aggregate = event_store.get(event_id)
         if participant := get_credentials(request).get_own_participant(aggregate):
             aggregate = aggregate.with_event(aggregate.event.without_dates(participant.absences))
         event = aggregate.event
+        if "date" in request.GET:
+            day = parse_series_date(request.GET["date"])
+            if day not in event.moved_dates:
+                raise Conflict(
+                    gettext("There is no upcoming meeting on this date. It may have been moved or canceled.")
+                )
+            aggregate = aggregate.with_event(event.without_dates(event.meetings_by_date.keys() - {day}))
         if event.slot is None:
             raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
         filename = f"{event.title.replace('/', '-')}.{ical.FORMAT}"

@@ -7,6 +7,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext
 
 from common.api.exceptions import InvalidRequest
+from common.contrib.pages.cookies import get_visitor_timezone
 from common.web.formatting import format_day
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import OrganizerCannotDecline
@@ -18,6 +19,7 @@ from user_service.contrib.events.services.attendance import set_absence, undo_de
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import remove_participant, renew_participant_key
 from user_service.contrib.events.services.schedule import skip_date
+from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.pages import authentication, cookies
 from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path, series_date_path
@@ -53,7 +55,10 @@ class ManageParticipantsView(ConfirmView):
             require_organizer(self.request, event)
         if not self.is_confirmed("remove"):
             is_visitor = participant is credentials.get_own_participant(aggregate)
-            return self.render_confirmation(_build_removal_confirmation(event, name, is_visitor=is_visitor))
+            confirmation = _build_removal_confirmation(
+                event, name, get_visitor_timezone(self.request), is_visitor=is_visitor
+            )
+            return self.render_confirmation(confirmation)
 
         remove_participant(event.id, name, credentials)
         anchor = "outcome" if event.slot else "people"
@@ -77,7 +82,7 @@ class ManageParticipantsView(ConfirmView):
         return render(self.request, "user_service/event_renewed_link.html", context)
 
 
-def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) -> Confirmation:
+def _build_removal_confirmation(event: Event, name: str, timezone_name: str, *, is_visitor: bool) -> Confirmation:
     if is_visitor and event.slot:
         title = gettext("Decline this meeting?")
         confirm_label = gettext("Decline series") if event.series else gettext("Decline")
@@ -90,6 +95,7 @@ def _build_removal_confirmation(event: Event, name: str, *, is_visitor: bool) ->
         confirm_label = gettext("Remove %(name)s") % {"name": name}
         if event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}
+            text = f"{text} {format_detached_warning(event, timezone_name)}".strip()
         else:
             text = gettext("The answer of %(name)s is deleted, and can’t be brought back.") % {"name": name}
     return Confirmation(

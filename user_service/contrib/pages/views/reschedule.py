@@ -1,7 +1,6 @@
 """Move a booking to a time that *Find a time* has suggested, or that the organizer has typed."""
 
 import hashlib
-from collections.abc import Callable
 from dataclasses import replace
 from datetime import date
 from http import HTTPStatus
@@ -12,21 +11,18 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import InvalidRequest
 from common.api.fields import MAX_DURATION_MINUTES
 from common.contrib.pages.queries import encode_params, pack_emails
 from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, WEEKLY
 from common.web.formatting import join_words
 from common.web.links import get_page_url
-from common.web.views import CSRF_FAILURE_MESSAGE
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_series_exceptions, format_truncated_list
-from user_service.contrib.events.identifiers import derive_event_id, generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants
 from user_service.contrib.events.services.changes import check_outcome
-from user_service.contrib.events.services.occurrences import extract_date, move_date, resume_move
+from user_service.contrib.events.services.moves import extract_date, move_date, preview_move
 from user_service.contrib.events.services.rescheduling import BookingPreview, compute_search_dates, preview_booking
 from user_service.contrib.events.services.schedule import build_rescheduled, reschedule_booking
 from user_service.contrib.notifications.services import subscriptions
@@ -36,7 +32,7 @@ from user_service.contrib.pages.context.schedule import format_warnings
 from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.forms.reschedule import RescheduleForm
 from user_service.contrib.pages.forms.schedule import parse_series_date
-from user_service.contrib.pages.paths import event_path
+from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import EventPageView
 
@@ -53,88 +49,69 @@ class RescheduleView(EventPageView):
         require_organizer(request, event)
         if not event.is_booking:
             return HttpResponseRedirect(f"{event_path(event_id)}?another#agree")
-        if day := _get_moved_date(request):
-            aggregate = extract_date(aggregate, day)
-            event = aggregate.event
+        shown = _get_shown_meeting(request, aggregate)
         if "start" in request.GET:
-            form = RescheduleForm.from_suggestion(event, request.GET)
+            form = RescheduleForm.from_suggestion(shown.event, request.GET)
             if preview := _preview(request, aggregate, form):
                 _report_conflicts(form, preview)
-            return _render(request, aggregate, form, preview)
+            return _render(request, shown, form, preview)
         find_url = get_page_url(request, "find")
-        if find_url and "manual" not in request.GET and (params := _build_search_params(request, aggregate)):
+        if find_url and "manual" not in request.GET and (params := _build_search_params(request, shown)):
             return HttpResponseRedirect(f"{find_url}?{encode_params(params)}")
-        return _render(request, aggregate, RescheduleForm(event))
+        return _render(request, shown, RescheduleForm(shown.event))
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
         require_organizer(request, aggregate.event)
         if not aggregate.event.is_booking:
             return HttpResponseRedirect(event_path(event_id))
-        if day := _get_moved_date(request):
-            return _move_date(request, event_id, day)
         return submit_reschedule_form(request, aggregate)
 
 
 def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> HttpResponse:
-    """Move the whole booking."""
-    event_id = aggregate.event.id
-
-    def save(preview: BookingPreview) -> HttpResponse:
-        slot, series = preview.event.slot, preview.event.series
-        reschedule_booking(event_id, slot, series, get_credentials(request), preview.dispensable_names)
-        response = HttpResponseRedirect(event_path(event_id))
-        cookies.set_flash(request, response, event_id, cookies.Flash.RESCHEDULED)
-        return response
-
-    return _submit(request, aggregate, save)
-
-
-def _move_date(request: HttpRequest, event_id: str, day: date) -> HttpResponse:
-    """Move one date, and show the meeting that it becomes. Submitting the form twice books one meeting."""
-    key, credentials = request.POST.get("key", ""), get_credentials(request)
-    if not is_key(key):
-        raise InvalidRequest(str(CSRF_FAILURE_MESSAGE))
-    meeting_id = derive_event_id(key)
-    response = HttpResponseRedirect(event_path(meeting_id))
-    cookies.set_key(request, response, meeting_id, key)
-    cookies.set_flash(request, response, meeting_id, cookies.Flash.DATE_MOVED)
-    resume_move(event_id, day, credentials)
-    if event_store.get_or_none(meeting_id):
-        return response
-
-    def save(preview: BookingPreview) -> HttpResponse:
-        [slot] = preview.event.meetings
-        move_date(event_id, day, slot, key, credentials, preview.dispensable_names)
-        return response
-
-    return _submit(request, extract_date(event_store.get(event_id), day), save)
+    """Save the new time, or show the form again: with its errors, or with warnings that the organizer has not seen."""
+    shown = _get_shown_meeting(request, aggregate)
+    form = RescheduleForm(shown.event, {name: request.POST.get(name, "") for name in RescheduleForm.base_fields})
+    preview = _preview(request, aggregate, form)
+    if preview is None:
+        return _render(request, shown, form, status=form.status)
+    if preview.needs_confirmation and _fingerprint(preview) not in request.POST.getlist("sure"):
+        return _render(request, shown, form, preview, status=_report_conflicts(form, preview))
+    return form.save(lambda: _save(request, preview)) or _render(request, shown, form, status=form.status)
 
 
 def _get_moved_date(request: HttpRequest) -> date | None:
     return parse_series_date(request.GET["date"]) if "date" in request.GET else None
 
 
-def _submit(
-    request: HttpRequest, aggregate: EventAggregate, save: Callable[[BookingPreview], HttpResponse]
-) -> HttpResponse:
-    """Call `save`, or show the form again: with its errors, or with warnings that the organizer has not seen."""
-    event = aggregate.event
-    form = RescheduleForm(event, {name: request.POST.get(name, "") for name in RescheduleForm.base_fields})
-    preview = _preview(request, aggregate, form)
-    if preview is None:
-        return _render(request, aggregate, form, status=form.status)
-    if preview.needs_confirmation and _fingerprint(preview) not in request.POST.getlist("sure"):
-        return _render(request, aggregate, form, preview, status=_report_conflicts(form, preview))
-    return form.save(lambda: save(preview)) or _render(request, aggregate, form, status=form.status)
+def _get_shown_meeting(request: HttpRequest, aggregate: EventAggregate) -> EventAggregate:
+    """Return what the form is about: the whole booking, or one of its dates."""
+    day = _get_moved_date(request)
+    return extract_date(aggregate, day) if day else aggregate
 
 
 def _preview(request: HttpRequest, aggregate: EventAggregate, form: RescheduleForm) -> BookingPreview | None:
     """Return the consequences of the form's time. If that time is not valid, the form has the errors instead."""
     credentials = get_credentials(request)
+    if day := _get_moved_date(request):
+        return form.save(lambda: preview_move(aggregate, day, form.slot, credentials))
     return form.save(
         lambda: preview_booking(aggregate, build_rescheduled(aggregate, form.slot, form.series, credentials))
     )
+
+
+def _save(request: HttpRequest, preview: BookingPreview) -> HttpResponse:
+    event, credentials = preview.event, get_credentials(request)
+    if day := _get_moved_date(request):
+        [slot] = event.meetings
+        move_date(event.id, day, slot, credentials, without=[*preview.dispensable_names, *event.withdrawn_names])
+        path, flash = series_date_path(event.id, day), cookies.Flash.DATE_MOVED
+    else:
+        reschedule_booking(event.id, event.slot, event.series, credentials, preview.dispensable_names)
+        path, flash = event_path(event.id), cookies.Flash.RESCHEDULED
+    response = HttpResponseRedirect(path)
+    cookies.set_flash(request, response, event.id, flash)
+    return response
 
 
 def _report_conflicts(form: RescheduleForm, preview: BookingPreview) -> int:
@@ -158,7 +135,7 @@ def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> Que
     optional = [participant.email for participant in get_reinvitable_participants(caller, aggregate)]
     if not required:  # everyone has declined, but a search needs required attendees
         required, optional = optional, []
-    current = event.next_meeting(now)
+    current = event.regular.next_meeting(now)
     if not (current and required):
         return None
     day = _get_moved_date(request)
@@ -202,9 +179,8 @@ def _render(
             summary, time=gettext("Currently: %(time)s") % {"time": summary.time}, place="", organizer=""
         ),
         "form_url": f"{path}?date={day}" if day else path,
+        "is_one_date": day is not None,
     }
-    if day:  # the key of the meeting that the date becomes. After an error it stays, so that a retry finds that meeting
-        context["key"] = request.POST.get("key") or generate_key()
     if preview and preview.dispensable_names:
         context.update(
             blocking_names=format_truncated_list(preview.dispensable_names),

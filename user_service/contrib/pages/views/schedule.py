@@ -17,7 +17,6 @@ from user_service.contrib.events.formatting import format_meetings_value, format
 from user_service.contrib.events.models import Event, EventAggregate, Slot
 from user_service.contrib.events.models.changes import IfBusy, compute_dropped_meetings
 from user_service.contrib.events.services.changes import preview_change
-from user_service.contrib.events.services.occurrences import resume_move
 from user_service.contrib.events.services.schedule import (
     ParticipantSelection,
     build_rescheduled,
@@ -110,7 +109,6 @@ class ScheduleView(ConfirmView):
         data, credentials = self.request.POST, get_credentials(self.request)
         day = parse_series_date(data.get("skip") or data.get("hold", ""))
         is_confirmed = self.is_confirmed(_RESTORE_ANYWAY)
-        resume_move(event.id, day, credentials)
         try:
             if data.get("skip"):
                 skip_date(event.id, day, credentials)

@@ -19,7 +19,7 @@ from tests.support.pages import read_form
 from tests.support.problems import get_field_errors
 from user_service.contrib.events import store as events
 from user_service.contrib.events.services.reservations import hold_reservations
-from user_service.contrib.events.tasks import release_orphaned_reservations
+from user_service.contrib.events.upgrades.reservations import release_orphaned
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 
@@ -130,7 +130,7 @@ def test_worker_releases_reservations_that_an_earlier_release_left_behind(choir,
     redis = django_redis.get_redis_connection()
     [event] = redis.scan_iter(f"event:*{choir.path.rpartition('/')[2]}")
     redis.delete(event)
-    release_orphaned_reservations(users.get_page("", 100))
+    release_orphaned(users.get_page("", 100))
 
     assert busy_starts(api_request) == other_starts
 
@@ -140,7 +140,7 @@ def test_worker_does_not_release_held_reservations(choir, api_request):
     seen = []
 
     def commit(lease):
-        release_orphaned_reservations(users.get_page("", 100))
+        release_orphaned(users.get_page("", 100))
         seen.extend(busy_starts(api_request))
         return events.update(event_id, lambda aggregate: aggregate, lease)
 

@@ -31,7 +31,7 @@ class Command(ServiceCommand):
         user = users.get(options["email"])
         tz = get_timezone(user.timezone)
         start, _ = get_day_bounds(options["from_date"] or timezone.now().astimezone(tz).date(), tz)
-        occurrences = [Occurrence(meeting.slots[0], meeting.aggregate) for meeting in get_user_meetings(user, start)]
+        occurrences = [Occurrence(meeting.slots[0], meeting) for meeting in get_user_meetings(user, start)]
         section = build_meeting_section(occurrences, tz, "next")
         if options["json"]:
             self.write_json({"results": section.records})

@@ -1,0 +1,339 @@
+"""Whatever is done to a series is done to its moved dates. Ann books Mondays, and moves the second one to Tuesday."""
+
+import json
+import re
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from django.test import Client
+from icalendar import Calendar
+
+from tests.access.contrib.meetings.office import expand, format_schedule, local
+from tests.support import commands
+from tests.support.meeting_model import FIRST_TIME, Meeting, Time
+from tests.support.page_bookings import read_dates
+from tests.support.pages import read_markup
+
+WEEKLY = Meeting(is_busy=None, kind="page", repeat="weekly", invited=frozenset(["Ann", "Ben"]))
+TUESDAY, WEDNESDAY, AFTERNOON = Time(1, 60, 60), Time(2, 60, 60), Time(0, 240, 60)
+DAY, MOVED = WEEKLY.date(1), WEEKLY.slot(1, TUESDAY)
+REGULAR = [WEEKLY.slot(period) for period in (0, 2, 3)]
+ALL = sorted([*REGULAR, MOVED])
+
+
+@pytest.fixture
+def path(office):
+    """The series of Ann and Ben, after the move and its emails."""
+    path = office.book(WEEKLY, "Ben")
+    office.receive()
+    assert office.move_date(path, DAY, MOVED).status_code == 302
+    office.receive()
+    return path
+
+
+def get_attended(office, name):
+    """Return the meetings in a user's feed, after checking that their emails and their busy time agree."""
+    office.receive()
+    assert office.read_calendar(name) == office.read_feed(name)
+    slots = sorted(slot for _, slot in office.read_feed(name))
+    assert office.read_busy(name) == slots
+    return slots
+
+
+def get_subjects(office, name):
+    return [email.subject for email in office.receive() if email.name == name]
+
+
+def get_api_path(path):
+    return path.replace("/event/", "/events/")
+
+
+def test_moved_date_is_attended_instead_of_the_regular_one(office, path):
+    assert get_attended(office, "Ann") == get_attended(office, "Ben") == ALL
+
+
+def test_canceling_the_series_cancels_its_moved_date(office, path):
+    office.organize(f"{path}/change", delete="1", sure="delete")
+
+    assert get_subjects(office, "Ben") == ["Canceled: Planning"] * 2
+    assert get_attended(office, "Ann") == get_attended(office, "Ben") == []
+
+
+def test_new_place_applies_to_the_moved_date(office, path):
+    office.call("PATCH", get_api_path(path), {"place": "Room 7"}, office.get_token("Ann"))
+
+    emails = [email for email in office.receive() if email.name == "Ben"]
+
+    assert [str(email.vevent["LOCATION"]) for email in emails] == ["Room 7"] * 2
+
+
+def test_inviting_and_removing_apply_to_the_moved_date(office, path):
+    office.organize(f"{path}/invite", email=office.emails["Cleo"])
+    office.organize(f"{path}/people", remove="Ben", sure="remove")
+
+    assert [(email.name, email.subject) for email in office.receive()] == [
+        *[("Ben", "No longer invited: Planning")] * 2,
+        *[("Cleo", "Planning")] * 2,
+    ]
+    assert (get_attended(office, "Ben"), get_attended(office, "Cleo")) == ([], ALL)
+
+
+def test_moving_again_does_not_invite_someone_who_declined_the_series(office, path):
+    office.use_link("Ben", path, remove="Ben")
+    assert get_subjects(office, "Ben") == ["Declined: Planning"] * 2
+
+    assert office.move_date(path, DAY, WEEKLY.slot(1, WEDNESDAY)).status_code == 302
+
+    assert (get_subjects(office, "Ben"), get_attended(office, "Ben")) == ([], [])
+
+
+def test_unsubscribing_ends_the_emails_about_the_moved_date(office, path):
+    office.use_link("Ben", path)
+    assert office.receive() == []
+
+    office.move_date(path, DAY, WEEKLY.slot(1, WEDNESDAY))
+
+    assert [email.name for email in office.receive()] == ["Ann"]
+
+
+def test_next_date_may_be_a_moved_one(office, path):
+    office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
+    office.call("PATCH", get_api_path(path), {"title": "Sync"}, office.get_token("Ann"))
+    schedule = (
+        "Tue 19 Mar, 10:00 to 11:00, other dates from Mon 25 Mar, 09:00 to 10:00, then every week until Mon 1 Apr"
+    )
+
+    page = Client(headers={"Accept-Language": "en-GB"}).get(path)
+
+    [headline] = re.findall(r'<p class="time series">(.*?)</p>', read_markup(page))
+    assert re.sub("<.*?>", "", headline) == schedule
+    assert sum(schedule in email.text for email in office.receive() if email.name == "Ben") == 1
+
+
+def test_files_have_the_moved_date_under_the_uid_of_its_invitation(office, path):
+    for url in (f"{path}/calendar", f"{get_api_path(path)}?format=ics"):
+        calendar = Calendar.from_ical(Client().get(url).content)
+
+        assert sorted(slot for _, slot in expand(calendar)) == ALL
+        assert {vevent["UID"] for vevent in calendar.events} == office.entries["Ben"].keys()
+
+
+def test_calendar_entry_of_the_series_describes_the_series(office):
+    path = office.book(WEEKLY, "Ben")
+    office.receive()
+
+    office.move_date(path, DAY, MOVED)
+
+    [update] = [email for email in office.receive() if email.name == "Ben" and "RRULE" in email.vevent]
+    description = str(update.vevent["DESCRIPTION"])
+    assert "Mon 18 Mar has moved to Tue 19 Mar, 10:00." in description
+    assert "Mon 11 Mar, 09:00 to 10:00, then every week until Mon 1 Apr" in description
+    assert "Previously" not in description
+
+
+def test_copy_of_the_series_is_no_conflict_after_a_shift(office):
+    path = office.book(WEEKLY, "Ben")
+    office.push_calendar("Ben", "work", [WEEKLY.slot(period) for period in range(4)])
+
+    assert office.move_date(path, DAY, WEEKLY.slot(1, Time(0, 30, 60))).status_code == 302
+
+    assert "No longer free" not in " ".join(read_dates(office.browsers["Ann"].get(path)))
+
+
+def test_moving_again_updates_only_the_entry_of_that_date(office, path):
+    office.move_date(path, DAY, WEEKLY.slot(1, WEDNESDAY))
+
+    assert get_subjects(office, "Ben") == ["Changed: Planning"]
+    assert len(office.entries["Ben"]) == 2
+
+
+def test_moving_back_restores_the_date_and_cancels_nothing(office, path):
+    assert office.move_date(path, DAY, WEEKLY.slot(1)).status_code == 302
+
+    emails = [email for email in office.receive() if email.name == "Ben"]
+
+    assert [email.subject for email in emails] == ["Moved back: Planning", "Series updated: Planning"]
+    assert not any("cancel" in email.text.lower() for email in emails)
+    assert get_attended(office, "Ben") == [WEEKLY.slot(period) for period in range(4)]
+    assert "moved" not in office.call("GET", get_api_path(path)).json()
+
+
+def test_canceled_moved_date_can_be_restored_at_its_regular_time(office, path):
+    assert office.organize(f"{path}/slot", hold=DAY).status_code == 409
+
+    office.organize(f"{path}/slot", skip=DAY)
+    assert get_subjects(office, "Ben") == ["One date canceled: Planning"]
+    assert get_attended(office, "Ben") == REGULAR
+
+    office.organize(f"{path}/slot", hold=DAY)
+    assert WEEKLY.slot(1) in get_attended(office, "Ben")
+
+
+def test_someone_who_attends_only_a_moved_date_has_not_declined(office, path):
+    for period in (0, 2, 3):
+        office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(period))
+
+    assert get_subjects(office, "Ben") == ["Series updated: Planning"]
+    assert get_attended(office, "Ben") == [MOVED]
+    deliveries = json.loads(commands.call("show_event", path, "--json").out)["recipients"]
+    assert [delivery["status"] for delivery in deliveries] == ["sent", "sent"]
+
+
+def test_moved_date_cannot_be_declined_or_moved_once_it_is_over(office, path):
+    office.time_machine.move_to(local(MOVED[1]))
+    etag = office.call("GET", get_api_path(path))["ETag"]
+
+    office.use_link("Ben", path, person="Ben", miss=DAY)
+
+    assert office.organize(f"{path}/reschedule?date={DAY}", begin="2030-03-20T10:00").status_code == 409
+    assert (office.call("GET", get_api_path(path))["ETag"], office.receive()) == (etag, [])
+
+
+def test_moving_without_a_busy_attendee_declines_only_that_date(office, path):
+    slot = WEEKLY.slot(1, WEDNESDAY)
+    office.block("Ben", slot)
+    assert office.move_date(path, DAY, slot).status_code == 409
+
+    assert office.move_date(path, DAY, slot, without_blockers=True).status_code == 302
+
+    assert get_attended(office, "Ben") == REGULAR
+    assert get_attended(office, "Ann") == sorted([*REGULAR, slot])
+
+
+@pytest.mark.parametrize(("obstacle", "attends"), [(None, True), ("busy", False), ("unsubscribed", False)])
+def test_move_invites_someone_who_declined_the_date_again(office, path, obstacle, attends):
+    slot = WEEKLY.slot(1, WEDNESDAY)
+    office.use_link("Ben", path, person="Ben", miss=DAY)
+    if obstacle == "busy":
+        office.block("Ben", slot)
+    elif obstacle == "unsubscribed":
+        office.use_link("Ben", path)
+
+    assert office.move_date(path, DAY, slot).status_code == 302
+
+    assert (slot in office.read_busy("Ben")) == attends
+
+
+@pytest.mark.parametrize(
+    ("slot", "status", "message"),
+    [
+        (WEEKLY.slot(2, Time(0, 30, 60)), 409, "already has a meeting at this time"),
+        (WEEKLY.slot(1, Time(367, 0, 60)), 400, "at most 366 days"),
+    ],
+    ids=["another date", "too far"],
+)
+def test_impossible_move_changes_nothing(office, path, slot, status, message):
+    response = office.move_date(path, DAY, slot)
+
+    assert (response.status_code, message in response.text) == (status, True)
+    assert get_attended(office, "Ben") == ALL
+
+
+def test_series_cannot_take_the_time_of_its_moved_date(office):
+    path = office.book(WEEKLY, "Ben")
+    office.move_date(path, DAY, WEEKLY.slot(2, AFTERNOON))
+
+    assert office.reschedule(path, replace(WEEKLY, time=AFTERNOON)).status_code == 409
+
+
+def test_series_keeps_one_date_at_its_regular_time(office):
+    path = office.book(replace(WEEKLY, last=1), "Ben")
+    office.move_date(path, DAY, MOVED)
+    first = WEEKLY.date(0)
+
+    assert office.organize(f"{path}/slot", skip=first).status_code == 400
+    assert office.organize(f"{path}/reschedule?date={first}", begin=f"{first}T15:00").status_code == 409
+    assert read_dates(office.browsers["Ann"].get(path))[0].endswith("09:00")  # it has no buttons
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "stays"), [(0, 3, True), (2, 3, True), (0, 0, False), (3, 3, False)], ids=str
+)
+def test_move_stays_while_its_week_is_in_the_series(office, path, first, last, stays):
+    new = replace(WEEKLY, time=AFTERNOON, skipped=frozenset(range(first)), last=last)
+    fields = {"begin": f"{local(new.slot(first)[0]):%Y-%m-%dT%H:%M}", "until": new.date(last)}
+    page = Client(headers={"Accept-Language": "en-GB", "Sec-Fetch-Site": "same-origin"})
+    page.cookies = office.browsers["Ann"].cookies
+    warning = re.search("The series loses [^<]*", page.post(f"{path}/reschedule", fields).text)
+
+    assert office.reschedule(path, new).status_code == 302
+
+    assert (MOVED in get_attended(office, "Ben")) == stays
+    assert bool(warning and "Tue 19 Mar" in warning[0]) != stays
+
+
+def test_series_that_takes_the_time_of_a_moved_date_absorbs_it(office, path):
+    new = replace(WEEKLY, time=TUESDAY)
+
+    assert office.reschedule(path, new).status_code == 302
+
+    assert get_attended(office, "Ben") == [new.slot(period) for period in range(4)]
+    assert "moved" not in office.call("GET", get_api_path(path)).json()
+
+
+def test_api_shows_moved_dates_and_ignores_them_in_requests(office, path):
+    office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
+    url, token = get_api_path(path), office.get_token("Ann")
+    event = office.call("GET", url).json()
+    assert event["slot"]["start"] == "2030-03-25T09:00:00+01:00"
+    assert event["moved"] == [
+        {"date": "2030-03-18", "start": "2030-03-19T10:00:00+01:00", "end": "2030-03-19T11:00:00+01:00"}
+    ]
+
+    assert office.call("PATCH", url, event | {"moved": []}, token).json() == event
+    schedule = event["slot"] | event["series"] | {"moved": []}
+    assert office.call("PUT", f"{url}/slot", schedule, token).json()["moved"] == event["moved"]
+
+
+def test_move_ends_if_the_api_no_longer_skips_its_date(office, path):
+    office.call("PUT", f"{get_api_path(path)}/slot", format_schedule(WEEKLY), office.get_token("Ann"))
+
+    assert get_attended(office, "Ben") == [WEEKLY.slot(period) for period in range(4)]
+
+
+def test_list_of_meetings_has_a_moved_date_in_its_place_on_any_page(office, path):
+    between = replace(WEEKLY, repeat=None, time=Time(3, 0, 60))
+    office.put_booking(between)
+    office.move_date(path, WEEKLY.date(3), WEEKLY.slot(3, TUESDAY))
+    items, url = [], f"/users/{office.emails['Ben']}/meetings?limit=1"
+
+    while url:
+        page = office.call("GET", url).json()
+        items, url = items + page["results"], page["next"]
+
+    assert [(item["start"][5:10], item.get("repeat"), len(item["meetings"])) for item in items] == [
+        ("03-11", "weekly", 2),
+        ("03-14", None, 1),
+        ("03-19", None, 1),
+        ("04-02", None, 1),
+    ]
+
+
+def test_operator_traces_and_resends_the_invitation_to_a_moved_date(office, path):
+    office.mail_server.replies["RCPT TO:<ben@"] = "550 5.1.1 No such mailbox"
+    office.move_date(path, DAY, WEEKLY.slot(1, WEDNESDAY))
+    office.receive()
+    deliveries = json.loads(commands.call("show_event", path, "--json").out)["recipients"]
+    assert [delivery["status"] for delivery in deliveries] == ["sent", "rejected"]
+    office.mail_server.replies.clear()
+
+    assert commands.call("show_event", path, "--resend", office.emails["Ben"]).code == 0
+
+    assert len(get_subjects(office, "Ben")) == 2
+    assert WEEKLY.slot(1, WEDNESDAY) in get_attended(office, "Ben")
+
+
+@pytest.mark.parametrize("repeat", ["fortnightly", "monthly"])
+def test_move_follows_its_period_across_a_dst_change(office, repeat):
+    series = replace(WEEKLY, repeat=repeat)
+    path = office.book(series, "Ben")
+    slot = series.slot(1, FIRST_TIME)
+    moved = tuple(minute + timedelta(days=8) // timedelta(minutes=1) for minute in slot)
+    office.move_date(path, series.date(1), moved)
+    new = replace(series, time=TUESDAY)
+
+    assert office.reschedule(path, new).status_code == 302
+
+    assert get_attended(office, "Ben") == sorted([moved, *(new.slot(period) for period in (0, 2, 3))])
+    assert len(office.entries["Ben"]) == 2

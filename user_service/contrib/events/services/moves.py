@@ -1,0 +1,94 @@
+"""Move one date of a series that was booked on the pages. That is one edit of the series, like any other."""
+
+from collections.abc import Collection
+from dataclasses import replace
+from datetime import date
+
+from django.utils import timezone
+from django.utils.translation import gettext
+
+from common.api.exceptions import Conflict
+from common.domain.timezones import to_local
+from common.domain.window import MAX_SERIES_DAYS
+from user_service.contrib.events.models import EventAggregate, Slot, changes
+from user_service.contrib.events.models.changes import IfBusy, Outcome
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.booking import (
+    check_can_book,
+    get_reinvitable_participants,
+    with_booking_time,
+)
+from user_service.contrib.events.services.changes import change_meeting, preview_change
+from user_service.contrib.events.services.rescheduling import BookingPreview
+from user_service.contrib.events.services.validation import build_field_error
+
+# Checking who is free loads the availability from the first meeting of a series to its last one.
+MAX_MOVE_DAYS = MAX_SERIES_DAYS
+
+
+def move_date(event_id: str, day: date, slot: Slot, credentials: Credentials, without: Collection[str] = ()) -> None:
+    """Give one date of a series another time, or its regular time again. Decline it for the attendees in `without`.
+
+    Raises:
+        UnknownEvent, KeyRequired, PermissionDenied, PreconditionFailed: See `schedule.schedule_event`.
+        Conflict: The date is not upcoming or cannot be moved, or the series has another meeting at that time.
+        ValidationError: The time is more than MAX_MOVE_DAYS from the date.
+        NotFree: Somebody else is not free then.
+    """
+    change_meeting(event_id, lambda series: _build_moved(series, day, slot, credentials, without), IfBusy.REJECT)
+
+
+def preview_move(series: EventAggregate, day: date, slot: Slot, credentials: Credentials) -> BookingPreview:
+    """Return the date at its new time, as by `extract_date`. Raises the errors of `move_date`, except for NotFree.
+
+    Someone who has declined the date does not block its new time. If they are busy then, they stay declined.
+    """
+    busy = preview_change(series, _build_moved(series, day, slot, credentials), IfBusy.REJECT).blocking
+    declined_names = {other.name for other in series.participants.values() if day in other.absences}
+    meeting = extract_date(_build_moved(series, day, slot, credentials, declined_names.intersection(busy)), day)
+    blocking = {name: slots for name, slots in busy.items() if name not in declined_names}
+    return BookingPreview(
+        outcome=Outcome(meeting, blocking, declined={}),
+        skipped=[],
+        dropped=[],
+        invited_again=[other.name for other in meeting.participants.values() if other.name in declined_names],
+    )
+
+
+def extract_date(series: EventAggregate, day: date) -> EventAggregate:
+    """Return one date as a single meeting, for the form of a move. It is never saved.
+
+    Those who have declined the date have declined that meeting. Those who have left the series are not part of it.
+
+    Raises:
+        Conflict: The series has no upcoming meeting on this date, or no other date at its regular time.
+    """
+    slot = series.event.meetings_by_date.get(day)
+    if series.event.series is None or slot is None or slot not in series.event.upcoming_meetings(timezone.now()):
+        raise Conflict(gettext("There is no upcoming meeting on this date. It may have been moved or canceled."))
+    if series.event.is_only_regular_date(day):
+        raise Conflict(gettext("No other date has the regular time. Reschedule the series instead."))
+    event = with_booking_time(series.event.as_single_meeting(slot), slot, None)
+    meeting = series.with_event(replace(event, withdrawn_names=(), declined_participants=()))
+    for participant in series.participants.values():
+        if day in participant.absences:
+            meeting = changes.withdraw(meeting, participant)
+    return meeting.map_participants(lambda participant: replace(participant, absences=()))
+
+
+def _build_moved(
+    series: EventAggregate, day: date, slot: Slot, credentials: Credentials, without: Collection[str] = ()
+) -> EventAggregate:
+    credentials.check_can_change(series)
+    reinvitable = get_reinvitable_participants(credentials.caller, extract_date(series, day))
+    if abs(to_local(slot[0], series.event.tz).date() - day).days > MAX_MOVE_DAYS:
+        message = gettext("A date can move by at most %(count)s days. Choose a closer one.") % {"count": MAX_MOVE_DAYS}
+        raise build_field_error("start", message, "too_far")
+
+    new = changes.move_date(series, day, slot, timezone.now(), [participant.name for participant in reinvitable])
+    assert new.event.slot, "a booking is always scheduled"
+    new = new.with_event(with_booking_time(new.event, new.event.slot, new.event.series))
+    for name in new.participants.keys() & map(new.resolve_name, without):
+        new = changes.withdraw_from_date(new, name, day)
+    check_can_book(credentials.caller, extract_date(new, day))
+    return new

@@ -1,0 +1,89 @@
+"""Repair the reservations that other releases have left behind or released. These receive `repair_due`."""
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from datetime import date, datetime
+from functools import cache, partial
+from typing import Any
+
+from django.utils import timezone
+
+from common.api.exceptions import UnknownEvent
+from common.clock import current_minute
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.events import store
+from user_service.contrib.events.exceptions import NotFree
+from user_service.contrib.events.models import EventAggregate, ReservationState, Slot, changes, decode_reservations
+from user_service.contrib.events.models.changes import Gains, IfBusy
+from user_service.contrib.events.services.changes import change_meeting
+from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.models import User
+
+
+def release_orphaned(page: Sequence[User], **kwargs: Any) -> None:
+    """Release the reservations that no event accounts for, for one page of users."""
+    now = current_minute()
+    get_aggregate = cache(store.get_or_none)
+    users_by_email = {user.email: user for user in page if user.sync_status}  # the others have no calendars
+    emails_by_event: dict[str, set[str]] = defaultdict(set)
+    for email, calendar in calendar_store.get_reservations_calendars(list(users_by_email)).items():
+        user = users_by_email[email]
+        reservations = decode_reservations(calendar.reservations)
+        # An event that holds a slot may not be saved yet. If its process has died, the stalled sync releases it.
+        holding_event_ids = {
+            reservation.event_id for reservation in reservations if reservation.state is ReservationState.HELD
+        }
+        for reservation in reservations:
+            if reservation.end <= now or reservation.event_id in holding_event_ids:
+                continue
+            aggregate = get_aggregate(reservation.event_id)
+            if aggregate is None or reservation.slot not in aggregate.slots_for_user(email, user.id, user.timezone):
+                emails_by_event[reservation.event_id].add(email)
+    for event_id, emails in emails_by_event.items():
+        sync_reservations(event_id, emails)
+
+
+def recheck_moved_dates(page: Sequence[User], **kwargs: Any) -> None:
+    """Reserve the moved dates again that an earlier release has released, for the series of one page of users.
+
+    Their time may have been taken since. A busy attendee then misses the date, and a busy organizer cancels it.
+    """
+    calendars = calendar_store.get_reservations_calendars([user.email for user in page if user.sync_status])
+    event_ids = {
+        each.event_id for calendar in calendars.values() for each in decode_reservations(calendar.reservations)
+    }
+    for event in store.get_events(sorted(event_ids)):
+        for day, moved in event.moved_dates.items():
+            if moved.slot[1] > current_minute():
+                with suppress(UnknownEvent):
+                    _recheck_date(store.get(event.id), day, moved.slot)
+
+
+def _recheck_date(series: EventAggregate, day: date, slot: Slot) -> None:
+    event_id = series.event.id
+    attendees = [participant for participant in series.user_participants if day not in participant.absences]
+    calendars = calendar_store.get_reservations_calendars([attendee.email for attendee in attendees])
+    reserved_emails = {
+        email
+        for email, calendar in calendars.items()
+        if any((each.event_id, each.slot) == (event_id, slot) for each in decode_reservations(calendar.reservations))
+    }
+    names = {attendee.name for attendee in attendees if attendee.email not in reserved_emails}
+    if not names:
+        return
+    try:
+        change_meeting(event_id, lambda same: same, IfBusy.DECLINE, get_gains=partial(_get_gains, names, slot))
+    except NotFree:
+        change_meeting(event_id, partial(_cancel_date, day), IfBusy.BOOK)
+
+
+def _get_gains(names: Collection[str], slot: Slot, old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
+    gains = changes.get_gains(None, new, now, buffer=0)
+    return {name: tuple(gain for gain in gains.get(name, ()) if gain.slot == slot) for name in names}
+
+
+def _cancel_date(day: date, series: EventAggregate) -> EventAggregate:
+    return changes.reschedule(
+        series, series.event.without_dates({day} & series.event.moved_dates.keys()), timezone.now()
+    )
