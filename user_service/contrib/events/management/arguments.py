@@ -23,6 +23,14 @@ def add_event_argument(parser: ArgumentParser) -> None:
 
 def find_events(options: Mapping[str, Any]) -> list[EventAggregate]:
     """Return the event and the API booking that match EVENT, in this order. Raise UnknownEvent if neither does."""
+    aggregates = store.get_many(parse_event_ids(options))
+    if not aggregates:
+        raise UnknownEvent
+    return aggregates
+
+
+def parse_event_ids(options: Mapping[str, Any]) -> list[str]:
+    """Return the ids under which the event and the API booking that match EVENT would be stored."""
     text = options["event"].strip()
     event_ids = []
     if not options["booking"]:
@@ -35,7 +43,4 @@ def find_events(options: Mapping[str, Any]) -> list[EventAggregate]:
         event_ids.append(derive_booking_event_id(text))
         if text.startswith(BOOKING_ID_PREFIX):  # early releases did not store the id that the client chose
             event_ids.append(text)
-    aggregates = store.get_many(event_ids)
-    if not aggregates:
-        raise UnknownEvent
-    return aggregates
+    return event_ids

@@ -7,7 +7,7 @@ adds the event to the reservation queue (see `leases.py`). The same write adds t
 notifications app.
 """
 
-from user_service.contrib.events.store.canceled import get_canceled_meeting
+from user_service.contrib.events.store.canceled import erase_canceled_meeting, get_canceled_meeting
 from user_service.contrib.events.store.hashes import count_participants
 from user_service.contrib.events.store.leases import (
     LEASE_SECONDS,
@@ -37,6 +37,7 @@ __all__ = [
     "count_participants",
     "delete",
     "delete_created_polls",
+    "erase_canceled_meeting",
     "extend_lease",
     "find_containing",
     "get",

@@ -4,10 +4,11 @@ from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
+from common.api.exceptions import UnknownEvent
 from common.management.base import ServiceCommand
 from user_service.contrib.events import store
-from user_service.contrib.events.audit import identify_event
-from user_service.contrib.events.management.arguments import add_event_argument, find_events
+from user_service.contrib.events.audit import identify_event, identify_event_id
+from user_service.contrib.events.management.arguments import add_event_argument, find_events, parse_event_ids
 from user_service.contrib.events.management.inspection import summarize_event
 from user_service.contrib.events.services.reservations import sync_reservations
 
@@ -18,6 +19,7 @@ class Command(ServiceCommand):
     help = (
         "Delete a poll or a booking with all responses. Its time becomes free, and everyone who was invited by email\n"
         "gets a cancellation. On a terminal, it prompts for confirmation.\n\n"
+        "For a meeting that its organizer has canceled, delete the title and the time that its link still shows.\n\n"
         "Exit codes: 0 if it is deleted, 1 if it does not exist or if you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
     )
@@ -28,7 +30,11 @@ class Command(ServiceCommand):
         parser.add_argument("--yes", action="store_true", help="Do not prompt for confirmation.")
 
     def handle(self, *args: Any, **options: Any) -> None:
-        aggregate, *others = find_events(options)
+        try:
+            aggregate, *others = find_events(options)
+        except UnknownEvent:
+            self._erase_canceled_meeting(options)
+            return
         if others:
             raise CommandError("An event and an API booking have this id. Pass the event's link, or add --booking.")
         event = aggregate.event
@@ -43,3 +49,30 @@ class Command(ServiceCommand):
             self.write_json({"deleted": summarize_event(event)})
         else:
             self.write(f"deleted {event.title}")
+
+    def _erase_canceled_meeting(self, options: dict[str, Any]) -> None:
+        """Raise UnknownEvent unless EVENT is a canceled meeting whose title and time are still stored."""
+        for event_id in parse_event_ids(options):
+            canceled = store.get_canceled_meeting(event_id)
+            if canceled and canceled.slot:
+                break
+        else:
+            raise UnknownEvent
+        if not options["yes"]:
+            self.confirm(f'Delete what remains of the canceled meeting "{canceled.title}"?')
+
+        store.erase_canceled_meeting(event_id)
+        audit_name = identify_event_id(event_id)
+        self.log_change("deleted", audit_name)
+
+        if options["json"]:
+            summary = {
+                "title": canceled.title,
+                "kind": None,
+                "id": event_id,
+                "url": None,
+                "audit_name": str(audit_name),
+            }
+            self.write_json({"deleted": summary})
+        else:
+            self.write(f"deleted {canceled.title}")
