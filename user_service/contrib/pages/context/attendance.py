@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 from django.utils import timezone
 
 from common.domain import timezones
+from user_service.access.models import Caller
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials
@@ -22,9 +23,12 @@ class AttendeeRow(NamedTuple):
     dates: DateList | None
 
 
-def build_attendance_context(aggregate: EventAggregate, email: str, accepted_date: str = "") -> dict[str, Any]:
+def build_attendance_context(
+    aggregate: EventAggregate, email: str, caller: Caller | None, accepted_date: str = ""
+) -> dict[str, Any]:
     """Return the meeting as the recipient `email` sees it. Organizers cannot decline: they cancel or reschedule.
 
+    The link may have been forwarded, so only a `caller` who is logged in as the attendee sees when they are busy.
     `accepted_date` is the ISO date of a series that the recipient has just accepted again. Its row stays visible.
     """
     event = aggregate.event
@@ -36,9 +40,10 @@ def build_attendance_context(aggregate: EventAggregate, email: str, accepted_dat
     attendees = []
     if event.has_upcoming_dates(timezone.now()):
         tz = timezones.get_timezone(timezone_name)
-        conflicts = get_attendee_conflicts(aggregate, credentials) if event.series else {}
         for participant in participants:
             if participant in declined or not event.is_organized_by(participant):
+                is_logged_in = caller is not None and participant.is_user and caller.is_self(participant.email)
+                conflicts = get_attendee_conflicts(aggregate, credentials) if is_logged_in and event.series else None
                 dates = build_date_list(aggregate, participant, credentials, conflicts, tz, changed_date=accepted_date)
                 attendees.append(AttendeeRow(participant.name, participant in declined, dates))
     names = [participant.name for participant in aggregate.participants.values()]

@@ -86,12 +86,15 @@ def build_date_list(
     aggregate: EventAggregate,
     visitor: Participant | None,
     credentials: Credentials,
-    conflicts: Conflicts,
+    conflicts: Conflicts | None,
     tz: ZoneInfo,
     *,
     changed_date: str = "",
 ) -> DateList | None:
-    """Return the upcoming dates, or None for a single meeting. Only the organizer sees the others' declines."""
+    """Return the upcoming dates, or None for a single meeting. Only the organizer sees the others' declines.
+
+    If `conflicts` is None, the visitor must not learn when anyone is busy.
+    """
     event = aggregate.event
     if not (event.slot and event.series):
         return None
@@ -99,7 +102,10 @@ def build_date_list(
     is_organizer = credentials.is_organizer(event)
     others = [other for other in aggregate.participants.values() if other is not visitor] if is_organizer else []
     meetings, moved_starts = event.meetings_by_date, get_moved_starts(event)
-    busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor)} if visitor else set()
+    busy_slots = set()
+    if visitor and conflicts is not None:
+        busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor)}
+    conflicts_of_others = {other.name: conflicts.get(other.name, ()) for other in others} if conflicts else {}
 
     occurrences, has_several_regular_dates = event.all_occurrences, len(event.regular.meetings) > 1
 
@@ -123,7 +129,7 @@ def build_date_list(
             is_declined=visitor is not None and day in visitor.absences,
             is_busy=slot in busy_slots,
             declined_names=_format_names([other.name for other in others if day in other.absences]),
-            conflict_names=_format_names([other.name for other in others if slot in conflicts.get(other.name, ())]),
+            conflict_names=_format_names([name for name, slots in conflicts_of_others.items() if slot in slots]),
         )
 
     detached_slots = {day: (each.start, each.start + event.duration) for day, each in event.detached_dates.items()}

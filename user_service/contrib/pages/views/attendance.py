@@ -14,6 +14,7 @@ from user_service.contrib.events.exceptions import NotFree, UnknownParticipant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.participants import remove_participant
+from user_service.contrib.pages.authentication import get_page_caller
 from user_service.contrib.pages.context.attendance import build_attendance_context
 from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path
@@ -25,7 +26,9 @@ ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
 def render_attendance(
     request: HttpRequest, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
 ) -> HttpResponse:
-    context = build_attendance_context(event_store.get(event_id), email, request.POST.get("come", ""))
+    context = build_attendance_context(
+        event_store.get(event_id), email, get_page_caller(request), request.POST.get("come", "")
+    )
     context.update(
         back_url=event_path(event_id), email=email, unsubscribe_text=format_unsubscribe_text(email), **extra_context
     )
