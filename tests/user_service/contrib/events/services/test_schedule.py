@@ -224,7 +224,7 @@ def test_only_events_can_change_the_reservations_calendar(
 
     for method, body in (("PUT", empty_calendar), ("DELETE", None)):
         rejected = api_request(method, f"{calendars}/w2meet-events", body)
-        assert_problem(rejected, 409, "The calendar w2meet-events follows", code="reserved-calendar")
+        assert_problem(rejected, 409, "The calendar w2meet-events holds", code="reserved-calendar")
     assert "w2meet-events" not in call_command("export_users").out
     assert "Remove w2meet-events" not in api_request("GET", f"/week/{ann}/calendars").content.decode()
     old = {"email": ann, "name": "Ann", "calendars": {"w2meet-events": {"intervals": [[31553280, 31553340]]}}}
