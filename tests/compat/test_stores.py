@@ -11,6 +11,8 @@ from tests.compat import stores
 from tests.compat.calls import compare
 from tests.support.commands import run
 from tests.support.servers import Redis, Service
+from user_service.contrib.events.models import ApiBooking, PageBooking, Participant, Poll
+from user_service.contrib.events.store.codec import decode_event, encode_event
 from user_service.contrib.notifications import codec
 from user_service.contrib.notifications.models import NotificationKey, NotificationKind
 
@@ -59,6 +61,26 @@ def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_p
         with redis.client() as client:
             unbucketed = [key for key in client.scan_iter() if b"{" not in key]
             assert [key for key in unbucketed if not key.startswith((b"token:", b"asked:"))] == [b"normal-emails"]
+
+
+def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path) -> None:
+    kinds, is_user_values = set(), set()
+    with Redis(tmp_path) as redis, redis.client() as client:
+        for name in stores.NAMES:
+            client.flushdb()
+            stores.load(name, client)
+            for key in client.scan_iter("event:*", _type="hash"):
+                fields = client.hgetall(key)
+                event = decode_event(key.decode().rpartition(":")[2], fields[b"event"])
+                assert encode_event(event) == fields[b"event"], (name, key)
+                kinds.add(type(event.origin))
+                for stored in (value for field, value in fields.items() if field.startswith(b"person:")):
+                    participant = Participant.decode(stored)
+                    assert participant.encode() == stored, (name, key)
+                    is_user_values.add(participant.is_user)
+
+    assert kinds == {Poll, PageBooking, ApiBooking}
+    assert is_user_values == {False, True}
 
 
 def test_every_stored_email_re_encodes_unchanged(tmp_path: Path) -> None:

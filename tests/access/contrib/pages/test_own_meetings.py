@@ -1,9 +1,11 @@
 """The start page lists the meetings of a logged-in user, and *Find a time* suggests the people in them."""
 
+import json
 import re
 from typing import Any
 from urllib.parse import urlencode
 
+import django_redis
 import pytest
 from django.test import Client
 
@@ -11,7 +13,8 @@ from common.api import authentication
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.pages import read_form
 from user_service.contrib.events import store as event_store
-from user_service.store import users
+from user_service.contrib.events.identifiers import derive_booking_event_id
+from user_service.store import keys, users
 
 EVE = "eve@example.org"
 
@@ -114,13 +117,20 @@ def test_only_attendees_see_a_meeting(ann: str, bob: str, create_user: Any, crea
         assert "Kickoff" not in browse(token).get("/start").text
 
 
+@pytest.mark.parametrize("missing_keys", [(), ("uid", "booking")], ids=["current", "release 1.4"])
 def test_api_booking_has_no_link_and_reveals_no_attendees(
-    ann: str, bob: str, root: str, api_request: APIRequest
+    ann: str, bob: str, root: str, api_request: APIRequest, missing_keys: tuple[str, ...]
 ) -> None:
     booking = {"title": "Course", "attendees": [ANN, BOB]} | get_slot(7)
     assert api_request("PUT", "/bookings/course", root, booking).status_code == 201
+    redis, key = django_redis.get_redis_connection(), keys.event(derive_booking_event_id("course"))
+    stored = json.loads(redis.hget(key, "event"))
+    redis.hset(key, "event", json.dumps({name: value for name, value in stored.items() if name not in missing_keys}))
 
-    assert re.search("<li><div>.*<bdi>Course</bdi>", browse(ann).get("/start").text)
+    start_page = browse(ann).get("/start").text
+
+    assert re.search("<li><div>.*<bdi>Course</bdi>", start_page)
+    assert BOB not in start_page
     assert list_contacts(ann) == []
 
 

@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from common.domain.group import name_sort_key
-from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, choose_unique_name, normalize_name
+from user_service.contrib.events.identifiers import choose_unique_name, normalize_name
 from user_service.contrib.events.models import DetachedDate, Event, EventAggregate, Participant
 from user_service.models import decode_user
 from user_service.store import users
@@ -17,7 +17,7 @@ def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
     Release 1.6 used an attendee's email as their name if the name was taken. Anyone with the link sees these names, and
     the title, which lists them by default.
     """
-    if not aggregate.event.is_booking or aggregate.event.id.startswith(BOOKING_ID_PREFIX):
+    if not aggregate.event.page_booking:
         return aggregate
     affected = {name: attendee for name, attendee in aggregate.participants.items() if _is_named_by_email(attendee)}
     if not affected:
@@ -32,13 +32,8 @@ def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
         taken_names = [*participants, *map(normalize_name, event.withdrawn_names)]
         name = choose_unique_name(decode_user(attendee.email, record).name, taken_names)
         participants[normalize_name(name)] = replace(attendee, name=name)
-        required_names = [normalize_name(name) if other == stored_name else other for other in event.required_names]
         title_parts = re.split(rf"(?<!\S){re.escape(attendee.name)}(?=[ ,]|$)", event.title)
-        event = replace(
-            event,
-            title=name.join(title_parts),
-            required_names=tuple(sorted(required_names)),
-        )
+        event = replace(event, title=name.join(title_parts))
     participants = {name: participants[name] for name in sorted(participants, key=name_sort_key)}
     return replace(aggregate, event=event, participants=participants)
 
@@ -53,7 +48,7 @@ def with_current_detached_dates(
     meetings = get_events([detached.meeting_id for detached in stored.values()])
     current = {meeting.id: DetachedDate(meeting.id, meeting.slot[0]) for meeting in meetings if meeting.slot}
     detached_dates = {day: current[each.meeting_id] for day, each in stored.items() if each.meeting_id in current}
-    return series.with_event(replace(series.event, detached_dates=detached_dates))
+    return series.with_event(series.event.with_detached_dates(detached_dates))
 
 
 def _is_named_by_email(attendee: Participant) -> bool:
