@@ -13,11 +13,7 @@ from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.models import EventAggregate, Slot, changes
 from user_service.contrib.events.models.changes import IfBusy, Outcome
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.booking import (
-    check_can_book,
-    get_reinvitable_participants,
-    with_booking_time,
-)
+from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants, with_booking_time
 from user_service.contrib.events.services.changes import change_meeting, preview_change
 from user_service.contrib.events.services.rescheduling import BookingPreview
 from user_service.contrib.events.services.validation import build_field_error
@@ -69,7 +65,7 @@ def extract_date(series: EventAggregate, day: date) -> EventAggregate:
     if series.event.is_only_regular_date(day):
         raise Conflict(gettext("No other date has the regular time. Reschedule the series instead."))
     event = with_booking_time(series.event.as_single_meeting(slot), slot, None)
-    meeting = series.with_event(replace(event, withdrawn_names=(), declined_participants=()))
+    meeting = series.with_event(replace(event, withdrawn_names=(), decline_records=()))
     for participant in series.participants.values():
         if day in participant.absences:
             meeting = changes.withdraw(meeting, participant)
