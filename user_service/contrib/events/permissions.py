@@ -148,6 +148,14 @@ class Credentials:
         return PermissionDenied(message) if self.key else KeyRequired(message)
 
 
+def get_verified_organizer(aggregate: EventAggregate) -> Participant | None:
+    """Return the participant whom pages and emails may name as the organizer, because they were logged in.
+
+    With ACCESS=open there is none, because anyone can claim to be any user.
+    """
+    return None if settings.IS_OPEN else aggregate.creator
+
+
 def owns_email(participant: Participant) -> bool:
     """Return whether the participant's email still belongs to the user who responded."""
     try:

@@ -13,9 +13,8 @@ from common.web.formatting import format_day
 from user_service.contrib.events.formatting import format_truncated_list, get_upcoming_dates
 from user_service.contrib.events.models import Event, EventAggregate, Slot
 from user_service.contrib.events.models.changes import Conflicts
-from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.permissions import Credentials, get_verified_organizer
 from user_service.contrib.events.services.availability import get_outdated_names
-from user_service.contrib.events.services.participants import get_organizer
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -42,7 +41,7 @@ def build_participant_rows(
     event = aggregate.event
     outdated_names = get_outdated_names(aggregate, now)
     visitor = credentials.get_own_participant(aggregate)
-    organizer = get_organizer(aggregate)
+    organizer = get_verified_organizer(aggregate)
     is_organizer = credentials.is_organizer(event)
     dates = [day for day in get_upcoming_dates(event, tz, now) if day.has_meeting] if event.series else []
 
