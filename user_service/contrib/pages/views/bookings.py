@@ -25,7 +25,7 @@ from user_service.contrib.events.formatting import format_slot_value
 from user_service.contrib.events.identifiers import generate_key, is_key
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
-from user_service.contrib.events.serializers.events import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
+from user_service.contrib.events.serializers.details import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.events.services.rescheduling import BookingPreview, preview_booking
 from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
