@@ -1,5 +1,7 @@
 """Serializers for form input that no API endpoint accepts in this shape."""
 
+from typing import Any
+
 from django.utils.translation import gettext_lazy
 
 from common.api.fields import EmailField, TimeZoneField
@@ -24,5 +26,8 @@ class ResponseFormSerializer(StrictSerializer):
 class PageBookingSerializer(BookingInputSerializer):
     """A booking in which every attendee is invited and has to be free."""
 
-    # None removes an inherited field.
-    invite = description = reply_to = if_free = booking = id = meetings = None  # type: ignore[assignment]
+    field_names = ("title", "place", "attendees", "start", "end", "timezone", "repeat", "until", "skipped", "buffer")
+
+    def get_fields(self) -> dict[str, Any]:
+        """Take only `field_names`, so that a new field of API bookings does not reach the pages."""
+        return {name: field for name, field in super().get_fields().items() if name in self.field_names}
