@@ -9,4 +9,13 @@
 | any, after a rollback | moved dates whose time it has released | `reservations.recheck_moved_dates` | repair |
 
 The worker repairs when it starts. See `lib.worker.repair_due`.
+
+The models and the codec cannot import this package, so they handle these themselves:
+
+| release | what it left behind | where |
+| --- | --- | --- |
+| 1.2 | names with invisible characters | `EventAggregate.resolve_name` |
+| 1.4 and earlier | API bookings without their UID and the client's id | `ApiBooking` |
+| 1.5, after a rollback | page bookings that it has reopened | `store.codec.decode_event` |
+| 1.8, after a rollback | moved dates of a series that it has changed | `store.codec.decode_event` |
 """

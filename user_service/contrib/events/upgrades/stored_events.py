@@ -38,6 +38,11 @@ def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
     return replace(aggregate, event=event, participants=participants)
 
 
+def may_have_email_names(event: Event) -> bool:
+    """Return whether `replace_email_names` might change the title, for which it needs the participants."""
+    return event.page_booking is not None and "@" in event.title
+
+
 def with_current_detached_dates(
     series: EventAggregate, get_events: Callable[[Sequence[str]], list[Event]]
 ) -> EventAggregate:
