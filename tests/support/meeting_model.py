@@ -7,6 +7,7 @@ Europe/Berlin changes its clocks.
 import calendar
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, time, timedelta
+from itertools import combinations
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -26,10 +27,23 @@ class Time(NamedTuple):
     length: int
 
 
+class Destination(NamedTuple):
+    """Where to move one date. `Meeting.locate` makes a slot of it."""
+
+    place: str
+    period: int
+    at: Time
+
+
 FIRST_TIME = Time(0, 0, 60)
 times = st.builds(Time, st.sampled_from([0, 0, 0, 1]), st.sampled_from([15, 0, 60, 180]), st.sampled_from([30, 60, 90]))
 periods = st.sampled_from(PERIODS)
 repeats = st.sampled_from(["weekly", "weekly", None, "fortnightly", "monthly"])
+first_destinations = st.builds(Destination, st.sampled_from(["week after", "shifted", "other period"]), periods, times)
+places = st.sampled_from(["own day", "week after", "other period", "shifted", "back", "after other", "onto other"])
+destinations = st.builds(Destination, places, periods, times)
+# What holds for an attendee when a date moves.
+obstacles = st.sampled_from([("declined",), ("left",), ("busy",), ("declined", "unsubscribed"), ("declined", "busy")])
 
 
 def minutes(slot, buffer=0):
@@ -51,7 +65,8 @@ class Meeting:
     now: int = 0
     time: Time = FIRST_TIME
     last: int = PERIODS[-1]
-    skipped: frozenset = frozenset()
+    skipped: frozenset = frozenset()  # canceled periods. A moved one is not among them
+    moved: dict = field(default_factory=dict)  # the slot of each moved period
     invited: frozenset = frozenset()
     left: frozenset = frozenset()
     unsubscribed: frozenset = frozenset()
@@ -65,9 +80,25 @@ class Meeting:
         return FIRST_MONDAY + timedelta(weeks=period * (2 if self.repeat == "fortnightly" else 1), days=weekday)
 
     def slot(self, period, at=None):
+        """Return when the meeting of a period takes place, or when it would `at` another time of the series."""
+        if at is None and period in self.moved:
+            return self.moved[period]
         at = at or self.time
         start = int(datetime.combine(self.date(period, at), time(9), ZoneInfo(TIMEZONE)).timestamp()) // 60 + at.offset
         return start, start + at.length
+
+    def locate(self, period, destination):
+        place, other, at = destination
+        other_start, other_end = self.slot(other)
+        return {
+            "own day": self.slot(period, at),
+            "week after": tuple(minute + 7 * 24 * 60 for minute in self.slot(period, at)),
+            "other period": self.slot(other, at),
+            "shifted": tuple(minute + 15 for minute in self.slot(period)),
+            "back": self.slot(period, self.time),
+            "after other": (other_end, other_end + at.length),
+            "onto other": (other_start, other_start + at.length),
+        }[place]
 
     @property
     def periods(self):
@@ -77,21 +108,69 @@ class Meeting:
     def upcoming(self):
         return [period for period in self.periods if self.slot(period)[1] > self.now]
 
+    @property
+    def regular(self):
+        return [period for period in self.periods if period not in self.moved]
+
+    @property
+    def meetings(self):
+        return sorted(map(self.slot, self.periods))
+
+    @property
+    def is_possible(self):
+        """Whether one date has the regular time, and no two upcoming dates overlap."""
+        pairs = combinations([minutes(self.slot(period)) for period in self.upcoming], 2)
+        return bool(self.regular) and not any(one & other for one, other in pairs)
+
+    def is_expected(self, name, period):
+        return name in self.invited - self.left and (name, period) not in self.declined
+
     def attended(self, name):
         """Return the upcoming periods in which someone is expected."""
-        if name not in self.invited or name in self.left:
-            return []
-        return [period for period in self.upcoming if (name, period) not in self.declined]
+        return [period for period in self.upcoming if self.is_expected(name, period)]
 
     def slots(self, name):
-        return [self.slot(period) for period in self.attended(name)]
+        return sorted(self.slot(period) for period in self.attended(name))
+
+    def entries(self, name):
+        """Return the slots of each of a person's calendar entries: the regular dates together, each moved one alone."""
+        entries = {}
+        for period in self.periods:
+            if self.is_expected(name, period) or (self.kind, name) == ("poll", "Ann"):  # she organizes it
+                entries.setdefault(period if period in self.moved else "regular", []).append(self.slot(period))
+        return entries
+
+    def reschedule(self, **fields):
+        """Change the schedule. A decline holds while its date overlaps the declined time.
+
+        A move holds while its period is in the series, and has another time. A period that has left stays skipped.
+        """
+        new = replace(self, **fields)
+        skipped = new.skipped | {period for period in new.moved if period > new.last}
+        moved = {
+            period: slot
+            for period, slot in new.moved.items()
+            if period not in skipped and slot != new.slot(period, new.time)
+        }
+        new = replace(new, skipped=skipped, moved=moved)
+        overlapping = {period for period in PERIODS if minutes(self.slot(period)) & minutes(new.slot(period))}
+        return replace(new, declined=frozenset(pair for pair in self.declined if pair[1] in overlapping))
+
+    def cancel(self):
+        return self.reschedule(skipped=frozenset(PERIODS))
+
+    def move_date(self, period, slot):
+        """Move one date. Someone who has unsubscribed would not hear of a new invitation, and stays declined."""
+        new = self.reschedule(moved=self.moved | {period: slot})
+        return new.decline_date(period, {name for name in self.unsubscribed if (name, period) in self.declined})
+
+    def decline_date(self, period, names):
+        return replace(self, declined=self.declined | {(name, period) for name in names})
 
     def move(self, at):
-        def overlaps(period):
-            return bool(minutes(self.slot(period)) & minutes(self.slot(period, at)))
-
-        new = replace(self, time=at, declined=frozenset(pair for pair in self.declined if overlaps(pair[1])))
-        if any(map(overlaps, new.periods)):
+        """Move the series. If no regular date overlaps its old time, that ends the declines of the whole series."""
+        new = self.reschedule(time=at)
+        if any(minutes(self.slot(period, self.time)) & minutes(new.slot(period)) for period in new.regular):
             return new
         silent = {name for name in self.invited & self.unsubscribed if not self.attended(name)}
         return replace(new, left=frozenset(silent | (self.left if self.kind == "poll" else set())))
@@ -122,7 +201,7 @@ class Meeting:
         return None if self.conflicts(new) else new
 
     def decline_if_busy(self, new):
-        is_rescheduled = [self.slot(period) for period in self.periods] != [new.slot(period) for period in new.periods]
+        is_rescheduled = self.meetings != new.meetings
         for name, busy in self.conflicts(new).items():
             has_no_date_left = busy == set(new.attended(name))
             stays_away = is_rescheduled and name in self.invited and bool(self.upcoming) and not self.attended(name)

@@ -136,7 +136,7 @@ class Office:
 
     def reschedule(self, path, model, *, without_blockers=False):
         """Type a time on the page that moves a booking, and confirm its warnings. Return the last response."""
-        start, end = model.slot(model.periods[0])
+        start, end = model.slot(model.periods[0], model.time)
         url = f"{path}/reschedule"
         fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start, "until": model.date(model.last)}
         response = self.organize(url, **fields)
@@ -239,6 +239,10 @@ class Office:
     def read_feed(self, name):
         response = self.api_request("GET", f"/users/{quote(self.emails[name])}/bookings/secret?format=ics")
         return self._filter_upcoming(expand(Calendar.from_ical(response.content)))
+
+    def read_file(self, path):
+        """Return the upcoming meetings in the file behind *Add to my calendar*."""
+        return self._filter_upcoming(expand(Calendar.from_ical(Client().get(f"{path}/calendar").content)))
 
     def read_busy(self, name):
         """Return the busy time that queries get for a user, from now on."""

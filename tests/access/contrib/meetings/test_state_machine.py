@@ -3,14 +3,16 @@
 After each step, these invariants hold:
 
 1. The dates on which a person is expected are those on which they are busy, those in their calendar after replaying
-   their emails, and those that their feed and `list_meetings` show.
+   their emails, and those that their feed, the meeting's file and `list_meetings` show.
 2. Nobody is expected at two meetings at once, unless a caller forced it.
 3. A change that takes no busy person's time is not rejected, and a rejected change changes nothing.
 4. A decline holds while the meeting overlaps the declined time. A skipped week does not return unasked.
-5. Each person whom a change concerns gets exactly one email, and nobody else gets any.
+5. A change sends each person one email for each of their calendar entries that it changes, and no other. Someone who
+   has unsubscribed gets none.
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
+7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
 
-The reference model decides who is expected when, and so checks 3 and 4.
+The reference model decides who is expected when, and so checks 3, 4 and 7.
 """
 
 from collections import Counter
@@ -26,7 +28,20 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition,
 from common.domain.timezones import from_epoch_minutes
 from tests.access.contrib.meetings.office import GUEST, USERS, format_schedule, local
 from tests.support import commands
-from tests.support.meeting_model import TIMEZONE, Meeting, Time, minutes, periods, repeats, times
+from tests.support.meeting_model import (
+    FIRST_TIME,
+    TIMEZONE,
+    Destination,
+    Meeting,
+    Time,
+    destinations,
+    first_destinations,
+    minutes,
+    obstacles,
+    periods,
+    repeats,
+    times,
+)
 from tests.support.redis_data import find_keys_containing
 
 attendees = st.sampled_from(["Ben", "Ben", "Cleo", GUEST])
@@ -57,18 +72,37 @@ class MeetingMachine(RuleBasedStateMachine):
         period=periods,
         kind=kinds_with_pages,
         at=times,
+        moved_offset=st.sampled_from([0, 1]),
+        first_destination=first_destinations,
+        destination=destinations,
     )
-    def schedule_all(self, *, page_repeat, api_repeat, poll_repeat, buffer, period, kind, at):
+    def schedule_all(
+        self,
+        *,
+        page_repeat,
+        api_repeat,
+        poll_repeat,
+        buffer,
+        period,
+        kind,
+        at,
+        moved_offset,
+        first_destination,
+        destination,
+    ):
         poll = self.build("poll", poll_repeat, Time(1, 180, 60), {"Ben", "Cleo", GUEST})
         assert self.office.put_slot(self.paths["poll"], poll).status_code == 200
         self.expect("poll", poll)
         self.book_with_api(api_repeat, Time(0, 180, 60), buffer)
         self.call_in_sick("Ben", "api", (period + 1) % 4)
         self.book_in_browser(page_repeat, Time(0, 0, 60), buffer)
-        # Most faults need a decline or a skipped date, and then a change. Random steps alone rarely get there.
+        # Most faults need a declined, skipped or moved date, and then a change. Random steps rarely get there.
         self.skip_or_restore(kind, (period + 2) % 4, insists=False)
+        moved_period = (period + moved_offset) % 4
+        self.move_date(moved_period, first_destination, insists=True)
         self.decline_or_accept_date(kind, "Ben", period)
         self.decline_or_undo(kind, "Cleo")
+        self.move_date(moved_period, destination, insists=True)
         self.move(kind, at, insists=False)
 
     def build(self, kind, repeat, at, invited, buffer=0):
@@ -94,6 +128,10 @@ class MeetingMachine(RuleBasedStateMachine):
     def get_upcoming(self, kind):
         model = self.meetings.get(kind)
         return model if model and model.upcoming else None
+
+    def get_moved_periods(self):
+        model = self.get_upcoming("page")
+        return [period for period in model.upcoming if period in model.moved] if model else []
 
     # What the organizer does
 
@@ -122,13 +160,14 @@ class MeetingMachine(RuleBasedStateMachine):
     @rule(kind=kinds, last=periods)
     def change_the_last_date(self, kind, last):
         old = self.get_upcoming(kind)
-        if old and old.repeat and replace(old, last=last).upcoming:
-            self.change_schedule(old, replace(old, last=last), insists=False)
+        new = old and old.reschedule(last=last)
+        if old and old.repeat and new.upcoming and new.regular:
+            self.change_schedule(old, new, insists=False)
 
     @rule(kind=kinds, period=periods, insists=st.booleans())
     def skip_or_restore(self, kind, period, insists):
         old = self.get_upcoming(kind)
-        new = old and replace(old, skipped=old.skipped ^ {period})
+        new = old and old.reschedule(skipped=old.skipped ^ {period})
         if not (old and old.repeat and period <= old.last and new.upcoming and old.slot(period)[0] > old.now):
             return
         if kind == "api":
@@ -136,14 +175,58 @@ class MeetingMachine(RuleBasedStateMachine):
             return
         url = f"{self.paths[kind]}/slot"
         response = self.office.organize(url, **{"skip" if period in new.skipped else "hold": old.date(period)})
+        if not new.is_possible:
+            assert response.status_code == (409 if new.regular else 400)
+            self.expect(kind, None)
+            return
         conflicts = old.conflicts(new)
         assert response.status_code == (200 if conflicts else 302)
         if conflicts and insists:
             assert self.office.confirm(url, response).status_code == 302
             absent = set() if kind == "poll" else conflicts.keys() - {"Ann"}
-            new = replace(new, declined=new.declined | {(name, period) for name in absent})
+            new = new.decline_date(period, absent)
             self.force(new, {name: conflicts[name] for name in conflicts.keys() - absent})
         self.expect(kind, new if insists or not conflicts else None)
+
+    @rule(period=periods, destination=destinations, insists=st.booleans())
+    def move_date(self, period, destination, insists):
+        """With `insists`, Ann presses *Move without*. Those who had declined and are busy stay declined anyway."""
+        old = self.get_upcoming("page")
+        if not (old and old.repeat):
+            return
+        slot = old.locate(period, destination)
+        new, expected = old.move_date(period, slot), None
+        if period in old.upcoming and old.regular != [period] and new.is_possible:
+            absent = [name for name in old.conflicts(new).keys() - {"Ann"} if insists or (name, period) in old.declined]
+            expected = old.reject_if_busy(new.decline_date(period, absent))
+        response = self.office.move_date(self.paths["page"], old.date(period), slot, without_blockers=insists)
+        assert response.status_code == (302 if expected else 409)
+        self.expect("page", expected)
+
+    @precondition(lambda self: self.get_moved_periods())
+    @rule(
+        data=st.data(),
+        name=st.sampled_from(["Ben", "Cleo"]),
+        destination=destinations,
+        obstacle=obstacles,
+        insists=st.booleans(),
+    )
+    def move_date_again(self, *, data, name, destination, obstacle, insists):
+        period = data.draw(st.sampled_from(self.get_moved_periods()))
+        if "declined" in obstacle:
+            self.decline_or_accept_date("page", name, period)
+        if "left" in obstacle:
+            self.decline_or_undo("page", name)
+        if "unsubscribed" in obstacle:
+            self.unsubscribe("page", name)
+        if "busy" in obstacle:
+            self.block(name, self.meetings["page"].locate(period, destination))
+        self.move_date(period, destination, insists)
+
+    @precondition(lambda self: self.get_moved_periods())
+    @rule(data=st.data())
+    def cancel_moved_date(self, data):
+        self.skip_or_restore("page", data.draw(st.sampled_from(self.get_moved_periods())), insists=False)
 
     @rule(kind=kinds)
     def rename(self, kind):
@@ -184,7 +267,7 @@ class MeetingMachine(RuleBasedStateMachine):
             self.office.call("DELETE", "/bookings/interview")
         else:
             assert self.office.organize(f"{self.paths[kind]}/change", delete="1", sure="delete").status_code == 302
-        self.expect(kind, replace(old, skipped=frozenset(range(4))))
+        self.expect(kind, old.cancel())
         del self.meetings[kind]
 
     @rule(repeat=repeats, at=times)
@@ -194,7 +277,7 @@ class MeetingMachine(RuleBasedStateMachine):
         if not (old.upcoming and new.upcoming):
             return
         self.office.call("DELETE", f"{self.paths['poll'].replace('event', 'events')}/slot", token=self.office.poll_key)
-        self.expect("poll", replace(old, skipped=frozenset(range(4))))
+        self.expect("poll", old.cancel())
         assert self.office.put_slot(self.paths["poll"], new).status_code == 200
         self.force(new, self.meetings["poll"].conflicts(new))
         self.expect("poll", replace(new, unsubscribed=old.unsubscribed))
@@ -212,8 +295,10 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def decide_on_page(self, old, new, *, without_blockers=False):
         """Skip the dates on which Ann is busy, and decline those on which others are."""
-        skipping = replace(new, skipped=new.skipped | old.conflicts(new).get("Ann", set()))
-        new = skipping if skipping.upcoming else new
+        if not new.is_possible:
+            return None
+        skipping = new.reschedule(skipped=new.skipped | old.conflicts(new).get("Ann", set()))
+        new = skipping if skipping.upcoming and skipping.regular else new
         if without_blockers:
             for name in sorted(new.invited - {"Ann"}):
                 if old.decline_if_busy(replace(new, invited=frozenset([name]))) is None:
@@ -291,14 +376,18 @@ class MeetingMachine(RuleBasedStateMachine):
 
     @rule(name=st.sampled_from(USERS), kind=kinds, period=periods, at=times)
     def block_hours(self, name, kind, period, at):
-        if name in self.users and (model := self.meetings.get(kind)):
-            self.office.block(name, model.slot(period, at))
-            self.blocked[name][model.date(period, at)] = minutes(model.slot(period, at))
+        if model := self.meetings.get(kind):
+            self.block(name, model.slot(period, at))
+
+    def block(self, name, slot):
+        if name in self.users:
+            self.office.block(name, slot)
+            self.blocked[name][local(slot[0]).date()] = minutes(slot)
 
     @rule(name=st.sampled_from(USERS), kind=kinds, period=periods)
     def call_in_sick(self, name, kind, period):
         if name in self.users and (model := self.meetings.get(kind)):
-            self.sick[name] |= minutes(self.office.call_in_sick(name, model.date(period)))
+            self.sick[name] |= minutes(self.office.call_in_sick(name, local(model.slot(period)[0]).date()))
             self.check([])
 
     # What time and operators do
@@ -340,27 +429,34 @@ class MeetingMachine(RuleBasedStateMachine):
 
     # The invariants
 
+    def get_entries(self, kind, name):
+        """Return the title and the slots of each entry that belongs in a person's calendar, unless it is over."""
+        entries = self.meetings[kind].entries(name) if kind in self.meetings else {}
+        return {key: (self.titles[kind], slots) for key, slots in entries.items() if slots[-1][1] > self.office.now}
+
     def get_expected(self, kind, name):
-        """Return the title and slot of each meeting that belongs in a person's calendar."""
-        model = self.meetings.get(kind)
-        if model is None:
-            return set()
-        slots = map(model.slot, model.upcoming) if (kind, name) == ("poll", "Ann") else model.slots(name)
-        return {(self.titles[kind], slot) for slot in slots}
+        """Return the title and slot of each upcoming meeting in those entries."""
+        entries = self.get_entries(kind, name).values()
+        return {(title, slot) for title, slots in entries for slot in slots if slot[1] > self.office.now}
 
     def expect(self, kind, new, *, title=None, reports=False):
         """Record a change, or None for a rejected one. With `reports`, the organizer hears of it."""
         if new is None:
             self.check([])
             return
-        before = {name: self.get_expected(kind, name) for name in self.office.emails}
+        before = {name: self.get_entries(kind, name) for name in self.office.emails.keys() - new.unsubscribed}
         self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
-        concerned = {name for name in before if before[name] != self.get_expected(kind, name)} - new.unsubscribed
-        self.check(concerned | {"Ann"} if reports else concerned)
+        recipients = Counter()
+        for name, old_entries in before.items():
+            entries = self.get_entries(kind, name)
+            recipients.update(name for key in old_entries | entries if old_entries.get(key) != entries.get(key))
+        self.check(recipients | Counter(["Ann"]) if reports else recipients)
 
     def check(self, recipients):
         office = self.office
         assert Counter(email.name for email in office.receive()) == Counter(recipients)
+        if self.get_upcoming("page"):
+            assert office.read_file(self.paths["page"]) == self.get_expected("page", "Ann")
         for name in [*self.users, GUEST]:
             silent_kinds = [kind for kind, model in self.meetings.items() if name in model.unsubscribed]
             expected = {kind: self.get_expected(kind, name) for kind in self.titles}
@@ -370,17 +466,61 @@ class MeetingMachine(RuleBasedStateMachine):
             if name == GUEST:
                 continue
 
-            slots = {kind: model.slots(name) for kind, model in self.meetings.items()}
-            times_taken = [minutes(slot) for own in slots.values() for slot in own]
+            times_taken = [minutes(slot) for model in self.meetings.values() for slot in model.slots(name)]
             sick = {minute for minute in self.sick[name] if minute >= office.now}
             assert set().union(*map(minutes, office.read_busy(name))) == sick.union(*times_taken)
             assert office.read_feed(name) == expected["page"] | expected["api"]
-            assert office.list_meetings(name) == {(self.titles[kind], own[0]) for kind, own in slots.items() if own}
+            assert office.list_meetings(name) == {
+                (title, next(slot for slot in slots if slot[1] > office.now))
+                for kind, model in self.meetings.items()
+                for title, slots in self.get_entries(kind, name).values()
+                if name in model.invited
+            }
             assert all(one & other <= self.forced for one, other in combinations(times_taken, 2))
 
 
 @pytest.mark.hypothesis
 def test_meetings_keep_their_invariants(open_office):
     is_quick = settings().max_examples < 10  # a step takes a tenth of a second
-    budget = settings(max_examples=2 if is_quick else 40, stateful_step_count=12 if is_quick else 30)
+    budget = settings(max_examples=2 if is_quick else 40, stateful_step_count=10 if is_quick else 30)
     run_state_machine_as_test(lambda: MeetingMachine(open_office), settings=budget)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("repeat", ["weekly", "fortnightly", "monthly"])
+def test_invariants_hold_for_each_change_of_a_moved_date(open_office, repeat):
+    """The random walks of the quick profile are too short to reach all of these."""
+    machine, tuesday, noon = MeetingMachine(open_office), Time(1, 60, 30), Time(0, 180, 90)
+
+    def move_date(period, place, other=0, at=tuesday, *, insists=False, is_rejected=False):
+        old = machine.meetings["page"]
+        machine.move_date(period, Destination(place, other, at), insists)
+        assert (machine.meetings["page"] == old) == is_rejected
+
+    machine.book_in_browser(repeat, FIRST_TIME, 15)
+    move_date(0, "other period", 3)  # across the DST change
+    move_date(1, "own day", at=noon)
+    move_date(1, "onto other", 0, is_rejected=True)
+    machine.decline_or_accept_date("page", "Ben", 0)
+    move_date(0, "shifted")
+    move_date(0, "after other", 2)
+    machine.block_hours("Ben", "page", 1, tuesday)
+    move_date(1, "own day", is_rejected=True)
+    move_date(1, "own day", insists=True)
+    machine.decline_or_undo("page", "Cleo")
+    move_date(0, "week after", at=Time(0, 300, 60))
+    machine.move("page", Time(0, 15, 60), insists=False)
+    machine.decline_or_undo("page", "Cleo")
+    machine.rename("page")
+    machine.add_or_remove("page", "Cleo")
+    machine.add_or_remove("page", "Cleo")
+    machine.move("page", Time(1, 180, 60), insists=False)
+    machine.unsubscribe("page", "Ben")
+    move_date(1, "back")
+    move_date(3, "own day")
+    machine.change_the_last_date("page", 2)
+    machine.skip_or_restore("page", 0, insists=False)
+    machine.skip_or_restore("page", 0, insists=False)
+    move_date(2, "own day")
+    assert machine.get_moved_periods() == [2]
+    machine.cancel("page")
