@@ -50,6 +50,12 @@ class Releases(NamedTuple):
         moved = self.submit(f"{series}/reschedule?date=2030-01-14&manual", begin="2030-01-15T11:00").url
         return series.removeprefix(base_url), moved.removeprefix(base_url)
 
+    def act_as_ben(self, path, **fields):
+        with requests.Session() as ben:
+            ben.cookies.set("w2meet_email", BEN)
+            page = ben.get(self.new + path.rpartition("/")[0])
+            assert ben.post(self.new + path, read_form(page) | fields).ok
+
     def get_busy_times(self, email):
         busy = self.browser.get(f"{self.new}/users/{email}/busy?start=2030-01-01&end=2030-02-01").json()
         return [interval["start"][8:16].replace("T", " ") for interval in busy["busy"]]
@@ -101,9 +107,7 @@ def test_moved_date_of_1_8_stays_a_meeting_of_its_own(releases: Releases) -> Non
     assert ["This does not change Tue 15 Jan, 11:00." in page.text for page in questions] == [True] * 3
     assert browser.post(f"{url}/slot", read_form(browser.get(url)) | {"hold": "2030-01-14"}).status_code == 409
 
-    with requests.Session() as ben:
-        ben.cookies.set("w2meet_email", BEN)
-        assert ben.post(f"{url}/people", read_form(ben.get(url)) | {"remove": "Ben", "sure": "remove"}).ok
+    releases.act_as_ben(f"{series}/people", remove="Ben", sure="remove")
     assert (releases.get_busy_times(ANN), releases.get_busy_times(BEN)) == (WITH_MOVED, [])
 
 
@@ -121,9 +125,11 @@ def test_change_of_a_series_during_a_rollback_ends_its_moves(releases: Releases)
     ("booked", "ann_attends", "ben_attends"), [([], True, True), ([BEN], True, False), ([ANN], False, False)], ids=str
 )
 def test_upgrading_again_checks_who_is_still_free(releases: Releases, booked, ann_attends, ben_attends) -> None:
-    releases.book_and_move(releases.new)
+    series, _ = releases.book_and_move(releases.new)
+    for day in ("2030-01-07", "2030-01-21"):  # a busy attendee must not cancel even their only date
+        releases.act_as_ben(f"{series}/absences", person="Ben", miss=day)
     releases.repair(is_old=True)
-    assert releases.get_busy_times(BEN) == WITHOUT_MOVED
+    assert (releases.get_busy_times(ANN), releases.get_busy_times(BEN)) == (WITHOUT_MOVED, [])
     if booked:
         other = {"title": "Call", "attendees": booked, "start": "2030-01-15T11:30:00Z", "end": "2030-01-15T12:30:00Z"}
         assert releases.browser.put(f"{releases.old}/bookings/call", json=other).status_code == 201

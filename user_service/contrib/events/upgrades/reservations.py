@@ -70,12 +70,15 @@ def _recheck_date(series: EventAggregate, day: date, slot: Slot) -> None:
         if any((each.event_id, each.slot) == (event_id, slot) for each in decode_reservations(calendar.reservations))
     }
     names = {attendee.name for attendee in attendees if attendee.email not in reserved_emails}
-    if not names:
-        return
-    try:
-        change_meeting(event_id, lambda same: same, IfBusy.DECLINE, get_gains=partial(_get_gains, names, slot))
-    except NotFree:
-        change_meeting(event_id, partial(_cancel_date, day), IfBusy.BOOK)
+    while names:
+        try:
+            change_meeting(event_id, lambda same: same, IfBusy.REJECT, get_gains=partial(_get_gains, names, slot))
+        except NotFree as exc:
+            busy_names = set(exc.extra["people"])
+            change_meeting(event_id, partial(_give_up_date, day, busy_names), IfBusy.BOOK)
+            names -= busy_names
+        else:
+            return
 
 
 def _get_gains(names: Collection[str], slot: Slot, old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
@@ -83,7 +86,11 @@ def _get_gains(names: Collection[str], slot: Slot, old: EventAggregate, new: Eve
     return {name: tuple(gain for gain in gains.get(name, ()) if gain.slot == slot) for name in names}
 
 
-def _cancel_date(day: date, series: EventAggregate) -> EventAggregate:
-    return changes.reschedule(
-        series, series.event.without_dates({day} & series.event.moved_dates.keys()), timezone.now()
-    )
+def _give_up_date(day: date, busy_names: Collection[str], series: EventAggregate) -> EventAggregate:
+    """Decline a moved date for those who are busy, or cancel it if the organizer is."""
+    busy = [participant for participant in series.participants.values() if participant.name in busy_names]
+    if day in series.event.moved_dates and any(map(series.event.is_organized_by, busy)):
+        return changes.reschedule(series, series.event.without_dates([day]), timezone.now())
+    for participant in busy:
+        series = changes.withdraw_from_date(series, participant.name, day)
+    return series
