@@ -9,6 +9,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext
 
 from common.api.exceptions import Conflict
+from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, UnknownParticipant
 from user_service.contrib.events.permissions import Credentials
@@ -24,11 +25,14 @@ ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
 
 
 def render_attendance(
-    request: HttpRequest, event_id: str, email: str, status: int = HTTPStatus.OK, **extra_context: Any
+    request: HttpRequest,
+    event_id: str,
+    email: str,
+    caller: Caller | None,
+    status: int = HTTPStatus.OK,
+    **extra_context: Any,
 ) -> HttpResponse:
-    context = build_attendance_context(
-        event_store.get(event_id), email, get_page_caller(request), request.POST.get("come", "")
-    )
+    context = build_attendance_context(event_store.get(event_id), email, caller, request.POST.get("come", ""))
     context.update(
         back_url=event_path(event_id), email=email, unsubscribe_text=format_unsubscribe_text(email), **extra_context
     )
@@ -39,7 +43,7 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
     aggregate = event_store.get(event_id)
     if aggregate.event.slot is None:
         raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
-    data = request.POST
+    data, caller = request.POST, get_page_caller(request)  # this can raise, which must not follow a change
     credentials = Credentials(notification_email=email)
     try:
         if name := data.get("remove"):
@@ -49,14 +53,14 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
                 remove_participant(event_id, name, credentials)
         elif name := data.get("rejoin"):
             undo_decline(event_id, name, credentials)
-            return render_attendance(request, event_id, email, has_rejoined=True)
+            return render_attendance(request, event_id, email, caller, has_rejoined=True)
         else:
             day = parse_series_date(data.get("miss") or data.get("come", ""))
             set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
     except NotFree as exc:
         error = gettext("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
-        return render_attendance(request, event_id, email, exc.status_code, error=error)
-    return render_attendance(request, event_id, email)
+        return render_attendance(request, event_id, email, caller, exc.status_code, error=error)
+    return render_attendance(request, event_id, email, caller)
 
 
 def format_unsubscribe_text(email: str) -> str:

@@ -42,7 +42,8 @@ class SubscriptionView(ConfirmView):
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Ask for confirmation only, because virus scanners open the links in emails too."""
         if "stop" in request.GET:
-            return render_attendance(request, event_id, subscriptions.get_link_recipient(event_id, request.GET["stop"]))
+            email = subscriptions.get_link_recipient(event_id, request.GET["stop"])
+            return render_attendance(request, event_id, email, authentication.get_page_caller(request))
         if "token" in request.GET:
             email = tokens.parse_recipient(event_id, request.GET["token"])
             confirmation = Confirmation(
