@@ -1,11 +1,15 @@
 """The rules of a meeting, one case at a time. Most need two features at once."""
 
 from dataclasses import replace
+from functools import partial
+from itertools import count
 
 import pytest
+from django_redis import get_redis_connection
 
 from tests.access.contrib.meetings.office import local
 from tests.support import commands
+from tests.support.crashes import Primaries, run_until_write
 from tests.support.meeting_model import FIRST_TIME, TIMEZONE, Meeting, Time
 from tests.support.pages import read_markup
 from user_service.access.models import ALL_SCOPES
@@ -439,6 +443,20 @@ def test_unsubscribing_right_after_declining_stops_the_cancellation(office):
     office.use_link("Ben", path)
 
     assert get_recipients(office) == ["Ann"]
+
+
+def test_retry_finishes_an_interrupted_unsubscribe(office):
+    path = book(office, ONCE)
+    primaries = Primaries([get_redis_connection()])
+    restore = primaries.snapshot()
+    for write in count(1):
+        restore()
+        if not run_until_write(partial(office.use_link, "Ben", path), write):
+            break
+
+        office.use_link("Ben", path)
+
+        assert get_recipients(office) == [], write
 
 
 def test_declined_date_of_a_former_series_does_not_remove_an_attendee(office):
