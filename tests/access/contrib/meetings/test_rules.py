@@ -459,6 +459,16 @@ def test_retry_finishes_an_interrupted_unsubscribe(office):
         assert get_recipients(office) == [], write
 
 
+def test_delete_event_erases_the_title_of_a_meeting_that_is_over(office):
+    path = book(office, ONCE)
+    office.time_machine.move_to(local(ONCE.slot(0)[1]))
+
+    assert commands.call("delete_event", path, "--yes").code == 0
+
+    assert office.receive() == []
+    assert Primaries([get_redis_connection()]).find("Planning") == []
+
+
 def test_declined_date_of_a_former_series_does_not_remove_an_attendee(office):
     path = office.create_poll()
     office.put_slot(path, WEEKLY)
