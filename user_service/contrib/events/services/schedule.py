@@ -80,12 +80,14 @@ def skip_date(event_id: str, day: date, credentials: Credentials) -> None:
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        event = aggregate.event.without_dates({day} & aggregate.event.meetings_by_date.keys())
-        if aggregate.event.slot and not event.slot:
+        event = aggregate.event
+        if event.series and event.is_only_regular_date(day):
+            if event.moved_dates:
+                raise InvalidRequest(
+                    gettext("All other dates were moved. Move one of them back, or cancel the series.")
+                )
             raise InvalidRequest(gettext("This is the only date of the series. Cancel the meeting instead."))
-        if event.slot and not event.regular.slot:
-            raise InvalidRequest(gettext("All other dates were moved. Move one of them back, or cancel the series."))
-        return _build_with_schedule(aggregate, event, credentials)
+        return _build_with_schedule(aggregate, event.without_dates({day} & event.meetings_by_date.keys()), credentials)
 
     change_meeting(event_id, edit, IfBusy.BOOK)
 
