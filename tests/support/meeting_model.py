@@ -141,7 +141,7 @@ class Meeting:
         return entries
 
     def reschedule(self, **fields):
-        """Change the schedule. A decline holds while its date overlaps the declined time.
+        """Change the schedule. A decline holds while its date overlaps the declined time, or is canceled.
 
         A move holds while its period is in the series, and has another time. A period that has left stays skipped.
         """
@@ -153,8 +153,15 @@ class Meeting:
             if period not in skipped and slot != new.slot(period, new.time)
         }
         new = replace(new, skipped=skipped, moved=moved)
-        overlapping = {period for period in PERIODS if minutes(self.slot(period)) & minutes(new.slot(period))}
-        return replace(new, declined=frozenset(pair for pair in self.declined if pair[1] in overlapping))
+        just_moved = {period for period, slot in moved.items() if slot not in self.meetings}
+        declined = {
+            (name, period)
+            for name, old_period in self.declined
+            for period in {old_period} | just_moved
+            if minutes(self.slot(old_period)) & minutes(new.slot(period))
+        }
+        canceled = {(name, period) for name, period in self.declined if period in self.moved and period in skipped}
+        return replace(new, declined=frozenset(declined | canceled))
 
     def cancel(self):
         return self.reschedule(skipped=frozenset(PERIODS))
@@ -173,6 +180,8 @@ class Meeting:
         if any(minutes(self.slot(period, self.time)) & minutes(new.slot(period)) for period in new.regular):
             return new
         silent = {name for name in self.invited & self.unsubscribed if not self.attended(name)}
+        for period in new.moved:  # it keeps the time that they declined
+            new = new.decline_date(period, self.left - silent)
         return replace(new, left=frozenset(silent | (self.left if self.kind == "poll" else set())))
 
     def decline(self, name):

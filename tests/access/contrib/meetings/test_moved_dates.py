@@ -215,6 +215,33 @@ def test_move_invites_someone_who_declined_the_date_again(office, path, obstacle
     assert (slot in office.read_busy("Ben")) == attends
 
 
+def test_rescheduled_series_does_not_invite_someone_to_the_moved_date_that_they_declined(office, path):
+    office.use_link("Ben", path, remove="Ben")
+    new = replace(WEEKLY, time=AFTERNOON)
+
+    office.reschedule(path, new)
+
+    assert get_attended(office, "Ben") == [new.slot(period) for period in (0, 2, 3)]
+
+
+def test_decline_of_a_moved_date_stays_if_the_date_is_canceled_and_restored(office, path):
+    office.use_link("Ben", path, person="Ben", miss=DAY)
+
+    for action in ("skip", "hold"):
+        office.organize(f"{path}/slot", **{action: DAY})
+
+    assert get_attended(office, "Ben") == REGULAR
+
+
+def test_date_that_is_moved_to_a_declined_time_is_declined(office, path):
+    office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(2))
+    office.organize(f"{path}/slot", skip=WEEKLY.date(2))
+
+    assert office.move_date(path, DAY, WEEKLY.slot(2)).status_code == 302
+
+    assert get_attended(office, "Ben") == [WEEKLY.slot(0), WEEKLY.slot(3)]
+
+
 @pytest.mark.parametrize(
     ("slot", "status", "message"),
     [
