@@ -28,7 +28,8 @@ class MailServer(socketserver.ThreadingTCPServer):
 
     def take(self) -> list[EmailMessage]:
         """Return the emails received since the last call."""
-        mails, self.mails = self.mails, []
+        mails = self.mails[:]
+        del self.mails[: len(mails)]  # in place, because a handler may be about to append to this list
         return mails
 
     def __enter__(self) -> Self:
