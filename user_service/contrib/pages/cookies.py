@@ -1,20 +1,24 @@
-"""Cookies of the event pages. All but the list of recent events are scoped to the path of one event."""
+"""Cookies of the event pages. All but the lists of events are scoped to the path of one event."""
 
+from collections.abc import Iterable
 from enum import StrEnum
 from http.cookies import Morsel
-from itertools import islice
+from itertools import islice, product
 
 from django.http import HttpRequest, HttpResponse
 
 from user_service.contrib.events.identifiers import is_key
+from user_service.contrib.events.models import Event
 from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
 _OTHER_KEYS_COOKIE = "w2meet_event_others"  # the keys of others who have used this browser
+_KEY_COOKIES = (KEY_COOKIE, _OTHER_KEYS_COOKIE)
 _TIMEZONE_CHOICE_COOKIE = "w2meet_event_clock"  # "event" selects the event's time zone instead of the visitor's
 _FLASH_COOKIE = "w2meet_event_saved"
 # Not in localStorage, which Safari clears after a week without a visit.
 _RECENT_EVENTS_COOKIE = "w2meet_events"
+_LOGIN_EVENTS_COOKIE = "w2meet_login_events"  # those that were created after a login, whose keys a logout deletes
 
 MAX_OTHER_KEYS = 20
 MAX_RECENT_EVENTS = 20
@@ -56,10 +60,25 @@ def set_key(request: HttpRequest, response: HttpResponse, event_id: str, key: st
         _set_cookie(request, response, _OTHER_KEYS_COOKIE, _SEPARATOR.join(other_keys), event_path(event_id))
 
 
+def set_organizer_key(request: HttpRequest, response: HttpResponse, event: Event, key: str) -> None:
+    """Like `set_key`, for a new event. A logged-in creator does not need the key, so a logout deletes it."""
+    set_key(request, response, event.id, key)
+    if event.creator_id:
+        event_ids = list(dict.fromkeys([event.id, *_get_event_ids(request, _LOGIN_EVENTS_COOKIE)]))
+        _delete_event_cookies(response, event_ids[MAX_RECENT_EVENTS:], _KEY_COOKIES)
+        _set_cookie(request, response, _LOGIN_EVENTS_COOKIE, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")
+
+
+def forget_organizer_keys(request: HttpRequest, response: HttpResponse) -> None:
+    """Delete the keys of the events that were created after a login. This needs no Redis, which may be down."""
+    if event_ids := _get_event_ids(request, _LOGIN_EVENTS_COOKIE):
+        _delete_event_cookies(response, event_ids, _KEY_COOKIES)
+        response.delete_cookie(_LOGIN_EVENTS_COOKIE, samesite="Lax")
+
+
 def get_recent_event_ids(request: HttpRequest) -> list[str]:
     """Return the events that this browser has opened, the most recent first."""
-    values = request.COOKIES.get(_RECENT_EVENTS_COOKIE, "").lower().split(_SEPARATOR)
-    return list(islice(filter(None, values), MAX_RECENT_EVENTS))
+    return _get_event_ids(request, _RECENT_EVENTS_COOKIE)
 
 
 def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str) -> None:
@@ -69,13 +88,7 @@ def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str
 
 def forget_events(request: HttpRequest, response: HttpResponse) -> None:
     """Delete the list of recent events, and the cookies of each of them."""
-    for event_id in get_recent_event_ids(request):
-        for name in (KEY_COOKIE, _OTHER_KEYS_COOKIE, _TIMEZONE_CHOICE_COOKIE):
-            # delete_cookie() keeps one cookie per name, but these differ only in their path.
-            expired: Morsel[str] = Morsel()
-            expired.set(name, "", "")
-            expired.update({"path": event_path(event_id), "max-age": "0", "samesite": "Lax"})
-            response.cookies[f"{name} {event_id}"] = expired
+    _delete_event_cookies(response, get_recent_event_ids(request), (*_KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE))
     response.delete_cookie(_RECENT_EVENTS_COOKIE, samesite="Lax")
 
 
@@ -103,6 +116,20 @@ def set_flash(request: HttpRequest, response: HttpResponse, event_id: str, flash
 def clear_flash(request: HttpRequest, response: HttpResponse) -> None:
     if get_flash(request):
         response.delete_cookie(_FLASH_COOKIE, path=request.path, samesite="Lax")
+
+
+def _get_event_ids(request: HttpRequest, cookie_name: str) -> list[str]:
+    values = request.COOKIES.get(cookie_name, "").lower().split(_SEPARATOR)
+    return list(islice(filter(None, values), MAX_RECENT_EVENTS))
+
+
+def _delete_event_cookies(response: HttpResponse, event_ids: Iterable[str], names: Iterable[str]) -> None:
+    for event_id, name in product(event_ids, names):
+        # delete_cookie() keeps one cookie per name, but these differ only in their path.
+        expired: Morsel[str] = Morsel()
+        expired.set(name, "", "")
+        expired.update({"path": event_path(event_id), "max-age": "0", "samesite": "Lax"})
+        response.cookies[f"{name} {event_id}"] = expired
 
 
 def _set_cookie(

@@ -2,9 +2,10 @@
 
 import html
 import re
+from contextlib import nullcontext
 from datetime import UTC, datetime, timedelta
 from typing import Any
-from urllib.parse import quote
+from urllib.parse import quote, urlencode
 
 import pytest
 import requests
@@ -14,6 +15,7 @@ from django.test import Client
 from common.api import authentication
 from tests.support.access import ANN, BOB, ROOT, APIRequest
 from tests.support.login import log_in, submit_form, unreachable_redis
+from tests.support.pages import read_form
 from tests.support.servers import Service
 from tests.support.stub_server import closed_port
 from user_service.access.services.tokens import issue_token, start_session
@@ -141,6 +143,23 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(api_request: APIRequ
         {(f"w2meet_event{part}", page) for part in ("", "_clock", "_others") for page in pages} if forget else set()
     )
     assert ann_browser.get("/start").text.count(">Lunch") == (0 if forget else 2)
+
+
+@pytest.mark.parametrize("is_redis_down", [False, True])
+def test_logout_deletes_the_organizer_keys_of_the_login(ann: str, bob: str, is_redis_down: bool) -> None:
+    browser = log_in(ann)
+    booking = {"attendees": BOB, "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
+    poll = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
+    pages = [
+        submit_form(browser, f"/event/book?{urlencode(booking)}")["Location"],
+        submit_form(browser, "/event/new", **poll)["Location"],
+    ]
+
+    with unreachable_redis() if is_redis_down else nullcontext():
+        response = submit_form(browser, "/logout", "/login")
+
+    deleted = {(cookie.key, cookie["path"]) for cookie in response.cookies.values() if cookie["max-age"] == "0"}
+    assert deleted == {(f"w2meet_event{part}", page) for part in ("", "_others") for page in pages}
 
 
 def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str, settings: Any) -> None:
