@@ -119,17 +119,19 @@ def test_files_have_the_moved_date_under_the_uid_of_its_invitation(office, path)
         assert {vevent["UID"] for vevent in calendar.events} == office.entries["Ben"].keys()
 
 
-def test_calendar_entry_of_the_series_describes_the_series(office):
+@pytest.mark.parametrize(("period", "moved_day", "start"), [(0, "Mon 11 Mar", "Mon 18"), (1, "Mon 18 Mar", "Mon 11")])
+def test_calendar_entry_of_the_series_has_no_time_of_a_moved_date(office, period, moved_day, start):
+    """The entry is not sent again if that date is moved again or canceled."""
     path = office.book(WEEKLY, "Ben")
     office.receive()
 
-    office.move_date(path, DAY, MOVED)
+    office.move_date(path, WEEKLY.date(period), WEEKLY.slot(period, TUESDAY))
 
     [update] = [email for email in office.receive() if email.name == "Ben" and "RRULE" in email.vevent]
     description = str(update.vevent["DESCRIPTION"])
-    assert "Mon 18 Mar has moved to Tue 19 Mar, 10:00." in description
-    assert "Mon 11 Mar, 09:00 to 10:00, then every week until Mon 1 Apr" in description
-    assert "Previously" not in description
+    assert description.count(f"Moved to another time: {moved_day}") == 1
+    assert f"{start} Mar, 09:00 to 10:00, then every week until Mon 1 Apr" in description
+    assert not any(text in description for text in ("Tue", "Previously", "No meeting"))
 
 
 def test_copy_of_the_series_is_no_conflict_after_a_shift(office):
@@ -155,6 +157,7 @@ def test_moving_back_restores_the_date_and_cancels_nothing(office, path):
 
     assert [email.subject for email in emails] == ["Moved back: Planning", "Series updated: Planning"]
     assert not any("cancel" in email.text.lower() for email in emails)
+    assert "\n\nPreviously: Tue 19 Mar, 10:00 to 11:00" in emails[0].text.replace("\r", "")
     assert get_attended(office, "Ben") == [WEEKLY.slot(period) for period in range(4)]
     assert "moved" not in office.call("GET", get_api_path(path)).json()
 
