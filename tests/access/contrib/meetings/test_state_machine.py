@@ -444,7 +444,8 @@ class MeetingMachine(RuleBasedStateMachine):
         if new is None:
             self.check([])
             return
-        before = {name: self.get_entries(kind, name) for name in self.office.emails.keys() - new.unsubscribed}
+        silent = self.meetings.get(kind, new).unsubscribed | new.unsubscribed  # even their removal sends no email
+        before = {name: self.get_entries(kind, name) for name in self.office.emails.keys() - silent}
         self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
         recipients = Counter()
         for name, old_entries in before.items():
