@@ -196,11 +196,14 @@ class MeetingMachine(RuleBasedStateMachine):
             return
         slot = old.locate(period, destination)
         new, expected = old.move_date(period, slot), None
-        if period in old.upcoming and old.regular != [period] and new.is_possible:
+        is_movable = period in old.upcoming and old.regular != [period]
+        is_past = period not in new.upcoming
+        if is_movable and not is_past and new.is_possible:
             absent = [name for name in old.conflicts(new).keys() - {"Ann"} if insists or (name, period) in old.declined]
             expected = old.reject_if_busy(new.decline_date(period, absent))
         response = self.office.move_date(self.paths["page"], old.date(period), slot, without_blockers=insists)
-        assert response.status_code == (302 if expected else 409)
+        error_status = 400 if is_movable and is_past else 409
+        assert response.status_code == (302 if expected else error_status)
         self.expect("page", expected)
 
     @precondition(lambda self: self.get_moved_periods())
@@ -287,6 +290,9 @@ class MeetingMachine(RuleBasedStateMachine):
             self.put_booking(old, new, if_free=not insists)
         elif old.kind == "poll":
             self.reschedule_poll(old, new, insists=insists)
+        elif new.slot(new.last, new.time)[1] <= new.now:  # only a moved date is upcoming
+            assert self.office.reschedule(self.paths["page"], new).status_code == 400
+            self.expect("page", None)
         else:
             expected = self.decide_on_page(old, new, without_blockers=insists)
             response = self.office.reschedule(self.paths["page"], new, without_blockers=insists)
@@ -395,7 +401,10 @@ class MeetingMachine(RuleBasedStateMachine):
     @precondition(lambda self: local(self.office.now).month == 3)
     @rule()
     def let_two_weeks_pass(self):
-        self.office.time_machine.move_to(from_epoch_minutes(self.office.now + 14 * 24 * 60))
+        self.wait_until(self.office.now + 14 * 24 * 60)
+
+    def wait_until(self, minute):
+        self.office.time_machine.move_to(from_epoch_minutes(minute))
         self.meetings = {kind: replace(model, now=self.office.now) for kind, model in self.meetings.items()}
         self.check([])
 
@@ -522,6 +531,10 @@ def test_invariants_hold_for_each_change_of_a_moved_date(open_office, repeat):
     machine.change_the_last_date("page", 2)
     machine.skip_or_restore("page", 0, insists=False)
     machine.skip_or_restore("page", 0, insists=False)
-    move_date(2, "own day")
+    move_date(2, "week after")
+    machine.wait_until(machine.meetings["page"].slot(2)[0] - 24 * 60)  # only the moved date is upcoming
+    move_date(2, "back", is_rejected=True)
+    machine.move("page", FIRST_TIME, insists=False)
+    machine.rename("page")
     assert machine.get_moved_periods() == [2]
     machine.cancel("page")
