@@ -293,6 +293,19 @@ def test_move_stays_while_its_week_is_in_the_series(office, path, first, last, s
     assert bool(warning and "Tue 19 Mar" in warning[0]) != stays
 
 
+def test_decline_of_a_moved_date_holds_if_the_series_moves_without_an_unsubscribed_attendee(office, path):
+    for period in range(4):
+        office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(period))
+    office.use_link("Ben", path)
+    new = replace(WEEKLY, time=AFTERNOON)
+    assert office.reschedule(path, new).status_code == 302
+    assert office.read_busy("Ben") == []
+
+    assert office.use_link("Ben", path, rejoin="Ben").status_code == 200
+
+    assert office.read_busy("Ben") == [new.slot(period) for period in (0, 2, 3)]
+
+
 def test_series_that_takes_the_time_of_a_moved_date_absorbs_it(office, path):
     new = replace(WEEKLY, time=TUESDAY)
 
