@@ -169,7 +169,8 @@ class Meeting:
     def move_date(self, period, slot):
         """Move one date. Someone who has unsubscribed would not hear of a new invitation, and stays declined."""
         new = self.reschedule(moved=self.moved | {period: slot})
-        return new.decline_date(period, {name for name in self.unsubscribed if (name, period) in self.declined})
+        silent = self.unsubscribed - self.left  # someone who has left returns only at their own request
+        return new.decline_date(period, {name for name in silent if (name, period) in self.declined})
 
     def decline_date(self, period, names):
         return replace(self, declined=self.declined | {(name, period) for name in names})
