@@ -16,7 +16,7 @@ from common.api import authentication
 from tests.support.access import ANN, BOB, ROOT, APIRequest
 from tests.support.login import log_in, submit_form, unreachable_redis
 from tests.support.pages import read_form
-from tests.support.servers import Service
+from tests.support.servers import Service, eventually
 from tests.support.stub_server import closed_port
 from user_service.access.services.tokens import issue_token, start_session
 from user_service.contrib.openid import services
@@ -181,8 +181,7 @@ def test_throttled_user_is_not_treated_as_a_guest(api_request: APIRequest, ann: 
     page = api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/")
     browser = log_in(ann)
     settings.RATE_PER_MINUTE = 1
-    while browser.get("/me").status_code == 200:
-        pass
+    eventually(lambda: browser.get("/me").status_code == 200, "the one request of this minute")
 
     assert [browser.get(path).status_code for path in (page, "/start", "/event/new")] == [429] * 3
 
