@@ -36,7 +36,7 @@ def test_every_variable_that_can_hold_a_secret_is_tested() -> None:
 
     names = {"".join(groups) for source in sources for groups in READS_SECRET.findall(source)}
 
-    assert {"MAIL_URL", "CALENDAR_KEYS", "OIDC_CLIENT_SECRET"} < names <= build_environment(HOST).keys()
+    assert {"REDIS_URL", "REDIS_PASSWORD"} < names <= build_environment(HOST).keys()
 
 
 @pytest.mark.parametrize(
