@@ -88,6 +88,14 @@ def test_moving_again_does_not_invite_someone_who_declined_the_series(office, pa
     assert (get_subjects(office, "Ben"), get_attended(office, "Ben")) == ([], [])
 
 
+def test_decline_of_the_series_is_not_reported_in_the_email_about_one_date(office, path):
+    office.use_link("Ben", path, remove="Ben")
+
+    office.move_date(path, DAY, WEEKLY.slot(1, WEDNESDAY))
+
+    assert get_subjects(office, "Ann") == ["Ben declined: Planning, all dates", "Changed: Planning"]
+
+
 def test_unsubscribing_ends_the_emails_about_the_moved_date(office, path):
     office.use_link("Ben", path)
     assert office.receive() == []
