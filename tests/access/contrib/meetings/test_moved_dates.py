@@ -60,6 +60,15 @@ def test_canceling_the_series_cancels_its_moved_date(office, path):
     assert get_attended(office, "Ann") == get_attended(office, "Ben") == []
 
 
+def test_page_of_a_canceled_series_shows_its_regular_time(office, path):
+    office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
+    office.organize(f"{path}/change", delete="1", sure="delete")
+
+    page = Client(headers={"Accept-Language": "en-GB"}).get(path)
+
+    assert "Mon 25 Mar, 09:00 to 10:00, every week" in re.sub("<.*?>", "", read_markup(page))
+
+
 def test_new_place_applies_to_the_moved_date(office, path):
     office.call("PATCH", get_api_path(path), {"place": "Room 7"}, office.get_token("Ann"))
 
