@@ -118,7 +118,7 @@ def test_next_date_may_be_a_moved_one(office, path):
     office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
     office.call("PATCH", get_api_path(path), {"title": "Sync"}, office.get_token("Ann"))
     schedule = (
-        "Tue 19 Mar, 10:00 to 11:00, other dates from Mon 25 Mar, 09:00 to 10:00, then every week until Mon 1 Apr"
+        "Tue 19 Mar, 10:00 to 11:00, regular dates from Mon 25 Mar, 09:00 to 10:00, then every week until Mon 1 Apr"
     )
 
     page = Client(headers={"Accept-Language": "en-GB"}).get(path)
