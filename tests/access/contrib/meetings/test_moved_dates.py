@@ -167,6 +167,25 @@ def test_moving_again_updates_only_the_entry_of_that_date(office, path):
     assert len(office.entries["Ben"]) == 2
 
 
+@pytest.mark.parametrize("change", ["move", "skip", "decline"])
+def test_email_that_removes_the_last_date_is_retried(office, path, change):
+    office.time_machine.move_to(local(WEEKLY.slot(2)[1]))
+    last, slot = WEEKLY.date(3), WEEKLY.slot(3, TUESDAY)
+    if change == "move":
+        office.move_date(path, last, slot)
+    elif change == "skip":
+        office.organize(f"{path}/slot", skip=last)
+    else:
+        office.use_link("Ben", path, person="Ben", miss=last)
+    office.mail_server.replies["rcpt to:<ben"] = "451 later"
+    office.receive()
+    office.mail_server.replies.clear()
+
+    office.receive(3600)
+
+    assert get_attended(office, "Ben") == ([slot] if change == "move" else [])
+
+
 def test_moving_back_restores_the_date_and_cancels_nothing(office, path):
     assert office.move_date(path, DAY, WEEKLY.slot(1)).status_code == 302
 
