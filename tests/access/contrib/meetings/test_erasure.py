@@ -5,8 +5,9 @@ from dataclasses import replace
 import django_redis
 import pytest
 
+from tests.access.contrib.meetings.office import local
 from tests.support import commands
-from tests.support.meeting_model import Meeting
+from tests.support.meeting_model import Meeting, Time
 from tests.support.redis_data import find_keys_containing
 from user_service.contrib.notifications import log_editing
 from user_service.contrib.notifications import store as outbox
@@ -68,6 +69,25 @@ def test_attendee_who_was_removed_and_then_deleted_is_named_nowhere(office, path
 
     assert find_cleo() == []
     assert office.receive(HOUR) == []
+
+
+@pytest.mark.parametrize("is_removed", [False, True])
+def test_deleted_attendee_is_not_named_in_a_former_title(office, is_removed):
+    path = office.book(WEEKLY, "Ben", "Cleo", title="Ann, Ben and Cleo")
+    office.receive()
+    office.move_date(path, WEEKLY.date(0), WEEKLY.slot(0, Time(1, 0, 60)))
+    office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(3))
+    office.receive()
+    office.time_machine.move_to(local(WEEKLY.slot(1)[1]))
+    office.call("PATCH", path.replace("event", "events"), {"title": "Sync"}, office.get_token("Ann"))
+    office.receive()
+    if is_removed:
+        remove_cleo(office, path)
+
+    delete_cleo(office)
+
+    assert find_cleo() == []
+    assert [email.subject for email in office.receive()] == ([] if is_removed else ["One attendee fewer: Sync"])
 
 
 def test_deletion_erases_the_text_that_release_1_8_kept_after_sending(office, path):
