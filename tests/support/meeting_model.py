@@ -181,8 +181,9 @@ class Meeting:
         if any(minutes(self.slot(period, self.time)) & minutes(new.slot(period)) for period in new.regular):
             return new
         silent = {name for name in self.invited & self.unsubscribed if not self.attended(name)}
-        for period in new.moved:  # it keeps the time that they declined
-            new = new.decline_date(period, self.left - silent)
+        for period in new.periods:
+            if new.slot(period) in self.moved.values():  # it keeps the time that they declined
+                new = new.decline_date(period, self.left - silent)
         return replace(new, left=frozenset(silent | (self.left if self.kind == "poll" else set())))
 
     def decline(self, name):

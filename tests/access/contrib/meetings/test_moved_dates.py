@@ -351,6 +351,26 @@ def test_series_that_takes_the_time_of_a_moved_date_absorbs_it(office, path):
     assert "moved" not in office.call("GET", get_api_path(path)).json()
 
 
+def test_series_that_absorbs_a_declined_date_does_not_invite_to_it_again(office, path):
+    office.use_link("Ben", path, remove="Ben")
+    new = replace(WEEKLY, time=TUESDAY)
+
+    office.reschedule(path, new)
+
+    assert get_attended(office, "Ben") == [new.slot(period) for period in (0, 2, 3)]
+
+
+def test_single_meeting_that_absorbs_a_moved_date_keeps_it_and_its_decline(office, path):
+    office.use_link("Ben", path, remove="Ben")
+    office.receive()
+    start, end = (local(minute).isoformat() for minute in MOVED)
+
+    office.call("PUT", f"{get_api_path(path)}/slot", {"start": start, "end": end}, office.get_token("Ann"))
+
+    assert get_subjects(office, "Ann") == ["Changed: Planning", "Moved back: Planning"]
+    assert (get_attended(office, "Ann"), get_attended(office, "Ben")) == ([MOVED], [])
+
+
 def test_api_shows_moved_dates_and_ignores_them_in_requests(office, path):
     office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
     url, token = get_api_path(path), office.get_token("Ann")
