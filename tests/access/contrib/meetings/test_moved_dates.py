@@ -14,6 +14,8 @@ from tests.support import commands
 from tests.support.meeting_model import FIRST_TIME, Meeting, Time
 from tests.support.page_bookings import read_dates
 from tests.support.pages import read_markup
+from user_service.contrib.events import store
+from user_service.contrib.events.services.rescheduling import compute_search_dates
 
 WEEKLY = Meeting(is_busy=None, kind="page", repeat="weekly", invited=frozenset(["Ann", "Ben"]))
 TUESDAY, WEDNESDAY, AFTERNOON = Time(1, 60, 60), Time(2, 60, 60), Time(0, 240, 60)
@@ -301,6 +303,14 @@ def test_series_cannot_take_the_time_of_its_moved_date(office):
     office.move_date(path, DAY, WEEKLY.slot(2, AFTERNOON))
 
     assert office.reschedule(path, replace(WEEKLY, time=AFTERNOON)).status_code == 409
+
+
+def test_search_for_a_new_time_covers_this_week_if_only_a_postponed_date_remains(office, path):
+    office.move_date(path, DAY, WEEKLY.slot(3, Time(10, 0, 60)))
+    event = store.get(path.rpartition("/")[2]).event
+    now = local(WEEKLY.slot(4, TUESDAY)[0])
+
+    assert compute_search_dates(event, now) == (now.date(), WEEKLY.date(5))
 
 
 def test_series_keeps_one_date_at_its_regular_time(office):

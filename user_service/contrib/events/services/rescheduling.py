@@ -83,6 +83,6 @@ def compute_search_dates(event: Event, now: datetime, single_period: str = FORTN
     dates = sorted(day for day, slot in event.meetings_by_date.items() if slot in upcoming) or [today]
     repeat = event.series.repeat if event.series else single_period
     start, _ = get_period(dates[0], dates[0], repeat)
-    _, end = get_period(dates[-1], dates[0], repeat)
+    _, end = get_period(max(dates[-1], today), dates[0], repeat)  # a moved date can outlast its own period
     start = max(start, today)
     return start, min(end, start + MAX_SERIES_DAYS * DAY)
