@@ -7,8 +7,10 @@ from itertools import islice, product
 
 from django.http import HttpRequest, HttpResponse
 
+from user_service.access.models import Caller
 from user_service.contrib.events.identifiers import is_key
 from user_service.contrib.events.models import Event
+from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
@@ -60,10 +62,12 @@ def set_key(request: HttpRequest, response: HttpResponse, event_id: str, key: st
         _set_cookie(request, response, _OTHER_KEYS_COOKIE, _SEPARATOR.join(other_keys), event_path(event_id))
 
 
-def set_organizer_key(request: HttpRequest, response: HttpResponse, event: Event, key: str) -> None:
-    """Like `set_key`, for a new event. A logged-in creator does not need the key, so a logout deletes it."""
+def set_organizer_key(
+    request: HttpRequest, response: HttpResponse, event: Event, key: str, caller: Caller | None
+) -> None:
+    """Like `set_key`, for a new event. If the caller's login manages it without the key, a logout deletes that."""
     set_key(request, response, event.id, key)
-    if event.creator_id:
+    if Credentials(caller=caller).is_organizer(event):
         event_ids = list(dict.fromkeys([event.id, *_get_event_ids(request, _LOGIN_EVENTS_COOKIE)]))
         _delete_event_cookies(response, event_ids[MAX_RECENT_EVENTS:], _KEY_COOKIES)
         _set_cookie(request, response, _LOGIN_EVENTS_COOKIE, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")

@@ -162,6 +162,16 @@ def test_logout_deletes_the_organizer_keys_of_the_login(ann: str, bob: str, is_r
     assert deleted == {(f"w2meet_event{part}", page) for part in ("", "_others") for page in pages}
 
 
+def test_logout_keeps_the_key_of_a_poll_that_the_login_cannot_manage(ann: str, create_token: Any) -> None:
+    browser = log_in(create_token(ANN, "freebusy"))
+    poll = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
+    page = submit_form(browser, "/event/new", **poll)["Location"]
+
+    response = submit_form(browser, "/logout", "/login")
+
+    assert page not in {cookie["path"] for cookie in response.cookies.values()}
+
+
 def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str, settings: Any) -> None:
     settings.OIDC_CLIENT_ID = "w2meet"
     browser = Client()

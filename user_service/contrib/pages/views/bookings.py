@@ -68,7 +68,7 @@ class BookingCreateView(PageView):
         except NotFree as exc:
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         response = HttpResponseRedirect(event_path(booking.event.id))
-        cookies.set_organizer_key(request, response, booking.event, key)
+        cookies.set_organizer_key(request, response, booking.event, key, get_caller(request))
         cookies.set_flash(request, response, booking.event.id, cookies.Flash.BOOKED)
         return response
 
