@@ -24,6 +24,8 @@ _LOGIN_EVENTS_COOKIE = "w2meet_login_events"  # those that were created after a 
 
 MAX_OTHER_KEYS = 20
 MAX_RECENT_EVENTS = 20
+# A logout sends a header for each cookie that it deletes. By default, HAProxy accepts 101 headers, and nginx 4 kB.
+_MAX_LOGIN_EVENTS = 10
 # The longest lifetime that browsers allow. Cookies do not expire with their event, because an update can extend it.
 _MAX_AGE_SECONDS = 400 * 24 * 3600
 _FLASH_SECONDS = 60
@@ -69,8 +71,8 @@ def set_organizer_key(
     set_key(request, response, event.id, key)
     if Credentials(caller=caller).is_organizer(event):
         event_ids = list(dict.fromkeys([event.id, *_get_event_ids(request, _LOGIN_EVENTS_COOKIE)]))
-        _delete_event_cookies(response, event_ids[MAX_RECENT_EVENTS:], _KEY_COOKIES)
-        _set_cookie(request, response, _LOGIN_EVENTS_COOKIE, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")
+        _delete_event_cookies(response, event_ids[_MAX_LOGIN_EVENTS:], _KEY_COOKIES)
+        _set_cookie(request, response, _LOGIN_EVENTS_COOKIE, _SEPARATOR.join(event_ids[:_MAX_LOGIN_EVENTS]), "/")
 
 
 def forget_organizer_keys(request: HttpRequest, response: HttpResponse) -> None:

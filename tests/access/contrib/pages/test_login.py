@@ -22,6 +22,7 @@ from user_service.access.services.tokens import issue_token, start_session
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims
+from user_service.contrib.pages.cookies import MAX_RECENT_EVENTS
 
 
 def test_login_returns_to_the_page_that_needed_it(ann: str) -> None:
@@ -170,6 +171,21 @@ def test_logout_keeps_the_key_of_a_poll_that_the_login_cannot_manage(ann: str, c
     response = submit_form(browser, "/logout", "/login")
 
     assert page not in {cookie["path"] for cookie in response.cookies.values()}
+
+
+@pytest.mark.parametrize(("fields", "max_bytes"), [({}, 3000), ({"forget": "1"}, 15_000)])
+def test_logout_fits_the_header_limits_of_proxies(ann: str, fields: dict[str, str], max_bytes: int) -> None:
+    """HAProxy accepts 101 headers. nginx accepts 4 kB, or 16 kB as the manual configures it."""
+    browser = log_in(ann)
+    poll = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
+    for _ in range(MAX_RECENT_EVENTS):
+        submit_form(browser, "/event/new", **poll)
+    browser.cookies["w2meet_events"] = ".".join(f"{number:016}" for number in range(MAX_RECENT_EVENTS))
+
+    response = submit_form(browser, "/logout", "/login", **fields)
+
+    assert len(response.cookies.output()) + len(response.serialize_headers()) < max_bytes
+    assert len(response.cookies) + len(response.headers) <= 95  # gunicorn adds a few
 
 
 def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str, settings: Any) -> None:
