@@ -524,6 +524,7 @@ def test_invariants_hold_for_each_change_of_a_moved_date(open_office, repeat):
     machine.rename("page")
     machine.add_or_remove("page", "Cleo")
     machine.add_or_remove("page", "Cleo")
+    machine.decline_or_undo("page", "Cleo")
     machine.move("page", Time(1, 180, 60), insists=False)
     machine.unsubscribe("page", "Ben")
     move_date(1, "back")
