@@ -129,7 +129,7 @@ class Network:
 
 
 class DirectNetwork(Network):
-    """No relays, for benchmarks. No node can be cut off."""
+    """No relays, so no node can be cut off."""
 
     def open_port(self, destination: Destination) -> int:
         """Return the port of the node itself."""

@@ -17,6 +17,7 @@ from tests.access.contrib.lifecycle.team import Team
 from tests.support.crashes import Primaries
 from tests.support.mail_server import MailServer
 from tests.support.redis_nodes.cluster import Cluster
+from tests.support.redis_nodes.network import DirectNetwork
 from user_service.contrib.notifications import store as outbox
 from user_service.contrib.notifications import tasks
 from user_service.store import connection
@@ -25,7 +26,8 @@ from user_service.store.config import build_cache_config
 
 @pytest.fixture(scope="package")
 def cluster() -> Iterator[Cluster]:
-    with Cluster(replicas=0) as running:
+    # A relay would run in this process. If that stalled for two seconds, the nodes would take each other for dead.
+    with Cluster(replicas=0, network=DirectNetwork()) as running:
         yield running
 
 
