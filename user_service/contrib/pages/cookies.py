@@ -67,7 +67,7 @@ def set_key(request: HttpRequest, response: HttpResponse, event_id: str, key: st
 def set_organizer_key(
     request: HttpRequest, response: HttpResponse, event: Event, key: str, caller: Caller | None
 ) -> None:
-    """Like `set_key`, for a new event. If the caller's login manages it without the key, a logout deletes that."""
+    """Like `set_key`, for a new event. A logout deletes the key if the caller can manage the event without it."""
     set_key(request, response, event.id, key)
     if Credentials(caller=caller).is_organizer(event):
         event_ids = list(dict.fromkeys([event.id, *_get_event_ids(request, _LOGIN_EVENTS_COOKIE)]))
