@@ -1,6 +1,6 @@
 """The JSON in which services send queries and results to each other.
 
-During a rolling upgrade, a service talks to other releases, so keys are never renamed and newer keys are optional.
+During a rolling upgrade, a service talks to the previous release, so keys are never renamed and new keys are optional.
 """
 
 from collections.abc import Iterable, Mapping
@@ -75,10 +75,8 @@ def decode_common_time(body: Mapping[str, Any], query: AvailabilityQuery) -> Com
     """Parse the output of `encode_common_time` as the result of `query`. Raise one of DECODE_ERRORS."""
     if query.event_id:
         resolved_query = decode_event(body["event"], query)
-    elif "window" in body:
+    else:
         resolved_query = query.resolve(_decode_window(body["window"]))
-    else:  # the first releases send no window and always use UTC
-        resolved_query = query.resolve(query.window.resolve(timezones.get_timezone(timezones.DEFAULT_TIMEZONE)))
     return CommonTime(
         query=resolved_query,
         attendee_index=AttendeeIndex(tuple(body["people"])),

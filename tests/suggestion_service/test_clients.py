@@ -15,8 +15,9 @@ from tests.support.stub_server import StubServer, close_connection, in_sequence,
 
 ANN, BOB, FAY = email("ann"), email("bob"), email("fay")
 NINE, ELEVEN = minute("2026-11-23T09:00Z"), minute("2026-11-23T11:00Z")
-VALID_BODY = {"people": [ANN, BOB], "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None}
-EMPTY = {"people": [ANN, BOB], "segments": [], "empty_reason": {"code": "no_overlap", "blockers": "2"}}
+WINDOW = [minute("2026-11-23T00:00Z"), minute("2026-11-24T00:00Z"), "UTC"]
+VALID_BODY = {"people": [ANN, BOB], "window": WINDOW, "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None}
+EMPTY = VALID_BODY | {"segments": [], "empty_reason": {"code": "no_overlap", "blockers": "2"}}
 
 
 @pytest.fixture(scope="module")
@@ -67,7 +68,8 @@ def test_common_time_takes_one_request(service: Service, stub_server: StubServer
         VALID_BODY | {"calendars": [NINE, [ANN], [], [], {ANN: [NINE]}]},
         EMPTY | {"empty_reason": "no_overlap"},
         EMPTY | {"empty_reason": {"code": "no_overlap", "blockers": ["2"]}},
-        {"people": [ANN, BOB], "segments": []},
+        {"people": [ANN, BOB], "window": WINDOW, "segments": []},
+        {"people": [ANN, BOB], "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None},
     ],
 )
 def test_an_unexpected_document_returns_502(
@@ -76,6 +78,14 @@ def test_an_unexpected_document_returns_502(
     stub_server.behave = respond_with(document)
 
     assert_problem(send_query(service), 502, "availability-service answered ")
+
+
+def test_a_rejected_query_is_sent_once(service: Service, stub_server: StubServer) -> None:
+    stub_server.behave = respond_with_problem("400 Bad Request", "invalid")
+    stub_server.received.clear()
+
+    assert send_query(service).status_code == 400
+    assert len(stub_server.received) == 1
 
 
 def test_the_reason_for_no_common_time_takes_one_request(service: Service, stub_server: StubServer) -> None:
@@ -92,8 +102,8 @@ def test_the_reason_for_no_common_time_takes_one_request(service: Service, stub_
 
 def test_alternatives_take_one_more_request(service: Service, stub_server: StubServer) -> None:
     three = {"people": [ANN, BOB, FAY]}
-    nearly = {"segments": [[NINE, ELEVEN, "6"]], "empty_reason": None}
-    stub_server.behave = in_sequence(respond_with(EMPTY | three), respond_with(three | nearly))
+    nearly = VALID_BODY | {"segments": [[NINE, ELEVEN, "6"]]}
+    stub_server.behave = in_sequence(respond_with(EMPTY | three), respond_with(nearly | three))
     stub_server.received.clear()
 
     result = send_query(service, ANN, BOB, FAY).json()

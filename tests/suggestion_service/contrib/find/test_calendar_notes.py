@@ -14,7 +14,13 @@ from tests.support.stub_server import StubServer, respond_with
 ANN, BOB = email("ann"), email("bob")
 NINE, ELEVEN = minute("2030-01-07T09:00Z"), minute("2030-01-07T11:00Z")
 MONDAY, TUESDAY = minute("2030-01-07T14:00Z"), minute("2030-01-08T00:00Z")
-VALID_BODY = {"people": [ANN, BOB], "names": {BOB: "Bob"}, "segments": [[NINE, ELEVEN, "3"]], "empty_reason": None}
+VALID_BODY = {
+    "people": [ANN, BOB],
+    "names": {BOB: "Bob"},
+    "window": [minute("2030-01-07T00:00+01:00"), minute("2030-01-14T00:00+01:00"), "Europe/Berlin"],
+    "segments": [[NINE, ELEVEN, "3"]],
+    "empty_reason": None,
+}
 
 
 def find(**fields: Any) -> Any:
