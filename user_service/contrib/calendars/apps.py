@@ -27,7 +27,6 @@ class CalendarsConfig(AppConfig):
 
         signals.demo_calendar_requested.connect(on_demo_calendar_requested)
         worker.repair_due.connect(on_repair_due)
-        worker.repair_finished.connect(on_repair_finished)
 
 
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.
@@ -69,9 +68,3 @@ def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
     from user_service.contrib.calendars import upgrades  # noqa: PLC0415
 
     upgrades.repair_users(page)
-
-
-def on_repair_finished(**kwargs: Any) -> None:
-    from user_service.contrib.calendars import upgrades  # noqa: PLC0415
-
-    upgrades.prune_failing_calendars()

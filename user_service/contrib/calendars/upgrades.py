@@ -5,7 +5,6 @@
 | `_resume_abandoned_calendars` | up to 1.2 | stopped syncing a calendar after a single bad response          |
 | `_repair_sync_statuses`       | up to 1.6 | stored the time of a user's last booking as `as_of`             |
 | `_index_failing_calendars`    | up to 1.7 | did not add a failing calendar to the index                     |
-| `prune_failing_calendars`     | up to 1.7 | deleted a failing calendar without removing it from the index   |
 
 The worker runs all steps when it starts, and once more after a rolling upgrade has had time to finish. What an earlier
 release did not store of a calendar's source needs no step: the next sync fetches it.
@@ -27,7 +26,7 @@ from user_service.contrib.calendars.services import refresh_calendar
 from user_service.exceptions import RedisRejected, UnknownUser, UserLocked
 from user_service.models import User
 from user_service.store import keys
-from user_service.store.connection import Command, command, compare_and_set, run, write_all
+from user_service.store.connection import command, compare_and_set, write_all
 
 
 def repair_users(users: Sequence[User]) -> None:
@@ -74,22 +73,6 @@ def _index_failing_calendars(users: Iterable[User]) -> None:
             for name, calendar in calendars.items()
         ]
         writes.append(compare_and_set({command("GET", keys.user(user.email)): record}, commands))
-    _repair_index(writes)
-
-
-def prune_failing_calendars() -> None:
-    """Remove calendars that no longer exist from the index."""
-    for tag in keys.TAGS:
-        writes = []
-        for member in run(command("SMEMBERS", keys.failing_calendars(tag))):
-            email, _, name = member.decode().partition("\n")
-            is_deleted = {command("HEXISTS", keys.calendars(email), name): 0}
-            writes.append(compare_and_set(is_deleted, [store.build_failing_command(email, name, is_failing=False)]))
-        _repair_index(writes)
-
-
-def _repair_index(writes: Sequence[Command]) -> None:
-    """Apply those writes that Redis accepts. Only a metric depends on them, so they must not hold up the worker."""
     if writes:
-        with suppress(RedisRejected, UserLocked):
+        with suppress(RedisRejected, UserLocked):  # only a metric depends on the index, so the worker goes on
             write_all(writes)

@@ -33,8 +33,6 @@ periodic_tasks_due = Signal()
 # Sent so that apps can repair data of earlier releases: at startup, and again after SECOND_REPAIR_DELAY_SECONDS.
 # Each repair goes through all users, and sends the signal once for each batch. Argument: `page`, a list of users.
 repair_due = Signal()
-# Sent after the last batch of each repair.
-repair_finished = Signal()
 
 Job = Callable[[], None]
 
@@ -136,4 +134,3 @@ class Worker:
                 return
             self._send_heartbeat()  # the repair may occupy the only thread for minutes
             repair_due.send(Worker, page=page)
-        repair_finished.send(Worker)

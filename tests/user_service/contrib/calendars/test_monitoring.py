@@ -140,10 +140,9 @@ def test_calendar_is_counted_once_after_a_change_of_the_email() -> None:
 
 
 @pytest.mark.usefixtures("broken_feed")
-def test_worker_corrects_the_count_that_release_1_7_did_not_maintain() -> None:
+def test_worker_counts_the_calendars_that_began_to_fail_under_release_1_7() -> None:
     redis = django_redis.get_redis_connection()
     redis.delete(FAILING_INDEX)
-    redis.sadd(FAILING_INDEX, keys.sync_queue_member(ANN, "deleted"))
 
     sync_due()
 
