@@ -1,12 +1,11 @@
-"""Code for the events that earlier releases have stored, and for repairs after a rollback.
+"""Code for the events that earlier releases have stored.
 
 | release | what it left behind | step | when |
 | --- | --- | --- | --- |
-| 1.2 and earlier | reservations of a series that no event accounts for | `reservations.release_orphaned` | repair |
 | 1.6 | emails as the names of attendees | `stored_events.replace_email_names` | each read |
 | 1.8 | moved dates as meetings of their own | `stored_events.with_current_detached_dates` | each read |
 | 1.8 | the same | `detached_dates` | on their pages, and when a series is declined |
-| any, after a rollback | moved dates whose time it has released | `reservations.recheck_moved_dates` | repair |
+| 1.8, after a rollback | moved dates whose time it has released | `reservations.recheck_moved_dates` | repair |
 
 The worker repairs when it starts. See `lib.worker.repair_due`.
 

@@ -1,10 +1,9 @@
-"""Repair the reservations that other releases have left behind or released. These receive `repair_due`."""
+"""Restore the reservations that release 1.8 has released after a rollback."""
 
-from collections import defaultdict
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from datetime import date, datetime
-from functools import cache, partial
+from functools import partial
 from typing import Any
 
 from django.utils import timezone
@@ -14,34 +13,10 @@ from common.clock import current_minute
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.models import EventAggregate, ReservationState, Slot, changes, decode_reservations
+from user_service.contrib.events.models import EventAggregate, Slot, changes, decode_reservations
 from user_service.contrib.events.models.changes import Gains, IfBusy
 from user_service.contrib.events.services.changes import change_meeting
-from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.models import User
-
-
-def release_orphaned(page: Sequence[User], **kwargs: Any) -> None:
-    """Release the reservations that no event accounts for, for one page of users."""
-    now = current_minute()
-    get_aggregate = cache(store.get_or_none)
-    users_by_email = {user.email: user for user in page if user.sync_status}  # the others have no calendars
-    emails_by_event: dict[str, set[str]] = defaultdict(set)
-    for email, calendar in calendar_store.get_reservations_calendars(list(users_by_email)).items():
-        user = users_by_email[email]
-        reservations = decode_reservations(calendar.reservations)
-        # An event that holds a slot may not be saved yet. If its process has died, the stalled sync releases it.
-        holding_event_ids = {
-            reservation.event_id for reservation in reservations if reservation.state is ReservationState.HELD
-        }
-        for reservation in reservations:
-            if reservation.end <= now or reservation.event_id in holding_event_ids:
-                continue
-            aggregate = get_aggregate(reservation.event_id)
-            if aggregate is None or reservation.slot not in aggregate.slots_for_user(email, user.id, user.timezone):
-                emails_by_event[reservation.event_id].add(email)
-    for event_id, emails in emails_by_event.items():
-        sync_reservations(event_id, emails)
 
 
 def recheck_moved_dates(page: Sequence[User], **kwargs: Any) -> None:

@@ -19,7 +19,7 @@ from tests.support.pages import read_form
 from tests.support.problems import get_field_errors
 from user_service.contrib.events import store as events
 from user_service.contrib.events.services.reservations import hold_reservations
-from user_service.contrib.events.upgrades.reservations import release_orphaned
+from user_service.contrib.events.tasks import release_orphaned
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 
