@@ -134,7 +134,13 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         query_class = getattr(view, "query_serializer_class", None)
         if query_class and view.serializer_class and issubclass(query_class, view.serializer_class):
             return None  # the query form has the same fields
-        return super().get_rendered_html_form(data, view, method, request)
+        form = super().get_rendered_html_form(data, view, method, request)
+        if form and method == "PUT" and request.method in ("GET", "PUT") and not is_problem_document(data):
+            serializer = view.serializer_class()
+            for name, field in serializer.fields.items():
+                field.initial = (data or {}).get(name, field.initial)
+            return self.render_form_for_serializer(serializer)
+        return form
 
     def get_raw_data_form(self, data: Any, view: Any, method: str, request: Request) -> Form | None:
         """Return the JSON form, prefilled with the rejected body, the current values, or an example."""

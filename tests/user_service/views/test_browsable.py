@@ -18,6 +18,7 @@ from tests.support.problems import assert_problem
 from user_service.serializers.forms import IntervalsTextField
 
 ANN_WEEK = "/users/ann@example.org/availability"
+ANN_SHARING = "/users/ann@example.org/sharing"
 EVE = {"email": "eve@example.org", "name": "Eve"}
 WEEKEND = [{"day": day, "start": "09:00", "end": "17:30"} for day in ("saturday", "sunday")]
 
@@ -201,3 +202,26 @@ def test_unknown_path_below_a_user_names_the_known_ones(client: APIClient, metho
 @pytest.mark.parametrize("email", ["a/b@example.org", "a/b"])
 def test_slash_in_an_unknown_email_is_no_path(client: APIClient, email: str) -> None:
     assert client.get(f"/users/{email}").json()["detail"] == f"There is no user with the email {email}."
+
+
+@pytest.mark.parametrize("rule", ["nobody", "list"])
+def test_sharing_form_starts_with_the_stored_values(
+    client: APIClient, create_user: Callable[..., Any], rule: str
+) -> None:
+    create_user("bob@example.org")
+    client.put(ANN_SHARING, {"rule": rule, "people": ["bob@example.org"]}, format="json")
+
+    page = get_page(client, ANN_SHARING)
+
+    assert re.findall(r'<option value="(\w*)" selected>', page) == [rule]
+    assert re.findall(r'name="people".*?>\s*(\S*)\s*</textarea>', page) == ["bob@example.org"]
+
+
+def test_sharing_form_never_falls_back_to_everyone(client: APIClient) -> None:
+    client.put(ANN_SHARING, {"rule": "nobody"}, format="json")
+    headers = {"Accept": BROWSER}
+
+    for page in (client.options(ANN_SHARING, headers=headers), client.put(ANN_SHARING, {}, "json", headers=headers)):
+        select = page.text.partition('name="rule"')[2].partition("</select>")[0]
+        [shown, *_] = re.findall(r'value="(\w*)" selected', select) or re.findall(r'value="(\w*)"', select)
+        assert shown != "everyone"
