@@ -102,7 +102,7 @@ class ServiceClient:
             message = f"{self.name} answered its health check with status {status} and another kind of document."
             raise BadGateway(message)
         if status != HTTPStatus.OK or report["status"] != HEALTHY:
-            raise APIProblem(f"{self.name} says that it is unhealthy.", **details)
+            raise ServiceUnavailable(f"{self.name} says that it is unhealthy.", **details)
         return details
 
     def _send(

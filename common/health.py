@@ -7,7 +7,7 @@ from typing import Any
 
 from django.conf import settings
 
-from common import __version__
+from common import __version__, request_context
 from common.api.exceptions import APIProblem
 from common.clients import HEALTHY, UNHEALTHY
 from common.downstream import get_downstream_client
@@ -39,6 +39,7 @@ def get_health_report() -> HealthReport:
     try:
         result = {"status": HEALTHY, **client.check_health()}
     except APIProblem as exc:
+        request_context.problem_code.set(exc.default_code)
         result = {"status": UNHEALTHY, "error": str(exc.detail), **exc.extra}
     result["response_time_ms"] = round((time.perf_counter() - started_at) * 1000, 1)
     dependencies = {client.name: result}
