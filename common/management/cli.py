@@ -2,6 +2,8 @@
 
 import os
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from importlib import import_module
 
 from django.core.exceptions import ImproperlyConfigured
@@ -14,9 +16,24 @@ _DEVELOPER_COMMANDS = ("check", "collectstatic", "diffsettings", "shell", "spect
 _THIRD_PARTY_PREFIXES = ("django", "drf_", "rest_")
 
 
+@contextmanager
+def exit_on_closed_pipe() -> Iterator[None]:
+    """Exit with 1, without a traceback, if the reader of standard output has gone, as `head` does."""
+    try:
+        try:
+            yield
+        finally:  # --help ends with SystemExit
+            sys.stdout.flush()
+    except BrokenPipeError:
+        # Python flushes again at exit, which must not fail.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        sys.exit(1)
+
+
 class ServiceUtility(ManagementUtility):
     """Django's utility, with the version of W2Meet. Its help lists only the commands that are useful here."""
 
+    @exit_on_closed_pipe()
     def execute(self) -> None:
         if self.argv[1:] in (["--version"], ["version"]):
             sys.stdout.write(f"{__version__}\n")
@@ -29,7 +46,7 @@ class ServiceUtility(ManagementUtility):
             return "\n".join([*commands, *_DEVELOPER_COMMANDS])
         lines = [f"usage: {self.prog_name} COMMAND ...", ""]
         for name in commands:
-            module = import_module(self.fetch_command(name).__module__)
+            module = import_module(f"{get_commands()[name]}.management.commands.{name}")
             lines.append(f"  {name:<17}{module.__doc__}")
         developers = f"For developers: {', '.join(_DEVELOPER_COMMANDS)}"
         return "\n".join([*lines, "", developers, f"`{self.prog_name} COMMAND --help` explains a command."])

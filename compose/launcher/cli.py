@@ -9,7 +9,7 @@ from urllib.request import getproxies
 from django.core.exceptions import ImproperlyConfigured
 
 from common import __version__
-from common.management.cli import ServiceUtility
+from common.management.cli import ServiceUtility, exit_on_closed_pipe
 from compose.launcher import config, run
 from compose.launcher.shared_settings import use_shared_settings
 
@@ -33,7 +33,8 @@ def main() -> None:
             os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
             ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()
         else:
-            _build_parser().parse_args()
+            with exit_on_closed_pipe():
+                _build_parser().parse_args()
             run.main()
     except ImproperlyConfigured as exc:
         sys.exit(str(exc))
