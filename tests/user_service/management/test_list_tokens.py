@@ -1,4 +1,4 @@
-"""list_tokens without an email: the tokens that expire first."""
+"""The command list_tokens."""
 
 import json
 
@@ -46,3 +46,22 @@ def test_invalid_limit_is_rejected(limit: str) -> None:
 
     assert (listed.code, listed.out) == (1, "")
     assert "limit: " in listed.err
+
+
+def test_unknown_email_is_an_error():
+    listed = call("list_tokens", "nan@example.org")
+
+    assert (listed.code, listed.out) == (1, "")
+    assert listed.err == call("show_user", "nan@example.org").err
+
+
+def test_user_without_tokens_has_an_empty_list():
+    users.create(email="ann@example.org", name="Ann")
+
+    assert call("list_tokens", "ann@example.org", "--json") == (0, '{"results": []}\n', "")
+
+
+def test_session_of_someone_who_has_not_signed_up_is_listed():
+    start_session(Caller(email="new@example.org", scopes=frozenset(), token_id="-", is_provider_verified=True))
+
+    assert len(json.loads(call("list_tokens", "new@example.org", "--json").out)["results"]) == 1
