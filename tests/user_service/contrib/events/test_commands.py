@@ -4,6 +4,8 @@ import json
 import re
 from typing import Any
 
+import pytest
+
 from tests.support.commands import call as call_command
 from tests.support.commands import get_audit_lines
 from user_service.contrib.events import store
@@ -22,6 +24,16 @@ def test_new_event_is_printed_as_two_links(api_request: Any, settings: Any, capl
     key = re.fullmatch(rf"For the organizer +http://w2\.test{link[1]}#(\w{{24}})", organizer)
     assert api_request("PATCH", f"/events/{link[2]}", {"title": "Dinner"}, key[1]).status_code == 200
     assert get_audit_lines(caplog) == [f"command create_event created object {identify_event_id(link[2])}"]
+
+
+@pytest.mark.parametrize(
+    ("field", "values"),
+    [("dates", ["2030-01-08", "2030-01-09", "2030-01-10"]), ("weekdays", ["monday", "tuesday", "friday"])],
+)
+def test_repeated_option_keeps_all_values(field, values):
+    created = call_command("create_event", *LUNCH, f"--{field}", *values[:2], f"--{field}", values[2], "--json")
+
+    assert json.loads(created.out)[field] == values
 
 
 def test_invalid_option_is_named() -> None:

@@ -29,8 +29,8 @@ class Command(ServiceCommand):
         super().add_arguments(parser)
         parser.add_argument("title", metavar="TITLE")
         days = parser.add_mutually_exclusive_group(required=True)
-        days.add_argument("--dates", nargs="+", metavar="DATE", help="Such as 2030-01-08.")
-        days.add_argument("--weekdays", nargs="+", metavar="DAY", help=f"Some of {', '.join(DAYS)}.")
+        days.add_argument("--dates", nargs="+", action="extend", metavar="DATE", help="Such as 2030-01-08.")
+        days.add_argument("--weekdays", nargs="+", action="extend", metavar="DAY", help=f"Some of {', '.join(DAYS)}.")
         parser.add_argument("--start", required=True, metavar="TIME", help="Start of each day, such as 09:00.")
         parser.add_argument("--end", required=True, metavar="TIME", help="End of each day, such as 17:00.")
         for name, field in BaseEventSerializer().fields.items():
