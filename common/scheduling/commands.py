@@ -36,15 +36,15 @@ def use_token_from_env() -> Iterator[None]:
 class QueryCommand(ServiceCommand):
     """A command that prints the result of an availability query."""
 
-    def write_empty_reason(self, common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> None:
-        """Print why nothing was found, and which attendees prevent common time."""
-        self.write(format_empty_reason(reason, align))
+    def warn_empty_reason(self, common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> None:
+        """Print on standard error why nothing was found, and which attendees prevent common time."""
+        self.warn(format_empty_reason(reason, align))
         blockers = [
             f"{email} ({blocker_reason})" if blocker_reason else email
             for email, blocker_reason in format_blockers(common_time, {})
         ]
         if blockers:
-            self.write(f"Blocked by: {', '.join(blockers)}")
+            self.warn(f"Blocked by: {', '.join(blockers)}")
 
     def write_intervals(
         self, common_time: CommonTime, intervals: Sequence[Segment], *, show_minutes: bool, show_attendance: bool

@@ -76,8 +76,8 @@ def test_json_has_the_fields_of_the_api_without_names() -> None:
 def test_reason_and_blockers_are_printed_without_common_time() -> None:
     output = common(ANN, BOB, CYD, *WINDOW)
 
-    assert output.code == 0
-    assert output.out.splitlines() == [
+    assert (output.code, output.out) == (0, "")
+    assert output.err.splitlines() == [
         "Nothing found: everyone has free time, but not at the same time.",
         f"Blocked by: {CYD} (usually not free then)",
     ]

@@ -70,8 +70,8 @@ def test_help_shows_the_range_of_each_option() -> None:
 def test_the_longest_common_time_is_printed_if_it_is_too_short() -> None:
     output = suggest(ANN, BOB, "--duration", "61")
 
-    assert output.code == 0
-    assert output.out.splitlines() == [
+    assert (output.code, output.out) == (0, "")
+    assert output.err.splitlines() == [
         "Nothing found: the longest common time, 60 minutes, is too short.",
         "For 60 minutes: Monday, 2026-11-23T10:00+00:00",
     ]
@@ -81,7 +81,7 @@ def test_align_uses_the_time_zone() -> None:
     aligned = ["--align", "60", "--timezone", "Asia/Kathmandu"]
 
     assert "\t2026-11-23T15:00+05:45\t" in suggest(ANN, *aligned).out
-    assert suggest(ANN, *aligned, "--duration", "120").out == (
+    assert suggest(ANN, *aligned, "--duration", "120").err == (
         "Nothing found: counted from a start on a multiple of 60 minutes, the longest common time, 105 minutes, "
         "is too short.\nFor 105 minutes: Monday, 2026-11-23T15:00+05:45\n"
     )
