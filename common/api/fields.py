@@ -25,6 +25,8 @@ MAX_DURATION_MINUTES = 1440
 MAX_BUFFER_MINUTES = 1440
 BOOKING_ID_PATTERN = "[!-.0-~]{1,100}"  # printable ASCII except the space and the slash
 EVENT_ID_PATTERN = "[0-9A-Za-z]{16}"  # case-insensitive
+# An event id, or the reference of a moved date of its series, such as `7k2m9x4qv8b3n6td_20300318`.
+EVENT_REFERENCE_PATTERN = f"({EVENT_ID_PATTERN})(_[0-9]{{8}})?"
 
 
 _INTEGER_PATTERN = re.compile(r"[+-]?[0-9]{1,18}")
@@ -328,18 +330,24 @@ class QueryTimeZoneField(TimeZoneField):
         )
 
 
-@extend_schema_field({"type": "string", "pattern": f"^{EVENT_ID_PATTERN}$"})
+def to_event_id(reference: str) -> str:
+    """Return the id of the series if this is the reference of a moved date. Any other text stays as it is."""
+    match = re.fullmatch(EVENT_REFERENCE_PATTERN, reference)
+    return match[1] if match else reference
+
+
+@extend_schema_field({"type": "string", "pattern": f"^{EVENT_REFERENCE_PATTERN}$"})
 class EventIdField(serializers.RegexField):
-    """The id of an event: the end of its link."""
+    """The id of an event: the end of its link. The reference of a moved date stands for its series."""
 
     default_error_messages = {"invalid": "An event id has 16 letters and digits: it is the end of the event's link."}
 
     def __init__(self, **kwargs: Any) -> None:
-        super().__init__(f"^{EVENT_ID_PATTERN}$", **kwargs)
+        super().__init__(f"^{EVENT_REFERENCE_PATTERN}$", **kwargs)
 
     def to_internal_value(self, data: Any) -> str:
         event_id: str = super().to_internal_value(data)
-        return event_id.lower()
+        return to_event_id(event_id).lower()
 
 
 @extend_schema_field({"type": "string", "pattern": f"^{BOOKING_ID_PATTERN}$"})

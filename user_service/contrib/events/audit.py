@@ -3,7 +3,7 @@
 import hashlib
 import re
 
-from common.api.fields import BOOKING_ID_PATTERN
+from common.api.fields import BOOKING_ID_PATTERN, to_event_id
 from common.audit import AuditObject
 from user_service.contrib.events.models import Event
 
@@ -16,8 +16,8 @@ def identify_event(event: Event) -> AuditObject:
 
 
 def identify_event_id(event_id: str) -> AuditObject:
-    """Identify an event by a digest of its id, because the id itself is a credential."""
-    return AuditObject("event", hashlib.sha256(event_id.encode()).hexdigest()[:_DIGEST_LENGTH])
+    """Identify an event by a digest, because its id is a credential. A moved date counts as its series."""
+    return AuditObject("event", hashlib.sha256(to_event_id(event_id).encode()).hexdigest()[:_DIGEST_LENGTH])
 
 
 def identify_booking_id(booking_id: str) -> AuditObject:

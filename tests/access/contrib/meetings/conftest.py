@@ -5,6 +5,7 @@ from urllib.parse import urlsplit
 import pytest
 from cryptography.fernet import Fernet
 
+from tests.access.contrib.meetings.moved_series import DAY, MOVED, WEEKLY
 from tests.access.contrib.meetings.office import Office
 from tests.support.mail_server import MailServer
 
@@ -21,3 +22,13 @@ def open_office(settings, time_machine, api_request, create_user, create_token):
 @pytest.fixture
 def office(open_office):
     return open_office()
+
+
+@pytest.fixture
+def path(office):
+    """The series of Ann and Ben, after the move and its emails."""
+    path = office.book(WEEKLY, "Ben")
+    office.receive()
+    assert office.move_date(path, DAY, MOVED).status_code == 302
+    office.receive()
+    return path

@@ -9,46 +9,29 @@ import pytest
 from django.test import Client
 from icalendar import Calendar
 
+from tests.access.contrib.meetings.moved_series import (
+    AFTERNOON,
+    ALL,
+    DAY,
+    MOVED,
+    REGULAR,
+    TUESDAY,
+    WEDNESDAY,
+    WEEKLY,
+    get_api_path,
+    get_attended,
+)
 from tests.access.contrib.meetings.office import expand, format_schedule, local
 from tests.support import commands
-from tests.support.meeting_model import FIRST_TIME, Meeting, Time
+from tests.support.meeting_model import FIRST_TIME, Time
 from tests.support.page_bookings import read_dates
 from tests.support.pages import read_markup
 from user_service.contrib.events import store
 from user_service.contrib.events.services.rescheduling import compute_search_dates
 
-WEEKLY = Meeting(is_busy=None, kind="page", repeat="weekly", invited=frozenset(["Ann", "Ben"]))
-TUESDAY, WEDNESDAY, AFTERNOON = Time(1, 60, 60), Time(2, 60, 60), Time(0, 240, 60)
-DAY, MOVED = WEEKLY.date(1), WEEKLY.slot(1, TUESDAY)
-REGULAR = [WEEKLY.slot(period) for period in (0, 2, 3)]
-ALL = sorted([*REGULAR, MOVED])
-
-
-@pytest.fixture
-def path(office):
-    """The series of Ann and Ben, after the move and its emails."""
-    path = office.book(WEEKLY, "Ben")
-    office.receive()
-    assert office.move_date(path, DAY, MOVED).status_code == 302
-    office.receive()
-    return path
-
-
-def get_attended(office, name):
-    """Return the meetings in a user's feed, after checking that their emails and their busy time agree."""
-    office.receive()
-    assert office.read_calendar(name) == office.read_feed(name)
-    slots = sorted(slot for _, slot in office.read_feed(name))
-    assert office.read_busy(name) == slots
-    return slots
-
 
 def get_subjects(office, name):
     return [email.subject for email in office.receive() if email.name == name]
-
-
-def get_api_path(path):
-    return path.replace("/event/", "/events/")
 
 
 def test_moved_date_is_attended_instead_of_the_regular_one(office, path):

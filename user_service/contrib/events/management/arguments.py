@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from common.api.exceptions import UnknownEvent
-from common.api.fields import BOOKING_ID_PATTERN
+from common.api.fields import BOOKING_ID_PATTERN, to_event_id
 from user_service.contrib.events import store
 from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, derive_booking_event_id
 from user_service.contrib.events.models import EventAggregate
@@ -29,16 +29,18 @@ def find_events(options: Mapping[str, Any]) -> list[EventAggregate]:
     return aggregates
 
 
+def parse_reference(options: Mapping[str, Any]) -> str:
+    """Return the event id or the reference of a moved date that EVENT would be, or "" if it can only be a booking."""
+    without_key = options["event"].strip().partition("#")[0].rstrip("/")
+    url_match = _EVENT_URL.search(without_key)
+    reference: str = url_match[1] if url_match else without_key.rpartition("/")[2]
+    return reference.lower() if reference.isascii() and not options["booking"] else ""
+
+
 def parse_event_ids(options: Mapping[str, Any]) -> list[str]:
     """Return the ids under which the event and the API booking that match EVENT would be stored."""
-    text = options["event"].strip()
-    event_ids = []
-    if not options["booking"]:
-        without_key = text.partition("#")[0].rstrip("/")
-        url_match = _EVENT_URL.search(without_key)
-        event_id = url_match[1] if url_match else without_key.rpartition("/")[2]
-        if event_id.isascii():
-            event_ids.append(event_id.lower())
+    text, reference = options["event"].strip(), parse_reference(options)
+    event_ids = [to_event_id(reference)] if reference else []
     if re.fullmatch(BOOKING_ID_PATTERN, text):
         event_ids.append(derive_booking_event_id(text))
         if text.startswith(BOOKING_ID_PREFIX):  # early releases did not store the id that the client chose

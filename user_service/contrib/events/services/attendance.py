@@ -26,7 +26,7 @@ def set_absence(event_id: str, name: str, day: date, credentials: Credentials, *
 
     Raises:
         UnknownEvent, UnknownParticipant: There is no such event or participant.
-        KeyRequired, PermissionDenied, Throttled: See `Credentials`.
+        KeyRequired, PermissionDenied, PreconditionFailed, Throttled: See `Credentials`.
         OrganizerCannotDecline: The participant is the organizer.
         NotFree: The participant is a user, and is no longer free on that date.
     """
@@ -36,6 +36,7 @@ def set_absence(event_id: str, name: str, day: date, credentials: Credentials, *
         if participant is None:
             raise UnknownParticipant(name)
         credentials.check_participant_or_organizer(aggregate.event, participant)
+        credentials.precondition(participant.etag)
         if not is_absent:
             return changes.accept_date(aggregate, participant, day)
         check_can_decline(aggregate.event, participant, credentials)

@@ -1,16 +1,18 @@
-"""Move one date of a series that was booked on the pages. That is one edit of the series, like any other."""
+"""Move one date of a series that was booked on the pages, or cancel it then. Each is one edit of the series."""
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from datetime import date
 
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import Conflict
+from common.api.exceptions import Conflict, UnknownEvent
+from common.api.fields import to_event_id
 from common.domain.timezones import to_local
 from common.domain.window import MAX_SERIES_DAYS
-from user_service.contrib.events.models import EventAggregate, Slot, changes
+from user_service.contrib.events import store
+from user_service.contrib.events.models import Event, EventAggregate, MovedDate, Series, Slot, changes
 from user_service.contrib.events.models.changes import IfBusy, Outcome
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants, with_booking_time
@@ -22,7 +24,39 @@ from user_service.contrib.events.services.validation import build_field_error
 MAX_MOVE_DAYS = MAX_SERIES_DAYS
 
 
-def move_date(event_id: str, day: date, slot: Slot, credentials: Credentials, without: Collection[str] = ()) -> None:
+def get_moved_date(series: Event, reference: str) -> MovedDate:
+    """Return the moved date that has this reference. Raise UnknownEvent if it was canceled or moved back."""
+    for moved in series.moved_dates.values():
+        if series.as_moved_meeting(moved).id == reference:
+            return moved
+    raise UnknownEvent("This date is no longer a moved date of its series. List the meetings again.")
+
+
+def cancel_moved_date(reference: str, precondition: Callable[[EventAggregate], object]) -> None:
+    """Cancel a moved date, unless `precondition` raises for its series. Raise UnknownEvent if there is no such date."""
+
+    def edit(series: EventAggregate) -> EventAggregate:
+        precondition(series)
+        day = get_moved_date(series.event, reference).day
+        return changes.reschedule(series, series.event.without_dates([day]), timezone.now())
+
+    change_meeting(to_event_id(reference), edit, IfBusy.BOOK)
+
+
+def reschedule_moved_date(reference: str, slot: Slot, rule: Series | None, credentials: Credentials) -> EventAggregate:
+    """Move a date again, and return its series. Raises the errors of `move_date`, and ValidationError for a `rule`."""
+    if rule:
+        message = "A moved date cannot repeat. To reschedule its series, use the id of the series."
+        raise build_field_error("repeat", message, "moved_date")
+    series = store.get(to_event_id(reference))
+    day = get_moved_date(series.event, reference).day
+    still_declined = preview_move(series, day, slot, credentials).event.withdrawn_names
+    return move_date(series.event.id, day, slot, credentials, without=still_declined)
+
+
+def move_date(
+    event_id: str, day: date, slot: Slot, credentials: Credentials, without: Collection[str] = ()
+) -> EventAggregate:
     """Give one date of a series another time, or its regular time again. Decline it for the attendees in `without`.
 
     Raises:
@@ -31,7 +65,7 @@ def move_date(event_id: str, day: date, slot: Slot, credentials: Credentials, wi
         ValidationError: The time is more than MAX_MOVE_DAYS from the date.
         NotFree: Somebody else is not free then.
     """
-    change_meeting(event_id, lambda series: _build_moved(series, day, slot, credentials, without), IfBusy.REJECT)
+    return change_meeting(event_id, lambda series: _build_moved(series, day, slot, credentials, without), IfBusy.REJECT)
 
 
 def preview_move(series: EventAggregate, day: date, slot: Slot, credentials: Credentials) -> BookingPreview:

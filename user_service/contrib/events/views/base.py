@@ -9,7 +9,7 @@ from django.views.decorators.csrf import csrf_exempt
 from rest_framework.permissions import AllowAny
 from rest_framework.response import Response
 
-from common.api.fields import EVENT_ID_PATTERN
+from common.api.fields import EVENT_REFERENCE_PATTERN, to_event_id
 from common.api.schema import path_parameter
 from common.api.views import ServiceView
 from common.views import NotFoundView
@@ -17,14 +17,30 @@ from user_service.contrib.events.authentication import EventAuthentication
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.serializers.events import EventSerializer
 
-EVENT_ID_PARAMETER = path_parameter("event_id", EVENT_ID_PATTERN, "The last part of the event's link.")
+EVENT_ID_PARAMETER = path_parameter(
+    "event_id",
+    EVENT_REFERENCE_PATTERN,
+    "The last part of the event's link. With the reference of a moved date, deleting and scheduling act on that date "
+    "alone, and everything else on its series.",
+)
 
 
 class EventBaseView(ServiceView):
-    """An endpoint of events. Anyone with the link can read an event; the services check keys for changes."""
+    """An endpoint of events. Anyone with the link can read an event; the services check keys for changes.
+
+    Attributes:
+        moved_date_reference: Set if the path names a moved date. The handlers then get the `event_id` of its series.
+    """
 
     authentication_classes = [EventAuthentication]
     permission_classes = [AllowAny]
+    moved_date_reference = ""
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        reference = kwargs.get("event_id", "")
+        if (event_id := to_event_id(reference)) != reference:
+            self.moved_date_reference, kwargs["event_id"] = reference, event_id
+        return super().dispatch(request, *args, **kwargs)
 
     def render_event(self, aggregate: EventAggregate) -> Response:
         serializer = EventSerializer(aggregate, context={"request": self.request})

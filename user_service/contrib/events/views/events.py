@@ -28,6 +28,7 @@ from user_service.contrib.events.serializers.events import (
     KnownRevisionsSerializer,
 )
 from user_service.contrib.events.services.events import create_event, delete_event, get_changed_revisions, update_event
+from user_service.contrib.events.services.moves import cancel_moved_date
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
 
 _LOCATION_HEADER = OpenApiParameter(
@@ -106,7 +107,11 @@ class EventDetailView(EventBaseView):
 
         Needs the organizer's key.
         """
-        delete_event(event_id, get_credentials(request))
+        credentials = get_credentials(request)
+        if self.moved_date_reference:
+            cancel_moved_date(self.moved_date_reference, credentials.check_can_change)
+        else:
+            delete_event(event_id, credentials)
         return Response(status=HTTPStatus.NO_CONTENT)
 
     def render_event(self, aggregate: EventAggregate) -> Response:

@@ -9,6 +9,7 @@ from rest_framework.response import Response
 
 from common.api.schema import no_content, path_parameter, with_etag
 from common.api.validators import validate_path_param
+from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.exceptions import UnknownParticipant
 from user_service.contrib.events.fields import NameField, NewNameField
@@ -18,6 +19,8 @@ from user_service.contrib.events.serializers.participants import (
     ParticipantSerializer,
     ResponseInputSerializer,
 )
+from user_service.contrib.events.services.attendance import set_absence
+from user_service.contrib.events.services.moves import get_moved_date
 from user_service.contrib.events.services.participants import (
     get_participant,
     remove_participant,
@@ -87,7 +90,12 @@ class ParticipantView(EventBaseView):
         Needs the participant's or the organizer's key.
         """
         name = validate_path_param("name", NameField(), name)
-        remove_participant(event_id, name, get_credentials(request))
+        credentials = get_credentials(request)
+        if self.moved_date_reference:
+            moved = get_moved_date(store.get(event_id).event, self.moved_date_reference)
+            set_absence(event_id, name, moved.day, credentials, is_absent=True)
+        else:
+            remove_participant(event_id, name, credentials)
         return Response(status=HTTPStatus.NO_CONTENT)
 
 

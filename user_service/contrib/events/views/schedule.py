@@ -9,6 +9,7 @@ from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import EventSerializer
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.events.services.moves import reschedule_moved_date
 from user_service.contrib.events.services.schedule import schedule_event
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
 
@@ -38,14 +39,11 @@ class ScheduleView(EventBaseView):
         serializer = ScheduleSerializer(data=request.data)
         serializer.is_valid(raise_exception=True)
         attrs = serializer.validated_data
-        aggregate = schedule_event(
-            event_id,
-            to_slot(attrs),
-            get_credentials(request),
-            series=to_series(attrs),
-            if_free=attrs.get("if_free"),
-            buffer=attrs["buffer"],
-        )
+        slot, series, credentials = to_slot(attrs), to_series(attrs), get_credentials(request)
+        if self.moved_date_reference:
+            aggregate = reschedule_moved_date(self.moved_date_reference, slot, series, credentials)
+        else:
+            aggregate = schedule_event(event_id, slot, credentials, series, attrs.get("if_free"), attrs["buffer"])
         return self.render_event(aggregate)
 
     @extend_schema(operation_id="drop_slot", responses={200: EventSerializer})

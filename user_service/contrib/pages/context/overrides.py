@@ -54,12 +54,12 @@ def build_missed_meeting_rows(user: User, *, with_links: bool) -> list[EventRow]
     """Return a row for each meeting during the user's overrides. A link is a credential, so only the user gets it."""
     tz = timezones.get_timezone(user.timezone)
     rows = []
-    for _, event, slots in get_meetings_during_overrides(user):
+    for aggregate, event, slots in get_meetings_during_overrides(user):
         if len(slots) == 1:
             when = format_slot(slots[0], tz)
         else:
             when = format_truncated_list([format_day(to_local(start, tz)) for start, _ in slots])
-        path = get_page_path(event) if with_links else ""
+        path = get_page_path(aggregate.event) if with_links else ""
         rows.append(EventRow(title=event.title, when=when, path=path))
     return rows
 

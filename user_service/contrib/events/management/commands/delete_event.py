@@ -8,9 +8,17 @@ from common.api.exceptions import UnknownEvent
 from common.management.base import ServiceCommand
 from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event, identify_event_id
-from user_service.contrib.events.management.arguments import add_event_argument, find_events, parse_event_ids
+from user_service.contrib.events.management.arguments import (
+    add_event_argument,
+    find_events,
+    parse_event_ids,
+    parse_reference,
+)
 from user_service.contrib.events.management.inspection import summarize_event
+from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.services.moves import cancel_moved_date, get_moved_date
 from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.management.inspection import format_interval
 
 
 class Command(ServiceCommand):
@@ -19,6 +27,7 @@ class Command(ServiceCommand):
     help = (
         "Delete a poll or a booking with all responses. Its time becomes free, and everyone who was invited by email\n"
         "gets a cancellation. On a terminal, it prompts for confirmation.\n\n"
+        "With the id or the link that list_meetings shows for a moved date, cancel only that date of its series.\n\n"
         "For a meeting that its organizer has canceled, delete the title and the time that its link still shows.\n\n"
         "Exit codes: 0 if it is deleted, 1 if it does not exist or if you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
@@ -37,18 +46,33 @@ class Command(ServiceCommand):
             return
         if others:
             raise CommandError("An event and an API booking have this id. Pass the event's link, or add --booking.")
-        event = aggregate.event
-        if not options["yes"]:
-            self.confirm(f'Delete "{event.title}" (participants: {len(aggregate.participants)})?')
-
-        store.delete(event.id, precondition=lambda _: None, by_organizer=False)
-        self.log_change("deleted", identify_event(event))
-        sync_reservations(event.id)
+        reference = parse_reference(options)
+        if reference.startswith(f"{aggregate.event.id}_"):
+            event = self._cancel_moved_date(aggregate.event, reference, options)
+        else:
+            event = self._delete(aggregate, options)
 
         if options["json"]:
             self.write_json({"deleted": summarize_event(event)})
         else:
             self.write(f"deleted {event.title}")
+
+    def _delete(self, aggregate: EventAggregate, options: dict[str, Any]) -> Event:
+        event = aggregate.event
+        if not options["yes"]:
+            self.confirm(f'Delete "{event.title}" (participants: {len(aggregate.participants)})?')
+        store.delete(event.id, precondition=lambda _: None, by_organizer=False)
+        self.log_change("deleted", identify_event(event))
+        sync_reservations(event.id)
+        return event
+
+    def _cancel_moved_date(self, series: Event, reference: str, options: dict[str, Any]) -> Event:
+        moved = get_moved_date(series, reference)
+        if not options["yes"]:
+            self.confirm(f'Cancel "{series.title}" on {format_interval(moved.slot, series.tz)} ({series.timezone})?')
+        cancel_moved_date(reference, precondition=lambda _: None)
+        self.log_change("canceled a moved date", identify_event(series))
+        return series.as_moved_meeting(moved)
 
     def _erase_canceled_meeting(self, options: dict[str, Any]) -> None:
         """Raise UnknownEvent unless EVENT is a canceled meeting whose title and time are still stored."""
