@@ -10,6 +10,7 @@ from rest_framework.renderers import BaseRenderer
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
+from common.api.exceptions import PROBLEM_MEDIA_TYPE
 from common.api.renderers import HTML_MEDIA_TYPE
 
 
@@ -41,6 +42,14 @@ class ContentNegotiation(DefaultContentNegotiation):
                 raise
             renderer = self.filter_renderers(renderers, requested_format)[0]
             return renderer, renderer.media_type
+
+    def get_accept_list(self, request: Request) -> list[str]:
+        """Ignore the media type of errors. If nothing else is listed, any format is acceptable.
+
+        Generated clients send the media types that an operation declares. For a 204, that is only the one of errors.
+        """
+        accepted = [item for item in super().get_accept_list(request) if item.partition(";")[0] != PROBLEM_MEDIA_TYPE]
+        return ["*/*"] if accepted in ([], [""]) else accepted
 
 
 def wants_html(request: Request) -> bool:

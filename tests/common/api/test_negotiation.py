@@ -11,10 +11,13 @@ JSON, PAGE = "application/json", "text/html; charset=utf-8"
     ("query", "accept", "content_type"),
     [
         ("", None, JSON),
+        ("", "", JSON),
         ("", "*/*", JSON),
         ("", JSON, JSON),
         ("", "application/*", JSON),
         ("", "application/problem+json, application/json", JSON),
+        ("", "application/problem+json", JSON),
+        ("", "application/problem+json; q=0.9, text/html", PAGE),
         ("", BROWSER, PAGE),
         ("", "text/html", PAGE),
         ("?format=api", None, PAGE),
@@ -26,7 +29,7 @@ JSON, PAGE = "application/json", "text/html; charset=utf-8"
     ],
 )
 def test_format_overrides_accept(client: APIClient, query: str, accept: str | None, content_type: str) -> None:
-    response = client.get(f"/{query}", headers={"Accept": accept} if accept else {})
+    response = client.get(f"/{query}", headers={} if accept is None else {"Accept": accept})
 
     assert response.status_code == 200
     assert response["Content-Type"] == content_type
@@ -44,7 +47,9 @@ def test_unknown_format_returns_404_and_lists_the_known_ones(client: APIClient, 
 
 
 @pytest.mark.parametrize("path", ["/", "/echo?text=a", "/health", "/nowhere"])
-@pytest.mark.parametrize("accept", ["application/xml", "image/png, text/csv", "nonsense", ",", "a" * 10_000])
+@pytest.mark.parametrize(
+    "accept", ["application/xml", "image/png, application/problem+json", "nonsense", ",", "a" * 10_000]
+)
 def test_unacceptable_accept_header_returns_406(client: APIClient, path: str, accept: str) -> None:
     response = client.get(path, headers={"Accept": accept})
 
