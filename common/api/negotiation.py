@@ -13,6 +13,9 @@ from rest_framework.settings import api_settings
 from common.api.exceptions import PROBLEM_MEDIA_TYPE
 from common.api.renderers import HTML_MEDIA_TYPE
 
+# Generated clients accept the media types that an operation declares. For a 204, that is only the one of errors.
+_ANY_FORMAT = ("", "*/*", PROBLEM_MEDIA_TYPE)
+
 
 class ContentNegotiation(DefaultContentNegotiation):
     """REST framework's negotiation, except that `?format=` overrides `Accept`, and an empty `format` is an error."""
@@ -30,8 +33,9 @@ class ContentNegotiation(DefaultContentNegotiation):
         if request.META.get("QUERY_STRING"):
             requested_format = request.query_params.get(api_settings.URL_FORMAT_OVERRIDE)
         default = renderers[0]
-        if requested_format is None and request.META.get("HTTP_ACCEPT", "*/*") in ("*/*", default.media_type):
-            # A shortcut for typical API clients: full negotiation takes a tenth of a small request's time.
+        accept = request.META.get("HTTP_ACCEPT", "")
+        if requested_format is None and (accept in _ANY_FORMAT or accept == default.media_type):
+            # This is also a shortcut for typical API clients: full negotiation takes a tenth of a small request's time.
             return default, default.media_type
         if requested_format == "":
             raise Http404
@@ -42,14 +46,6 @@ class ContentNegotiation(DefaultContentNegotiation):
                 raise
             renderer = self.filter_renderers(renderers, requested_format)[0]
             return renderer, renderer.media_type
-
-    def get_accept_list(self, request: Request) -> list[str]:
-        """Ignore the media type of errors. If nothing else is listed, any format is acceptable.
-
-        Generated clients send the media types that an operation declares. For a 204, that is only the one of errors.
-        """
-        accepted = [item for item in super().get_accept_list(request) if item.partition(";")[0] != PROBLEM_MEDIA_TYPE]
-        return ["*/*"] if accepted in ([], [""]) else accepted
 
 
 def wants_html(request: Request) -> bool:
