@@ -60,6 +60,24 @@ def build_timeline(
 ) -> Timeline:
     """Return who is available from `start` to `end`, exclusive.
 
+    This is where the weeks of the attendees are intersected. For example, on a Monday in winter, Ann is free from 9:00
+    to 12:00 in Berlin, and Bob from 13:00 to 15:00 in Kathmandu. Ann is the bit 0b10, and Bob is 0b01.
+
+    1. Convert each week to UTC: Ann is free from 8:00 to 11:00, and Bob from 7:15 to 9:15.
+    2. Toggle an attendee's bit at each minute at which they become free, or stop being free.
+    3. Apply the toggles in order, with XOR. Each one starts a segment:
+
+        UTC     toggle  present
+        0:00            0b00
+        7:15    0b01    0b01     Bob
+        8:00    0b10    0b11     Ann and Bob
+        9:15    0b01    0b10     Ann
+        11:00   0b10    0b00
+
+    The intersection is the segment with both bits, from 8:00 to 9:15, and `filter_by_quorum` selects it. Overrides and
+    busy time have toggles of their own: see `_apply_toggles`. For the same result computed minute by minute, read
+    `presence` in `tests/support/reference_model.py`, with which the tests compare this function.
+
     `hours` are the intervals that an event offers. If they are given, nobody is available at other times.
 
     Attendees with the same UTC offsets and cell size form a cohort and are processed together, so the cost depends
