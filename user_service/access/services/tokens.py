@@ -143,13 +143,7 @@ def revoke_own_token(caller: Caller, token_id: str) -> None:
 
 def find_valid_descendants(email: str, token_id: str) -> list[Token]:
     """Return the valid tokens and sessions that a token has created, directly or through others, oldest first."""
-    stored = {token.id: token for token in tokens.get_all(email)}
-
-    def is_valid(token: Token | None) -> bool:
-        # A session ends with the token that started it, although it stays stored.
-        return token is not None and (not token.parent or is_valid(stored.get(token.created_by or "")))
-
-    return [token for token in stored.values() if token_id in token.ancestor_ids and is_valid(token)]
+    return [token for token in tokens.get_all(email) if token_id in token.ancestor_ids]
 
 
 def revoke_descendants(email: str, token_id: str) -> Iterator[Token]:
@@ -157,7 +151,7 @@ def revoke_descendants(email: str, token_id: str) -> Iterator[Token]:
 
     This includes the tokens that descendants create in the meantime.
     """
-    while descendants := [token for token in tokens.get_all(email) if token_id in token.ancestor_ids]:
+    while descendants := [token for token in tokens.get_stored(email) if token_id in token.ancestor_ids]:
         for token in descendants:
             try:
                 tokens.revoke(email, token.id)

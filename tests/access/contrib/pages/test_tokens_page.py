@@ -90,3 +90,14 @@ def test_chain_of_tokens_leads_through_a_browser_session(
     ]
     call("revoke_token", ANN, first_id, "--with-descendants")
     assert [api_request("GET", "/me", secret).status_code for secret in (ann, child)] == [401, 401]
+
+
+def test_browser_whose_token_was_revoked_is_not_listed(ann: str) -> None:
+    browser = log_in(ann)
+    other = create(browser)
+    log_in(other)
+    assert "Another browser" in browser.get(PATH).text
+
+    submit_form(browser, PATH, revoke=verify_token(other).token_id)
+
+    assert "Another browser" not in browser.get(PATH).text
