@@ -12,12 +12,14 @@ import requests
 from playwright.sync_api import Browser, Page, expect
 
 from common.api import authentication
-from tests.support import commands
+from tests.support import chromium, commands
+from tests.support.access import auth_headers
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage, weekly_interval
+from tests.support.event_page import DAY
 from tests.support.factories import email
 from tests.support.real_provider import MISSING, RealProvider, needs_node
-from tests.support.servers import Service, System, free_port
+from tests.support.servers import Service, System, eventually, free_port
 
 pytestmark = pytest.mark.extended
 
@@ -218,6 +220,55 @@ def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token
     page.get_by_role("button", name="Save", exact=True).click()
     expect(page.get_by_text("Who can see when I’m free Everyone who has logged in", exact=True)).to_be_visible()
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "everyone", "people": []}
+
+
+def test_back_button_shows_no_personal_link_after_a_logout(system: System, token: str, browser: Browser) -> None:
+    with browser.browser_type.launch(
+        executable_path=chromium.path(),
+        args=[*chromium.OPTIONS, "--enable-bfcache"],
+        ignore_default_args=["--disable-back-forward-cache"],
+    ) as caching_browser:
+        page = caching_browser.new_page(locale="en-GB")
+        page.add_init_script("addEventListener('pageshow', ({ persisted }) => { window.isFromCache = persisted; })")
+        page.goto(f"{system.users}/event/new")
+        log_in(page, token)
+        page.wait_for_url(f"{system.users}/event/new")
+        page.locator("[name=title]").fill("Lunch")
+        page.get_by_label(f"{DAY:%A %-d %B}").check()
+        page.get_by_role("button", name="Create the link").click()
+        expect(page.get_by_role("heading", name="Lunch")).to_be_visible()
+        poll_url = page.url
+        page.get_by_role("link", name="Account").click()
+        page.get_by_role("button", name="Log out").click()
+        expect(page.get_by_role("heading", name="Log in", exact=True)).to_be_visible()
+
+        # Playwright loses track of a page that comes from the cache.
+        session = page.context.new_cdp_session(page)
+
+        def evaluate(expression: str) -> Any:
+            return session.send("Runtime.evaluate", {"expression": expression})["result"].get("value")
+
+        evaluate("history.go(-2)")
+        eventually(lambda: evaluate("window.isFromCache && location.href") == poll_url, "the poll from the cache")
+        assert re.findall(r"/event/\w{16}#\w{24}", evaluate("document.documentElement.outerHTML")) == []
+
+
+def test_key_that_release_1_9_has_stored_ends_with_its_session(system: System, token: str, open_page: OpenPage) -> None:
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
+    poll = requests.post(f"{system.users}/events", json=lunch, headers=auth_headers(token), timeout=30).json()
+    path = f"/event/{poll['id']}"
+    page = open_page(f"{system.users}/login")
+    page.context.add_cookies(
+        [
+            {"name": "w2meet_event", "value": poll["key"], "domain": HOST, "path": path},
+            {"name": "w2meet_login_events", "value": poll["id"], "domain": HOST, "path": "/"},
+        ]
+    )
+
+    page.goto(f"{system.users}{path}/change")
+
+    expect(page.get_by_text("Only the organizer can do this.")).to_be_visible()
+    assert poll["key"] not in str(page.context.cookies())
 
 
 def test_session_cookie_is_protected(system: System, token: str, open_page: OpenPage) -> None:

@@ -4,14 +4,14 @@ import re
 from dataclasses import replace
 
 from django.conf import settings
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 
 from common.contrib.pages.cookies import get_visitor_email
 from user_service.access.authentication import get_optional_caller
 from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.identifiers import KEY_LENGTH
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.identifiers import KEY_LENGTH, generate_key
+from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.pages import cookies
 
@@ -81,9 +81,27 @@ def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller
             keys_by_name.setdefault(participant.name, key)
         elif credentials.is_organizer(aggregate.event):
             keys_by_name.setdefault(ORGANIZER_NAME, key)
-    if participant := Credentials(caller=caller).get_own_participant(aggregate):
+    login = Credentials(caller=caller)
+    if participant := login.get_own_participant(aggregate):
         keys_by_name.setdefault(participant.name, LOGIN_KEY)
+    elif login.is_organizer(aggregate.event) and is_valid_key(aggregate, cookies.get_key(request)):
+        keys_by_name.setdefault(ORGANIZER_NAME, LOGIN_KEY)  # a guest has responded in the organizer's browser
     return keys_by_name
+
+
+def is_replaced_by_login(key: str | None, event: Event, caller: Caller | None) -> bool:
+    """Return whether this is the organizer's key, and the caller can manage the event without it.
+
+    A browser must neither store nor show such a key, because it would outlive the login.
+    """
+    return Credentials(caller=caller).is_organizer(event) and Credentials(key=key).is_organizer(event)
+
+
+def activate_key(request: HttpRequest, response: HttpResponse, event: Event, key: str, caller: Caller | None) -> None:
+    """Like `cookies.set_key`, but swap a key that the login replaces for one that belongs to nobody."""
+    keys = [key, *cookies.get_all_keys(request)]
+    safe_keys = [generate_key() if is_replaced_by_login(other, event, caller) else other for other in keys]
+    cookies.replace_keys(request, response, event.id, safe_keys)
 
 
 def is_valid_key(aggregate: EventAggregate, key: str | None) -> bool:

@@ -1,4 +1,4 @@
-"""Cookies of the event pages. All but the lists of events are scoped to the path of one event."""
+"""Cookies of the event pages. All but the list of recent events are scoped to the path of one event."""
 
 from collections.abc import Iterable
 from enum import StrEnum
@@ -7,25 +7,20 @@ from itertools import islice, product
 
 from django.http import HttpRequest, HttpResponse
 
-from user_service.access.models import Caller
 from user_service.contrib.events.identifiers import is_key
-from user_service.contrib.events.models import Event
-from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
 _OTHER_KEYS_COOKIE = "w2meet_event_others"  # the keys of others who have used this browser
-_KEY_COOKIES = (KEY_COOKIE, _OTHER_KEYS_COOKIE)
+KEY_COOKIES = (KEY_COOKIE, _OTHER_KEYS_COOKIE)
 _TIMEZONE_CHOICE_COOKIE = "w2meet_event_clock"  # "event" selects the event's time zone instead of the visitor's
 _FLASH_COOKIE = "w2meet_event_saved"
 # Not in localStorage, which Safari clears after a week without a visit.
 _RECENT_EVENTS_COOKIE = "w2meet_events"
-_LOGIN_EVENTS_COOKIE = "w2meet_login_events"  # those that were created after a login, whose keys a logout deletes
 
 MAX_OTHER_KEYS = 20
+# `forget_events` sends three headers for each. By default, HAProxy accepts 101 headers.
 MAX_RECENT_EVENTS = 20
-# A logout sends a header for each cookie that it deletes. By default, HAProxy accepts 101 headers, and nginx 4 kB.
-_MAX_LOGIN_EVENTS = 10
 # The longest lifetime that browsers allow. Cookies do not expire with their event, because an update can extend it.
 _MAX_AGE_SECONDS = 400 * 24 * 3600
 _FLASH_SECONDS = 60
@@ -55,36 +50,27 @@ def get_other_keys(request: HttpRequest) -> list[str]:
     return list(islice(filter(is_key, values), MAX_OTHER_KEYS))
 
 
+def get_all_keys(request: HttpRequest) -> list[str]:
+    """Return the active key, if there is one, and then the other keys."""
+    return list(filter(None, [get_key(request), *get_other_keys(request)]))
+
+
 def set_key(request: HttpRequest, response: HttpResponse, event_id: str, key: str) -> None:
     """Make `key` the active one. The previous key moves to the other keys."""
-    previous_keys = dict.fromkeys([get_key(request), *get_other_keys(request)])
-    other_keys = [other for other in previous_keys if other and other != key][:MAX_OTHER_KEYS]
-    _set_cookie(request, response, KEY_COOKIE, key, event_path(event_id))
+    replace_keys(request, response, event_id, [key, *get_all_keys(request)])
+
+
+def replace_keys(request: HttpRequest, response: HttpResponse, event_id: str, keys: Iterable[str]) -> None:
+    """Replace all keys for the event. The first becomes the active one."""
+    active_key, *other_keys = islice(dict.fromkeys(keys), 1 + MAX_OTHER_KEYS)
+    _set_cookie(request, response, KEY_COOKIE, active_key, event_path(event_id))
     if other_keys or _OTHER_KEYS_COOKIE in request.COOKIES:
         _set_cookie(request, response, _OTHER_KEYS_COOKIE, _SEPARATOR.join(other_keys), event_path(event_id))
 
 
-def set_organizer_key(
-    request: HttpRequest, response: HttpResponse, event: Event, key: str, caller: Caller | None
-) -> None:
-    """Like `set_key`, for a new event. A logout deletes the key if the caller can manage the event without it."""
-    set_key(request, response, event.id, key)
-    if Credentials(caller=caller).is_organizer(event):
-        event_ids = list(dict.fromkeys([event.id, *_get_event_ids(request, _LOGIN_EVENTS_COOKIE)]))
-        _delete_event_cookies(response, event_ids[_MAX_LOGIN_EVENTS:], _KEY_COOKIES)
-        _set_cookie(request, response, _LOGIN_EVENTS_COOKIE, _SEPARATOR.join(event_ids[:_MAX_LOGIN_EVENTS]), "/")
-
-
-def forget_organizer_keys(request: HttpRequest, response: HttpResponse) -> None:
-    """Delete the keys of the events that were created after a login. This needs no Redis, which may be down."""
-    if event_ids := _get_event_ids(request, _LOGIN_EVENTS_COOKIE):
-        _delete_event_cookies(response, event_ids, _KEY_COOKIES)
-        response.delete_cookie(_LOGIN_EVENTS_COOKIE, samesite="Lax")
-
-
 def get_recent_event_ids(request: HttpRequest) -> list[str]:
     """Return the events that this browser has opened, the most recent first."""
-    return _get_event_ids(request, _RECENT_EVENTS_COOKIE)
+    return get_event_ids(request, _RECENT_EVENTS_COOKIE)
 
 
 def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str) -> None:
@@ -94,7 +80,7 @@ def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str
 
 def forget_events(request: HttpRequest, response: HttpResponse) -> None:
     """Delete the list of recent events, and the cookies of each of them."""
-    _delete_event_cookies(response, get_recent_event_ids(request), (*_KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE))
+    delete_event_cookies(response, get_recent_event_ids(request), (*KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE))
     response.delete_cookie(_RECENT_EVENTS_COOKIE, samesite="Lax")
 
 
@@ -124,12 +110,12 @@ def clear_flash(request: HttpRequest, response: HttpResponse) -> None:
         response.delete_cookie(_FLASH_COOKIE, path=request.path, samesite="Lax")
 
 
-def _get_event_ids(request: HttpRequest, cookie_name: str) -> list[str]:
+def get_event_ids(request: HttpRequest, cookie_name: str) -> list[str]:
     values = request.COOKIES.get(cookie_name, "").lower().split(_SEPARATOR)
     return list(islice(filter(None, values), MAX_RECENT_EVENTS))
 
 
-def _delete_event_cookies(response: HttpResponse, event_ids: Iterable[str], names: Iterable[str]) -> None:
+def delete_event_cookies(response: HttpResponse, event_ids: Iterable[str], names: Iterable[str]) -> None:
     for event_id, name in product(event_ids, names):
         # delete_cookie() keeps one cookie per name, but these differ only in their path.
         expired: Morsel[str] = Morsel()

@@ -17,8 +17,11 @@ from user_service.access.models import ALL_SCOPES, Caller
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.crypto import decrypt, encrypt
 from user_service.contrib.calendars.models import SyncState
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services import attendance
+from user_service.contrib.events.services.events import renew_organizer_key
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims
 from user_service.store import users
@@ -75,7 +78,7 @@ class Team:
         fields = {"title": "Party", "kind": "dates", "dates": [str(event_pages.DAY)], "timezone": "UTC"}
         created = browser.post("/event/new", read_form(browser.get("/event/new")) | fields)
         self.only_organized = created["Location"].replace("event", "events")
-        self.poll_key = browser.cookies["w2meet_event"].value
+        self.poll_key = renew_organizer_key(self.only_organized.rpartition("/")[2])
 
     def decline_as_bob(self) -> None:
         self.send("DELETE", f"{self.declined}/people/{BOB_NAME}", token=self.bob)
@@ -99,12 +102,15 @@ class Team:
         return [(interval["start"], interval["end"]) for interval in busy]
 
     def book(self, token: str, attendees: list[str], **fields: str) -> tuple[str, str]:
-        """Book a meeting on the pages. Return its path in the API, and the key in the organizer's browser."""
+        """Book a meeting on the pages. Return its path in the API, and the form's key, valid as in release 1.9."""
         browser, url = browse(token), f"/event/book?{urlencode({'attendees': attendees, **fields}, doseq=True)}"
-        response = browser.post(url, read_form(browser.get(url)))
+        form = read_form(browser.get(url))
+        response = browser.post(url, form)
         assert response.status_code == 302, response.text
         path = response["Location"].partition("?")[0]
-        return path.replace("event", "events"), browser.cookies["w2meet_event"].value
+        [key] = form["key"]
+        event_store.update(path.rpartition("/")[2], lambda booking: booking.with_organizer_key(hash_key(key)))
+        return path.replace("event", "events"), key
 
     def _add_calendar_names(self) -> None:
         """Store what the sync of a CalDAV account leaves behind."""

@@ -15,6 +15,7 @@ from tests.support.commands import get_audit_lines
 from tests.support.pages import read_form
 from tests.support.servers import Service
 from user_service.contrib.events.audit import identify_event_id
+from user_service.contrib.events.services.events import renew_organizer_key
 
 EVE = "eve@example.org"
 NINE = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
@@ -120,7 +121,7 @@ def test_key_alone_cannot_reschedule_or_invite(ann: str, bob: str) -> None:
     browser = browse(ann)
     path = book(browser, BOB)
     phone = browse()
-    phone.cookies["w2meet_event"] = browser.cookies["w2meet_event"].value
+    phone.cookies["w2meet_event"] = renew_organizer_key(path.rpartition("/")[2])
 
     form = read_form(phone.get(f"{path}?another")) | {"begin": "2030-01-07T10:30", "timezone": "UTC", "email": EVE}
 
@@ -132,7 +133,8 @@ def test_link_and_key_alone_reveal_no_other_free_time(ann: str, bob: str, api_re
     settings.PUBLIC_URLS = settings.PUBLIC_URLS | {"suggestion-service": "https://find.example.org"}
     browser = browse(ann)
     path = book(browser, BOB)
-    key, event_id = browser.cookies["w2meet_event"].value, path.rpartition("/")[2]
+    event_id = path.rpartition("/")[2]
+    key = renew_organizer_key(event_id)
     phone = browse()
     phone.cookies["w2meet_event"] = key
     form = read_form(phone.get(f"{path}/reschedule?manual"))

@@ -2,10 +2,9 @@
 
 import html
 import re
-from contextlib import nullcontext
 from datetime import UTC, datetime, timedelta
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import quote
 
 import pytest
 import requests
@@ -15,7 +14,6 @@ from django.test import Client
 from common.api import authentication
 from tests.support.access import ANN, BOB, ROOT, APIRequest
 from tests.support.login import log_in, submit_form, unreachable_redis
-from tests.support.pages import read_form
 from tests.support.servers import Service, eventually
 from tests.support.stub_server import closed_port
 from user_service.access.services.tokens import issue_token, start_session
@@ -146,46 +144,16 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(api_request: APIRequ
     assert ann_browser.get("/start").text.count(">Lunch") == (0 if forget else 2)
 
 
-@pytest.mark.parametrize("is_redis_down", [False, True])
-def test_logout_deletes_the_organizer_keys_of_the_login(ann: str, bob: str, is_redis_down: bool) -> None:
-    browser = log_in(ann)
-    booking = {"attendees": BOB, "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
-    poll = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
-    pages = [
-        submit_form(browser, f"/event/book?{urlencode(booking)}")["Location"],
-        submit_form(browser, "/event/new", **poll)["Location"],
-    ]
-
-    with unreachable_redis() if is_redis_down else nullcontext():
-        response = submit_form(browser, "/logout", "/login")
-
-    deleted = {(cookie.key, cookie["path"]) for cookie in response.cookies.values() if cookie["max-age"] == "0"}
-    assert deleted == {(f"w2meet_event{part}", page) for part in ("", "_others") for page in pages}
-
-
-def test_logout_keeps_the_key_of_a_poll_that_the_login_cannot_manage(ann: str, create_token: Any) -> None:
-    browser = log_in(create_token(ANN, "freebusy"))
-    poll = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
-    page = submit_form(browser, "/event/new", **poll)["Location"]
-
-    response = submit_form(browser, "/logout", "/login")
-
-    assert page not in {cookie["path"] for cookie in response.cookies.values()}
-
-
-@pytest.mark.parametrize(("fields", "max_bytes"), [({}, 3000), ({"forget": "1"}, 15_000)])
+@pytest.mark.parametrize(("fields", "max_bytes"), [({}, 2000), ({"forget": "1"}, 15_000)])
 def test_logout_fits_the_header_limits_of_proxies(ann: str, fields: dict[str, str], max_bytes: int) -> None:
     """HAProxy accepts 101 headers. nginx accepts 4 kB, or 16 kB as the manual configures it."""
     browser = log_in(ann)
-    poll = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
-    for _ in range(MAX_RECENT_EVENTS):
-        submit_form(browser, "/event/new", **poll)
     browser.cookies["w2meet_events"] = ".".join(f"{number:016}" for number in range(MAX_RECENT_EVENTS))
 
     response = submit_form(browser, "/logout", "/login", **fields)
 
     assert len(response.cookies.output()) + len(response.serialize_headers()) < max_bytes
-    assert len(response.cookies) + len(response.headers) <= 95  # gunicorn adds a few
+    assert len(response.cookies) + len(response.headers) <= 75  # gunicorn adds a few, and keys of release 1.9 up to 21
 
 
 def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str, settings: Any) -> None:

@@ -3,15 +3,15 @@
 from django.http import HttpRequest, HttpResponse
 
 from user_service.contrib.openid import views as openid_views
-from user_service.contrib.pages import cookies
+from user_service.contrib.pages import cookies, upgrades
 
 
 class LogoutView(openid_views.LogoutView):
-    """End the session, and delete the keys of the events that it created. `forget` deletes those of all recent ones."""
+    """End the session. `forget` also deletes the cookies of all recent events."""
 
     def post(self, request: HttpRequest) -> HttpResponse:
         response = super().post(request)
-        cookies.forget_organizer_keys(request, response)
+        upgrades.delete_login_keys(request, response)
         if "forget" in request.POST:
             cookies.forget_events(request, response)
         return response

@@ -18,6 +18,7 @@ from common.web.views import PageView
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.events.models import CanceledMeeting
+from user_service.contrib.pages import upgrades
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
 from user_service.contrib.pages.paths import event_path
@@ -43,6 +44,10 @@ class EventPageView(PageView):
             request.path = canonical_path
             url = request.get_full_path()
             return HttpResponseRedirect(f"{url}#{parse_personal_link(fragment)}" if fragment else url)
+        if upgrades.has_login_keys(request):
+            retry = HttpResponseRedirect(request.get_full_path(), preserve_request=True)
+            upgrades.delete_login_keys(request, retry)
+            return retry
 
         response = super().dispatch(request, *args, **kwargs)
         if response.status_code == HTTPStatus.NOT_FOUND and (canceled := _get_canceled(kwargs["event_id"])):

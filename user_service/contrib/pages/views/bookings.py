@@ -28,7 +28,7 @@ from user_service.contrib.events.permissions import Credentials, RateLimit, chec
 from user_service.contrib.events.serializers.details import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.events.services.rescheduling import BookingPreview, preview_booking
 from user_service.contrib.pages import cookies, services
-from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.authentication import activate_key, get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
 from user_service.contrib.pages.context.summary import format_repeating_slot
 from user_service.contrib.pages.paths import event_path
@@ -68,7 +68,7 @@ class BookingCreateView(PageView):
         except NotFree as exc:
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         response = HttpResponseRedirect(event_path(booking.event.id))
-        cookies.set_organizer_key(request, response, booking.event, key, get_caller(request))
+        activate_key(request, response, booking.event, key, get_caller(request))
         cookies.set_flash(request, response, booking.event.id, cookies.Flash.BOOKED)
         return response
 

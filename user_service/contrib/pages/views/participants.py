@@ -20,7 +20,7 @@ from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import remove_participant, renew_participant_key
 from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
-from user_service.contrib.pages import authentication, cookies
+from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -141,11 +141,11 @@ class SwitchParticipantView(EventPageView):
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
+        caller = authentication.get_page_caller(request)
         url = event_path(event_id)
         if "key" in request.POST:
             key = _validate_personal_link(aggregate, request.POST["key"])
         else:
-            caller = authentication.get_page_caller(request)
             keys_by_name = authentication.get_other_identities(request, aggregate, caller)
             name = request.POST.get("person")
             if name in keys_by_name:
@@ -154,10 +154,11 @@ class SwitchParticipantView(EventPageView):
                     key = generate_key()  # it belongs to no participant, so the login identifies the visitor
             else:
                 key = generate_key()
-                if Credentials(caller=caller).get_own_participant(aggregate):
-                    url += "?new"  # otherwise the page would show the response of the logged-in user
+                login = Credentials(caller=caller)
+                if login.get_own_participant(aggregate) or login.is_organizer(aggregate.event):
+                    url += "?new"  # otherwise the response would be that of the logged-in user
         response = HttpResponseRedirect(url)
-        cookies.set_key(request, response, aggregate.event.id, key)
+        authentication.activate_key(request, response, aggregate.event, key, caller)
         return response
 
 

@@ -1,0 +1,178 @@
+"""An organizer's power ends with their login: the browser keeps no key for an event that the login manages."""
+
+from collections.abc import Callable
+from contextlib import nullcontext
+from urllib.parse import urlencode
+
+import pytest
+from django.test import Client
+
+from tests.support.access import ANN, BOB, APIRequest, CreateToken
+from tests.support.commands import call
+from tests.support.login import SAME_ORIGIN, log_in, submit_form, unreachable_redis
+from tests.support.pages import read_form
+from user_service.access.services.tokens import verify_token
+from user_service.contrib.pages.cookies import KEY_COOKIE
+from user_service.store import tokens
+
+ORIGIN = {"Origin": SAME_ORIGIN}
+LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
+BOOKING_URL = f"/event/book?{urlencode({'attendees': BOB, 'start': '2030-01-07T09:00Z', 'end': '2030-01-07T10:00Z'})}"
+
+
+def create_poll(browser: Client) -> str:
+    form = read_form(browser.get("/event/new")) | {"title": "Lunch", "dates": "2030-01-07"}
+    return str(submit_form(browser, "/event/new", **form)["Location"])
+
+
+def book(browser: Client) -> str:
+    return str(submit_form(browser, BOOKING_URL)["Location"])
+
+
+def respond(browser: Client, path: str, name: str) -> None:
+    form = read_form(browser.get(path)) | {"name": name, "free": ["2030-01-07.12"]}
+    assert browser.post(path, form, headers=ORIGIN).status_code == 302
+
+
+def can_manage(browser: Client, path: str) -> bool:
+    return {200: True, 403: False}[browser.get(f"{path}/change").status_code]
+
+
+def log_out_there(token: str) -> None:
+    [session_id] = [session.id for session in tokens.get_all(ANN) if session.is_session]
+    assert submit_form(log_in(token), "/login/tokens", revoke=session_id).status_code == 302
+
+
+def revoke_with_descendants(token: str) -> None:
+    assert call("revoke_token", ANN, verify_token(token).token_id, "--with-descendants").code == 0
+
+
+@pytest.fixture
+def lunch(api_request: APIRequest, ann: str) -> tuple[str, str]:
+    """The page and the organizer's key of a poll that Ann has created through the API."""
+    created = api_request("POST", "/events", ann, LUNCH).json()
+    return f"/event/{created['id']}", created["key"]
+
+
+@pytest.mark.usefixtures("bob")
+@pytest.mark.parametrize("create", [create_poll, book])
+@pytest.mark.parametrize("end_session", [log_out_there, revoke_with_descendants])
+def test_browser_cannot_manage_an_event_after_its_session_was_ended_elsewhere(
+    ann: str, create: Callable[[Client], str], end_session: Callable[[str], None]
+) -> None:
+    browser = log_in(ann)
+    path = create(browser)
+    assert can_manage(browser, path)
+
+    end_session(ann)
+
+    assert not can_manage(browser, path)
+
+
+def test_personal_link_leaves_no_key_in_a_browser_that_is_logged_in(ann: str, lunch: tuple[str, str]) -> None:
+    path, key = lunch
+    browser = log_in(ann)
+
+    assert submit_form(browser, f"{path}/key", "/login", key=key).status_code == 302
+    submit_form(browser, "/logout", "/login")
+
+    assert not can_manage(browser, path)
+
+
+@pytest.mark.parametrize("cookie_name", [KEY_COOKIE, "w2meet_event_others"])
+def test_key_from_before_the_login_is_hidden_and_dropped_by_the_page(
+    ann: str, lunch: tuple[str, str], cookie_name: str
+) -> None:
+    path, key = lunch
+    browser = log_in(ann)
+    browser.cookies.load({KEY_COOKIE: "0" * 24} | {cookie_name: key})
+
+    page = browser.get(path)
+
+    assert key not in page.text + browser.cookies.output()
+
+
+def test_personal_link_works_under_another_login(bob: str, lunch: tuple[str, str]) -> None:
+    path, key = lunch
+    browser = log_in(bob)
+
+    submit_form(browser, f"{path}/key", "/login", key=key)
+
+    assert f"{path}#{key}" in browser.get(path).text
+    assert can_manage(browser, path)
+
+
+@pytest.mark.usefixtures("ann")
+def test_read_only_login_keeps_the_key_because_it_cannot_manage_its_poll(create_token: CreateToken) -> None:
+    browser = log_in(create_token(ANN, "freebusy"))
+    path = create_poll(browser)
+    assert 'id="personal"' in browser.get(path).text
+
+    submit_form(browser, "/logout", "/login")
+
+    assert can_manage(browser, path)
+
+
+@pytest.mark.usefixtures("bob")
+def test_booking_form_holds_no_key_to_the_meeting(ann: str, api_request: APIRequest) -> None:
+    """The Back button can show the form after a logout."""
+    browser = log_in(ann)
+    form = read_form(browser.get(BOOKING_URL))
+
+    [path] = {browser.post(BOOKING_URL, form, headers=ORIGIN)["Location"] for _ in range(2)}
+
+    assert api_request("DELETE", path.replace("event", "events"), form["key"][0]).status_code == 403
+
+
+def test_response_of_the_organizer_belongs_to_their_login(ann: str) -> None:
+    browser = log_in(ann)
+    path = create_poll(browser)
+    respond(browser, path, "Annie")
+
+    submit_form(browser, "/logout", "/login")
+
+    assert read_form(browser.get(path))["before"] == [""]
+    assert read_form(log_in(ann).get(path))["before"] == ["Annie"]
+
+
+def test_guests_who_respond_in_the_organizers_browser_do_not_become_the_organizer(
+    ann: str, api_request: APIRequest
+) -> None:
+    browser = log_in(ann)
+    path = create_poll(browser)
+    ben = api_request("PUT", f"{path.replace('event', 'events')}/people/Ben", None, {"intervals": []}).json()
+    submit_form(browser, f"{path}/key", "/login", key=ben["key"])
+
+    respond(browser, submit_form(browser, f"{path}/key", "/login")["Location"], "Cleo")
+
+    assert read_form(log_in(ann).get(path))["before"] == [""]
+    assert "I’m the organizer" in browser.get(path).text
+    submit_form(browser, f"{path}/key", "/login", person="")
+    assert "I’m the organizer" not in browser.get(path).text
+    respond(browser, path, "Annie")
+    assert read_form(log_in(ann).get(path))["before"] == ["Annie"]
+
+
+@pytest.mark.parametrize("is_redis_down", [False, True])
+def test_logout_deletes_the_keys_that_release_1_9_has_stored(ann: str, is_redis_down: bool) -> None:
+    browser, event_ids = log_in(ann), ["1" * 16, "2" * 16]
+    browser.cookies["w2meet_login_events"] = ".".join(event_ids)
+
+    with unreachable_redis() if is_redis_down else nullcontext():
+        response = submit_form(browser, "/logout", "/login")
+
+    deleted = {(cookie.key, cookie["path"]) for cookie in response.cookies.values() if cookie["max-age"] == "0"}
+    assert deleted == {(f"w2meet_event{part}", f"/event/{id_}") for part in ("", "_others") for id_ in event_ids}
+    assert browser.cookies["w2meet_login_events"].value == ""
+
+
+def test_event_pages_delete_the_keys_that_release_1_9_has_stored_before_using_them(lunch: tuple[str, str]) -> None:
+    path, key = lunch
+    browser = Client()
+    browser.cookies.load({KEY_COOKIE: key, "w2meet_login_events": path.rpartition("/")[2]})
+
+    response = browser.post(f"{path}/change?a=1", {"delete": "1", "sure": "delete"})
+
+    assert (response.status_code, response["Location"]) == (307, f"{path}/change?a=1")
+    assert (KEY_COOKIE, path, "0") in {(item.key, item["path"], item["max-age"]) for item in response.cookies.values()}
+    assert browser.get(path).status_code == 200
