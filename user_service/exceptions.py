@@ -1,5 +1,6 @@
 """The expected errors of user-service. Each is rendered as a problem document."""
 
+from datetime import date
 from http import HTTPStatus
 
 from django.utils.translation import gettext, gettext_lazy
@@ -16,6 +17,16 @@ class UnknownUser(APIProblem):
 
     def __init__(self, email: str) -> None:
         super().__init__(gettext("There is no user with the email %(email)s.") % {"email": email})
+
+
+class UnknownOverride(APIProblem):
+    """The user has no override for this date."""
+
+    status_code = HTTPStatus.NOT_FOUND
+    default_code = "not-found"
+
+    def __init__(self, day: date) -> None:
+        super().__init__(f"There is no override for {day}.")
 
 
 class EmailTaken(Conflict):

@@ -4,16 +4,21 @@ from collections.abc import Callable, Collection
 from datetime import date, timedelta
 from typing import Any
 
-from rest_framework.exceptions import NotFound
-
 from common.domain import week
-from user_service.exceptions import TooManyOverrides
+from user_service.exceptions import TooManyOverrides, UnknownOverride
 from user_service.models import MAX_OVERRIDES, Override, Overrides, User, UserOverrides
 from user_service.services.users import Precondition
 from user_service.store import users
 
 # Receives the stored overrides, and returns those to store.
 OverridesEdit = Callable[[Overrides], Overrides]
+
+
+def get_override(user: User, day: date) -> Override:
+    """Return the override of one date. Raise UnknownOverride if there is none."""
+    if day not in user.overrides:
+        raise UnknownOverride(day)
+    return Override(day, user.overrides[day])
 
 
 def select_overrides(user: User, first: date, last: date) -> UserOverrides:
@@ -65,11 +70,11 @@ def set_override(email: str, day: date, free: int, precondition: Precondition) -
 
 
 def delete_override(email: str, day: date, precondition: Precondition) -> None:
-    """Delete the override of one date. Raise NotFound if there is none."""
+    """Delete the override of one date. Raise UnknownOverride if there is none."""
 
     def edit(overrides: Overrides) -> Overrides:
         if day not in overrides:
-            raise NotFound(f"There is no override for {day}.")
+            raise UnknownOverride(day)
         return {other_day: free for other_day, free in overrides.items() if other_day != day}
 
     update_overrides(email, edit, precondition)

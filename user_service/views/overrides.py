@@ -26,11 +26,13 @@ from user_service.serializers.overrides import (
     OverrideInputSerializer,
     OverrideListSerializer,
     OverrideRangeInputSerializer,
+    OverrideSerializer,
 )
 from user_service.services.overrides import (
     build_range_removal,
     build_range_replacement,
     delete_override,
+    get_override,
     select_overrides,
     set_override,
     update_overrides,
@@ -93,12 +95,19 @@ class OverrideListView(ServiceView):
 
 @with_etag(EMAIL_PARAMETER, _DATE_PARAMETER)
 class OverrideDetailView(ServiceView):
-    """Set or delete the override of one date."""
+    """Retrieve, set or delete the override of one date."""
 
     name = "Override"
     serializer_class = OverrideInputSerializer
     example = MORNING_EXAMPLE
-    scopes = {"PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
+    scopes = {"GET": _OWNER_SCOPES, "PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
+
+    @extend_schema(operation_id="read_override", responses=OverrideSerializer)
+    def get(self, request: Request, email: str, date: str) -> Response:
+        """Return the override of a date."""
+        day = validate_path_param("date", DateField(), date)
+        user = users.get(normalize_email(email))
+        return Response(OverrideSerializer(get_override(user, day)).data, headers={"ETag": overrides_etag(user)})
 
     @extend_schema(
         operation_id="replace_override", responses={200: OverrideListSerializer, 201: OverrideListSerializer}

@@ -41,6 +41,18 @@ def test_override_is_created_read_replaced_and_deleted(client: APIClient, ann: d
     assert_problem(client.delete(CHRISTMAS_EVE_PATH), 404, "There is no override for 2026-12-24.")
 
 
+def test_one_override_is_read_and_can_be_sent_back(client: APIClient, ann: dict[str, Any]) -> None:
+    assert_problem(client.get(CHRISTMAS_EVE_PATH), 404, "There is no override for 2026-12-24.")
+    saved = put_json(client, CHRISTMAS_EVE_PATH, {"intervals": [{"start": "09:15", "end": "12:00"}]})
+
+    response = client.get(CHRISTMAS_EVE_PATH)
+    sent_back = client.put(CHRISTMAS_EVE_PATH, response.json(), format="json", headers={"If-Match": response["ETag"]})
+
+    assert [response.json()] == saved.json()["overrides"]
+    assert (sent_back.status_code, sent_back.json()) == (200, saved.json())
+    assert_problem(client.get(f"{OVERRIDES_PATH}/2026-02-30"), 400)
+
+
 def test_empty_list_means_unavailable_all_day(client: APIClient, ann: dict[str, Any]) -> None:
     assert put_json(client, CHRISTMAS_EVE_PATH, AWAY).json()["overrides"] == [
         {"date": "2026-12-24", "row": [0] * 24, "intervals": []}

@@ -70,12 +70,18 @@ def others(api_request: APIRequest, ann: str, bob: str, root: str) -> dict[str, 
     for email, token in ((ANN, ann), (BOB, bob)):
         assert api_request("PUT", f"/events/{event['id']}/people/{email}", token, {"email": email}).status_code == 201
         assert api_request("PUT", f"/users/{email}/calendars/work", token, calendar).status_code == 201
+        assert api_request("PUT", f"/users/{email}/overrides/2030-02-01", token, {"intervals": []}).status_code == 201
         renew_feed_secret(email, "")
     meeting = {"title": "Talk", "attendees": [BOB], "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
     assert api_request("PUT", "/bookings/talk", root, meeting).status_code == 201
     token_id = api_request("GET", "/tokens", bob).json()["results"][0]["id"]
     records = {"email": BOB, "name": BOB, "calendar": "work", "token": token_id, "folder": "common", "booking": "talk"}
-    return records | {"event": event["id"], "key": event["key"], "secret": users.get(BOB).feed_secret}
+    return records | {
+        "date": "2030-02-01",
+        "event": event["id"],
+        "key": event["key"],
+        "secret": users.get(BOB).feed_secret,
+    }
 
 
 @pytest.fixture
