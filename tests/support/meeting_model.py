@@ -141,7 +141,7 @@ class Meeting:
         return entries
 
     def reschedule(self, **fields):
-        """Change the schedule. A decline holds while its date overlaps the declined time, or is canceled.
+        """Change the schedule. A decline holds while its date overlaps the declined time.
 
         A move holds while its period is in the series, and has another time. A period that has left stays skipped.
         """
@@ -160,8 +160,7 @@ class Meeting:
             for period in {old_period} | just_moved
             if minutes(self.slot(old_period)) & minutes(new.slot(period))
         }
-        canceled = {(name, period) for name, period in self.declined if period in self.moved and period in skipped}
-        return replace(new, declined=frozenset(declined | canceled))
+        return replace(new, declined=frozenset(declined))
 
     def cancel(self):
         return self.reschedule(skipped=frozenset(PERIODS))

@@ -248,13 +248,15 @@ def test_rescheduled_series_does_not_invite_someone_to_the_moved_date_that_they_
     assert get_attended(office, "Ben") == [new.slot(period) for period in (0, 2, 3)]
 
 
-def test_decline_of_a_moved_date_stays_if_the_date_is_canceled_and_restored(office, path):
+@pytest.mark.parametrize(("at", "attends"), [(TUESDAY, True), (Time(0, 30, 60), False)], ids=["apart", "overlapping"])
+def test_decline_of_a_canceled_moved_date_holds_only_if_the_restored_date_overlaps_it(office, path, at, attends):
+    office.move_date(path, DAY, WEEKLY.slot(1, at))
     office.use_link("Ben", path, person="Ben", miss=DAY)
 
     for action in ("skip", "hold"):
         office.organize(f"{path}/slot", **{action: DAY})
 
-    assert get_attended(office, "Ben") == REGULAR
+    assert (WEEKLY.slot(1) in get_attended(office, "Ben")) == attends
 
 
 def test_date_that_is_moved_to_a_declined_time_is_declined(office, path):
