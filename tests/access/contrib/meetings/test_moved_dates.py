@@ -271,7 +271,7 @@ def test_date_that_is_moved_to_a_declined_time_is_declined(office, path):
 @pytest.mark.parametrize(
     ("slot", "status", "message"),
     [
-        (WEEKLY.slot(2, Time(0, 30, 60)), 409, "already has a meeting at this time"),
+        (WEEKLY.slot(2, Time(0, 30, 60)), 409, "already has a meeting on Mon 25 Mar"),
         (WEEKLY.slot(1, Time(367, 0, 60)), 400, "at most 366 days"),
     ],
     ids=["another date", "too far"],
@@ -288,6 +288,32 @@ def test_series_cannot_take_the_time_of_its_moved_date(office):
     office.move_date(path, DAY, WEEKLY.slot(2, AFTERNOON))
 
     assert office.reschedule(path, replace(WEEKLY, time=AFTERNOON)).status_code == 409
+
+
+def test_extending_a_series_onto_a_postponed_date_names_that_date(office, path):
+    office.move_date(path, WEEKLY.date(3), WEEKLY.slot(4))
+    event = office.call("GET", get_api_path(path)).json()
+    longer = event["slot"] | event["series"] | {"until": str(WEEKLY.date(5))}
+
+    page = office.reschedule(path, replace(WEEKLY, last=5))
+    response = office.api_request("PUT", f"{get_api_path(path)}/slot", office.get_token("Ann"), longer)
+
+    for rejected in (page, response):
+        assert rejected.status_code == 409
+        assert "The series already has a meeting on Mon 8 Apr, 09:00." in rejected.text
+
+
+@pytest.mark.parametrize(("period", "day"), [(0, "Mon 11 Mar"), (2, "Mon 25 Mar")])
+def test_suggested_series_skips_a_date_whose_time_a_moved_date_has(office, path, period, day):
+    """*Find a time* ignores all reservations of the series, also those of its moved dates."""
+    moved, new = WEEKLY.slot(period, Time(0, 270, 60)), replace(WEEKLY, time=AFTERNOON)
+    office.move_date(path, DAY, moved)
+
+    page = office.browsers["Ann"].get(f"{path}/reschedule", format_schedule(new))
+
+    assert f"The series loses {day}." in page.text
+    assert office.confirm(f"{path}/reschedule", page).status_code == 302
+    assert get_attended(office, "Ben") == sorted([moved, *(new.slot(other) for other in {0, 2, 3} - {period})])
 
 
 def test_search_for_a_new_time_covers_this_week_if_only_a_postponed_date_remains(office, path):

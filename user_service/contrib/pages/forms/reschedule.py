@@ -5,6 +5,7 @@ from typing import Any, Self
 
 from django import forms
 from django.http import QueryDict
+from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.fields import MAX_DURATION_MINUTES
@@ -63,7 +64,9 @@ class RescheduleForm(SerializerForm):
         serializer = ScheduleSerializer(data=data)
         serializer.is_valid(raise_exception=True)
         suggested = replace(event, slot=to_slot(serializer.validated_data), series=to_series(serializer.validated_data))
-        return cls(event, _to_form_data(changes.carry_skipped_dates(event, suggested)))
+        suggested = changes.carry_skipped_dates(event, suggested)
+        # The search has ignored all reservations of the booking, including those of the moved dates that stay.
+        return cls(event, _to_form_data(changes.without_taken_dates(event, suggested, timezone.now())))
 
     def clean(self) -> None:
         values = self.cleaned_data
