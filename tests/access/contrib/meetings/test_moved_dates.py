@@ -406,6 +406,35 @@ def test_api_shows_moved_dates_and_ignores_them_in_requests(office, path):
     assert office.call("PUT", f"{url}/slot", schedule, token).json()["moved"] == event["moved"]
 
 
+@pytest.mark.parametrize(
+    ("read_after", "sent_after"), [(0, 0), (0, 2), (3, 3)], ids=["running", "a date has passed", "only moved"]
+)
+def test_sending_back_the_schedule_of_a_running_series_changes_nothing(office, path, read_after, sent_after):
+    office.move_date(path, DAY, WEEKLY.slot(4, TUESDAY))
+    office.receive()
+    url = get_api_path(path)
+    office.time_machine.move_to(local(WEEKLY.slot(read_after)[1]) + timedelta(days=2))
+    event = office.call("GET", url)
+    office.time_machine.move_to(local(WEEKLY.slot(sent_after)[1]) + timedelta(days=2))
+
+    response = office.call("PUT", f"{url}/slot", event.json()["slot"] | event.json()["series"], office.get_token("Ann"))
+
+    assert (response["ETag"], office.receive()) == (event["ETag"], [])
+
+
+def test_sending_back_the_schedule_of_a_running_poll_changes_nothing(office):
+    path = office.create_poll()
+    office.put_slot(path, WEEKLY)
+    office.receive()
+    office.time_machine.move_to(local(WEEKLY.slot(1)[1]))
+    url = get_api_path(path)
+    event = office.call("GET", url)
+
+    response = office.call("PUT", f"{url}/slot", event.json()["slot"] | event.json()["series"], office.poll_key)
+
+    assert (response["ETag"], office.receive()) == (event["ETag"], [])
+
+
 def test_move_ends_if_the_api_no_longer_skips_its_date(office, path):
     office.call("PUT", f"{get_api_path(path)}/slot", format_schedule(WEEKLY), office.get_token("Ann"))
 

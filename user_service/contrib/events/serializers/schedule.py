@@ -16,7 +16,7 @@ from common.domain.recurrence import FREQUENCIES
 from common.domain.timezones import to_epoch_minutes
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.fields import ParticipantSelectionField
-from user_service.contrib.events.models import MAX_PARTICIPANTS, Series, Slot
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, Series, Slot
 from user_service.contrib.events.services.validation import SERIES_NOT_CHECKED_MESSAGE
 from user_service.fields import DateField
 
@@ -74,7 +74,7 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         validate_series_fields(attrs)
         now = timezone.now()
         is_ongoing_series = "until" in attrs and attrs["until"] >= now.date()
-        if attrs["end"] <= now and not is_ongoing_series:
+        if attrs["end"] <= now and not is_ongoing_series and not self._is_sent_back(attrs):
             raise ValidationError({"end": gettext("This time has passed.")}, code="past")
 
         conflict_check_fields = ["if_free"] if "if_free" in attrs else []
@@ -87,6 +87,13 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
                 {"buffer": "A buffer only applies with if_free. Send if_free as well."}, code="one_of"
             )
         return attrs
+
+    def _is_sent_back(self, attrs: Mapping[str, Any]) -> bool:
+        """Return whether this is the schedule of the context's `get_event()`. Its moved dates can outlast `until`."""
+        if "repeat" not in attrs or "get_event" not in self.context:
+            return False
+        event: Event = self.context["get_event"]()
+        return event.is_running_as(to_slot(attrs), to_series(attrs), timezone.now())
 
 
 @extend_schema_serializer(component_name="Series")

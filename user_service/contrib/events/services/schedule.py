@@ -124,8 +124,9 @@ def build_rescheduled(
     without: Collection[str] = (),
 ) -> EventAggregate:
     """Return a poll or a page booking with a new schedule, without checking who is free. Moved dates carry over."""
-    requested = replace(aggregate.event, slot=slot, series=series)
-    event = changes.carry_moved_dates(aggregate.event, requested, timezone.now())
+    event, now = aggregate.event, timezone.now()
+    if not event.is_running_as(slot, series, now):
+        event = changes.carry_moved_dates(event, replace(event, slot=slot, series=series), now)
     new = _build_with_schedule(aggregate, event, credentials)
     for name in without:
         if participant := new.get_participant(name):

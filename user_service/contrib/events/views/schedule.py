@@ -5,6 +5,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api.schema import with_etag
+from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import EventSerializer
@@ -36,7 +37,7 @@ class ScheduleView(EventBaseView):
         this time in all other events and queries. `repeat` schedules a series. With `if_free`, the response is a 409
         if participants are no longer free, with their names in `people`.
         """
-        serializer = ScheduleSerializer(data=request.data)
+        serializer = ScheduleSerializer(data=request.data, context={"get_event": lambda: store.get(event_id).event})
         serializer.is_valid(raise_exception=True)
         attrs = serializer.validated_data
         slot, series, credentials = to_slot(attrs), to_series(attrs), get_credentials(request)
