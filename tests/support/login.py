@@ -7,9 +7,12 @@ from contextlib import contextmanager
 from typing import Any
 from unittest import mock
 
+import django_redis
 import redis
 from django.test import Client
 from redis.connection import AbstractConnection
+
+from user_service.store import keys, tokens
 
 SAME_ORIGIN = "http://testserver"
 OTHER_ORIGIN = "http://testserver:8002"
@@ -29,6 +32,16 @@ def log_in(token: str) -> Client:
     browser = Client(enforce_csrf_checks=True)
     assert submit_form(browser, "/login", token=token).status_code == 302
     return browser
+
+
+def throttle(email: str, settings: Any) -> None:
+    """Make the rate limit reject the user's requests for a full minute.
+
+    A first 429 does not show that: requests under the former limit delay the next one by a fraction of a second only.
+    """
+    settings.RATE_PER_MINUTE = 1
+    django_redis.get_redis_connection().delete(keys.rate_limit(email))
+    assert tokens.count_request(email, 1) == 0
 
 
 @contextmanager

@@ -13,8 +13,8 @@ from django.test import Client
 
 from common.api import authentication
 from tests.support.access import ANN, BOB, ROOT, APIRequest
-from tests.support.login import log_in, submit_form, unreachable_redis
-from tests.support.servers import Service, eventually
+from tests.support.login import log_in, submit_form, throttle, unreachable_redis
+from tests.support.servers import Service
 from tests.support.stub_server import closed_port
 from user_service.access.services.tokens import issue_token, start_session
 from user_service.contrib.openid import services
@@ -174,8 +174,7 @@ def test_throttled_user_is_not_treated_as_a_guest(api_request: APIRequest, ann: 
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
     page = api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/")
     browser = log_in(ann)
-    settings.RATE_PER_MINUTE = 1
-    eventually(lambda: browser.get("/me").status_code == 200, "the one request of this minute")
+    throttle(ANN, settings)
 
     assert [browser.get(path).status_code for path in (page, "/start", "/event/new")] == [429] * 3
 

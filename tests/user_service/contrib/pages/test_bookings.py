@@ -1,6 +1,7 @@
 """Page bookings: meetings that an organizer books from *Find a time*."""
 
 import re
+import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta
 from typing import Any
@@ -349,9 +350,12 @@ def test_page_booking_is_in_the_feed_but_not_in_the_api_list(
 def test_bookings_are_limited_to_ten_per_user_and_minute(organizer: Client, attendees: Any) -> None:
     page = organizer.get(booking_url([ANN], **EARLY))
 
-    responses = [organizer.post(booking_url([ANN], **EARLY), read_form(page)).status_code for _ in range(11)]
+    started_at, attempts = time.monotonic(), 0
+    while (response := organizer.post(booking_url([ANN], **EARLY), read_form(page))).status_code == 409:
+        attempts += 1
 
-    assert responses == [*10 * [409], 429]
+    assert response.status_code == 429
+    assert 10 <= attempts <= 10 + (time.monotonic() - started_at) / 6  # every 6 seconds allow one more
 
 
 def extract_decline_path(text: str) -> str:
