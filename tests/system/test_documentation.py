@@ -123,7 +123,7 @@ def test_links_lead_to_existing_files_and_headings(page: Path) -> None:
 
 def test_modules_that_the_contributors_guide_names_exist() -> None:
     named = set(re.findall(r"`([\w/]+\.py)`", (ROOT / "common" / "README.md").read_text()))
-    modules = [file.as_posix() for pattern in CODE for file in ROOT.glob(pattern)]
+    modules = [file.as_posix() for pattern in [*CODE, "tests/**/*.py"] for file in ROOT.glob(pattern)]
 
     assert len(named) > 20
     assert {name for name in named if not any(module.endswith(f"/{name}") for module in modules)} == set()
