@@ -44,6 +44,7 @@ def test_the_recipe_adds_an_endpoint(tmp_path: Path) -> None:
         email = create_user(service.url, "guide", timezone="Asia/Tokyo")
         response = requests.get(f"{service.url}/users/{email}/timezone", timeout=30)
         paths = requests.get(f"{service.url}/schema?format=json", timeout=30).json()["paths"]
+        assert "Warning" not in service.log, "`make lint` rejects a schema with warnings"
 
     assert response.json() == {"timezone": "Asia/Tokyo"}
     assert paths["/users/{email}/timezone"]["get"]["operationId"] == "read_timezone"
