@@ -1,4 +1,4 @@
-"""Release 1.8 and this one take turns to sync a calendar, as during a rolling upgrade or after a rollback."""
+"""The previous release and this one take turns to sync a calendar, as during a rolling upgrade or after a rollback."""
 
 import os
 import subprocess
@@ -11,7 +11,7 @@ from cryptography.fernet import Fernet
 from tests.support import factories
 from tests.support.calendar_api import NINE, calendar, event, interval
 from tests.support.commands import command
-from tests.support.releases import RELEASE_1_8, OldService, unpack_release
+from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
 from tests.support.stub_server import StubServer, respond_with
 
@@ -19,8 +19,8 @@ pytestmark = pytest.mark.long
 ANN = factories.email("ann")
 
 
-def test_releases_agree_on_busy_times_and_outdated_appointments_are_not_used(tmp_path: Path) -> None:
-    source = unpack_release(RELEASE_1_8, tmp_path / "source")
+def test_releases_agree_on_an_absence_around_a_booking_whichever_has_synced_it(tmp_path: Path) -> None:
+    source = unpack_release(PREVIOUS_RELEASE, tmp_path / "source")
     env = {"CALENDAR_KEYS": Fernet.generate_key().decode(), "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32"}
     with (
         Redis(tmp_path) as redis,
@@ -49,11 +49,6 @@ def test_releases_agree_on_busy_times_and_outdated_appointments_are_not_used(tmp
         assert requests.put(f"{new.url}/bookings/one", json=booking, timeout=30).ok
         assert requests.put(f"{new.url}/users/{ANN}/calendars/work", json={"kind": "feed", "url": feed.url}, timeout=30)
 
-        sync(ROOT, end=5)
-        assert (query(new), query(old)) == ([(0, 5)], [(0, 1), (2, 5)])
-
-        sync(source, end=3)
-        assert query(new) == query(old) == [(0, 1), (2, 3)]
-
-        sync(ROOT, end=3)
-        assert query(new) == [(0, 3)]
+        for folder, end in ((ROOT, 5), (source, 3), (ROOT, 4)):
+            sync(folder, end)
+            assert query(new) == query(old) == [(0, end)]

@@ -1,4 +1,7 @@
-"""The moved dates of 1.8, which are meetings of their own, and what a rollback does to those of today."""
+"""Data that release 1.8 has left: its own moved dates, and those of 1.9 after a rollback.
+
+Release 1.8 runs here only to write that data.
+"""
 
 import subprocess
 import sys
@@ -13,11 +16,12 @@ import requests
 from tests.support import factories
 from tests.support.commands import run
 from tests.support.pages import read_form
-from tests.support.releases import RELEASE_1_8, OldService, unpack_release
+from tests.support.releases import OldService, unpack_release
 from tests.support.servers import Redis, Service
 
 pytestmark = pytest.mark.long
 
+RELEASE_1_8 = "69f32944"
 ANN, BEN = factories.email("ann"), factories.email("ben")
 SERIES = {
     "attendees": [ANN, BEN],

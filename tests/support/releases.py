@@ -1,36 +1,24 @@
 """Services of earlier releases, taken from the Git history."""
 
 import subprocess
-import sys
 from pathlib import Path
-from urllib.parse import urlsplit
 
 import pytest
 
 from tests.support.servers import ROOT, Service
 
-RELEASE, WITH_EVENTS, WITH_SERIES = "e898f72", "0019db7", "17b42a2"
-RELEASE_1_7 = "eea8721f"
-RELEASE_1_8 = "69f32944"
+# The only release that has to run beside this one: a rolling upgrade and a rollback span one release.
+PREVIOUS_RELEASE = "39289ced"
 
 
 class OldService(Service):
-    """A service of the previous release, whose files are in `folder`."""
+    """A service of the release whose files are in `folder`."""
 
-    def __init__(self, folder: Path, name: str, **env: str) -> None:
-        super().__init__(name, **env)
-        module = f"{name.replace('-', '_')}.wsgi"
-        serve = [
-            sys.executable,
-            "-m",
-            "gunicorn",
-            "-c",
-            "compose/gunicorn.conf.py",
-            "-b",
-            urlsplit(self.url).netloc,
-            module,
-        ]
-        self.command = ["env", f"--chdir={folder}", *serve]
+    def __init__(self, folder: Path, name: str, port: int | None = None, **env: str) -> None:
+        super().__init__(name, port, **env)
+        self.code = folder
+        # Each release has its own configuration of gunicorn.
+        self.command = [part.replace(str(ROOT / "compose"), str(folder / "compose")) for part in self.command]
 
 
 def unpack_release(commit: str, folder: Path) -> Path:

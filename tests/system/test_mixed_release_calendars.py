@@ -14,7 +14,7 @@ from cryptography.fernet import Fernet
 from tests.support.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud, multistatus, response
 from tests.support.factories import create_user
 from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.releases import WITH_EVENTS, OldService, unpack_release
+from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import ROOT, Redis, Service
 from tests.support.stub_server import respond_with
 from tests.support.worker import HOUR, NINE, CalendarOwner
@@ -26,13 +26,13 @@ ACCOUNTS = ("caldav", "google", "microsoft")
 
 def run_worker_once(folder: Path, env: dict[str, str]) -> None:
     """Read all calendars that are due, with the worker of a release."""
-    command = [sys.executable, "user_service/manage.py", "read_calendars", "--once"]
+    command = [sys.executable, "user_service/manage.py", "run_worker", "--once"]
     settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings"}
     subprocess.run(command, cwd=folder, env=os.environ | settings | env, check=True, capture_output=True, timeout=120)
 
 
 def test_workers_of_mixed_releases_share_calendars(tmp_path: Path) -> None:
-    release = unpack_release(WITH_EVENTS, tmp_path / "release")
+    release = unpack_release(PREVIOUS_RELEASE, tmp_path / "release")
     with ExitStack() as running, Google() as google, Microsoft() as microsoft, Nextcloud() as nextcloud:
         google.busy["primary"] = [
             (NINE, NINE + HOUR),

@@ -1,4 +1,4 @@
-"""Emails are neither lost nor repeated when workers of release 1.8 and of this release take turns."""
+"""Emails are neither lost nor repeated when workers of the previous release and of this one take turns."""
 
 import json
 import os
@@ -9,7 +9,7 @@ import django_redis
 import pytest
 
 from tests.support.meeting_model import Meeting, Time
-from tests.support.releases import RELEASE_1_8, unpack_release
+from tests.support.releases import PREVIOUS_RELEASE, unpack_release
 from tests.support.servers import ROOT, eventually
 from tests.support.worker import Worker
 from user_service.contrib.events import store as event_store
@@ -75,7 +75,7 @@ class Workers:
 
 @pytest.mark.parametrize("first", ["old", "new"])
 def test_each_email_is_sent_once(office, settings, tmp_path, first):
-    old = unpack_release(RELEASE_1_8, tmp_path / "release")
+    old = unpack_release(PREVIOUS_RELEASE, tmp_path / "release")
     workers = Workers(office, settings, *((old, ROOT) if first == "old" else (ROOT, old)))
     # The workers have the real time. To them every change is an hour old, so they do not debounce it.
     office.time_machine.move_to(datetime.fromtimestamp(workers.redis.time()[0], UTC) - timedelta(hours=1))
