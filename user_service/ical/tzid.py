@@ -13,11 +13,14 @@ from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, C
 # `normalize_timezones` removes VTIMEZONEs, and records their IANA names in this property of the VCALENDAR.
 USED_TIMEZONES_PROPERTY = "X-W2MEET-ZONES"
 
-# icalendar's table lacks these. They have no DST.
-_RECENT_WINDOWS_NAMES = {
-    "Alberta Standard Time": "America/Edmonton",
-    "British Columbia Standard Time": "America/Vancouver",
-    "Manitoba Standard Time": "America/Winnipeg",
+# These have no DST, unlike the zones of the USA after which their time is named. icalendar's table lacks some of them.
+_REGIONS_WITHOUT_DST = {
+    "Alberta": "America/Edmonton",
+    "Arizona": "US/Arizona",
+    "British Columbia": "America/Vancouver",
+    "Manitoba": "America/Winnipeg",
+    "Saskatchewan": "Canada/Saskatchewan",
+    "Yukon": "Canada/Yukon",
 }
 _LOCATION_PROPERTY = "X-LIC-LOCATION"  # the IANA name of a VTIMEZONE, as libical writes it
 _FIXED_OFFSET = re.compile(r"(?:UTC|GMT)([+-])(\d\d?)(?::?00)?", re.ASCII)
@@ -138,6 +141,9 @@ def _guess_from_display_name(tzid: str) -> str | None:
     if match is None:
         return None
     prefix, offset, places = match.groups()
+    for region, region_timezone in _REGIONS_WITHOUT_DST.items():
+        if places == region or places.endswith(f"({region})"):  # the offset may be from before or after DST ended there
+            return region_timezone
     standard_offset = datetime.strptime(offset or "+00:00", "%z").utcoffset()
     for place in re.split(r", | Time", places):
         name = _get_timezones_by_place().get(place)
@@ -149,7 +155,8 @@ def _guess_from_display_name(tzid: str) -> str | None:
 @functools.cache
 def _get_timezones_by_name() -> dict[str, str]:
     """Return IANA names by lower-case IANA and Windows names."""
-    windows_names = _RECENT_WINDOWS_NAMES | WINDOWS_TO_OLSON
+    windows_names = {f"{region} Standard Time": name for region, name in _REGIONS_WITHOUT_DST.items()}
+    windows_names.update(WINDOWS_TO_OLSON)
     by_name = {windows_name.lower(): name for windows_name, name in windows_names.items()}
     by_name["asia/beijing"] = "Asia/Shanghai"  # not an IANA name, although it looks like one
     by_name.update({name.lower(): name for name in sorted(timezones.get_timezone_names())})
