@@ -3,39 +3,64 @@
 Each busy interval has a list of two numbers per appointment: its start, relative to the end of the previous one or to
 the start of the interval, and its length, where 0 means until the end of the interval. These lists repeat, so they
 compress to about a byte per appointment.
+
+The calendars of an account are synced separately, and may share an event. So each of them has one more list, with the
+UIDs of its appointments. Releases up to 1.9 ignore that list, and drop it when they sync the account.
 """
 
 import base64
 import zlib
 from bisect import bisect_left, bisect_right
+from collections import Counter
 from collections.abc import Iterable
 from operator import itemgetter
+from typing import Any, NamedTuple
 
 import orjson
 
-from common.domain.intervals import Interval, Intervals
+from common.domain.intervals import FOREVER, Interval, Intervals
 
 # Per calendar. The time of any further appointments is still busy, as in a source that has only merged busy time.
 MAX_APPOINTMENTS = 20_000
 
 
-def pack_appointments(appointments: Iterable[Interval], busy: Intervals) -> str:
-    """Encode appointments that each lie within one of the `busy` intervals. Empty ones are dropped."""
-    distinct = sorted({(start, end) for start, end in appointments if start < end})[:MAX_APPOINTMENTS]
-    if not distinct:
-        return ""
-    layouts: list[list[int]] = [[] for _ in busy]
-    previous_end = 0
-    for start, end in distinct:
-        index = bisect_right(busy, start, key=itemgetter(1))
-        busy_start, busy_end = busy[index]
-        layouts[index] += start - max(busy_start, previous_end), 0 if end == busy_end else end - start
-        previous_end = end
-    return base64.b64encode(zlib.compress(orjson.dumps(layouts), zlib.Z_BEST_COMPRESSION)).decode()
+class Appointment(NamedTuple):
+    """An occurrence of a vevent. `uid` stands for its UID, and is None if an earlier release did not store it."""
+
+    start: int
+    end: int
+    uid: str | None
+
+
+def digest_uid(uid: str) -> str:
+    """Return 16 bits of a UID: enough to tell simultaneous appointments apart, but too few to reveal it."""
+    return f"{zlib.crc32(uid.encode()) & 0xFFFF:x}"
+
+
+def list_times(appointments: Iterable[Appointment]) -> list[Interval]:
+    """Return the sorted times of appointments, each once for every UID. An unknown UID may be any of the others."""
+    distinct = set(appointments)
+    identified = Counter((start, end) for start, end, uid in distinct if uid is not None)
+    unidentified = Counter((start, end) for start, end, uid in distinct if uid is None)
+    return sorted((identified | unidentified).elements())
+
+
+def pack_appointments(times: Iterable[Interval], busy: Intervals) -> str:
+    """Encode the times of appointments, which each lie within one of the `busy` intervals. Empty ones are dropped."""
+    kept = sorted((start, end) for start, end in times if start < end)[:MAX_APPOINTMENTS]
+    return _compress(_build_layouts(kept, busy)) if kept else ""
+
+
+def pack_with_uids(appointments: Iterable[Appointment], busy: Intervals) -> str:
+    """Like `pack_appointments`, for one calendar of an account."""
+    distinct = dict.fromkeys(appointment for appointment in appointments if appointment.start < appointment.end)
+    kept = sorted(distinct, key=itemgetter(0, 1))[:MAX_APPOINTMENTS]
+    layouts = _build_layouts([(start, end) for start, end, _ in kept], busy)
+    return _compress([*layouts, [appointment.uid for appointment in kept]]) if kept else ""
 
 
 def unpack_appointments(text: str, busy: Intervals, during: Iterable[Interval]) -> Intervals:
-    """Decode the appointments of those `busy` intervals that overlap `during`. They are sorted, and may overlap."""
+    """Decode the times in those `busy` intervals that overlap `during`. They are sorted, and may overlap or repeat."""
     indexes = {
         index
         for start, end in during
@@ -43,7 +68,7 @@ def unpack_appointments(text: str, busy: Intervals, during: Iterable[Interval]) 
     }
     if not text or not indexes:
         return ()
-    layouts = orjson.loads(zlib.decompress(base64.b64decode(text)))
+    layouts = _decompress(text)
     appointments = []
     for index in sorted(indexes):
         end, busy_end = busy[index]
@@ -53,3 +78,32 @@ def unpack_appointments(text: str, busy: Intervals, during: Iterable[Interval]) 
             end = start + length if length else busy_end
             appointments.append((start, end))
     return tuple(appointments)
+
+
+def unpack_with_uids(text: str, busy: Intervals) -> list[Appointment]:
+    """Decode the result of `pack_with_uids`, or what an earlier release has stored without UIDs."""
+    times = unpack_appointments(text, busy, [(0, FOREVER)])
+    if not times:
+        return []
+    [uids] = _decompress(text)[len(busy) :] or [[None] * len(times)]
+    return [Appointment(start, end, uid) for (start, end), uid in zip(times, uids, strict=True)]
+
+
+def _build_layouts(sorted_times: Iterable[Interval], busy: Intervals) -> list[list[int]]:
+    layouts: list[list[int]] = [[] for _ in busy]
+    previous_end = 0
+    for start, end in sorted_times:
+        index = bisect_right(busy, start, key=itemgetter(1))
+        busy_start, busy_end = busy[index]
+        layouts[index] += start - max(busy_start, previous_end), 0 if end == busy_end else end - start
+        previous_end = end
+    return layouts
+
+
+def _compress(lists: list[Any]) -> str:
+    return base64.b64encode(zlib.compress(orjson.dumps(lists), zlib.Z_BEST_COMPRESSION)).decode()
+
+
+def _decompress(text: str) -> list[Any]:
+    lists: list[Any] = orjson.loads(zlib.decompress(base64.b64decode(text)))
+    return lists

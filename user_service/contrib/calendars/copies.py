@@ -1,5 +1,6 @@
 """Tells a meeting's own copy, which an accepted invitation puts into a user's calendar, from other busy time."""
 
+from collections import Counter
 from collections.abc import Sequence
 
 from common.domain.intervals import Interval, Intervals, merge, subtract
@@ -16,8 +17,9 @@ def exclude_copies(
 ) -> Intervals:
     """Return a calendar's busy time without the copies of a meeting.
 
-    An appointment can be a copy only if it has the start and end of one of the meeting's slots. Where the calendar has
-    only merged busy time, anything that covers a slot is assumed to be its copy, except an absence of a day or more.
+    An appointment can be a copy only if it has the start and end of one of the meeting's slots, and each slot has only
+    one copy. Where the calendar has only merged busy time, anything that covers a slot is assumed to be its copy,
+    except an absence of a day or more.
 
     Args:
         calendar: Any but the reservations calendar.
@@ -26,8 +28,8 @@ def exclude_copies(
             calendar's next sync.
         reserved: The slots of all the user's meetings. A long busy interval that consists of these is no absence.
     """
-    own_slots = {*slots, *(slot for _, slot in past_slots)}
-    appointments = set(calendar.get_appointments(own_slots))
+    own_slots = Counter(slots) | Counter({slot for _, slot in past_slots})
+    appointments = Counter(calendar.get_appointments(own_slots))
 
     outdated = merge(slot for changed_at, slot in past_slots if (calendar.as_of or 0) <= changed_at)
     busy = subtract(calendar.busy, outdated)

@@ -9,16 +9,17 @@ import math
 import os
 import secrets
 import time
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from itertools import islice
+from itertools import islice, starmap
+from typing import Any
 
 from django.conf import settings
 
 from common.clock import current_minute
 from common.domain.intervals import FOREVER, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES
-from user_service.contrib.calendars.appointments import pack_appointments, unpack_appointments
+from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt, encrypt_credentials
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
@@ -125,7 +126,7 @@ def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     if result["error"]:
         raise CalendarParseError(result["error"])
     return replace(
-        calendar.with_busy(_to_intervals(result["busy"]), _to_intervals(result["appointments"])),
+        calendar.with_busy(_to_intervals(result["busy"]), list_times(starmap(Appointment, result["appointments"]))),
         covers=(start, result["covers_until"]),
         cached_content=reduced_file,
         unread_events=result["unread_events"],
@@ -176,8 +177,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
             if result["error"]:
                 errors[url] = CalendarParseError(result["error"])
             else:
-                busy, appointments = _to_intervals(result["busy"]), _to_intervals(result["appointments"])
-                busy_times[url] = RemoteBusyTimes(busy, result["unread_events"], pack_appointments(appointments, busy))
+                busy_times[url] = _to_remote_busy_times(result["busy"], result["unread_events"], result["appointments"])
 
     # Without its version, a calendar that failed is fetched again next time.
     versions = {url: version for url, version in caldav_state.versions.items() if url not in errors}
@@ -280,10 +280,8 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
     elif covers_until == end:
         sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60)
     for calendar_id, (pairs, unread_events) in account["busy_times"].items():
-        intervals = _to_intervals(pairs)
-        busy = merge(intervals)
-        appointments = intervals if calendar.kind == CalendarKind.MICROSOFT else ()
-        busy_times[calendar_id] = RemoteBusyTimes(busy, unread_events, pack_appointments(appointments, busy))
+        appointments = account["appointments"].get(calendar_id, ())
+        busy_times[calendar_id] = _to_remote_busy_times(pairs, unread_events, appointments)
     synced = replace(calendar, covers=(start, covers_until))
     try:
         return _merge_account(synced, busy_times, errors, credentials.get("names", {}), sync_state)
@@ -334,6 +332,13 @@ def _to_intervals(pairs: Sequence[Sequence[int]]) -> Intervals:
     return tuple((start, end) for start, end in pairs)
 
 
+def _to_remote_busy_times(
+    pairs: Sequence[Sequence[int]], unread_events: int, appointments: Iterable[Sequence[Any]]
+) -> RemoteBusyTimes:
+    busy = _to_intervals(pairs)
+    return RemoteBusyTimes(busy, unread_events, pack_with_uids(starmap(Appointment, appointments), busy))
+
+
 def _deserialize_errors(errors: Mapping[str, SerializedError]) -> dict[str, SyncError]:
     return {calendar_id: SyncError.deserialize(*error) for calendar_id, error in errors.items()}
 
@@ -366,13 +371,16 @@ def _merge_account(
         CalendarParseError: There are too many busy times.
     """
     start = calendar.covers[0] if calendar.covers else 0
-    window = (start, FOREVER)
     remote_calendars = {}
     all_appointments = []
     for calendar_id, remote in busy_times.items():
-        busy = tuple(clip(remote.busy, *window))
-        appointments = clip(unpack_appointments(remote.packed_appointments, remote.busy, [window]), *window)
-        packed_appointments = pack_appointments(appointments, busy)
+        busy = tuple(clip(remote.busy, start, FOREVER))
+        appointments = [
+            appointment._replace(start=max(appointment.start, start))
+            for appointment in unpack_with_uids(remote.packed_appointments, remote.busy)
+            if appointment.end > start
+        ]
+        packed_appointments = pack_with_uids(appointments, busy)
         remote_calendars[_hash_id(calendar_id)] = RemoteBusyTimes(busy, remote.unread_events, packed_appointments)
         all_appointments += appointments
     merged = merge(interval for remote in remote_calendars.values() for interval in remote.busy)
@@ -384,7 +392,7 @@ def _merge_account(
         for calendar_id, error in errors.items()
     )
     retry_after = max((error.retry_after for error in errors.values()), default=0)
-    calendar = calendar.with_busy(merged, all_appointments)
+    calendar = calendar.with_busy(merged, list_times(all_appointments))
     return replace(
         calendar.with_sync_state(replace(sync_state, remote_calendars=remote_calendars)),
         unread_events=sum(remote.unread_events for remote in remote_calendars.values()),

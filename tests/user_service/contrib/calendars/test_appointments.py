@@ -9,7 +9,15 @@ from common.domain.intervals import FOREVER, Interval, clip, merge, pack
 from tests.support.calendar_files import END, calendar, event
 from tests.support.calendar_reader import sync_file
 from tests.support.work_calendar import build_work_calendar
-from user_service.contrib.calendars.appointments import MAX_APPOINTMENTS, pack_appointments, unpack_appointments
+from user_service.contrib.calendars.appointments import (
+    MAX_APPOINTMENTS,
+    Appointment,
+    list_times,
+    pack_appointments,
+    pack_with_uids,
+    unpack_appointments,
+    unpack_with_uids,
+)
 
 INTERVALS = st.builds(lambda start, length: (start, start + length), st.integers(0, 60), st.integers(1, 12))
 
@@ -23,7 +31,25 @@ def test_unpacking_returns_the_appointments_of_the_overlapping_busy_intervals(
 
     unpacked = unpack_appointments(pack_appointments(appointments, busy), busy, [during])
 
-    assert list(unpacked) == sorted({appointment for appointment in appointments if clip(overlapping, *appointment)})
+    assert list(unpacked) == sorted(appointment for appointment in appointments if clip(overlapping, *appointment))
+
+
+@given(st.sets(st.builds(lambda times, uid: Appointment(*times, uid), INTERVALS, st.sampled_from(["a", "b", None]))))
+def test_uids_are_stored_where_a_reader_of_times_ignores_them(appointments):
+    times = sorted((start, end) for start, end, _ in appointments)
+    busy = merge(times)
+
+    packed = pack_with_uids(appointments, busy)
+
+    assert set(unpack_with_uids(packed, busy)) == appointments
+    assert list(unpack_appointments(packed, busy, busy)) == times
+
+
+def test_appointment_that_release_1_9_stored_may_have_any_uid():
+    stored = unpack_with_uids("eNqLjjbQMTTQAcLYWAASzALm", ((10, 30),))
+
+    assert stored == [(10, 20, None), (20, 30, None)]
+    assert list_times([*stored, Appointment(10, 20, "a")]) == [(10, 20), (20, 30)]
 
 
 def test_appointments_of_a_work_calendar_add_less_than_a_fifth_to_its_busy_times() -> None:

@@ -1,6 +1,8 @@
 """A meeting's own copy in an attendee's calendar is no conflict, but other busy time during the meeting is."""
 
+import io
 import json
+import zipfile
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -55,9 +57,9 @@ def to_datetimes(times: str) -> list[datetime]:
     return [datetime.fromtimestamp(minute * 60, UTC) for minute in minutes(with_date(times))]
 
 
-def vevent(times: str, *lines: str) -> str:
+def vevent(times: str, *lines: str, uid: str | None = None) -> str:
     start, end = (f"{bound:%Y%m%dT%H%M%SZ}" for bound in to_datetimes(times))
-    return event(f"DTSTART:{start}", f"DTEND:{end}", *lines, uid=times)
+    return event(f"DTSTART:{start}", f"DTEND:{end}", *lines, uid=times if uid is None else uid)
 
 
 def vfreebusy(times: str) -> str:
@@ -132,6 +134,110 @@ def test_only_an_appointment_with_the_meetings_times_is_its_copy(
     upload(client, *map(vevent, appointments))
 
     assert query(client) == expected
+
+
+def upload_archive(client, *files):
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for number, file in enumerate(files):
+            archive.writestr(f"{number}.ics", file)
+    assert client.generic("PUT", WORK, content.getvalue(), "text/calendar").status_code == 202
+    sync_due()
+
+
+# The UIDs of two appointments at the time of the meeting, and what remains busy.
+two_appointments = pytest.mark.parametrize(
+    ("uids", "expected"), [(("copy", "dentist"), [COPY]), (("copy", "copy"), [])], ids=["two UIDs", "one UID"]
+)
+
+
+@pytest.mark.usefixtures("booked")
+@two_appointments
+def test_only_one_appointment_of_a_file_is_the_copy(client, book, uids, expected):
+    upload(client, *(vevent(COPY, uid=uid) for uid in uids))
+
+    assert query(client) == expected
+    assert book("interview", hour(10)).status_code == (409 if expected else 200)
+
+
+@pytest.mark.usefixtures("booked")
+@two_appointments
+def test_only_one_appointment_of_an_archive_is_the_copy(client, uids, expected):
+    work, home = calendar(vevent(COPY, uid=uids[0])), calendar(vevent("14:00/15:00"), vevent(COPY, uid=uids[1]))
+    upload_archive(client, work, home)
+    assert query(client) == [*expected, "14:00/15:00"]
+
+    sync_again(client)  # from the reduced file
+
+    assert query(client) == [*expected, "14:00/15:00"]
+
+
+@pytest.mark.usefixtures("booked")
+def test_appointments_without_a_uid_differ(client):
+    file = calendar(vevent(COPY, uid=""))
+
+    upload_archive(client, file, file)
+
+    assert query(client) == [COPY]
+
+
+@pytest.mark.usefixtures("booked")
+@two_appointments
+def test_only_one_appointment_of_a_caldav_account_is_the_copy(client, uids, expected):
+    work, home = ([vevent(COPY, uid=uid)] for uid in uids)
+    with dav.Nextcloud() as server:
+        put(client, WORK, serve_caldav(server, work=work, home=home))
+        sync_due()
+        assert query(client) == expected
+        serve_caldav(server, work=[vevent("14:00/15:00"), *work], home=home)
+
+        sync_again(client)  # the unchanged calendar is not fetched
+
+    assert query(client) == [*expected, "14:00/15:00"]
+
+
+@pytest.mark.usefixtures("booked")
+@two_appointments
+def test_only_one_appointment_of_a_microsoft_account_is_the_copy(client, settings, uids, expected):
+    settings.MICROSOFT_CLIENT_ID, settings.MICROSOFT_CLIENT_SECRET = CLIENT["client_id"], CLIENT["client_secret"]
+    with Microsoft() as microsoft:
+        settings.MICROSOFT_URL = microsoft.url
+        for uid in uids:
+            microsoft.add(*to_datetimes(COPY), iCalUId=uid)
+
+        connect(client, microsoft)
+
+    assert query(client) == expected
+
+
+def test_appointment_at_the_hour_of_one_date_of_a_series_is_a_conflict(client, book):
+    series = {"repeat": "weekly", "until": "2030-01-21", "timezone": "UTC"}
+    assert book("interview", hour(10), **series).status_code == 201
+
+    upload(client, vevent(COPY, "RRULE:FREQ=WEEKLY;COUNT=3"), vevent(f"2030-01-14 {COPY}"))
+
+    assert book("interview", hour(10), **series).json()["absences"] == {ANN: ["2030-01-14"]}
+
+
+@pytest.mark.usefixtures("booked")
+def test_vacated_time_hides_only_one_appointment(client, book):
+    upload(client, vevent(COPY), vevent(COPY, uid="dentist"))
+
+    assert book("interview", hour(14)).status_code == 200
+
+    assert query(client) == [COPY]
+
+
+@pytest.mark.usefixtures("booked")
+def test_appointment_at_the_former_time_is_a_copy_until_the_next_sync(client, book, clock):
+    upload(client, vevent(COPY))
+    assert book("interview", hour(14)).status_code == 200
+    assert query(client) == []
+    clock.shift(timedelta(minutes=5))
+
+    sync_again(client)
+
+    assert query(client) == [COPY]
 
 
 @pytest.mark.usefixtures("booked")

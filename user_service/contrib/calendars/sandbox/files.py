@@ -10,6 +10,7 @@ from zipfile import BadZipFile, ZipFile, ZipInfo
 from common.domain import timezones
 from common.domain.intervals import Intervals
 from common.domain.timezones import DAY, EPOCH, MINUTE
+from user_service.contrib.calendars.appointments import digest_uid
 from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
 from user_service.contrib.calendars.sandbox.reduction import extract_calendars
@@ -53,7 +54,7 @@ class ParseResult(TypedDict):
 
     error: str  # empty on success
     busy: Intervals
-    appointments: Intervals
+    appointments: list[tuple[int, int, str]]  # the fields of each Appointment
     unread_events: int  # events that could not be parsed completely
     covers_until: int
 
@@ -82,7 +83,7 @@ def parse_calendars(
         try:
             result, reduced_file = _parse_calendar(files, options)
         except CalendarError as exc:
-            result = ParseResult(error=str(exc), busy=(), appointments=(), unread_events=0, covers_until=options.end)
+            result = ParseResult(error=str(exc), busy=(), appointments=[], unread_events=0, covers_until=options.end)
             reduced_file = b""
         results.append(result)
         reduced_files.append(reduced_file)
@@ -92,11 +93,16 @@ def parse_calendars(
 def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseResult, bytes]:
     user_tz = timezones.get_timezone(options.timezone)
     calendars, errors = [], []
+    uid_numbers: dict[str, int] = {}
     contents = [content for file in files for content in extract_files(file)]
     for content in contents:
         try:
             calendars += extract_calendars(
-                content, options.emails, options.start, transparent_is_busy=options.transparent_is_busy
+                content,
+                options.emails,
+                options.start,
+                transparent_is_busy=options.transparent_is_busy,
+                uid_numbers=uid_numbers,
             )
         except CalendarError as exc:
             errors.append(exc)
@@ -111,8 +117,10 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
     reduced_file = zlib.compress(serialize(*calendars))
     published_end = _compute_published_end(calendars, options.start)
     covers_until = min(published_end, options.end) if published_end else options.end
+    uids: dict[str | None, str] = {str(number): uid for uid, number in uid_numbers.items()}
+    digested = [(start, end, digest_uid(uids[number])) for start, end, number in appointments]
     result = ParseResult(
-        error="", busy=busy, appointments=appointments, unread_events=unread_events, covers_until=covers_until
+        error="", busy=busy, appointments=digested, unread_events=unread_events, covers_until=covers_until
     )
     return result, reduced_file
 

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Interval, Intervals, clip, merge
 from common.domain.timezones import DAY, EPOCH, MINUTE, from_local
-from user_service.contrib.calendars.appointments import MAX_APPOINTMENTS
+from user_service.contrib.calendars.appointments import MAX_APPOINTMENTS, Appointment
 from user_service.contrib.calendars.sandbox.rrules import RecurrenceRule
 from user_service.contrib.calendars.sandbox.times import (
     LAST_YEAR,
@@ -37,7 +37,7 @@ class ExpandedCalendar(NamedTuple):
     """Merged busy times, the appointments among them, and the number of events that were not parsed completely."""
 
     busy: Intervals
-    appointments: Intervals
+    appointments: tuple[Appointment, ...]
     unread_events: int
 
 
@@ -49,21 +49,22 @@ def compute_busy_times(
     `calendars` come from `extract_calendars`. Raise CalendarError if there are too many busy times.
     """
     intervals: list[Interval] = []
-    appointments: set[Interval] = set()
+    appointments: set[Appointment] = set()
     unread_events = 0
     for calendar in calendars:
         resolver = TimeZoneResolver(calendar, user_tz)
         events_by_uid, periods, parse_failures = _parse_components(calendar, resolver, tentative_is_busy)
         intervals += clip(periods, start, end)
         unread_events += parse_failures
-        for events in events_by_uid.values():
+        for uid, events in events_by_uid.items():
             try:
                 occurrences = clip(expand_events(events, resolver, start, end), start, end)
             except PARSE_ERRORS:
                 unread_events += 1
                 continue
             intervals += occurrences
-            appointments.update(occurrences[: MAX_APPOINTMENTS - len(appointments)])
+            kept = occurrences[: MAX_APPOINTMENTS - len(appointments)]
+            appointments.update(Appointment(*occurrence, uid) for occurrence in kept)
             if len(intervals) > _MERGE_THRESHOLD:
                 intervals = list(merge(intervals))
     busy = merge(intervals)

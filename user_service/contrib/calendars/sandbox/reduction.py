@@ -103,7 +103,12 @@ _STATUS_PROPERTIES = {
 
 
 def extract_calendars(
-    content: bytes, emails: Iterable[str], start: int, *, transparent_is_busy: bool = False
+    content: bytes,
+    emails: Iterable[str],
+    start: int,
+    *,
+    transparent_is_busy: bool = False,
+    uid_numbers: dict[str, int] | None = None,
 ) -> list[Component]:
     """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
 
@@ -111,11 +116,15 @@ def extract_calendars(
     busy one has neither. Time zones have IANA names, and UIDs are numbers. Past events are dropped, and so are free
     ones that override nothing. Serializing the result and parsing it again yields the same busy times.
 
+    `uid_numbers` receives the number of each UID. Files that share it have the same number for the same UID.
+
     Raises:
         CalendarError: The file is not a calendar, or has too many events.
     """
     owner_emails = {spelling for email in emails for spelling in _get_spellings(email)}
-    reducer = _EventReducer(owner_emails, from_epoch_minutes(start).date(), transparent_is_busy=transparent_is_busy)
+    today = from_epoch_minutes(start).date()
+    uid_numbers = {} if uid_numbers is None else uid_numbers
+    reducer = _EventReducer(owner_emails, today, uid_numbers, transparent_is_busy=transparent_is_busy)
     top_level = parse_lines(_iter_relevant_lines(content, owner_emails), reducer.accept).components
 
     calendars = [component for component in top_level if component.name == "VCALENDAR"]
@@ -176,12 +185,14 @@ def _get_spellings(email: str) -> set[str]:
 class _EventReducer:
     """Reduces each event as soon as it is parsed, so that large calendars need little memory."""
 
-    def __init__(self, owner_emails: set[str], today: date, *, transparent_is_busy: bool) -> None:
+    def __init__(
+        self, owner_emails: set[str], today: date, uid_numbers: dict[str, int], *, transparent_is_busy: bool
+    ) -> None:
         self._transparent_is_busy = transparent_is_busy
         self._owner_emails = owner_emails
         self._past_cutoff = f"{today - _PAST_MARGIN:%Y%m%d}"
         self._override_cutoff = f"{today - _MAX_OVERRIDDEN_DURATION:%Y%m%d}"
-        self._uid_numbers: dict[str, int] = {}
+        self._uid_numbers = uid_numbers
         self._event_count = 0
 
     def accept(self, component: Component) -> bool:
@@ -200,7 +211,7 @@ class _EventReducer:
         status = _busy_status(component, self._owner_emails, transparent_is_busy=self._transparent_is_busy)
         _record_status(component, status)
         # A UID may contain a name, and most contain a domain. An event without a UID gets a unique one.
-        uid = component.text("UID") or f"\n{self._event_count}"
+        uid = component.text("UID") or f"\n{len(self._uid_numbers)}"
         uid_number = self._uid_numbers.setdefault(uid, len(self._uid_numbers))
         component.properties["UID"] = [Property({}, str(uid_number))]
         _reduce_component(component)

@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 
 from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES, from_epoch_minutes, from_local, to_epoch_minutes
+from user_service.contrib.calendars.appointments import digest_uid
 from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
 from user_service.contrib.calendars.sandbox.clients.error_mapping import API_ERROR_CODES, DEFAULT_CODE, error_for_code
 from user_service.contrib.calendars.sandbox.clients.oauth import (
@@ -58,8 +59,8 @@ class AccountResult(TypedDict):
     """The result of `fetch_account`. Calendars are keyed by id, and a partly fetched one is in both mappings."""
 
     credentials: CalendarCredentials  # with any refreshed tokens
-    # Google's merged busy times or Microsoft's appointments, each with the number of unread events
-    busy_times: dict[str, tuple[Intervals, int]]
+    busy_times: dict[str, tuple[Intervals, int]]  # each with the number of unread events
+    appointments: dict[str, list[tuple[int, int, str]]]  # the fields of each Appointment. Google has none
     errors: dict[str, SerializedError]
     covers_until: int
 
@@ -70,6 +71,7 @@ class _FetchProgress:
 
     covers_until: int
     busy_times: dict[str, tuple[Intervals, int]] = field(default_factory=dict)
+    appointments: dict[str, list[tuple[int, int, str]]] = field(default_factory=dict)
     errors: dict[str, SyncError] = field(default_factory=dict)
 
 
@@ -99,6 +101,7 @@ def fetch_account(
     result = AccountResult(
         credentials=client.credentials,
         busy_times=fetched.busy_times,
+        appointments=fetched.appointments,
         errors={calendar_id: error.serialize() for calendar_id, error in fetched.errors.items()},
         covers_until=fetched.covers_until,
     )
@@ -171,7 +174,7 @@ def _fetch_microsoft(
     params = {
         "startDateTime": _format_minute(options.start),
         "endDateTime": _format_minute(options.end),
-        "$select": "start,end,showAs,isAllDay,isCancelled,responseStatus",
+        "$select": "start,end,showAs,isAllDay,isCancelled,responseStatus,iCalUId",
         "$top": EVENTS_PER_PAGE,
     }
     for calendar_id in previous_busy:
@@ -186,15 +189,17 @@ def _fetch_microsoft(
             fetched.errors[calendar_id] = exc
             throttled = exc if exc.retry_after else None
             continue
-        busy = []
+        appointments = []
         unread_events = 0
-        for event in events:
+        for index, event in enumerate(events):
             try:
                 if _is_microsoft_event_busy(event, options):
-                    busy.append(_parse_microsoft_interval(event, options))
+                    uid = event.get("iCalUId") or f"{calendar_id} {index}"
+                    appointments.append((*_parse_microsoft_interval(event, options), digest_uid(uid)))
             except _MALFORMED_JSON_ERRORS:
                 unread_events += 1
-        fetched.busy_times[calendar_id] = tuple(busy), unread_events
+        fetched.busy_times[calendar_id] = merge((start, end) for start, end, _ in appointments), unread_events
+        fetched.appointments[calendar_id] = appointments
     return fetched
 
 
