@@ -31,7 +31,6 @@ class ImportRow:
         other_emails: Further addresses of the same person, best first.
         warnings: Messages that do not count as errors.
         columns: Only for a CSV header: how the rows below it are read.
-        may_rename: False if the email may not belong to the name, which then applies only to a new user.
     """
 
     line: int
@@ -40,7 +39,6 @@ class ImportRow:
     other_emails: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
     columns: ColumnSelection | None = None
-    may_rename: bool = True
 
     @property
     def email(self) -> str:

@@ -107,8 +107,7 @@ class _UserUpsert:
             self.changed_fields, self.removed_overrides = [], 0
             return self._build_new_user()
         self.old_name = old_user.name
-        fields = self.fields if self.row.may_rename else {**self.fields, "name": old_user.name}
-        new_user = apply_changes(old_user, self.now, **fields)
+        new_user = apply_changes(old_user, self.now, **self.fields)
         changed = [name for name in self.fields if getattr(old_user, name) != getattr(new_user, name)]
         self.changed_fields = [name for name in changed if name not in _TIMESTAMPS]
         self.removed_overrides = len(old_user.overrides.keys() - new_user.overrides.keys())

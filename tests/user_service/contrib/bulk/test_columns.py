@@ -236,6 +236,19 @@ def test_part_of_a_name_joins_only_another_part(header, row, name):
     assert read_users(f"{header},Email\n{row},b@example.org\n") == [{"email": "b@example.org", "name": name}]
 
 
+@pytest.mark.parametrize(
+    ("header", "row", "name"),
+    [
+        ("Name,Email,Last", "Ann,ann@example.org,Albers", "Ann Albers"),
+        ("Name,Email,Last", "Bo Berg,bo@example.org,Tuesday", "Bo Berg"),
+        ("Name,Email,Last", "Ann,ann@example.org,2030-01-07", "Ann"),
+        ("Name,Email,First", "Bo Berg,bo@example.org,Chess", "Bo Berg"),
+    ],
+)
+def test_column_last_completes_a_first_name_from_any_position(header, row, name):
+    assert [user["name"] for user in read_users(f"{header}\n{row}\n")] == [name]
+
+
 def test_other_rows_show_that_a_column_has_whole_names():
     file = fill("Name,First name,Email", "{name},{first},{email}") + "Bo Berg,Robert,bo@example.org\n"
 

@@ -125,7 +125,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
         "bob@example.org,Bob,monday 9:10-12",
         "bob@example.org,Bob,someday",
         "bob@example.org,Bob,sunday 22:00-02:00",
-        "bob@example.org",
+        ",Bob",
         "cyd@example.org,Cyd,sunday 22:00-24:00",
         'bob@example.org,"Bob,',
     )
@@ -137,7 +137,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
         "line 3: intervals: 'someday' is no day. Use a format such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
     )
     assert lines[2].startswith("line 4: intervals: 'sunday 22:00-02:00' ends before it starts.")
-    assert lines[3] == "line 5: name: This field is required."
+    assert lines[3] == "line 5: email: This field is required."
     assert lines[4].startswith("line 7: This row has unbalanced quotes")
     assert result.err.endswith("CommandError: Bad lines: 5.\n")
 
@@ -208,10 +208,10 @@ def test_a_truncated_file_in_utf_16_is_an_error(tmp_path: Path) -> None:
 
 
 def test_json_output_has_bad_lines_and_a_summary(import_lines: Import) -> None:
-    result = import_lines("email,name,shoe size", "bob@example.org,Bob,1", "bob@example.org", options=("--json",))
+    result = import_lines("email,name,shoe size", "bob@example.org,Bob,1", ",Cyd", options=("--json",))
 
     bad, summary = map(json.loads, result.out.splitlines())
-    assert bad == {"line": 3, "errors": [{"field": "name", "message": "This field is required.", "code": "required"}]}
+    assert bad == {"line": 3, "errors": [{"field": "email", "message": "This field is required.", "code": "required"}]}
     assert summary == {
         "created": 1,
         "updated": 0,

@@ -71,14 +71,30 @@ def test_siblings_are_distinguished_below_a_line_without_a_name():
     assert "line 5: line 2 has the same email" in result.err
 
 
-def test_list_with_an_unknown_email_header_renames_nobody_until_the_column_is_chosen(client):
+@pytest.mark.parametrize("header", ["ACME Email", "Sähköposti"])
+def test_list_with_an_unknown_email_header_renames_its_users_with_a_warning(client, header):
     client.post("/users", {"email": HOME, "name": "Pia"}, format="json")
-    file = f"Name,Volunteer Email\nKim Lee,{HOME}\nSam Roe,sunflower77@example.org\n"
+    file = f"Name,{header}\nKim Lee,{HOME}\nSam Roe,sunflower77@example.org\n"
 
     result = import_text(file)
 
-    assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 1, bad 0\n")
-    assert "line 1: warning: The addresses in 'Volunteer Email' may be someone else's" in result.err
-    assert get_names(client) == {HOME: "Pia", "sunflower77@example.org": "Sam Roe"}
-    assert "warning" not in import_text(file, "--email-column", "Volunteer Email").err
-    assert get_names(client)[HOME] == "Kim Lee"
+    assert (result.code, result.out) == (0, "created 1, updated 1, unchanged 0, bad 0\n")
+    assert f"line 1: warning: The addresses in '{header}' may be someone else's" in result.err
+    assert get_names(client) == {HOME: "Kim Lee", "sunflower77@example.org": "Sam Roe"}
+    assert "warning" not in import_text(file, "--email-column", header).err
+
+
+def test_list_with_the_email_of_a_third_party_renames_nobody(client):
+    client.post("/users", {"email": HOME, "name": "Pia"}, format="json")
+
+    assert import_text(f"Name,Parent Email\nKim Lee,{HOME}\n").code == 1
+    assert get_names(client) == {HOME: "Pia"}
+
+
+def test_empty_name_names_a_new_user_after_their_email_and_renames_nobody(client):
+    client.post("/users", {"email": HOME, "name": "Pia"}, format="json")
+
+    result = import_text(f"Name,Email\nAnn Albers,ann@example.org\n,bo.berg@example.org\n ,{HOME}\n")
+
+    assert (result.code, result.out) == (0, "created 2, updated 0, unchanged 1, bad 0\n")
+    assert get_names(client) == {HOME: "Pia", "ann@example.org": "Ann Albers", "bo.berg@example.org": "bo.berg"}

@@ -12,8 +12,8 @@ import pytest
 from tests.support.commands import call
 
 LISTS = json.loads(Path(__file__).with_name("people_lists.json").read_text(encoding="utf-8"))
-# Each has one row with a masked address, without an address, or without a name.
-WITH_A_BAD_ROW = {"gmeet", "linkedin", "google_contacts_new"}
+# Each has one row with a masked address, or without an address.
+WITH_A_BAD_ROW = {"gmeet", "linkedin"}
 
 
 @pytest.mark.parametrize("key", LISTS)

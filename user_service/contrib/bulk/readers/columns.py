@@ -173,11 +173,7 @@ def _select_parts(group: list[Column], columns: list[Column]) -> list[Column]:
     """Return the parts of a name. Add the number in "Room, 101", and omit the "First" in "Name, Email, First"."""
     by_kind = {column.header.kind: column for column in group}
     if len(by_kind.keys() & _HALVES) == 1 and (name := by_kind.get("any_name") or by_kind.get("name")):
-        return [
-            column
-            for column in group
-            if not column.is_vague or (abs(column.index - name.index) == 1 and not name.has_several_words)
-        ]
+        return [column for column in group if not column.is_vague or _completes(column, name)]
     kinds = {"any_name", *_HALVES}
     if len(group) > 1 or group[0].header.kind not in kinds:
         return group
@@ -188,6 +184,12 @@ def _select_parts(group: list[Column], columns: list[Column]) -> list[Column]:
         if column.starts_with_digits and not column.is_vague
     ]
     return group + numbers[:1]
+
+
+def _completes(vague: Column, name: Column) -> bool:
+    """Return whether a column holds the other half of one-word names: it is beside them, or its header is "Last"."""
+    is_adjacent = abs(vague.index - name.index) == 1
+    return not name.has_several_words and (is_adjacent or normalize_header(vague.header.text) == "last")
 
 
 def _sort_parts(columns: list[Column], logins: list[Column]) -> dict[str, list[Column]]:

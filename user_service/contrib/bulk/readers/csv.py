@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from functools import lru_cache, partial
 from itertools import chain
 from typing import Any
@@ -20,7 +19,7 @@ from user_service.contrib.bulk.readers.layout import Layout, select_layout
 from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, skip_if_without_email, validate_row
 from user_service.contrib.bulk.readers.table import Table, iter_tables
 from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
-from user_service.contrib.bulk.serializers import OptionalNameImportSerializer, UserImportSerializer
+from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.tzid import resolve_timezone
 from user_service.timeparse import parse_ranges
 
@@ -64,13 +63,11 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
     yield ImportRow(table.header.line, columns=ColumnSelection(headers, list(filter(None, ignored))))
     if layout.person.is_assumed:
         warning = (
-            f"The addresses in {headers['email'][0]!r} may be someone else's, so existing users keep their names. "
-            "To rename them, choose the columns with --email-column and --name-column."
+            f"The addresses in {headers['email'][0]!r} may be someone else's. Check the users that are listed. "
+            "To avoid this warning, choose the columns with --email-column and --name-column."
         )
         yield ImportRow(table.header.line, warnings=[warning])
-    # A display name or nickname is often left empty.
-    requires_name = layout.person.name.parts.keys() != {"display_name"}
-    serializer = UserImportSerializer() if requires_name else OptionalNameImportSerializer()
+    serializer = OptionalNameImportSerializer()
     # Address books number their email columns: "E-mail 1", "E-mail 2".
     is_address_book = any(re.search(r"\d", column.header.text) for column in layout.person.emails)
     for csv_row in chain(table.first_rows, table.further_rows):
@@ -84,8 +81,6 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
             errors, row = row.errors, validate_row(csv_row.line, serializer, partial(parse, skips_availability=True))
             if not row.errors:
                 row.warnings.append(f"The availability is not imported. {format_error(errors[0])}")
-        if layout.person.is_assumed:
-            row = replace(row, may_rename=False)
         yield skip_if_without_email(row) if is_address_book else row
 
 
