@@ -1,7 +1,7 @@
 """Parse times and ranges as users type them, such as `9am` and `Mon-Fri 9-17`."""
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import reduce
 from operator import or_
 from typing import NamedTuple
@@ -26,6 +26,7 @@ _UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that bro
 # probably means the afternoon. One that ends later, such as 4-12, is probably an early shift.
 _EARLIEST_USUAL_START = "06:00"
 _EARLIEST_SHIFT_END = "10:00"
+_NOON = "12:00"
 _NO_DAY = ""  # the `day` of a range in a text without days
 
 
@@ -81,15 +82,19 @@ def parse_ranges(
     """Parse a text such as `Mon-Fri 9-12, 13:00-17:00; sat 9am-12pm` into input for `IntervalSerializer`.
 
     `days` applies to the ranges before the first day in the text. The serializer checks that the times are quarters of
-    an hour. `warn` receives a message for each guess: an early shift such as `4-12`, and overlapping hours of a day.
+    an hour. `warn` receives a message for each guess: an early shift such as `4-12`, a morning after later hours of its
+    day, as in `9-17, 7-9`, and overlapping hours of a day.
 
     Raises:
         ValueError: With a message for the user.
     """
     groups = _parse_groups(text, days)
     for group in groups:
-        _check_half_of_day(group.ranges, warn)
+        _check_half_of_day(group.ranges)
     first_groups = _find_first_groups(groups, warn)
+    if warn:
+        for guess in _find_possible_afternoons(groups, first_groups):
+            warn(f"{guess.text!r} is read as {guess.start}-{guess.end}. For the afternoon, add pm.")
     return [
         {"day": day, "start": time_range.start, "end": time_range.end}
         for index, group in enumerate(groups)
@@ -181,14 +186,17 @@ def _parse_range(match: re.Match[str]) -> _Range:
     if end == "00:00":
         end = MIDNIGHT
     if end <= start:  # 9-5 could be a day or a night
-        raise AmbiguousRangeError(f"{part!r} ends before it starts. Write 17:00 or 5pm, and a night as two ranges.")
+        raise AmbiguousRangeError(
+            f"{part!r} ends before it starts. Write 17:00 or 5pm for the afternoon. "
+            "A night needs two ranges: until 24:00, and from 00:00 on the next day."
+        )
     has_24_hour_time = not end_meridiem and end >= "13:00"
     is_explicit = bool(start_meridiem) or start_hour.startswith("0") or has_24_hour_time
     return _Range(part, start, end, is_explicit, has_24_hour_time)
 
 
-def _check_half_of_day(ranges: Sequence[_Range], warn: Callable[[str], None] | None) -> None:
-    """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`. Warn of an early shift.
+def _check_half_of_day(ranges: Sequence[_Range]) -> None:
+    """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`.
 
     `ranges` are those of the same days, as typed. If one of them has an hour above 12, all use a 24-hour clock.
     """
@@ -196,17 +204,29 @@ def _check_half_of_day(ranges: Sequence[_Range], warn: Callable[[str], None] | N
         return
     latest_start = "00:00"
     for time_range in ranges:
-        if not time_range.is_explicit:
-            starts_early = time_range.start < _EARLIEST_USUAL_START
-            # Ranges are usually typed in chronological order, so a step back in time also suggests the afternoon.
-            if time_range.start < latest_start or (starts_early and time_range.end < _EARLIEST_SHIFT_END):
-                raise AmbiguousRangeError(
-                    f"{time_range.text!r} could be before or after noon. "
-                    "Write 13:00-17:00 or 1pm-5pm for the afternoon, and 01:00-05:00 for the night."
-                )
-            if starts_early and warn:
-                warn(f"{time_range.text!r} is read as {time_range.start}-{time_range.end}. For the afternoon, add pm.")
+        is_at_night = time_range.start < _EARLIEST_USUAL_START and time_range.end < _EARLIEST_SHIFT_END
+        # Ranges are usually typed in chronological order, so a step back in time also suggests the afternoon.
+        if not time_range.is_explicit and (is_at_night or time_range.start < latest_start):
+            raise AmbiguousRangeError(
+                f"{time_range.text!r} could be before or after noon. "
+                "Write 13:00-17:00 or 1pm-5pm for the afternoon, and 01:00-05:00 for the night."
+            )
         latest_start = max(latest_start, time_range.start)
+
+
+def _find_possible_afternoons(groups: Sequence[_Group], first_groups: Mapping[str, int]) -> Iterator[_Range]:
+    """Yield the early shifts, and the mornings that follow later hours of one of their days."""
+    latest_starts: dict[str, str] = {}
+    for index, group in enumerate(groups):
+        days = [day for day in group.days if index >= first_groups.get(day, 0)]
+        has_24_hour_time = any(time_range.has_24_hour_time for time_range in group.ranges)
+        for time_range in group.ranges:
+            start = time_range.start
+            is_early_shift = start < _EARLIEST_USUAL_START and not has_24_hour_time
+            steps_back = time_range.end <= _NOON and any(start < latest_starts.get(day, start) for day in days)
+            if not time_range.is_explicit and (is_early_shift or steps_back):
+                yield time_range
+            latest_starts.update({day: max(start, latest_starts.get(day, start)) for day in days})
 
 
 def _syntax_error(part: str) -> ValueError:

@@ -89,7 +89,7 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
     ("text", "message"),
     [
         ("Mon 9-5", "'mon 9-5' ends before it starts. Write 17:00 or 5pm"),
-        ("Mon 22:00-02:00", "'mon 22:00-02:00' ends before it starts."),
+        ("Mon 22:00-02:00", "A night needs two ranges: until 24:00, and from 00:00 on the next day."),
         ("Mon-Fri 9-12, 1-5", "'1-5' could be before or after noon. Write 13:00-17:00 or 1pm-5pm"),
         ("Mon 9-12, 7-9", "'7-9' could be before or after noon."),
         ("Mon 9am-1pm, 2:30-5", "'2:30-5' could be before or after noon."),
@@ -128,6 +128,29 @@ def test_early_shift_is_read_as_written(times, start, end, has_warning):
 
     assert parse_ranges(f"Mon {times}", warn=warnings.append) == [{"day": "monday", "start": start, "end": end}]
     assert warnings == [f"'mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
+
+
+@pytest.mark.parametrize(
+    ("text", "guess"),
+    [
+        ("Mon-Fri 9-13, 2-6", "'2-6' is read as 02:00-06:00"),
+        ("Mon-Fri 9-17, 7-9", "'7-9' is read as 07:00-09:00"),
+        ("Mon-Fri 9-12; Mon-Fri 7-9", "'mon-fri 7-9' is read as 07:00-09:00"),
+        ("Mon-Fri 9am-12pm; Wed 6:30-8", "'wed 6:30-8' is read as 06:30-08:00"),
+        ("Mon 13-17; Mon 4-12", "'mon 4-12' is read as 04:00-12:00"),
+        ("Mon-Fri 9-17, 07-09", None),
+        ("Mon-Fri 9-17, 7am-9am", None),
+        ("Mon-Fri 7-9, 13-17", None),
+        ("Mon 9-12; Tue 7-9", None),
+        ("Mon 14-17, 11-12:30", None),
+    ],
+)
+def test_hours_that_step_back_get_a_warning_if_they_could_be_an_afternoon(text, guess):
+    warnings = []
+
+    parse_ranges(text, warn=warnings.append)
+
+    assert warnings == ([f"{guess}. For the afternoon, add pm."] if guess else [])
 
 
 @pytest.mark.parametrize(
