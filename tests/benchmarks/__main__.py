@@ -14,7 +14,7 @@ import redis
 from rich.console import Console
 from rich.progress import Progress
 
-from tests.benchmarks import bookings, calendars, chart, events, growth, nodes, population, tables
+from tests.benchmarks import bookings, calendars, chart, events, footprint, growth, nodes, population, tables
 from tests.benchmarks.load import Latencies, Request, Result, run_concurrently, run_sequentially, time_function
 from tests.benchmarks.queries import RequestBuilder, RequestFactory
 from tests.support.redis_data import stored_emails
@@ -151,7 +151,7 @@ def main() -> None:
     )
     console.print(tables.scaling_table(scaling_results), tables.events_table(event_results))
     console.print(tables.topologies_table(nodes.measure(seconds)))
-    for line in chain(growth.measure(), calendars.measure(), bookings.measure()):
+    for line in chain(footprint.measure(), growth.measure(), calendars.measure(), bookings.measure()):
         console.print(line)
     console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in bytes_per_user))
     console.print(f"Bytes in Redis for each response to an event: {bytes_per_response:.0f}")

@@ -10,9 +10,7 @@ from typing import Any
 
 import requests
 
-from common.domain.intervals import merge
-from common.domain.timezones import EPOCH, MINUTE
-from tests.benchmarks.meetings import generate_meetings
+from tests.benchmarks.meetings import push_meetings
 from tests.benchmarks.processes import get_cpu_seconds
 from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Redis, Service
@@ -31,12 +29,7 @@ def measure() -> Iterator[str]:
     ):
         attendees = [create_user(service.url, f"p{number}", *ALWAYS) for number in range(GROUP_SIZES[-1])]
         for number, email in enumerate(attendees):
-            busy = [
-                {"start": (EPOCH + start * MINUTE).isoformat(), "end": (EPOCH + end * MINUTE).isoformat()}
-                for start, end in merge(generate_meetings(number))
-            ]
-            body = {"kind": "busy", "intervals": busy}
-            requests.put(f"{service.url}/users/{email}/calendars/work", json=body, timeout=30).raise_for_status()
+            push_meetings(service.url, email, number)
 
         def book_and_cancel(size: int, round_number: int, **series: Any) -> None:
             slot = {

@@ -11,13 +11,12 @@ import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from datetime import date, timedelta
-from pathlib import Path
 from typing import Any
 
 import requests
 
 from common.domain.week import DAYS
-from tests.benchmarks.processes import start_services
+from tests.benchmarks.processes import measure_memory, start_services
 from tests.benchmarks.time_zones import ZONES, format_quarter
 from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Service
@@ -90,13 +89,6 @@ def build_largest_response(number: int) -> dict[str, Any]:
             for quarter in range(0, 96, 2)
         ],
     }
-
-
-def measure_memory(service: Service) -> int:
-    """Return the memory of all processes of a service in MiB. Shared memory counts once (PSS)."""
-    assert service.process
-    rollups = [Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in (service.process.pid, *service.workers)]
-    return sum(int(rollup.partition("\nPss:")[2].split()[0]) for rollup in rollups) // 1024
 
 
 def measure_largest_event(services: Sequence[Service]) -> Iterator[str]:

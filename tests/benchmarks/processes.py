@@ -1,4 +1,4 @@
-"""Start the processes that the benchmarks measure, and read their CPU time from /proc."""
+"""Start the processes that the benchmarks measure, and read their CPU time and memory from /proc."""
 
 import os
 import tempfile
@@ -22,15 +22,28 @@ class Worker(Server):
 
     def get_cpu_seconds(self) -> float:
         """Return the CPU seconds of the worker and its child processes, including those that have exited."""
-        assert self.process
-        children_files = Path(f"/proc/{self.process.pid}/task").glob("*/children")
-        child_pids = [int(pid) for file in children_files for pid in file.read_text().split()]
-        return _sum_cpu_seconds([self.process.pid, *child_pids], _TOTAL_CPU_FIELDS)
+        return _sum_cpu_seconds(_list_pids(self), _TOTAL_CPU_FIELDS)
 
 
-def get_cpu_seconds(services: Sequence[Service]) -> float:
-    """Return the CPU seconds that the gunicorn workers of these services have used."""
-    return _sum_cpu_seconds([pid for service in services for pid in service.workers], _OWN_CPU_FIELDS)
+def get_cpu_seconds(servers: Sequence[Server]) -> float:
+    """Return the CPU seconds that the running processes of these servers have used."""
+    return _sum_cpu_seconds([pid for server in servers for pid in _list_pids(server)], _OWN_CPU_FIELDS)
+
+
+def measure_memory(server: Server) -> int:
+    """Return the memory of all processes of a server in MiB. Shared memory counts once (PSS)."""
+    rollups = [Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in _list_pids(server)]
+    return sum(int(rollup.partition("\nPss:")[2].split()[0]) for rollup in rollups) // 1024
+
+
+def _list_pids(server: Server) -> list[int]:
+    """Return the IDs of a server's process and of all its descendants."""
+    assert server.process
+    pids = [server.process.pid]
+    for pid in pids:
+        for file in Path(f"/proc/{pid}/task").glob("*/children"):
+            pids.extend(map(int, file.read_text().split()))
+    return pids
 
 
 def _sum_cpu_seconds(pids: Sequence[int], cpu_fields: slice) -> float:
