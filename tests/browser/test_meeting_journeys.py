@@ -171,7 +171,7 @@ def cancel_from_start_page(page: Page, title: str) -> None:
     page.get_by_role("button", name=f"Cancel {kind}").tap()
     expect(page.get_by_role("link", name=f"Keep {kind}")).to_be_visible()
     page.get_by_role("button", name=f"Cancel {kind}").tap()
-    expect(page.get_by_role("heading", name="This meeting was canceled")).to_be_visible()
+    expect(page.get_by_role("heading", name=f"This {kind} was canceled")).to_be_visible()
     page.get_by_role("navigation").get_by_role("link", name="Meetings").tap()
     page.wait_for_url(start_url)
 
@@ -232,7 +232,7 @@ def test_colleagues_book_decline_reschedule_find_and_cancel(
     assert {get_method_and_start(message)[0] for message in cancellations.values()} == {"CANCEL"}
     devices[CYD].reload()
     expect(devices[CYD].locator("#upcoming")).to_have_count(0)
-    assert "This meeting was canceled" in devices[CYD].request.get(urls[SERIES]).text()
+    assert "This series was canceled" in devices[CYD].request.get(urls[SERIES]).text()
     assert mail_server.take() == []
 
 

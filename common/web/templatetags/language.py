@@ -17,20 +17,20 @@ register.filter("translated", translate_message)
 
 
 @register.filter
-def phrases(text: str) -> SafeString:
-    """Wrap the date and the times of a meeting in separate spans, so that a line only breaks between them."""
+def phrases(text: str, next_slot: str = "") -> SafeString:
+    """Wrap the date and the times of a meeting in separate spans, so that a line only breaks between them.
+
+    The text after `next_slot` says how a series goes on, and gets a span that is a line of its own.
+    """
+    before, _, recurrence = text.partition(f"{next_slot}, ") if next_slot else (text, "", "")
+    if recurrence:
+        html = '{}<span class="comma">,</span> <span class="recurrence">{}</span>'
+        return format_html(html, phrases(before + next_slot), phrases(recurrence))
     parts = (part.strip() for part in re.split(r"(\d+:\d\d[^,]*,?)", text))
-    return format_html_join(" ", '<span class="phrase">{}</span>', ((_mark_comma(part),) for part in parts if part))
+    return format_html_join(" ", '<span class="phrase">{}</span>', ((part,) for part in parts if part))
 
 
 @register.filter
 def unbroken_dates(text: str) -> str:
     """Put no-break spaces around the number in each date, such as `Mon 7 Jan`."""
     return re.sub(r" (\d{1,2}\.?) (?=[^\W\d])", "\N{NO-BREAK SPACE}\\1\N{NO-BREAK SPACE}", text)
-
-
-def _mark_comma(phrase: str) -> str:
-    """Wrap a comma after a time, so that a style can hide it where the next phrase is a line of its own."""
-    if re.search(r":\d\d[^,]*,$", phrase):
-        return format_html('{}<span class="comma">,</span>', phrase.removesuffix(","))
-    return phrase

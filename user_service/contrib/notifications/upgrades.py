@@ -7,16 +7,19 @@
 | `add_changed_absences`  | 1.8        | whenever the send loop compares an event with its log |
 | `has_news_only_in_text` | 1.8        | after that step                                       |
 | `drop_sent_text`        | 1.8        | for every log, in `delete_user` and `change_email`    |
+| `add_timezone`          | 1.9        | whenever an invitation is decoded                     |
 
 Old data can reappear, after a rollback or from a backup, so every step can be repeated. A key that an earlier release
 did not store needs no step if `codec.py` can give it a default.
 """
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from user_service.contrib.notifications.models import (
     Absences,
+    Invitation,
     News,
     Notice,
     Notification,
@@ -58,3 +61,10 @@ def drop_sent_text(key: NotificationKey, notification: Notification) -> tuple[No
     """Drop the text that a notice of absences kept after it was sent. It can name people whom the event has lost."""
     has_text = key.kind is NotificationKind.ABSENCES and notification.is_sent
     return key, notification.as_sent() if has_text else notification
+
+
+def add_timezone(invitation: Invitation) -> Invitation:
+    """Take the recipient's time zone from the first line of the time, which ends with it unless it is a whole day."""
+    if not invitation.timezone and (match := re.match(r".* \((\S+)\)$", invitation.time, re.MULTILINE)):
+        return replace(invitation, timezone=match[1])
+    return invitation

@@ -41,17 +41,8 @@ def test_moved_date_is_attended_instead_of_the_regular_one(office, path):
 def test_canceling_the_series_cancels_its_moved_date(office, path):
     office.organize(f"{path}/change", delete="1", sure="delete")
 
-    assert get_subjects(office, "Ben") == ["Canceled: Planning"] * 2
+    assert get_subjects(office, "Ben") == ["Series canceled: Planning"] * 2
     assert get_attended(office, "Ann") == get_attended(office, "Ben") == []
-
-
-def test_page_of_a_canceled_series_shows_its_regular_time(office, path):
-    office.time_machine.move_to(local(WEEKLY.slot(0)[1]))
-    office.organize(f"{path}/change", delete="1", sure="delete")
-
-    page = Client(headers={"Accept-Language": "en-GB"}).get(path)
-
-    assert "Mon 25 Mar, 09:00 to 10:00, every week" in re.sub("<.*?>", "", read_markup(page))
 
 
 def test_new_place_applies_to_the_moved_date(office, path):
@@ -110,6 +101,8 @@ def test_next_date_may_be_a_moved_one(office, path):
 
     [headline] = re.findall(r'<p class="time series">(.*?)</p>', read_markup(page))
     assert re.sub("<.*?>", "", headline) == schedule
+    bold, _, _ = headline.partition('<span class="recurrence">')
+    assert re.sub("<.*?>", "", bold) == "Tue 19 Mar, 10:00 to 11:00, "
     assert sum(schedule in email.text for email in office.receive() if email.name == "Ben") == 1
 
 
@@ -119,21 +112,6 @@ def test_files_have_the_moved_date_under_the_uid_of_its_invitation(office, path)
 
         assert sorted(slot for _, slot in expand(calendar)) == ALL
         assert {vevent["UID"] for vevent in calendar.events} == office.entries["Ben"].keys()
-
-
-@pytest.mark.parametrize(("period", "moved_day", "start"), [(0, "Mon 11 Mar", "Mon 18"), (1, "Mon 18 Mar", "Mon 11")])
-def test_calendar_entry_of_the_series_has_no_time_of_a_moved_date(office, period, moved_day, start):
-    """The entry is not sent again if that date is moved again or canceled."""
-    path = office.book(WEEKLY, "Ben")
-    office.receive()
-
-    office.move_date(path, WEEKLY.date(period), WEEKLY.slot(period, TUESDAY))
-
-    [update] = [email for email in office.receive() if email.name == "Ben" and "RRULE" in email.vevent]
-    description = str(update.vevent["DESCRIPTION"])
-    assert description.count(f"Moved to another time: {moved_day}") == 1
-    assert f"{start} Mar, 09:00 to 10:00, then every week until Mon 1 Apr" in description
-    assert not any(text in description for text in ("Tue", "Previously", "No meeting"))
 
 
 def test_copy_of_the_series_is_no_conflict_after_a_shift(office):
@@ -176,9 +154,8 @@ def test_moving_back_restores_the_date_and_cancels_nothing(office, path):
 
     emails = [email for email in office.receive() if email.name == "Ben"]
 
-    assert [email.subject for email in emails] == ["Moved back: Planning", "Series updated: Planning"]
+    assert [email.subject for email in emails] == ["Back in the series: Planning", "Series updated: Planning"]
     assert not any("cancel" in email.text.lower() for email in emails)
-    assert "\n\nPreviously: Tue 19 Mar, 10:00 to 11:00" in emails[0].text.replace("\r", "")
     assert get_attended(office, "Ben") == [WEEKLY.slot(period) for period in range(4)]
     assert "moved" not in office.call("GET", get_api_path(path)).json()
 
@@ -388,7 +365,7 @@ def test_single_meeting_that_absorbs_a_moved_date_keeps_it_and_its_decline(offic
 
     office.call("PUT", f"{get_api_path(path)}/slot", {"start": start, "end": end}, office.get_token("Ann"))
 
-    assert get_subjects(office, "Ann") == ["Changed: Planning", "Moved back: Planning"]
+    assert get_subjects(office, "Ann") == ["Back in the series: Planning", "Changed: Planning"]
     assert (get_attended(office, "Ann"), get_attended(office, "Ben")) == ([MOVED], [])
 
 

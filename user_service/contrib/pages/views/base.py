@@ -52,7 +52,8 @@ class EventPageView(PageView):
         response = super().dispatch(request, *args, **kwargs)
         if response.status_code == HTTPStatus.NOT_FOUND and (canceled := _get_canceled(kwargs["event_id"])):
             with activate_language(request):
-                context = {"summary": build_canceled_summary(canceled, get_visitor_timezone(request))}
+                summary = build_canceled_summary(canceled, get_visitor_timezone(request))
+                context = {"summary": summary, "is_series": bool(canceled.repeat)}
                 response = render(request, "user_service/event_canceled.html", context, status=HTTPStatus.NOT_FOUND)
         origins = " ".join(get_public_origins(request))
         set_security_headers(response, images=origins, connections=origins)

@@ -14,7 +14,7 @@ from common.api.exceptions import InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
 from common.contrib.pages.summary import MeetingSummary
 from common.domain.timezones import to_local
-from common.web.formatting import join_words
+from common.web.formatting import format_slot, join_words
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView, format_exception
 from user_service.access.permissions import get_caller
@@ -140,7 +140,7 @@ def _build_summary(booking: EventAggregate) -> MeetingSummary:
     return MeetingSummary(
         day=to_local(start, event.tz).date(),
         time=format_repeating_slot(meeting, event.tz, event.series.repeat if event.series else ""),
-        is_series=event.series is not None,
+        next_slot=format_slot(meeting, event.tz),
         timezone=event.timezone,
     )
 
