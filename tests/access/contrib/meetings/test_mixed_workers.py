@@ -73,12 +73,16 @@ class Workers:
         return all(due in retry_times for queue in queues for _, due in queue)
 
 
-@pytest.mark.parametrize("first", ["old", "new"])
-def test_each_email_is_sent_once(office, settings, tmp_path, first):
+@pytest.fixture(params=["old", "new"])
+def workers(request, office, settings, tmp_path):
     old = unpack_release(PREVIOUS_RELEASE, tmp_path / "release")
-    workers = Workers(office, settings, *((old, ROOT) if first == "old" else (ROOT, old)))
+    workers = Workers(office, settings, *((old, ROOT) if request.param == "old" else (ROOT, old)))
     # The workers have the real time. To them every change is an hour old, so they do not debounce it.
     office.time_machine.move_to(datetime.fromtimestamp(workers.redis.time()[0], UTC) - timedelta(hours=1))
+    return workers
+
+
+def test_each_email_is_sent_once(office, workers):
     path = office.create_poll()
     event_id = path.rpartition("/")[2]
 
@@ -116,3 +120,24 @@ def test_each_email_is_sent_once(office, settings, tmp_path, first):
     ]
     assert office.read_calendar("Ben") == {("Choir", WEEKLY.slot(period)) for period in WEEKLY.periods}
     assert office.read_calendar("Dan") == set()
+
+
+def test_each_email_about_a_moved_date_is_sent_once(office, workers):
+    """The releases word these differently, so only their number and their effect are compared."""
+
+    def count_emails_to_ben():
+        return [name for name, _ in workers.take_turns()].count("Ben")
+
+    path = office.book(WEEKLY, "Ben")
+    day, wednesday = WEEKLY.date(1), WEEKLY.slot(1, Time(2, 0, 60))
+    office.move_date(path, day, wednesday)
+    assert count_emails_to_ben() == 2
+
+    office.move_date(path, day, WEEKLY.slot(1))
+    office.move_date(path, WEEKLY.date(2), wednesday)
+    assert count_emails_to_ben() == 3
+    assert office.read_calendar("Ben") == office.read_feed("Ben")
+
+    office.organize(f"{path}/change", delete="1", sure="delete")
+    assert count_emails_to_ben() == 2
+    assert office.read_calendar("Ben") == set()
