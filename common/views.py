@@ -42,6 +42,7 @@ class RootView(PublicView, ServiceView):
 
     links: ClassVar[dict[str, str]] = {}
     examples: dict[str, str] = {}
+    related_links = {"Me": "/me"}
 
     @property
     def name(self) -> str:
@@ -70,6 +71,8 @@ def _filter_existing(links: dict[str, str]) -> dict[str, str]:
 
 class HealthView(PublicView, ServiceView):
     """The health of this service and its dependencies."""
+
+    related_links = {"Live": "live"}
 
     @extend_schema(
         operation_id="health",

@@ -104,9 +104,9 @@ def parse_ranges(
     ]
 
 
-def parse_times(text: str) -> list[dict[str, str]]:
+def parse_times(text: str, warn: Callable[[str], None] | None = None) -> list[dict[str, str]]:
     """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
-    ranges = parse_ranges(text, days=[_NO_DAY])
+    ranges = parse_ranges(text, days=[_NO_DAY], warn=warn)
     if any(time_range["day"] != _NO_DAY for time_range in ranges):
         raise ValueError("These times are for the dates above, so leave out the days of the week.")
     return [{"start": time_range["start"], "end": time_range["end"]} for time_range in ranges]

@@ -1,92 +1,91 @@
-"""The curl command that the browsable API shows for the current request."""
+"""The curl commands that the browsable API shows. TOKEN, KEY, PASSWORD and FILE are placeholders."""
 
 import shlex
-from contextlib import suppress
+from http import HTTPStatus
 from typing import Any
 
 import orjson
 from django.conf import settings
-from django.http import QueryDict, RawPostDataException
+from django.http import QueryDict
 from django.utils.encoding import escape_uri_path
-from rest_framework import serializers
-from rest_framework.exceptions import APIException, ValidationError
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
 from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
-from common.api.exceptions import WrappedAPIError
-from common.api.parsers import FormTextField, get_form_serializer_class, is_form
+from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
 
 MAX_INLINE_BODY_BYTES = 10_000
 _JSON_MEDIA_TYPE = "application/json"
-_METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 
 
-def build_curl_command(request: Request, view: Any) -> str:
-    """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms.
-
-    TOKEN, PASSWORD and FILE are placeholders.
-    """
-    words = ["curl"]
-    if request.method != "GET":
-        words += ["-X", str(request.method)]
-    words.append(_build_url(request))
-    if not settings.IS_OPEN and view.authentication_classes:
-        words += ["-H", f"{AUTH_HEADER}: {AUTH_SCHEME} TOKEN"]
-    serializer_class = get_form_serializer_class(view) if is_form(request) else getattr(view, "serializer_class", None)
-    if serializer_class and request.method in _METHODS_WITH_BODY:
-        words += _build_body_options(request, serializer_class().fields)
+def build_curl_command(request: Request, view: Any, status: int) -> str:
+    """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms."""
+    words = _build_start(str(request.method), _build_url(request, view))
+    if status == HTTPStatus.UNAUTHORIZED:
+        words += _build_auth_options(view.missing_credential)
+    elif not settings.IS_OPEN and request.successful_authenticator:
+        words += _build_auth_options("TOKEN")
+    if view.serializer_class and request.method in METHODS_WITH_BODY:
+        words += _build_body_options(request, view)
     return shlex.join(words)
 
 
-def _build_url(request: Request) -> str:
+def build_example_command(request: Request, view: Any, method: str) -> str:
+    """Return a command for a method that the page cannot send, because it lacks the credential."""
+    words = _build_start(method, request.build_absolute_uri(escape_uri_path(request.path)))
+    words += _build_auth_options(view.missing_credential)
+    if view.serializer_class and method in METHODS_WITH_BODY:
+        words += _build_json_options(view.get_example())
+    return shlex.join(words)
+
+
+def add_query(url: str, query: QueryDict) -> str:
+    """Append a query to a URL, with emails, lists and times left readable."""
+    return f"{url}?{query.urlencode(safe='/@:,')}" if query else url
+
+
+def _build_start(method: str, url: str) -> list[str]:
+    return ["curl", url] if method == "GET" else ["curl", "-X", method, url]
+
+
+def _build_auth_options(placeholder: str) -> list[str]:
+    return ["-H", f"{AUTH_HEADER}: {AUTH_SCHEME} {placeholder}"]
+
+
+def _build_json_options(body: Any) -> list[str]:
+    return ["-H", f"Content-Type: {_JSON_MEDIA_TYPE}", "-d", orjson.dumps(body).decode()]
+
+
+def _build_url(request: Request, view: Any) -> str:
     url: str = request.build_absolute_uri(escape_uri_path(request.path))
-    # A form posts to the URL of its page, whose query the API would reject.
-    if request.method in _METHODS_WITH_BODY:
+    # A form or a button uses the URL of its page, whose query the API would reject.
+    if request.method != "GET" and view.get_query_serializer_class() is None:
         return url
     query = request.query_params.copy()
     format_param = str(api_settings.URL_FORMAT_OVERRIDE)
     if query.get(format_param) == "api":
         del query[format_param]
-    return f"{url}?{query.urlencode(safe='/@:')}" if query else url
+    return add_query(url, query)
 
 
-def _build_body_options(request: Request, fields: Any) -> list[str]:
+def _build_body_options(request: Request, view: Any) -> list[str]:
     """Return the options that send the body. If it is too long or cannot be shown as JSON, they refer to a file."""
     length = int(request.META.get("CONTENT_LENGTH") or 0)
     if not length:
         return []
-    body = None
-    if length <= MAX_INLINE_BODY_BYTES:
-        with suppress(APIException, WrappedAPIError, RawPostDataException):
-            body = request.data
-    if isinstance(body, QueryDict):  # REST framework also substitutes an empty one for a body that it could not parse
-        body = _form_to_json(body, fields) if is_form(request) else None
-    if not isinstance(body, (dict, list)):
+    body = get_body(request, view) if length <= MAX_INLINE_BODY_BYTES else None
+    if body is None:
+        is_form = request.content_type.startswith(FormParser.media_type)
         return [
             "-H",
-            f"Content-Type: {_JSON_MEDIA_TYPE if is_form(request) else request.content_type}",
+            f"Content-Type: {_JSON_MEDIA_TYPE if is_form else request.content_type}",
             "--data-binary",
             "@FILE",
         ]
     if isinstance(body, dict):
+        fields = view.serializer_class().fields
         body = {name: "PASSWORD" if _is_password(fields.get(name)) else value for name, value in body.items()}
-    return ["-H", f"Content-Type: {_JSON_MEDIA_TYPE}", "-d", orjson.dumps(body).decode()]
-
-
-def _form_to_json(form: QueryDict, fields: Any) -> dict[str, Any]:
-    """Give each value of a form the JSON type of its field."""
-    body: dict[str, Any] = {}
-    for name, texts in form.lists():
-        field = fields.get(name)
-        body[name] = texts if isinstance(field, serializers.ListField) else texts[-1]
-        if isinstance(field, (serializers.IntegerField, serializers.BooleanField)):
-            with suppress(orjson.JSONDecodeError):  # an invalid value stays text
-                body[name] = orjson.loads(texts[-1])
-        elif isinstance(field, FormTextField):
-            with suppress(ValidationError):
-                body[name] = field.to_json(texts[-1])
-    return body
+    return _build_json_options(body)
 
 
 def _is_password(field: Any) -> bool:

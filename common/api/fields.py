@@ -47,7 +47,7 @@ def format_help_text(field: serializers.Field[Any, Any, Any, Any]) -> str:
             sentences.append(f"One of {', '.join(map(str, field.choices))}.")
         elif field.max_value is not None:
             sentences.append(f"{field.min_value} to {field.max_value}.")
-    if not field.required and field.default not in (empty, None) and not callable(field.default):
+    if not field.required and field.default not in (empty, None, []) and not callable(field.default):
         default = ", ".join(map(str, field.default)) if isinstance(field.default, list) else field.default
         sentences.append(f"Default: {default}.")
     return " ".join(sentences).strip()

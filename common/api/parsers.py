@@ -2,21 +2,22 @@
 
 import json
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import IO, Any
 
 import orjson
-from django.http import QueryDict
-from rest_framework import parsers, serializers
-from rest_framework.exceptions import ParseError, UnsupportedMediaType
+from django.http import QueryDict, RawPostDataException
+from rest_framework import parsers
+from rest_framework.exceptions import APIException, ParseError, UnsupportedMediaType
 from rest_framework.request import Request
 
 from common.api.authentication import is_same_origin
-from common.api.emails import MAX_EMAILS
-from common.api.exceptions import BodyTooLarge
+from common.api.exceptions import BodyTooLarge, WrappedAPIError
+from common.api.forms import parse_form
 from common.api.limits import MAX_BODY_BYTES, MAX_NAME_LENGTH
-from common.api.serializers import StrictSerializer
 
 MAX_DEPTH = 32
+METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 
 
 class JSONParser(parsers.JSONParser):
@@ -78,56 +79,23 @@ class FormParser(parsers.MultiPartParser):
 
     def parse(
         self, stream: IO[Any], media_type: str | None = None, parser_context: Mapping[str, Any] | None = None
-    ) -> "parsers.DataAndFiles[Any, Any]":
-        """Return the non-empty fields. Raise UnsupportedMediaType for a cross-origin request."""
+    ) -> Any:
+        """Return the JSON body that the form stands for. Raise UnsupportedMediaType for a cross-origin request."""
         assert parser_context is not None
         if not is_same_origin(parser_context["request"]):
             remedy = "Send JSON, with the header Content-Type: application/json."
             raise UnsupportedMediaType(str(media_type), f"Forms are accepted only from pages of this service. {remedy}")
         form = super().parse(stream, media_type, parser_context)
-        serializer_class = get_form_serializer_class(parser_context["view"])
-        return parsers.DataAndFiles(clean_form_data(form.data, serializer_class), form.files)
+        return parse_form(form.data, parser_context["view"].serializer_class)
 
 
-def is_form(request: Request) -> bool:
-    """Return whether the body is a form of the browsable API."""
-    return request.content_type.startswith(FormParser.media_type)
-
-
-def get_form_serializer_class(view: Any) -> Any:
-    """Return the serializer of a view's HTML form, or None if the view accepts no body."""
-    return getattr(view, "form_serializer_class", None) or getattr(view, "serializer_class", None)
-
-
-class FormTextField(serializers.Field[Any, Any, Any, Any]):
-    """A text in an HTML form that stands for a structured value of the JSON API. If required, it may be empty."""
-
-    def to_json(self, text: str) -> Any:
-        """Return the value that a JSON body would have instead of the text, or raise ValidationError."""
-        raise NotImplementedError
-
-    def get_warnings(self, text: str) -> list[str]:
-        """Return a message for each guess that was needed to parse a valid text."""
-        raise NotImplementedError
-
-
-def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
-    """Drop the empty fields of a submitted form, and split the text of each list field at whitespace."""
-    fields = serializer_class().fields
-    cleaned = QueryDict(mutable=True)
-    for name, texts in form_data.lists():
-        if name == "csrfmiddlewaretoken":  # the forms of releases up to 1.7 send it
-            continue
-        field = fields.get(name)
-        if isinstance(field, serializers.ListField):
-            values = [item for text in texts for item in text.split()]
-        elif isinstance(field, FormTextField) and field.required:
-            values = texts
-        else:
-            values = [text for text in texts if text]
-        if len(values) > MAX_EMAILS:
-            # No list may be this long. Join the excess, because rendering 100,000 items would take a second.
-            values[MAX_EMAILS:] = [" ".join(values[MAX_EMAILS:])]
-        if values:
-            cleaned.setlist(name, values)
-    return cleaned
+def get_body(request: Request, view: Any) -> dict[str, Any] | list[Any] | None:
+    """Return the JSON body of a request, which may have been sent as a form, or None if it has no such body."""
+    if request.method not in METHODS_WITH_BODY or view.serializer_class is None:
+        return None
+    # RawPostDataException means that the view has already consumed the body, and failed.
+    with suppress(APIException, WrappedAPIError, RawPostDataException):
+        # REST framework substitutes an empty QueryDict for a body that it could not parse.
+        if isinstance(request.data, (dict, list)) and not isinstance(request.data, QueryDict):
+            return request.data
+    return None

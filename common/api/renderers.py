@@ -9,17 +9,25 @@ from typing import Any
 import orjson
 from django.conf import settings
 from django.forms import Form
-from django.http import QueryDict, RawPostDataException
+from django.urls import Resolver404, resolve
 from django.utils.encoding import escape_uri_path
 from rest_framework import renderers
-from rest_framework.exceptions import APIException
-from rest_framework.request import Request, override_method
+from rest_framework.request import Request
+from rest_framework.reverse import preserve_builtin_query_params
 from rest_framework.settings import api_settings
 
-from common.api.curl import build_curl_command
-from common.api.exceptions import PROBLEM_MEDIA_TYPE, WrappedAPIError, is_problem_document
-from common.api.parsers import FormTextField, clean_form_data, get_form_serializer_class, is_form
-from common.api.serializers import StrictSerializer
+from common.api.curl import add_query, build_curl_command
+from common.api.exceptions import PROBLEM_MEDIA_TYPE, is_problem_document
+from common.api.forms import (
+    FormBody,
+    build_edit_form,
+    build_editable_body,
+    build_submitted_form,
+    clean_form_data,
+    parse_form,
+)
+from common.api.offers import Offers
+from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
 
 HTML_MEDIA_TYPE = "text/html"
 MAX_DISPLAYED_CHARACTERS = 30_000  # of a body in the browsable API
@@ -59,7 +67,10 @@ class PrometheusRenderer(PassthroughRenderer):
 
 
 class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
-    """The browsable API, with a form for query parameters and a curl command. Forms are prefilled from the request."""
+    """The page of a `ServiceView` in the browsable API, with a form for query parameters and a curl command.
+
+    A page offers only the methods that can succeed. Its forms show the rejected input, or else the stored values.
+    """
 
     def render(
         self, data: Any, accepted_media_type: str | None = None, renderer_context: RendererContext | None = None
@@ -67,48 +78,63 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         """Render the page.
 
         A query with empty parameters is redirected to one without them. If required parameters are missing because
-        there is no query yet, or if a link leads to an endpoint that needs POST, show the form instead of an error.
+        there is no query yet, or if a link leads to an endpoint without GET, show the forms instead of an error.
         """
         assert renderer_context is not None
-        request, response = renderer_context["request"], renderer_context["response"]
-        query_serializer_class = getattr(renderer_context["view"], "query_serializer_class", None)
-        if query_serializer_class is not None and request.method == "GET":
-            query = clean_form_data(request.query_params, query_serializer_class)
+        view, request, response = (renderer_context[name] for name in ("view", "request", "response"))
+        awaits_input = request.method == "GET" and response.status_code == HTTPStatus.METHOD_NOT_ALLOWED
+        if view.query_serializer_class is not None and request.method == "GET":
+            query = clean_form_data(request.query_params, view.query_serializer_class)
             if query != request.query_params:
-                path = escape_uri_path(request.path)
-                response["Location"] = f"{path}?{query.urlencode(safe='/@:')}" if query else path
+                response["Location"] = add_query(escape_uri_path(request.path), query)
                 response.status_code = HTTPStatus.FOUND
                 return ""
             has_parameters = bool(query.keys() - {api_settings.URL_FORMAT_OVERRIDE})
-            if not has_parameters and response.status_code == HTTPStatus.BAD_REQUEST:
-                data = None
-                response.status_code = HTTPStatus.OK
-        if _is_link_to_form(renderer_context) and response.status_code == HTTPStatus.METHOD_NOT_ALLOWED:
+            awaits_input = not has_parameters and response.status_code == HTTPStatus.BAD_REQUEST
+        if awaits_input:
             data = None
             response.status_code = HTTPStatus.OK
+        self.awaits_input = awaits_input
+        self.offers = Offers(view, request, response)
         return super().render(data, accepted_media_type, renderer_context)
 
     def get_context(
         self, data: Any, accepted_media_type: str | None, renderer_context: RendererContext
     ) -> dict[str, Any]:
-        view, request = renderer_context["view"], renderer_context["request"]
+        view, request, response = (renderer_context[name] for name in ("view", "request", "response"))
         context = super().get_context(data, accepted_media_type, renderer_context)
         if is_problem_document(data):
             context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
         context["service"] = settings.SERVICE_NAME
-        context["curl"] = build_curl_command(request, view)
-        context["is_form_only"] = _is_link_to_form(renderer_context) and data is None
-        context["warnings"] = [] if is_problem_document(data) else _get_form_warnings(view, request)
-        context["query_form"] = ""
-        if query_serializer_class := getattr(view, "query_serializer_class", None):
-            context["query_form"] = self._render_form(query_serializer_class, request.query_params)
+        context["awaits_input"] = self.awaits_input
+        context["curl"] = build_curl_command(request, view, response.status_code)
+        context["obstacles"] = self.offers.get_obstacles()
+        if isinstance(body := get_body(request, view), FormBody):
+            context["warnings"] = [] if is_problem_document(data) else body.warnings
+            context["text_errors"] = body.errors.values()
+        if query_class := view.query_serializer_class:
+            errors = _get_errors(data) if request.method == "GET" else []
+            query = parse_form(request.query_params, query_class)
+            context["query_form"] = build_submitted_form(query_class(), query, errors)
         return context
 
     def get_breadcrumbs(self, request: Request) -> list[tuple[str, str]]:
-        """Skip the breadcrumbs of a very long path, because REST framework resolves each of its prefixes."""
+        """Return each endpoint above the page once. A very long path gets none, because each prefix is resolved.
+
+        REST framework also tries prefixes that end in a slash, and these match the email of a user.
+        """
         if len(request.path) > MAX_BREADCRUMB_PATH_LENGTH:
             return []
-        return super().get_breadcrumbs(request)
+        breadcrumbs = {}
+        segments = request.path.split("/")
+        for length in range(1, len(segments) + 1):
+            path = "/".join(segments[:length]) or "/"
+            with suppress(Resolver404):
+                view: Any = resolve(path).func
+                if hasattr(view, "cls"):  # a longer path replaces a shorter one, because an email can contain slashes
+                    url = preserve_builtin_query_params(escape_uri_path(path), request)
+                    breadcrumbs[view] = (view.cls(**view.initkwargs).get_view_name(), url)
+        return list(breadcrumbs.values())
 
     def get_content(
         self,
@@ -124,94 +150,51 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return f"{content[:MAX_DISPLAYED_CHARACTERS]} ... Truncated. API clients get the full response."
         return content
 
+    def show_form_for_method(self, view: Any, method: str, request: Request, obj: Any) -> bool:
+        return bool(super().show_form_for_method(view, method, request, obj)) and self.offers.allows(method)
+
     def get_rendered_html_form(self, data: Any, view: Any, method: str, request: Request) -> Any:
-        """Return the form for a method. After an error, it shows the submitted values and their errors."""
-        rejected_body = _get_rejected_body(view, request, method, data)
-        if isinstance(rejected_body, QueryDict):
-            return self._render_form(get_form_serializer_class(view), rejected_body)
-        if getattr(view, "form_serializer_class", None) and method in ("POST", "PUT"):
-            return self._render_custom_form(data, view, method, request)
-        query_class = getattr(view, "query_serializer_class", None)
-        if query_class and view.serializer_class and issubclass(query_class, view.serializer_class):
+        """Return the HTMLForm of a method with a body, or else whether to show the method's button."""
+        if method not in METHODS_WITH_BODY:
+            return super().get_rendered_html_form(data, view, method, request)
+        serializer_class, query_class = view.serializer_class, view.query_serializer_class
+        if serializer_class is None or FormParser not in view.parser_classes:
+            return None
+        if query_class and issubclass(query_class, serializer_class):
             return None  # the query form has the same fields
-        form = super().get_rendered_html_form(data, view, method, request)
-        if form and method == "PUT" and request.method in ("GET", "PUT") and not is_problem_document(data):
-            serializer = view.serializer_class()
-            for name, field in serializer.fields.items():
-                field.initial = (data or {}).get(name, field.initial)
-            return self.render_form_for_serializer(serializer)
-        return form
+        rejected_body = _get_rejected_body(view, request, method, data)
+        if isinstance(rejected_body, FormBody):
+            return build_submitted_form(serializer_class(), rejected_body, _get_errors(data))
+        stored_body = self._get_stored_body(view, method)
+        if stored_body is None and rejected_body is not None and method != "POST":
+            return None  # there may be values that could not be read, and a blank form would replace them
+        return build_edit_form(serializer_class(), stored_body or {})
 
     def get_raw_data_form(self, data: Any, view: Any, method: str, request: Request) -> Form | None:
-        """Return the JSON form, prefilled with the rejected body, the current values, or an example."""
+        """Return the JSON form, prefilled with the rejected body, the stored values, or an example."""
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
             return form
         body = _get_rejected_body(view, request, method, data)
-        if body is None or isinstance(body, QueryDict):
-            body = _build_initial_body(view, request, method, data)
+        if body is None:
+            body = self._get_stored_body(view, method) or view.get_example()
         content: bytes = JSONRenderer().render(body)
         if len(content) <= MAX_DISPLAYED_CHARACTERS:  # indentation makes nested lists up to sixty times longer
             content = JSONRenderer().render(body, renderer_context={"indent": 4})
         form.initial["_content"] = content.decode()
         return form
 
-    def _render_custom_form(self, data: Any, view: Any, method: str, request: Request) -> Any:
-        """Render the view's `form_serializer_class`. For PUT, prefill it from the resource that the page shows."""
-        shows_resource = method == "PUT" and request.method in ("GET", "PUT") and not is_problem_document(data)
-        with override_method(view, request, method) as form_request:
-            if not self.show_form_for_method(view, method, form_request, None):
-                return None
-        return self.render_form_for_serializer(view.form_serializer_class(data if shows_resource else None))
-
-    def _render_form(self, serializer_class: type[StrictSerializer], form_data: QueryDict) -> Any:
-        serializer = serializer_class(data=form_data)
-        if not form_data or serializer.is_valid():
-            # Use an unbound serializer: a valid one would show the defaults as if they had been submitted.
-            serializer = serializer_class()
-            for name, field in serializer.fields.items():
-                if name in form_data:
-                    field.initial = field.get_value(form_data)
-        return self.render_form_for_serializer(serializer)
-
-
-def _is_link_to_form(renderer_context: RendererContext) -> bool:
-    """Return whether this is a GET of an endpoint that has no GET, but accepts a body in a POST."""
-    view, request = renderer_context["view"], renderer_context["request"]
-    has_form = "POST" in view.allowed_methods and getattr(view, "serializer_class", None) is not None
-    return request.method == "GET" and "GET" not in view.allowed_methods and has_form
-
-
-def _get_form_warnings(view: Any, request: Request) -> list[str]:
-    """Return the warnings about the texts in a form that the view has accepted."""
-    serializer_class = getattr(view, "form_serializer_class", None)
-    if serializer_class is None or request.method not in ("POST", "PUT") or not is_form(request):
-        return []
-    return [
-        warning
-        for name, field in serializer_class().fields.items()
-        if isinstance(field, FormTextField) and name in request.data
-        for warning in field.get_warnings(request.data[name])
-    ]
+    def _get_stored_body(self, view: Any, method: str) -> dict[str, Any] | None:
+        """Return the body with which a request changes nothing, or None if the method creates something."""
+        if method not in ("PUT", "PATCH") or method not in view.allowed_methods or self.offers.resource is None:
+            return None
+        return build_editable_body(view.serializer_class(), self.offers.resource)
 
 
 def _get_rejected_body(view: Any, request: Request, method: str, response_data: Any) -> Any:
     """Return the request body if the request used `method`, failed, and could be parsed. Otherwise return None."""
-    if method == request.method and is_problem_document(response_data) and getattr(view, "serializer_class", None):
-        # RawPostDataException means that the view has already consumed the body, and failed.
-        with suppress(APIException, WrappedAPIError, RawPostDataException):
-            return request.data
-    return None
+    return get_body(request, view) if method == request.method and is_problem_document(response_data) else None
 
 
-def _build_initial_body(view: Any, request: Request, method: str, response_data: Any) -> Mapping[str, Any]:
-    """Return the required fields and, for an update, the current values. If all are empty, use the view's example."""
-    fields = {name: field for name, field in view.serializer_class().fields.items() if not field.read_only}
-    body = {name: field.get_initial() for name, field in fields.items() if field.required}
-    if method in ("PUT", "PATCH") and request.method in ("GET", method) and isinstance(response_data, Mapping):
-        body.update({name: response_data[name] for name in fields if name in response_data})
-    for name in view.serializer_class.alternatives[:-1]:  # a request needs only one of them, so keep the last
-        body.pop(name, None)
-    if any(body.values()):
-        return body
-    return view.example or body
+def _get_errors(response_data: Any) -> list[dict[str, str]]:
+    return list(response_data.get("errors", ())) if is_problem_document(response_data) else []

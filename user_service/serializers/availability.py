@@ -27,6 +27,7 @@ from user_service.fields import (
     StartTimeField,
 )
 from user_service.models import MAX_WEEK_INTERVALS, Availability, AvailabilityBatch, User
+from user_service.serializers.forms import WEEK_TEXT
 
 MAX_EMAILS_IN_BODY = 10_000
 MAX_EMAILS_IN_QUERY = 50
@@ -105,7 +106,10 @@ class AvailabilityInputSerializer(FreeTimeSerializer):
 
     grid = GridField(required=False, help_text=GRID_HELP)
     intervals = WeekIntervalsField(
-        required=False, max_length=MAX_WEEK_INTERVALS, help_text="Overlapping and adjacent intervals are merged."
+        required=False,
+        max_length=MAX_WEEK_INTERVALS,
+        help_text="Overlapping and adjacent intervals are merged.",
+        style={"text_format": WEEK_TEXT},
     )
     email = ImmutableField("The path selects the user.", matches=is_same_email)
     timezone = ImmutableField("A week is in the user's time zone. Change that with PATCH /users/{email}.")

@@ -14,6 +14,7 @@ from common.domain import week
 from user_service.fields import DateField, RowField
 from user_service.models import Override
 from user_service.serializers.availability import FreeTimeSerializer, IntervalSerializer
+from user_service.serializers.forms import DAY_TEXT
 
 MAX_DAYS_PER_REQUEST = 366
 
@@ -76,7 +77,10 @@ class OverrideInputSerializer(FreeTimeSerializer):
     hours_field = "row"
 
     intervals = DayIntervalsField(
-        required=False, max_length=week.QUARTERS_PER_DAY, help_text="An empty list means unavailable all day."
+        required=False,
+        max_length=week.QUARTERS_PER_DAY,
+        help_text="An empty list means unavailable all day.",
+        style={"text_format": DAY_TEXT},
     )
     row = RowField(required=False, help_text="24 hours: 1 if the whole hour is available, else 0.")
     date = ImmutableField("The path selects the date.")

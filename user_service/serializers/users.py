@@ -13,6 +13,7 @@ from common.api.serializers import IgnoredField, ImmutableField, ServiceSerializ
 from common.domain import timezones
 from user_service.models import Sharing, SharingRule
 from user_service.serializers.availability import WEEK_EXAMPLE, AvailabilityInputSerializer
+from user_service.serializers.forms import AVAILABILITY_TEXT
 
 NAME_MAX_LENGTH = 200
 MAX_SHARING_LIST_LENGTH = 100
@@ -39,7 +40,9 @@ class UserCreateSerializer(StrictSerializer):
     name = TextField(min_length=1, max_length=NAME_MAX_LENGTH)
     timezone = TimeZoneField(default=timezones.DEFAULT_TIMEZONE)
     availability = AvailabilityInputSerializer(
-        required=False, help_text="A bare array of 7 rows is taken as `grid`. By default, the user is never available."
+        required=False,
+        help_text="A bare array of 7 rows is taken as `grid`. By default, the user is never available.",
+        style={"text_format": AVAILABILITY_TEXT},
     )
 
 
@@ -98,6 +101,5 @@ class SharingSerializer(StrictSerializer):
         help_text="The emails for the rule `list`. Other rules keep them, but ignore them.",
     )
 
-    def to_representation(self, instance: Any) -> dict[str, Any]:
-        # The browsable API also renders validated input with this serializer.
-        return instance.to_json() if isinstance(instance, Sharing) else super().to_representation(instance)
+    def to_representation(self, instance: Sharing) -> dict[str, Any]:
+        return instance.to_json()

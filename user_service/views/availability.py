@@ -10,7 +10,7 @@ from rest_framework.response import Response
 
 from common import ical
 from common.api.emails import normalize_email
-from common.api.parsers import FormParser, JSONParser, is_form
+from common.api.parsers import FormParser, JSONParser
 from common.api.schema import EMAIL_PARAMETER, INTERNAL_TAG, with_etag
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
@@ -29,7 +29,6 @@ from user_service.serializers.availability import (
     AvailabilitySerializer,
     BatchQuerySerializer,
 )
-from user_service.serializers.forms import AvailabilityFormSerializer
 from user_service.services.availability import get_visible_availability, get_visible_user, replace_availability
 from user_service.store import users
 
@@ -52,8 +51,6 @@ class AvailabilityView(ServiceView):
     renderer_classes = [*ServiceView.renderer_classes, ical.CalendarRenderer]
     parser_classes = [JSONParser, ICalendarParser, FormParser]
     serializer_class = AvailabilityInputSerializer
-    form_serializer_class = AvailabilityFormSerializer
-    example = WEEK_EXAMPLE
     scopes = {
         "GET": (Scope.SELF, Scope.FREEBUSY, Scope.FREEBUSY_ALL, Scope.WRITE_USERS),
         "PUT": (Scope.SELF, Scope.WRITE_USERS),
@@ -91,8 +88,7 @@ class AvailabilityView(ServiceView):
             submitted = request.data
         else:
             context = {"get_current": partial(self._get_current, email)}
-            serializer_class = AvailabilityFormSerializer if is_form(request) else AvailabilityInputSerializer
-            serializer = serializer_class(data=request.data, context=context)
+            serializer = AvailabilityInputSerializer(data=request.data, context=context)
             serializer.is_valid(raise_exception=True)
             submitted = ParsedAvailability(week=serializer.validated_data["free"])
         user = replace_availability(

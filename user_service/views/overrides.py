@@ -17,10 +17,10 @@ from common.api.views import ServiceView, check_preconditions
 from common.domain import week
 from user_service.access.models import Scope
 from user_service.etags import overrides_etag
+from user_service.exceptions import UnknownOverride
 from user_service.fields import DateField
 from user_service.models import User
 from user_service.serializers.overrides import (
-    MORNING_EXAMPLE,
     DateRangeSerializer,
     OptionalDateRangeSerializer,
     OverrideInputSerializer,
@@ -54,6 +54,7 @@ class OverrideListView(ServiceView):
     query_serializer_class = OptionalDateRangeSerializer
     serializer_class = OverrideRangeInputSerializer
     example = {"from": "2030-08-05", "to": "2030-08-23", "intervals": []}
+    item_links = {"overrides.date": "{}"}
     scopes = {"GET": _OWNER_SCOPES, "POST": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 
     def get_query_serializer_class(self) -> type[StrictSerializer] | None:
@@ -99,7 +100,7 @@ class OverrideDetailView(ServiceView):
 
     name = "Override"
     serializer_class = OverrideInputSerializer
-    example = MORNING_EXAMPLE
+    missing_error = UnknownOverride
     scopes = {"GET": _OWNER_SCOPES, "PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 
     @extend_schema(operation_id="read_override", responses=OverrideSerializer)

@@ -13,7 +13,6 @@ from rest_framework.schemas.generators import EndpointEnumerator
 
 from common.api.emails import normalize_email
 from common.api.exceptions import APIProblem
-from common.api.parsers import is_form
 from common.api.schema import EMAIL_PARAMETER, ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
@@ -22,10 +21,7 @@ from user_service.etags import sharing_etag, user_etag
 from user_service.exceptions import UnknownUser
 from user_service.models import User
 from user_service.pagination import PageQuerySerializer, UserPagination
-from user_service.serializers.availability import WEEK_EXAMPLE
-from user_service.serializers.forms import UserFormSerializer
 from user_service.serializers.users import (
-    USER_EXAMPLE,
     SharingSerializer,
     UserCreateSerializer,
     UserPageSerializer,
@@ -48,8 +44,7 @@ class UserListView(ServiceView):
     name = "Users"
     query_serializer_class = PageQuerySerializer
     serializer_class = UserCreateSerializer
-    form_serializer_class = UserFormSerializer
-    example = {**USER_EXAMPLE, "availability": WEEK_EXAMPLE}
+    related_links = {"Look up several weeks": "availability"}
     scopes = {"GET": (Scope.READ_USERS,), "POST": ()}  # `create_user` checks the caller itself
 
     @extend_schema(operation_id="list_users", responses=UserPageSerializer)
@@ -66,8 +61,7 @@ class UserListView(ServiceView):
     )
     def post(self, request: Request) -> Response:
         """Create a user."""
-        serializer_class = UserFormSerializer if is_form(request) else UserCreateSerializer
-        serializer = serializer_class(data=request.data)
+        serializer = UserCreateSerializer(data=request.data)
         serializer.is_valid(raise_exception=True)
         fields = serializer.validated_data
         availability = fields.pop("availability", {})

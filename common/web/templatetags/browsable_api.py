@@ -1,20 +1,23 @@
-"""Filters and tags for the forms and links of the browsable API."""
+"""Filters and tags for the links of the browsable API."""
 
+import json
 import re
 from dataclasses import dataclass
 from http import HTTPStatus
-from urllib.parse import quote, urlencode
+from typing import Any
+from urllib.parse import quote, unquote, urlencode
 
 from django import template
 from django.http import HttpRequest, HttpResponse
+from django.utils.encoding import escape_uri_path
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
-from drf_spectacular.drainage import get_override
-from rest_framework.serializers import Serializer
-from rest_framework.utils.serializer_helpers import BoundField
+from rest_framework.response import Response
+from rest_framework.status import is_success
 
 from common.api.emails import is_valid_email
-from common.api.fields import format_help_text
+from common.api.exceptions import is_problem_document
+from common.api.views import ServiceView
 from common.web.links import get_service_url
 
 
@@ -53,34 +56,9 @@ _SHARED_PARAMETERS = (
 # The last string of a truncated response may have no closing quote.
 _JSON_STRING = re.compile(r'("(?:[^"\\]|\\.)*+"?)')
 _QUOTED_WORD = re.compile(r'"([^"\\\s]+)"')
+_LINK = '&quot;<a href="{}" rel="nofollow">{}</a>&quot;'
 
 register = template.Library()
-register.filter("field_help", format_help_text)
-
-
-@dataclass(frozen=True, slots=True)
-class FieldGroups:
-    """The fields that a form always shows, and those that it shows on request."""
-
-    visible: list[BoundField]
-    collapsed: list[BoundField]
-
-    @property
-    def is_expanded(self) -> bool:
-        """Whether a collapsed field has a value or an error, which must not be hidden."""
-        return any(field.value or field.errors for field in self.collapsed)
-
-
-@register.filter
-def group_fields(serializer: Serializer[object]) -> FieldGroups:
-    """Group the writable fields of a serializer by its `main_fields`. Without these, all fields are visible.
-
-    A field that the OpenAPI document omits is in neither group.
-    """
-    excluded = get_override(serializer, "exclude_fields", ())
-    fields = {field.name: field for field in serializer if not field.read_only and field.name not in excluded}
-    visible = [fields.pop(name) for name in getattr(serializer, "main_fields", ()) or list(fields)]
-    return FieldGroups(visible, collapsed=list(fields.values()))
 
 
 @register.filter
@@ -106,21 +84,52 @@ def main_endpoints(request: HttpRequest, response: HttpResponse) -> list[tuple[M
     return list(urls.items())
 
 
-@register.filter
-def link_values(json_text: str, request: HttpRequest) -> SafeString:
-    """Escape a JSON text. A string that is a URL becomes a link, and one that is an email links to its user."""
-    users_url = get_service_url(request, "user-service", "/users/")
-    parts = [_link_value(part, users_url) for part in _JSON_STRING.split(json_text)]
-    return mark_safe("".join(parts))  # noqa: S308  each part is escaped
+@register.simple_tag
+def related_links(view: ServiceView, response: Response) -> dict[str, str]:
+    """Return the URLs to which a successful response leads, by label."""
+    if not is_success(response.status_code) or view.request.method == "DELETE":
+        return {}
+    links = {label: _build_url(view, path) for label, path in view.related_links.items()}
+    if location := response.get("Location"):
+        return {f"Open {unquote(location)}": location, **links}
+    return links
 
 
-def _link_value(part: str, users_url: str) -> SafeString:
+@register.simple_tag
+def link_values(json_text: str, view: ServiceView, response: Response) -> SafeString:
+    """Escape the JSON text of a response. Link the view's `item_links`, each URL, and each email to its user."""
+    users_url = get_service_url(view.request, "user-service", "/users/")
+    item_urls = _get_item_urls(view, response.data)
+    parts = _JSON_STRING.split(json_text)
+    html = []
+    for index, part in enumerate(parts):
+        key = parts[index - 2] if index > 1 and parts[index - 1] == ": " else ""
+        url = item_urls.get((key, part)) or _get_value_url(part, users_url)
+        html.append(format_html(_LINK, url, part[1:-1]) if url else escape(part))
+    return mark_safe("".join(html))  # noqa: S308  each part is escaped
+
+
+def _get_item_urls(view: ServiceView, data: Any) -> dict[tuple[str, str], str]:
+    """Return the URLs of the view's `item_links`, by the JSON texts of key and value."""
+    urls = {}
+    for source, path in view.item_links.items():
+        list_name, _, key = source.partition(".")
+        for item in data.get(list_name, ()) if data and not is_problem_document(data) else ():
+            if value := item[key]:
+                texts = (f'"{key}"', json.dumps(value, ensure_ascii=False))
+                urls[texts] = _build_url(view, path.format(quote(value, safe="@")))
+    return urls
+
+
+def _get_value_url(part: str, users_url: str) -> str:
     match = _QUOTED_WORD.fullmatch(part)
     value = match[1] if match else ""
     if value.startswith(("http://", "https://")):
-        url = value
-    elif users_url and "@" in value and not value.startswith("/") and is_valid_email(value):  # not a user's path
-        url = users_url + quote(value, safe="@")
-    else:
-        return escape(part)
-    return format_html('&quot;<a href="{}" rel="nofollow">{}</a>&quot;', url, value)
+        return value
+    if users_url and "@" in value and not value.startswith("/") and is_valid_email(value):  # not a user's path
+        return users_url + quote(value, safe="@")
+    return ""
+
+
+def _build_url(view: ServiceView, path: str) -> str:
+    return path if path.startswith("/") else f"{escape_uri_path(view.request.path)}/{path}"

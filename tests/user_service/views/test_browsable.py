@@ -6,6 +6,7 @@ import re
 import shlex
 from collections.abc import Callable
 from typing import Any
+from urllib.parse import quote
 
 import pytest
 from hypothesis import example, given
@@ -15,9 +16,11 @@ from rest_framework.test import APIClient
 from common.domain import week
 from tests.support.pages import BROWSER
 from tests.support.problems import assert_problem
-from user_service.serializers.forms import IntervalsTextField
+from user_service.serializers.availability import WeekIntervalsField
+from user_service.serializers.forms import WEEK_TEXT
 
 ANN_WEEK = "/users/ann@example.org/availability"
+ANN_OVERRIDE = "/users/ann@example.org/overrides/2030-01-08"
 ANN_SHARING = "/users/ann@example.org/sharing"
 EVE = {"email": "eve@example.org", "name": "Eve"}
 WEEKEND = [{"day": day, "start": "09:00", "end": "17:30"} for day in ("saturday", "sunday")]
@@ -28,6 +31,11 @@ pytestmark = pytest.mark.usefixtures("ann")
 def get_page(client: APIClient, path: str) -> str:
     page: Any = client.get(path, headers={"Accept": BROWSER})
     return html.unescape(page.content.decode())
+
+
+def get_text(page: str, name: str) -> str:
+    [text] = re.findall(f'<textarea[^>]* name="{name}".*?>(.*?)</textarea>', page, re.DOTALL)
+    return html.unescape(text)
 
 
 def test_user_links_to_week_overrides_and_sharing(client: APIClient) -> None:
@@ -50,13 +58,11 @@ def test_grid_has_one_line_for_each_day(client: APIClient) -> None:
     assert f"[{', '.join(['0'] * 9 + ['1'] * 3 + ['0'] * 12)}]" in page
 
 
-@pytest.mark.parametrize("path", ["availability", "overrides"])
-def test_raw_data_form_shows_an_example(client: APIClient, path: str) -> None:
-    assert client.put("/users/ann@example.org/availability", {"intervals": []}, format="json").status_code == 200
+def test_raw_data_form_shows_an_example_only_for_something_new(client: APIClient) -> None:
+    client.put(ANN_WEEK, {"intervals": []}, format="json")
 
-    page = get_page(client, f"/users/ann@example.org/{path}")
-
-    assert '"start": "09:00"' in page or '"from": "2030-08-05"' in page
+    assert json.loads(get_text(get_page(client, ANN_WEEK), "_content"))["intervals"] == []
+    assert '"start": "09:00"' in get_text(get_page(client, ANN_OVERRIDE), "_content")
 
 
 def submit(send: Callable[..., Any], path: str, origin: str = "http://testserver", **fields: Any) -> Any:
@@ -84,15 +90,15 @@ def test_form_without_availability_leaves_it_unset(client: APIClient) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "intervals", "shown"), [("sat, sun 9am-5:30pm", WEEKEND, "Sat-Sun 09:00-17:30"), ("", [], "")]
+    ("text", "intervals", "shown"), [("sat 9am-5:30pm\r\nsun 9-17:30", WEEKEND, "Sat-Sun 09:00-17:30"), ("", [], "")]
 )
 def test_form_replaces_the_availability(client: APIClient, text: str, intervals: list[Any], shown: str) -> None:
-    assert 'name="intervals" value="Mon 09:00-12:00"' in get_page(client, ANN_WEEK)
+    assert get_text(get_page(client, ANN_WEEK), "intervals") == "Mon 09:00-12:00"
 
     page = submit(client.put, ANN_WEEK, intervals=text)
 
     assert client.get(ANN_WEEK).json()["intervals"] == intervals
-    assert f'name="intervals" value="{shown}"' in page.text
+    assert get_text(page.text, "intervals") == shown
     assert get_curl_body(page) == {"intervals": intervals}
 
 
@@ -113,10 +119,50 @@ def test_invalid_availability_stays_in_the_form(client: APIClient, text: str, me
     for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
         assert page.status_code == 400
         field = page.text.partition("has-error")[2].partition("</div>")[0]
-        assert f'value="{html.escape(text)}"' in field
+        assert f">{html.escape(text)}</textarea>" in field
         assert field.count(message) == 1
     assert client.get(ANN_WEEK).json() == before
     assert client.get("/users/eve@example.org").status_code == 404
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"), [("", ""), ("10:00-11:00", "10:00-11:00"), ("9-12\r\n2pm-3:15pm", "09:00-12:00, 14:00-15:15")]
+)
+def test_forms_for_overrides_read_hours(client: APIClient, text: str, shown: str) -> None:
+    dates = {"from": "2030-01-09", "to": "2030-01-10", "days": "wednesday, friday"}
+
+    page = submit(client.put, ANN_OVERRIDE, intervals=text)
+    range_page = submit(client.post, "/users/ann@example.org/overrides", intervals=text, **dates)
+
+    assert (page.status_code, range_page.status_code) == (201, 200)
+    assert get_text(page.text, "intervals") == shown
+    one, other = client.get("/users/ann@example.org/overrides").json()["overrides"]
+    assert other == one | {"date": "2030-01-09"}
+
+
+@pytest.mark.parametrize("email", ["ann@example.org", "a/b?c@example.org"])
+def test_breadcrumbs_name_each_endpoint_once(client: APIClient, email: str) -> None:
+    user = f"/users/{quote(email, safe='/@')}"
+
+    breadcrumbs = get_page(client, f"{user}/overrides/2030-01-08").partition('"breadcrumb"')[2].partition("</ul>")[0]
+
+    assert re.findall('href="(.*?)">(.*?)<', breadcrumbs)[1:] == [
+        ("/users", "Users"),
+        (user, "User"),
+        (f"{user}/overrides", "Overrides"),
+        (f"{user}/overrides/2030-01-08", "Override"),
+    ]
+
+
+@pytest.mark.parametrize("path", ["", "/sharing", "/overrides", "/overrides/2030-01-08"])
+def test_page_of_an_unknown_user_offers_no_change(client: APIClient, path: str) -> None:
+    assert re.findall(r'data-method="(\w+)"', get_page(client, f"/users/eve@example.org{path}")) == ["OPTIONS"]
+
+
+def test_page_is_not_served_from_the_cache_of_the_browser(client: APIClient) -> None:
+    headers = {"Accept": BROWSER, "If-None-Match": client.get(ANN_SHARING)["ETag"]}
+
+    assert client.get(ANN_SHARING, headers=headers).status_code == 200
 
 
 def test_form_shows_how_the_availability_was_read(client: APIClient) -> None:
@@ -160,9 +206,8 @@ def test_prefilled_text_means_the_same_week(bitmask: int) -> None:
         {"day": week.DAYS[day], "start": week.format_time(start), "end": week.format_time(end)}
         for day, start, end in week.to_intervals(bitmask)
     ]
-    field = IntervalsTextField()
 
-    assert field.run_validation(field.to_representation(intervals)) == bitmask
+    assert WeekIntervalsField().run_validation(WEEK_TEXT.parse(WEEK_TEXT.format(intervals), pytest.fail)) == bitmask
 
 
 @pytest.mark.parametrize("email", ["eve@example.org", "o'neil+a/b?c#d&e%2f@example.org", "eve@bücher.example"])

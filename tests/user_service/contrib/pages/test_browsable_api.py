@@ -68,7 +68,6 @@ def test_links_within_the_api_stay_there(client: APIClient) -> None:
         ("/nothing", 404, "Go to the start page"),
         ("/users/nobody@example.org", 404, "There is no user with the email"),
         ("/users?limit=0", 400, "limit"),
-        (f"{ANN}/calendars/team/refresh", 405, "not allowed"),
         (f"/users{'/a@b.org' * 5000}", 404, "There is no user with the email"),
     ],
 )

@@ -9,8 +9,10 @@ from django.utils.translation import gettext
 from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
+from rest_framework.fields import empty
 
 from common.api.fields import BufferField, ChoiceField, ListField, RFC3339Field
+from common.api.forms import TextFormat, Warn
 from common.api.serializers import IgnoredField, ServiceSerializer, StrictSerializer
 from common.domain.recurrence import FREQUENCIES
 from common.domain.timezones import to_epoch_minutes
@@ -21,6 +23,20 @@ from user_service.contrib.events.services.validation import SERIES_NOT_CHECKED_M
 from user_service.fields import DateField
 
 _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
+
+
+def _parse_selection(text: str, warn: Warn) -> Any:
+    names = [line.strip() for line in text.splitlines() if line.strip()]
+    return True if names == ["true"] else names or empty
+
+
+_SELECTION_TEXT = TextFormat(
+    label="If free",
+    help_text="Only schedule the event if these participants are free: one name per line, or `true` for the required "
+    "participants. Empty means that this is not checked.",
+    parse=_parse_selection,
+    format=lambda selection: "true" if selection is True else "\n".join(selection),
+)
 
 
 @extend_schema_serializer(component_name="Slot")
@@ -65,6 +81,7 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         max_length=MAX_PARTICIPANTS,
         help_text="Only schedule the event if these participants are free: their names, or `true` for the required "
         "participants, which are all of them unless the event names some. By default, this is not checked.",
+        style={"text_format": _SELECTION_TEXT},
     )
     buffer = BufferField()
     moved = IgnoredField()

@@ -1,4 +1,4 @@
-"""The base view of the event endpoints, and their 404 handler."""
+"""The base views of the event endpoints, and their 404 handler."""
 
 from typing import Any
 
@@ -7,13 +7,15 @@ from django.http.response import HttpResponseBase
 from django.utils import timezone
 from django.views.decorators.csrf import csrf_exempt
 from rest_framework.permissions import AllowAny
+from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api.fields import EVENT_REFERENCE_PATTERN, to_event_id
 from common.api.schema import path_parameter
 from common.api.views import ServiceView
 from common.views import NotFoundView
-from user_service.contrib.events.authentication import EventAuthentication
+from user_service.contrib.events import store
+from user_service.contrib.events.authentication import EventAuthentication, get_credentials
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.serializers.events import EventSerializer
 
@@ -45,6 +47,15 @@ class EventBaseView(ServiceView):
     def render_event(self, aggregate: EventAggregate) -> Response:
         serializer = EventSerializer(aggregate, context={"request": self.request})
         return Response(serializer.data, headers={"ETag": aggregate.etag(timezone.now())})
+
+
+class OrganizerView(EventBaseView):
+    """An endpoint at which only the organizer can make changes."""
+
+    missing_credential = "KEY"
+
+    def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        get_credentials(request).check_organizer(store.get(kwargs["event_id"]).event)
 
 
 @csrf_exempt

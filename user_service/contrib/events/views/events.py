@@ -18,6 +18,7 @@ from user_service.contrib.events.ical import build_event_feed
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import RateLimit, check_can_create
+from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import (
     ChangedRevisionsSerializer,
     EventCreateSerializer,
@@ -29,7 +30,7 @@ from user_service.contrib.events.serializers.events import (
 )
 from user_service.contrib.events.services.events import create_event, delete_event, get_changed_revisions, update_event
 from user_service.contrib.events.services.moves import cancel_moved_date
-from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
+from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView, OrganizerView
 
 _LOCATION_HEADER = OpenApiParameter(
     "Location", location=OpenApiParameter.HEADER, response=[201], description="The path of the event."
@@ -41,6 +42,10 @@ class EventCreateView(EventBaseView):
 
     name = "Events"
     serializer_class = EventCreateSerializer
+    related_links = {"Changes": "changes"}
+
+    def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        check_can_create(get_credentials(request).caller)
 
     @extend_schema(
         operation_id="create_event",
@@ -64,12 +69,14 @@ class EventCreateView(EventBaseView):
 
 
 @with_etag(EVENT_ID_PARAMETER)
-class EventDetailView(EventBaseView):
-    """Read, update and delete one event."""
+class EventDetailView(OrganizerView):
+    """Read, update and delete one event. To respond to it, append /people/NAME to this URL."""
 
     name = "Event"
     query_serializer_class = EventQuerySerializer
     serializer_class = EventUpdateSerializer
+    related_links = {"Slot": "slot"}
+    item_links = {"people.name": "people/{}"}
     renderer_classes = [*ServiceView.renderer_classes, ical.CalendarRenderer]
 
     @extend_schema(operation_id="read_event", responses=EventSerializer)
@@ -129,6 +136,7 @@ class EventChangesView(EventBaseView):
 
     name = "Changes"
     serializer_class = KnownRevisionsSerializer
+    example = {"events": {examples.EVENT["id"]: 0}}
 
     @extend_schema(operation_id="find_changed_events", responses=ChangedRevisionsSerializer)
     def post(self, request: Request) -> Response:

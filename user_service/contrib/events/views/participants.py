@@ -28,7 +28,7 @@ from user_service.contrib.events.services.participants import (
     save_edited_response,
     save_response,
 )
-from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
+from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView, OrganizerView
 
 _NAME_PARAMETER = path_parameter(
     "name", "[^/]+", "The participant's name, case-insensitive.", maxLength=NAME_MAX_LENGTH
@@ -41,6 +41,9 @@ class ParticipantView(EventBaseView):
 
     name = "Person"
     serializer_class = ResponseInputSerializer
+    related_links = {"Replace the key": "key"}
+    missing_error = UnknownParticipant
+    missing_credential = "KEY"
 
     @extend_schema(operation_id="read_answer", responses=ParticipantSerializer)
     def get(self, request: Request, event_id: str, name: str) -> Response:
@@ -100,10 +103,14 @@ class ParticipantView(EventBaseView):
 
 
 @extend_schema(parameters=[EVENT_ID_PARAMETER, _NAME_PARAMETER])
-class ParticipantKeyView(EventBaseView):
+class ParticipantKeyView(OrganizerView):
     """Replace the key of one participant."""
 
     name = "Key"
+
+    def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        super().check_can_submit(request, *args, **kwargs)
+        get_participant(kwargs["event_id"], kwargs["name"], get_credentials(request))
 
     @extend_schema(operation_id="renew_answer_key", responses=ParticipantKeySerializer)
     def post(self, request: Request, event_id: str, name: str) -> Response:

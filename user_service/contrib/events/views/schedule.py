@@ -1,5 +1,8 @@
 """The endpoint that schedules and reopens an event."""
 
+from collections.abc import Mapping
+from typing import Any
+
 from drf_spectacular.utils import OpenApiExample, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -7,20 +10,29 @@ from rest_framework.response import Response
 from common.api.schema import with_etag
 from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
+from user_service.contrib.events.formatting import format_api_slot
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import EventSerializer
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
-from user_service.contrib.events.services.moves import reschedule_moved_date
+from user_service.contrib.events.services.moves import get_moved_date, reschedule_moved_date
 from user_service.contrib.events.services.schedule import schedule_event
-from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView
+from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, OrganizerView
 
 
 @with_etag(EVENT_ID_PARAMETER)
-class ScheduleView(EventBaseView):
+class ScheduleView(OrganizerView):
     """Set or remove the scheduled time of an event."""
 
     name = "Slot"
     serializer_class = ScheduleSerializer
+    example = examples.SLOT
+
+    def get_stored_values(self, request: Request, *args: Any, **kwargs: Any) -> Mapping[str, Any] | None:
+        aggregate = store.get(kwargs["event_id"])
+        if self.moved_date_reference:
+            return format_api_slot(get_moved_date(aggregate.event, self.moved_date_reference).slot, aggregate.event.tz)
+        event = EventSerializer(aggregate, context={"request": request}).data
+        return {**event["slot"], **event.get("series", {})} if event["slot"] else None
 
     @extend_schema(
         operation_id="agree_on_slot",

@@ -1,0 +1,250 @@
+"""The HTML forms of the browsable API. A form is another way to write a JSON body, so views only ever see JSON."""
+
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any
+
+from django.http import QueryDict
+from drf_spectacular.drainage import get_override
+from rest_framework import serializers
+from rest_framework.fields import empty
+
+from common.api.emails import MAX_EMAILS, is_valid_email
+from common.api.fields import TextField, format_help_text
+from common.api.serializers import IgnoredField, StrictSerializer
+
+AnyField = serializers.Field[Any, Any, Any, Any]
+Warn = Callable[[str], None]
+
+_TEXT_FIELDS = (serializers.CharField, serializers.ChoiceField)
+_ERROR_PATH = re.compile(r"(?P<name>\w*)(\[(?P<index>\d+)\])?")
+
+
+@dataclass(frozen=True, slots=True)
+class TextFormat:
+    """How a form shows a structured value as text. A field declares it as `style={"text_format": ...}`.
+
+    Attributes:
+        parse: Returns the JSON value of a text, or `empty` to omit the field. It reports each guess to its second
+            argument, and raises ValueError with a message for the user.
+        format: Returns the text of a JSON value.
+    """
+
+    label: str
+    help_text: str
+    parse: Callable[[str, Warn], Any]
+    format: Callable[[Any], str]
+
+
+class Widget(StrEnum):
+    """The kinds of controls."""
+
+    INPUT = "input"
+    NUMBER = "number"
+    SELECT = "select"
+    TEXTAREA = "textarea"
+    LINES = "lines"  # a list with one item per line
+
+
+@dataclass(frozen=True, slots=True)
+class Control:
+    """One field of a form. `options` has the labels of a select, by value."""
+
+    name: str
+    label: str
+    widget: Widget
+    text: str
+    options: Mapping[str, str]
+    help_text: str
+    errors: list[str]
+
+
+@dataclass(frozen=True, slots=True)
+class HTMLForm:
+    """The controls that a form always shows, those that it shows on request, and the fields that have no control."""
+
+    visible: list[Control]
+    collapsed: list[Control]
+    omitted: list[str]
+
+    @property
+    def is_expanded(self) -> bool:
+        """Whether a collapsed control has a value or an error, which must not be hidden."""
+        return any(control.text or control.errors for control in self.collapsed)
+
+
+class FormBody(dict[str, Any]):
+    """The JSON body that a submitted form stands for. An invalid text stays text, which the serializer rejects.
+
+    Attributes:
+        texts: The submitted text of each field.
+        errors: Why a text could not be parsed, by field name.
+        warnings: The guesses that were needed to parse the texts.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.texts: dict[str, str] = {}
+        self.errors: dict[str, str] = {}
+        self.warnings: list[str] = []
+
+
+def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
+    """Drop the empty fields of a submitted form, and split the text of each list into its items."""
+    fields = serializer_class().fields
+    cleaned = QueryDict(mutable=True)
+    for name, texts in form_data.lists():
+        if name == "csrfmiddlewaretoken":  # the forms of releases up to 1.7 send it
+            continue
+        form_field = fields.get(name)
+        if _get_text_format(form_field):
+            values = texts  # an empty text has a meaning
+        elif isinstance(form_field, serializers.ListField):
+            lines = [line for text in texts for line in text.splitlines()]
+            values = [item for line in lines for item in _split_line(form_field, line) if item]
+        else:
+            values = [text for text in texts if text]
+        if len(values) > MAX_EMAILS:
+            # No list may be this long. Join the excess, because rendering 100,000 items would take a second.
+            values[MAX_EMAILS:] = [" ".join(values[MAX_EMAILS:])]
+        if values:
+            cleaned.setlist(name, values)
+    return cleaned
+
+
+def _split_line(list_field: serializers.ListField, line: str) -> list[str]:
+    """Return the items in a line. Free text and quoted emails can contain spaces and commas, and so are one item."""
+    line = line.strip()
+    if isinstance(list_field.child, TextField) or (line.startswith('"') and is_valid_email(line)):
+        return [line]
+    return [word.strip(",") for word in line.split()]
+
+
+def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> FormBody:
+    """Give each value of a submitted form the JSON type of its field."""
+    fields = serializer_class().fields
+    cleaned = clean_form_data(form_data, serializer_class)
+    body = FormBody()
+    for name, texts in cleaned.lists():
+        form_field = fields.get(name)
+        body.texts[name] = "\n".join(texts)
+        value: Any = body.texts[name]
+        if text_format := _get_text_format(form_field):
+            try:
+                value = text_format.parse(value, body.warnings.append)
+            except ValueError as exc:
+                body.errors[name] = str(exc)
+        elif form_field is not None and _get_widget(form_field):
+            value = form_field.get_value(cleaned)
+            body.texts[name] = _format_value(form_field, value)
+        if value is not empty:
+            body[name] = value
+    return body
+
+
+def build_edit_form(serializer: StrictSerializer, values: Mapping[str, Any]) -> HTMLForm | None:
+    """Return a form with these JSON values, or None if submitting it would lose one or omit a required field."""
+    fields = _get_writable_fields(serializer)
+    if any(item.required or name in values for name, item in fields.items() if not _get_widget(item)):
+        return None
+    texts = {name: _format_value(item, values.get(name)) for name, item in fields.items()}
+    return _build_form(serializer, texts, {})
+
+
+def build_submitted_form(serializer: StrictSerializer, body: FormBody, errors: Iterable[Mapping[str, str]]) -> HTMLForm:
+    """Return a form with the submitted texts. `errors` are those of the response's problem document."""
+    messages: dict[str, list[str]] = {}
+    for error in errors:
+        path = _ERROR_PATH.match(error["field"])
+        assert path, "the pattern matches an empty text"
+        is_line = path["index"] and _get_widget(serializer.fields.get(path["name"])) == Widget.LINES
+        message = f"{int(path['index']) + 1}: {error['message']}" if is_line else error["message"]
+        if message not in messages.setdefault(path["name"], []):  # a range of days has the same error on each day
+            messages[path["name"]].append(message)
+    messages.update({name: [message] for name, message in body.errors.items()})
+    return _build_form(serializer, body.texts, messages)
+
+
+def build_editable_body(serializer: StrictSerializer, resource: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a body that changes nothing: the resource without ignored fields, and with one of its alternatives."""
+    fields = serializer.fields
+    body = {
+        name: value for name, value in resource.items() if name in fields and type(fields[name]) is not IgnoredField
+    }
+    alternatives = [name for name in serializer.alternatives if name in body]
+    alternatives.sort(key=lambda name: _get_widget(fields[name]) is None)  # summaries such as `grid` have no control
+    return {name: value for name, value in body.items() if name not in alternatives[1:]}
+
+
+def _build_form(serializer: StrictSerializer, texts: Mapping[str, str], errors: Mapping[str, list[str]]) -> HTMLForm:
+    controls, omitted = {}, []
+    for name, form_field in _get_writable_fields(serializer).items():
+        widget, text_format = _get_widget(form_field), _get_text_format(form_field)
+        if widget is None:
+            omitted.append(name)
+            continue
+        text = texts.get(name, "")
+        controls[name] = Control(
+            name=name,
+            label=text_format.label if text_format else str(form_field.label),
+            widget=widget,
+            text=text,
+            options=_get_options(form_field, text),
+            help_text=text_format.help_text if text_format else format_help_text(form_field),
+            errors=errors.get(name, []),
+        )
+    visible = [controls.pop(name) for name in serializer.main_fields or list(controls)]
+    return HTMLForm(visible, list(controls.values()), omitted)
+
+
+def _get_writable_fields(serializer: StrictSerializer) -> dict[str, AnyField]:
+    """Return the fields that a request can set, except for those that the OpenAPI document omits."""
+    excluded = get_override(serializer, "exclude_fields", ())
+    return {str(name): item for name, item in serializer.fields.items() if not item.read_only and name not in excluded}
+
+
+def _get_text_format(form_field: AnyField | None) -> TextFormat | None:
+    return None if form_field is None else form_field.style.get("text_format")
+
+
+def _get_widget(form_field: AnyField | None) -> Widget | None:
+    """Return the kind of control for a field, or None if only JSON can express its value."""
+    if form_field is None:
+        return None
+    if _get_text_format(form_field) or form_field.style.get("base_template") == "textarea.html":
+        return Widget.TEXTAREA
+    if isinstance(form_field, serializers.ListField):
+        return Widget.LINES if isinstance(form_field.child, _TEXT_FIELDS) else None
+    # A checkbox has two states, but a boolean has three: true, false, and left to its default.
+    if isinstance(form_field, (serializers.ChoiceField, serializers.BooleanField)):
+        return Widget.SELECT
+    if isinstance(form_field, serializers.IntegerField):
+        return Widget.NUMBER
+    return Widget.INPUT if isinstance(form_field, serializers.CharField) else None
+
+
+def _get_options(form_field: AnyField, text: str) -> dict[str, str]:
+    """Return the options of a select. It starts blank, because a browser would otherwise send the first choice."""
+    if isinstance(form_field, serializers.BooleanField):
+        choices = ["true", "false"]
+    elif isinstance(form_field, serializers.ChoiceField):
+        choices = [str(choice) for choice in form_field.choices]
+    else:
+        return {}
+    options = {choice: choice for choice in choices}
+    if not form_field.required:
+        default = _format_value(form_field, form_field.default)
+        return {"": f"Default ({default})" if default else "Default", **options}
+    return options if text in options else {"": "Choose one", **options}
+
+
+def _format_value(form_field: AnyField, value: Any) -> str:
+    if value is None or value is empty:
+        return ""
+    if text_format := _get_text_format(form_field):
+        return text_format.format(value)
+    if isinstance(value, list):
+        return "\n".join(map(str, value))
+    return str(value).lower() if _get_widget(form_field) == Widget.SELECT else str(value)

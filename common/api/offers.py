@@ -1,0 +1,99 @@
+"""Which methods a page of the browsable API offers: only those that can succeed. It explains the others."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Any
+
+from django.utils.functional import cached_property
+from rest_framework.exceptions import APIException
+from rest_framework.request import Request, override_method
+from rest_framework.response import Response
+
+from common.api.curl import build_example_command
+from common.api.exceptions import InvalidRequest
+
+if TYPE_CHECKING:
+    from common.api.views import ServiceView
+
+
+@dataclass(frozen=True, slots=True)
+class Obstacle:
+    """Why a page cannot send some methods, and the curl commands that can."""
+
+    reason: str
+    methods: list[str]
+    commands: list[str]
+
+
+class Offers:
+    """Checks the methods of a view against its stored data and the caller."""
+
+    def __init__(self, view: "ServiceView", request: Request, response: Response) -> None:
+        self._view = view
+        self._request = request
+        self._status = response.status_code
+        self._errors: dict[str, APIException | None] = {}
+
+    @property
+    def resource(self) -> Mapping[str, Any] | None:
+        """The stored values of the page's resource, or None if there are none or they cannot be read."""
+        return None if self._is_unavailable or isinstance(self._lookup, APIException) else self._lookup
+
+    def allows(self, method: str) -> bool:
+        """Return whether to show the form of a method. The view must already be overridden with that method."""
+        if self._is_unavailable:
+            return method == self._request.method  # its form keeps the input
+        if method not in self._errors:
+            self._errors[method] = self._find_error(method)
+        return self._errors[method] is None
+
+    def get_obstacles(self) -> list[Obstacle]:
+        """Return the reasons for which `allows` has denied methods, unless the page's response makes them obvious."""
+        obstacles: dict[str, Obstacle] = {}
+        for method, error in self._errors.items():
+            if error is None or self._is_obvious(error):
+                continue
+            obstacle = obstacles.setdefault(str(error.detail), Obstacle(str(error.detail), [], []))
+            obstacle.methods.append(method)
+            if error.status_code == HTTPStatus.UNAUTHORIZED:
+                obstacle.commands.append(build_example_command(self._request, self._view, method))
+        return list(obstacles.values())
+
+    @property
+    def _is_unavailable(self) -> bool:
+        """Whether the service is failing or overloaded. Further lookups would only delay the page."""
+        return self._status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._status == HTTPStatus.TOO_MANY_REQUESTS
+
+    @cached_property
+    def _lookup(self) -> Mapping[str, Any] | APIException | None:
+        """The result of looking up the resource that the path names. A path without parameters names none."""
+        if not self._view.kwargs:
+            return None
+        try:
+            with override_method(self._view, self._request, "GET") as request:
+                self._view.check_permissions(request)
+                return self._view.get_stored_values(request, **self._view.kwargs)
+        except APIException as exc:
+            return exc
+
+    def _find_error(self, method: str) -> APIException | None:
+        """Return the error that every request with this method would get from this page."""
+        lookup = self._lookup
+        can_create = method == "PUT" and type(lookup) is self._view.missing_error
+        if isinstance(lookup, APIException) and not can_create:
+            return lookup
+        try:
+            self._view.check_can_submit(self._view.request, **self._view.kwargs)
+        except APIException as exc:
+            return exc
+        if query_class := self._view.get_query_serializer_class():
+            required = [str(name) for name, field in query_class().fields.items() if field.required]
+            if not set(required) <= self._request.query_params.keys():
+                return InvalidRequest(f"Send {' and '.join(f'`{name}`' for name in required)} under Parameters first.")
+        return None
+
+    def _is_obvious(self, error: APIException) -> bool:
+        if error.status_code == HTTPStatus.NOT_FOUND and "GET" in self._view.allowed_methods:
+            return True  # the page shows that the resource does not exist, or has just been deleted
+        return error.status_code == self._status != HTTPStatus.UNAUTHORIZED
