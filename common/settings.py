@@ -141,7 +141,7 @@ SPECTACULAR_SETTINGS = {
     "SERVE_INCLUDE_SCHEMA": False,
     "SERVE_AUTHENTICATION": [],
     "SERVE_PERMISSIONS": [],
-    # Most client generators support one media type per operation. The descriptions name the others, such as iCalendar.
+    # Generated functions parse every response as JSON, so only the descriptions name other formats, such as iCalendar.
     "PARSER_WHITELIST": ["common.api.parsers.JSONParser"],
     "RENDERER_WHITELIST": ["common.api.renderers.JSONRenderer"],
     "SWAGGER_UI_DIST": "SIDECAR",
@@ -154,6 +154,7 @@ SPECTACULAR_SETTINGS = {
     "POSTPROCESSING_HOOKS": [
         "drf_spectacular.hooks.postprocess_schema_enums",
         "common.api.schema.add_shared_components",
+        "common.api.schema.type_read_only_fields",
         "common.api.schema.complete_operations",
         "common.api.schema.describe_tags",
     ],

@@ -1,6 +1,7 @@
 """OpenAPI: shared parameters, decorators for views and serializers, and extensions of drf-spectacular."""
 
 from collections.abc import Callable, Mapping
+from copy import deepcopy
 from typing import Any, TypeVar
 
 from django.conf import settings
@@ -66,6 +67,7 @@ _PARAMETER_EXAMPLES = {
     ("path", "email"): "ann@example.org",
     ("query", "email"): ["ann@example.org", "bob@example.org"],
     ("query", "attendees"): ["ann@example.org", "bob@example.org"],
+    ("path", "booking_id"): "interview-4711",
     ("path", "date"): "2030-12-24",
     ("query", "from"): "2030-12-24",
     ("query", "to"): "2030-12-31",
@@ -157,29 +159,6 @@ class ServiceAutoSchema(AutoSchema):
             return [serializer_class]
         return []
 
-    def get_operation(self, *args: Any) -> dict[str, Any] | None:
-        """Add the `format` parameter if the view has formats other than JSON.
-
-        The response documents only JSON. With a second media type, openapi-fetch would type every response as a union,
-        and clients that expect JSON would not compile.
-        """
-        operation: dict[str, Any] | None = super().get_operation(*args)
-        formats = {
-            str(renderer.format): renderer.media_type
-            for renderer in self.view.get_renderers()
-            if renderer.format != "api"
-        }
-        if operation and len(formats) > 1 and self.method in ("GET", "POST"):
-            text = "; ".join(f"`{name}` returns {media_type}" for name, media_type in formats.items())
-            parameter = {
-                "in": "query",
-                "name": "format",
-                "description": f"{text}. Default: json.",
-                "schema": {"type": "string", "enum": [*formats]},
-            }
-            operation["parameters"] = [*operation.get("parameters", []), parameter]
-        return operation
-
     def get_summary(self) -> str | None:
         return super().get_description().partition("\n")[0].removesuffix(".")
 
@@ -254,6 +233,30 @@ def add_shared_components(result: dict[str, Any], **kwargs: Any) -> dict[str, An
     components["schemas"]["Problem"] = _PROBLEM_SCHEMA
     components["responses"] = {"Error": _ERROR_RESPONSE}
     components["securitySchemes"] = {_SECURITY_SCHEME: {"type": "http", "scheme": "bearer"}}
+    return result
+
+
+def type_read_only_fields(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
+    """Postprocessing hook: give each read-only field of a request the type that it has in responses.
+
+    OpenAPI Generator treats a field without a type as nullable, and its Python models then send `null` for it.
+    """
+
+    def get_properties(holder: dict[str, Any]) -> dict[str, Any]:
+        reference = holder.get("content", {}).get("application/json", {}).get("schema", {}).get("$ref")
+        return result["components"]["schemas"][reference.rpartition("/")[2]]["properties"] if reference else {}
+
+    for path in result["paths"].values():
+        response_fields: dict[str, Any] = {}
+        for operation in path.values():
+            response_fields |= get_properties(operation["responses"].get("200", {}))
+        for operation in path.values():
+            request_fields = get_properties(operation.get("requestBody", {}))
+            for name, field in request_fields.items():
+                if field.get("readOnly") and name in response_fields:
+                    schema = deepcopy(response_fields[name])
+                    # Generators ignore the siblings of a reference.
+                    request_fields[name] = ({"allOf": [schema]} if "$ref" in schema else schema) | field
     return result
 
 

@@ -13,6 +13,7 @@ from django.conf import settings
 from rest_framework.test import APIClient
 
 _ERROR = "application/problem+json"
+_INT32 = {"minimum": -(2**31), "maximum": 2**31 - 1}
 
 
 class CheckedClient(APIClient):
@@ -24,29 +25,53 @@ class CheckedClient(APIClient):
         media_type, method = response.get("Content-Type"), environ["REQUEST_METHOD"].lower()
         if media_type not in ("application/json", _ERROR) or method in ("head", "options"):
             return response
-        path = (
-            "/" + re.sub(r"<(\w+:)?(\w+)>", r"{\2}", response.resolver_match.route) if response.resolver_match else ""
-        )
+        path = _get_path(response)
         service = settings.SERVICE_NAME
         if media_type == _ERROR:
             _validator(service, "components/schemas/Problem").validate(orjson.loads(response.content))
-        elif path in _document(service)["paths"]:
+        elif path in load_document(service)["paths"]:
             call = f"paths/{quote(path.replace('/', '~1'))}/{method}/responses/{response.status_code}"
             _validator(service, f"{call}/content/application~1json/schema").validate(orjson.loads(response.content))
         return response
 
 
+def check_request_body(response: Any, body: Any) -> None:
+    """Raise ValidationError unless the document allows this body for the request that got this response."""
+    path, method = _get_path(response), response.request["REQUEST_METHOD"].lower()
+    place = f"paths/{quote(path.replace('/', '~1'))}/{method}/requestBody/content/application~1json/schema"
+    _validator(settings.SERVICE_NAME, place).validate(body)
+
+
+def _get_path(response: Any) -> str:
+    """Return the route as the document writes it."""
+    return "/" + re.sub(r"<(\w+:)?(\w+)>", r"{\2}", response.resolver_match.route) if response.resolver_match else ""
+
+
 @functools.cache
 def _validator(service: str, place: str) -> jsonschema_rs.Draft202012Validator:
-    return jsonschema_rs.Draft202012Validator(_document(service) | {"$ref": f"#/{place}"}, validate_formats=True)
+    return jsonschema_rs.Draft202012Validator(load_document(service) | {"$ref": f"#/{place}"}, validate_formats=True)
 
 
 @functools.cache
-def _document(service: str) -> dict[str, Any]:
-    """Return the document. An object may have no member that it does not describe."""
+def load_document(service: str) -> dict[str, Any]:
+    """Return the document, made as strict as generated clients are.
+
+    An object may have no member that it does not describe, and an integer has 32 bits unless it declares more.
+    """
     folder = service.replace("-", "_")
     document = yaml.load(Path(__file__).parent.parent.joinpath(folder, "openapi.yml").read_text(), yaml.CSafeLoader)
     for schema in document["components"]["schemas"].values():
         if "properties" in schema:
             schema["additionalProperties"] = False
+    _limit_integers(document["components"]["schemas"])
     return document
+
+
+def _limit_integers(node: Any) -> None:
+    if isinstance(node, list):
+        for child in node:
+            _limit_integers(child)
+    elif isinstance(node, dict):
+        if "integer" in node.get("type", "") and node.get("format") != "int64":
+            node.update(_INT32 | node)
+        _limit_integers(list(node.values()))

@@ -52,12 +52,6 @@ def before_load_schema(context: HookContext, raw_schema: dict[str, Any]) -> None
     schemas["TimeZone"]["enum"] = ["UTC", *sorted(timezones.get_timezone_names())[::50]]
     schemas["Moment"]["pattern"] = _DATE_TIME_PATTERN
     schemas.get("NewAnswer", {}).update(_RESPONSE_RULES)
-    operations = [item for path in raw_schema["paths"].values() for item in path.values() if isinstance(item, dict)]
-    for operation in operations:
-        # `format` selects other media types, but the OpenAPI documents only describe the JSON responses.
-        operation["parameters"] = [
-            parameter for parameter in operation.get("parameters", []) if parameter.get("name") != "format"
-        ]
     for fields, names in _ONE_OF.items():
         for name in schemas.keys() & {*names}:
             schemas[name]["oneOf"] = [{"required": [field]} for field in fields]
@@ -211,7 +205,7 @@ def _fix_date_range(values: dict[str, Any]) -> None:
 
 
 def _fix_calendar(values: dict[str, Any]) -> None:
-    """Send the fields of the calendar's kind. Google and Microsoft need an OAuth app, so use `busy` instead."""
+    """Send the fields of the calendar's kind. Use `busy` for the kinds that need a file or an OAuth app."""
     intervals = [{"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}]
     # The worker looks up these hosts. `.invalid` never exists (RFC 6761).
     fields: dict[str, dict[str, Any]] = {
@@ -219,7 +213,7 @@ def _fix_calendar(values: dict[str, Any]) -> None:
         "feed": {"url": "https://calendar.invalid/a.ics"},
         "caldav": {"url": "https://calendar.invalid/", "username": "ann", "password": "secret"},
     }
-    fields["google"] = fields["microsoft"] = fields["busy"] | {"kind": "busy"}
+    fields["upload"] = fields["google"] = fields["microsoft"] = fields["busy"] | {"kind": "busy"}
     if str(values.get("kind", "")).lower() in fields:
         common_fields = {name: values[name] for name in ("kind", "tentative") if name in values}
         values.clear()

@@ -13,6 +13,7 @@ from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver, resolve
 
 from tests.support import calendar_api
+from tests.support.contract import check_request_body
 from tests.support.events import ALWAYS, ANN, BEN, CHOIR, LUNCH, SERIES, TUESDAY_NOON, hour
 from tests.support.pages import read_form
 from tests.support.stub_server import StubServer, respond_with
@@ -179,6 +180,7 @@ def test_response_can_be_sent_back_and_changes_nothing(resources: Resources, rea
 
     assert response.status_code == 200, response.content
     assert read(resource) == document
+    check_request_body(response, document)
 
 
 def test_every_endpoint_that_updates_is_covered(resources: Resources) -> None:
@@ -241,6 +243,7 @@ def test_edited_response_is_stored(resources: Resources, read: Any, write: Any, 
         ("event", {"state": "closed"}, "state", "unknown", "closes_at"),
         ("event", {"slot": NOON}, "slot", "unknown", "/events/{id}/slot"),
         ("scheduled_event", {"slot": None}, "slot", "unknown", "/events/{id}/slot"),
+        ("scheduled_event", {"slot": NOON | {"end": "2030-01-08T13:00:00Z"}}, "slot", "unknown", "/events/{id}/slot"),
         ("recurring_event", {"series": None}, "series", "unknown", "/events/{id}/slot"),
         ("event", {"people": [{"name": "Dee", "required": True}]}, "people", "unknown", "/people/{name}"),
         ("event", {"people": [{"name": "Cyd", "required": False}]}, "people", "unknown", "required_people"),
@@ -259,6 +262,15 @@ def test_value_that_would_be_lost_is_rejected(
     assert get_errors(response) == [(field, code)]
     assert remedy in response.json()["detail"]
     assert read(resource) == document
+
+
+def test_slot_can_be_sent_back_in_another_notation(resources: Resources, read: Any, write: Any) -> None:
+    """Typed clients parse times. Go, for example, then writes `Z` instead of `+00:00`."""
+    event = resources.scheduled_event()
+
+    response = write(event, {"slot": {"start": "2030-01-08T11:00:00Z", "end": "2030-01-08T12:00:00.000Z"}})
+
+    assert (response.status_code, read(event)["slot"]) == (200, NOON)
 
 
 def test_fields_that_the_server_sets_are_ignored(resources: Resources, read: Any, write: Any) -> None:

@@ -14,6 +14,14 @@ def test_every_example_matches_its_schema() -> None:
     openapi.check_examples()
 
 
+def test_field_that_rejects_null_has_a_type(client: APIClient) -> None:
+    schemas = client.get("/schema?format=json").json()["components"]["schemas"].values()
+    fields = [field for schema in schemas for field in schema.get("properties", {}).values()]
+
+    untyped = [field for field in fields if not field.keys() & {"type", "$ref", "allOf", "oneOf"}]
+    assert all(field["description"].startswith("Ignored") for field in untyped)
+
+
 def test_compact_endpoints_are_tagged_as_internal(client: APIClient) -> None:
     document = client.get("/schema?format=json").json()
 

@@ -13,10 +13,12 @@ from common.api.fields import (
     RepeatField,
     TimeZoneField,
 )
+from common.api.schema import with_examples
 from common.api.serializers import ServiceSerializer, StrictSerializer
 from common.domain import week
 from common.domain.sync_status import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
 from user_service.contrib.events.fields import MinuteIntervalsField
+from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.services.queries import EventAvailability, EventAvailabilityQuery
 from user_service.serializers.availability import AvailabilityBatchSerializer
 
@@ -26,6 +28,7 @@ _INCOMPLETE_CALENDARS = encode_sync_statuses({ANONYMOUS_PARTICIPANT: CalendarSyn
 
 
 @extend_schema_serializer(component_name="GroupQuery")
+@with_examples({"The whole event": {"event": examples.EVENT["id"]}})
 class EventAvailabilityQuerySerializer(StrictSerializer):
     """An event and a window, by default the rest of the event."""
 
