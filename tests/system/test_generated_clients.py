@@ -1,4 +1,4 @@
-"""Clients generated from the OpenAPI documents complete the core flow."""
+"""Clients that are generated with the commands of the manual complete the core flow."""
 
 import os
 import re
@@ -16,9 +16,17 @@ from tests.support.servers import ROOT, Redis, Service, System
 
 pytestmark = pytest.mark.long
 
-PROGRAMS = Path(__file__).with_name("clients")
-BOOKING_PROGRAM = Path(__file__).with_name("generated_booking_client.py")
 PAGE = ROOT / "common/api/README.md"
+EXAMPLE_URL = "http://localhost:8003"
+# The programs in `clients`, by the heading of their section in the manual.
+PROGRAMS = {
+    "Python with openapi-python-client": "openapi_python_client.py",
+    "Python with OpenAPI Generator": "openapi_generator.py",
+    "Go with OpenAPI Generator": "openapi_generator.go",
+    "TypeScript with openapi-typescript": "openapi_fetch.ts",
+    "TypeScript with Hey API": "hey_api.ts",
+}
+BOOKING_PROGRAM = Path(__file__).with_name("generated_booking_client.py")
 PYTHON = ("openapi-python-client==0.29.1", "openapi-generator-cli==7.26.0")
 NODE = (
     *("openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "@hey-api/openapi-ts@0.95.0"),
@@ -28,6 +36,14 @@ COMPILE = (
     *("--strict", "--noEmit", "--skipLibCheck", "--module", "esnext", "--moduleResolution", "bundler"),
     *("--target", "es2022", "--lib", "es2022,dom,dom.iterable", "--types", "node"),
 )
+# The only library that a Go client needs, from Debian's golang-gopkg-validator.v2-dev.
+GO_MODULE = "gopkg.in/validator.v2"
+GO_MODULE_SOURCE = Path("/usr/share/gocode/src", GO_MODULE)
+# The cached scripts of these packages name the Python that installed them, which may be gone.
+SHELL_FUNCTIONS = """
+openapi-python-client() { python -m openapi_python_client "$@"; }
+openapi-generator-cli() { python -c 'import openapi_generator_cli as generator; generator.cli()' "$@"; }
+"""
 SECONDS = 300
 
 
@@ -39,20 +55,20 @@ def tools() -> Path:
 
 
 @pytest.fixture
-def folder(tools: Path, system: System, tmp_path: Path) -> Path:
-    """Return a folder with the documents of the running services, and the installed packages."""
-    for name, url in zip(("user", "availability", "suggestion"), system.urls.values(), strict=True):
-        (tmp_path / f"{name}.yml").write_bytes(requests.get(f"{url}/schema", timeout=30).content)
+def folder(tools: Path, tmp_path: Path) -> Path:
+    """Return a folder with the installed packages."""
     (tmp_path / "node_modules").symlink_to(tools / "node_modules")
     return tmp_path
 
 
 def run(folder: Path, *command: str | Path) -> str:
-    """Run a command in the folder, with the packages of both languages, and return its output."""
+    """Run a command in the folder, with the installed packages, and return its output."""
     tools = (folder / "node_modules").resolve().parent
     env = os.environ | {
         "PATH": f"{tools}/node_modules/.bin:{Path(sys.executable).parent}:{os.environ['PATH']}",
         "PYTHONPATH": f"{tools}/python:{folder}",
+        "JAVA_OPTS": "-XX:TieredStopAtLevel=1",  # short runs are faster without the optimizing compiler
+        "GOPROXY": "off",
     }
     result = subprocess.run(
         list(map(str, command)), cwd=folder, env=env, capture_output=True, text=True, timeout=SECONDS, check=False
@@ -61,53 +77,84 @@ def run(folder: Path, *command: str | Path) -> str:
     return result.stdout
 
 
-def generate(generator: str, folder: Path, name: str) -> None:
-    """Make the client of one service."""
-    document, package = f"{name}.yml", f"{name}_client"
-    if generator == "openapi_python_client":
-        options = ["--path", document, "--output-path", package, "--meta", "none"]
-        run(folder, sys.executable, "-m", "openapi_python_client", "generate", *options)
-    elif generator == "openapi_generator":
-        if not shutil.which("java"):
-            pytest.skip("java is not installed")
-        jar = (folder / "node_modules").resolve().parent / "python/openapi_generator_cli/openapi-generator.jar"
-        options = ["-i", document, "-g", "python", "--package-name", package, "-o", "."]
-        run(folder, "java", "-jar", jar, "generate", *options)
-    elif generator == "openapi_fetch":
-        run(folder, "openapi-typescript", document, "-o", f"{name}.d.ts")
-    else:
-        run(folder, "openapi-ts", "-i", document, "-o", name)
+def get_code_blocks(heading: str) -> list[str]:
+    """Return the commands and the example program in a section of the manual."""
+    section = PAGE.read_text().partition(f"### {heading}\n")[2].partition("\n#")[0]
+    return re.findall(r"^```\w+\n(.*?)^```$", section, re.MULTILINE | re.DOTALL)
+
+
+def generate(folder: Path, heading: str, **urls: str) -> None:
+    """Run the commands of the manual for each service, except those that download packages."""
+    script, _ = get_code_blocks(heading)
+    if "openapi-generator-cli" in script and not shutil.which("java"):
+        pytest.skip("java is not installed")
+    if "go mod" in script:
+        create_go_module(folder)
+    script = re.sub(r"^(pip install|npm install|go mod) .*\n", "", script, flags=re.MULTILINE)
+    for name, url in urls.items():
+        run(folder, "bash", "-ec", SHELL_FUNCTIONS + script.replace(EXAMPLE_URL, url).replace("suggestion", name))
+
+
+def create_go_module(folder: Path) -> None:
+    """Do what `go mod init` and `go mod tidy` do, with a local copy of the library instead of a download."""
+    if not (shutil.which("go") and GO_MODULE_SOURCE.exists()):
+        pytest.skip(f"go or {GO_MODULE} is not installed")
+    shutil.copytree(GO_MODULE_SOURCE, folder / "validator")
+    (folder / "validator/go.mod").write_text(f"module {GO_MODULE}\n")
+    run(folder, "go", "mod", "init", "example")
+    run(folder, "go", "mod", "edit", f"-require={GO_MODULE}@v2.0.1", f"-replace={GO_MODULE}=./validator")
 
 
 def execute(folder: Path, source: Path, *arguments: str) -> str:
-    """Run a program in Python, or compile and run one in TypeScript."""
+    """Run a program. One in Go or TypeScript must compile first."""
     if source.suffix == ".py":
         return run(folder, sys.executable, source, *arguments)
+    if source.suffix == ".go":
+        return run(folder, "go", "run", "-trimpath", source, *arguments)
     run(folder, "tsc", *COMPILE, source)
     run(folder, "esbuild", source, "--bundle", "--platform=node", "--format=esm", "--outfile=main.mjs")
     return run(folder, "node", "main.mjs", *arguments)
 
 
-@pytest.mark.parametrize("program", sorted(PROGRAMS.iterdir()), ids=lambda program: program.stem)
-def test_generated_client_completes_the_core_flow(program: Path, folder: Path, system: System) -> None:
-    for name in ("user", "availability", "suggestion"):
-        generate(program.stem, folder, name)
-    source = Path(shutil.copy(program, folder))
+def test_manual_names_exactly_the_tested_generators() -> None:
+    section = PAGE.read_text().partition("## Generate a client\n")[2]
+    versions = re.findall(r"\| ([0-9.]+) \|", section)
 
-    output = execute(folder, source, *system.urls.values())
+    assert re.findall("^### (.*)", section, re.MULTILINE) == list(PROGRAMS)
+    assert versions
+    assert all(any(package.endswith(version) for package in (*PYTHON, *NODE)) for version in versions)
+
+
+@pytest.mark.parametrize("heading", PROGRAMS, ids=PROGRAMS.get)
+def test_generated_client_runs_the_example_and_the_core_flow(heading: str, folder: Path, system: System) -> None:
+    for email in ("ann@example.org", "bob@example.org"):
+        free = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
+        body = {"email": email, "name": "Someone", "availability": free}
+        assert requests.post(f"{system.users}/users", json=body, timeout=30).status_code in {201, 409}
+    generate(folder, heading, user=system.users, availability=system.availability, suggestion=system.suggestions)
+    program = Path(shutil.copy(Path(__file__).with_name("clients") / PROGRAMS[heading], folder))
+    example = program.with_stem("example")
+    example.write_text(get_code_blocks(heading)[1].replace(EXAMPLE_URL, system.suggestions))
+
+    assert re.match(r"2030-01-07.09:00:00", execute(folder, example))
 
     domain = program.read_text().partition("ann@")[2].partition('"')[0]
-    assert output.splitlines() == [
-        "2030-01-07T11:00:00+01:00",
-        "2030-01-07T09:00:00+01:00",
-        "BEGIN:VCALENDAR",
-        "Ben 2030-01-08T12:00:00+01:00",
-        f"urn:w2meet:problem:unknown-attendees nobody@{domain}",
+    assert execute(folder, program, *system.urls.values()).splitlines() == [
+        "2030-01-07T11:00:00+01:00",  # the end of the common time
+        "2030-01-07T09:00:00+01:00",  # the first suggestion
+        "9007199254740991",  # the largest seed
+        "Ben 2030-01-08T12:00:00+01:00",  # the result of a poll
+        "agreed Dinner",  # scheduled with `if_free`, then edited and sent back
+        "Anna",  # a renamed user
+        "free",  # a calendar that was edited and sent back
+        "Interview",  # booked
+        "204",  # canceled
+        f"urn:w2meet:problem:unknown-attendees ann@{domain}",  # a deleted user
     ]
 
 
-def test_generated_client_books_with_the_scope_bookings(folder: Path) -> None:
-    generate("openapi_python_client", folder, "user")
+def test_generated_client_books_with_the_scope_bookings(folder: Path, system: System) -> None:
+    generate(folder, "Python with openapi-python-client", user=system.users)
     with Redis(folder) as redis, Service("user-service", REDIS_URL=redis.url, ACCESS="token") as service:
 
         def create_token(email: str, *scopes: str) -> str:
@@ -123,21 +170,3 @@ def test_generated_client_books_with_the_scope_bookings(folder: Path) -> None:
         "talk 2030-01-07T09:00:00+00:00 1 None",
         "weekly 2030-01-07T10:00:00+00:00 2 None",
     ]
-
-
-@pytest.mark.parametrize(
-    ("generator", "language", "suffix"),
-    [("openapi_python_client", "python", ".py"), ("openapi_fetch", "typescript", ".ts")],
-)
-def test_examples_of_the_manual(generator: str, language: str, suffix: str, folder: Path, system: System) -> None:
-    for email in ("ann@example.org", "bob@example.org"):
-        free = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
-        body = {"email": email, "name": "Someone", "availability": free}
-        assert requests.post(f"{system.users}/users", json=body, timeout=30).status_code in {201, 409}
-    match = re.search(rf"^```{language}\n(.*?)^```$", PAGE.read_text(), re.MULTILINE | re.DOTALL)
-    assert match
-    generate(generator, folder, "suggestion")
-    source = folder / f"example{suffix}"
-    source.write_text(match[1].replace("http://localhost:8003", system.suggestions))
-
-    assert re.match(r"2030-01-07.09:00:00", execute(folder, source))

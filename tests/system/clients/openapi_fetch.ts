@@ -1,4 +1,4 @@
-// The main job with types made by openapi-typescript, and openapi-fetch.
+// The core flow with types made by openapi-typescript, and openapi-fetch.
 
 import createClient from "openapi-fetch";
 
@@ -24,8 +24,10 @@ const shared = await availability.GET("/availability/common", { params: { query 
 console.log(shared.data?.common?.[0].end);
 const suggested = await suggestions.GET("/suggestions", { params: { query } });
 console.log(suggested.data?.suggestions[0].start);
-const file = await suggestions.GET("/suggestions", { params: { query: { ...query, format: "ics" } }, parseAs: "text" });
-console.log(file.data?.slice(0, 15));
+const drawn = await suggestions.GET("/suggestions", {
+  params: { query: { ...query, prefer: "random", seed: Number.MAX_SAFE_INTEGER } },
+});
+console.log(drawn.data?.seed);
 
 const event = await users.POST("/events", {
   body: { title: "Lunch", timezone: "Europe/Berlin", dates: ["2030-01-08"], start: "11:00", end: "15:00" },
@@ -38,7 +40,37 @@ await users.PUT("/events/{event_id}/people/{name}", {
 const result = await availability.GET("/availability/common", { params: { query: { event: event.data.id } } });
 console.log(result.data?.attendees[0], result.data?.common?.[0].start);
 
-const refused = await availability.GET("/availability/common", {
-  params: { query: { attendees: ["nobody@fetch.example"] } },
+const organizer = {
+  params: { path: { event_id: event.data.id } },
+  headers: { Authorization: `Bearer ${event.data.key}` },
+};
+const scheduled = await users.PUT("/events/{event_id}/slot", {
+  ...organizer,
+  body: { start: "2030-01-08T12:00:00+01:00", end: "2030-01-08T14:00:00+01:00", if_free: true },
 });
+const dinner = await users.PATCH("/events/{event_id}", { ...organizer, body: { ...scheduled.data, title: "Dinner" } });
+console.log(scheduled.data?.state, dinner.data?.title);
+
+const ann = { params: { path: { email: attendees[0] } } };
+const user = await users.GET("/users/{email}", ann);
+console.log((await users.PATCH("/users/{email}", { ...ann, body: { ...user.data, name: "Anna" } })).data?.name);
+const work = { params: { path: { email: attendees[0], name: "work" } } };
+const calendar = await users.PUT("/users/{email}/calendars/{name}", { ...work, body: { kind: "busy", intervals: [] } });
+if (calendar.error) throw new Error(calendar.error.detail);
+const edited = await users.PUT("/users/{email}/calendars/{name}", {
+  ...work,
+  body: { ...calendar.data, tentative: "free" },
+});
+console.log(edited.data?.tentative);
+
+const interview = { params: { path: { booking_id: "fetch" } } };
+const booked = await users.PUT("/bookings/{booking_id}", {
+  ...interview,
+  body: { title: "Interview", attendees, start: "2030-01-07T08:00:00Z", end: "2030-01-07T09:00:00Z" },
+});
+console.log(booked.data?.title);
+console.log((await users.DELETE("/bookings/{booking_id}", interview)).response.status);
+await users.DELETE("/users/{email}", ann);
+
+const refused = await availability.GET("/availability/common", { params: { query } });
 console.log(refused.error?.type, refused.error?.unknown_attendees?.[0]);
