@@ -10,6 +10,7 @@ import requests
 from tests.compat import stores
 from tests.compat.calls import compare
 from tests.support.commands import run
+from tests.support.releases import PREVIOUS_RELEASE
 from tests.support.servers import Redis, Service
 from user_service.contrib.events.models import ApiBooking, PageBooking, Participant, Poll
 from user_service.contrib.events.store.codec import decode_event, encode_event
@@ -24,7 +25,6 @@ CORRECTED = {
 }
 # This address now belongs to the user both@bücher.example, so only the list shows both users.
 AMBIGUOUS = "both@xn--bcher-kva.example"
-NEWEST = "69f32944"
 
 
 def correct(value: Any) -> Any:
@@ -47,7 +47,7 @@ def find_differences(expected: dict[str, Any], url: str) -> dict[str, list[str]]
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[] if name == NEWEST else pytest.mark.long) for name in stores.NAMES]
+    "name", [pytest.param(name, marks=[] if name == PREVIOUS_RELEASE else pytest.mark.long) for name in stores.NAMES]
 )
 def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_path: Path) -> None:
     with Redis(tmp_path) as redis:
@@ -83,6 +83,11 @@ def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path)
     assert is_user_values == {False, True}
 
 
+def list_kept_items(record: bytes) -> list[tuple[str, Any]]:
+    """Return an email's items in order, except the derived ones: 1.10 adds `zone`, and needs no text `regular`."""
+    return [item for item in json.loads(record).items() if item[0] not in ("regular", "zone")]
+
+
 def test_every_stored_email_re_encodes_unchanged(tmp_path: Path) -> None:
     states = set()
     with Redis(tmp_path) as redis, redis.client() as client:
@@ -92,16 +97,14 @@ def test_every_stored_email_re_encodes_unchanged(tmp_path: Path) -> None:
             for field, stored in (item for log in client.scan_iter("told:*") for item in client.hgetall(log).items()):
                 key = NotificationKey.decode(field.decode())
                 notification = codec.decode(key, stored)
-                assert codec.encode(notification) == stored, (name, key)
+                assert list_kept_items(codec.encode(notification)) == list_kept_items(stored), (name, key)
                 states.add((key.kind, notification.is_final, notification.is_sent))
 
     # A cancellation and an opt-in email are final: they leave the log once they are sent.
-    lasting_kinds = set(NotificationKind) - {
-        NotificationKind.OPT_IN,
-        NotificationKind.MOVED_DATE,
-    }  # no release has that
+    lasting_kinds = set(NotificationKind) - {NotificationKind.OPT_IN, NotificationKind.MOVED_DATE}
     assert states == {
         *((kind, False, is_sent) for kind in lasting_kinds for is_sent in (False, True)),
+        (NotificationKind.MOVED_DATE, False, True),
         (NotificationKind.INVITATION, True, False),
         (NotificationKind.OPT_IN, True, False),
     }
