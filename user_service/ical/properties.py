@@ -5,7 +5,7 @@ from datetime import datetime, time, timedelta
 from typing import NamedTuple
 
 from common.domain import week
-from common.domain.timezones import DAY
+from common.domain.timezones import DAY, is_same_timezone
 from common.ical import WEEKDAYS
 from user_service.ical import components
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, Component, Property
@@ -117,7 +117,7 @@ def parse_length(component: Component, start: LocalTime) -> tuple[str, timedelta
     if start.is_date and "DTEND" not in component.properties:
         return "DTSTART", DAY
     end = parse_time(component, "DTEND")
-    if (end.timezone, end.is_date) != (start.timezone, start.is_date):
+    if end.is_date != start.is_date or not is_same_timezone(end.timezone or "", start.timezone or ""):
         raise PropertyError("DTEND", "DTSTART and DTEND must both be dates, or times in the same time zone.")
     return "DTEND", end.value - start.value
 

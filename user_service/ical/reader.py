@@ -230,7 +230,9 @@ class _AvailabilityParser:
     def _resolve_timezone(self, weekly: list[Component]) -> str | None:
         """Return the time zone that the times use, or else the default time zone of the file."""
         used = {timezone for timezone in self.used_timezones if timezone}
-        names = sorted({timezones.DEFAULT_TIMEZONE if timezone == UTC_SUFFIX else timezone for timezone in used})
+        names = timezones.find_distinct_timezones(
+            timezones.DEFAULT_TIMEZONE if timezone == UTC_SUFFIX else timezone for timezone in used
+        )
         if len(names) > 1:
             listing = ", ".join(names[:_MAX_TIMEZONES_SHOWN])
             if len(names) > _MAX_TIMEZONES_SHOWN:
@@ -241,7 +243,7 @@ class _AvailabilityParser:
             return names[0]
         # All times are floating or end with Z. Neither tells which time zone the user is in.
         default = self._parse_default_timezone(weekly)
-        if UTC_SUFFIX in used and default != timezones.DEFAULT_TIMEZONE:
+        if UTC_SUFFIX in used and not (default and timezones.is_same_timezone(default, timezones.DEFAULT_TIMEZONE)):
             raise _build_error("AVAILABLE", _UNEXPECTED_UTC)
         return default
 

@@ -221,3 +221,20 @@ def test_no_rule_changes_the_offset_within_a_day_of_the_last_change() -> None:
     ]
 
     assert too_early == []
+
+
+@pytest.mark.parametrize(
+    ("names", "shared"),
+    [
+        (["Asia/Calcutta"], "Asia/Calcutta"),
+        (["US/Eastern", "America/New_York", "US/Eastern"], "America/New_York"),
+        (["GMT", "Etc/UTC", "UTC"], "UTC"),
+        (["Europe/Berlin", "Europe/Paris"], None),  # their rules differed in the past
+        (["Europe/London", "UTC"], None),
+        (["Etc/GMT+1", "Etc/GMT-1"], None),
+        (["Asia/Calcutta", "Asia/Kolkata", "UTC"], None),
+    ],
+)
+def test_names_share_a_time_zone_if_their_rules_are_the_same(names, shared):
+    assert timezones.find_shared_timezone(names) == timezones.find_shared_timezone(reversed(names)) == shared
+    assert timezones.is_same_timezone(names[0], names[-1]) == bool(shared)

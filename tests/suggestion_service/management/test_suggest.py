@@ -87,6 +87,14 @@ def test_align_uses_the_time_zone() -> None:
     )
 
 
+@pytest.mark.parametrize(("timezone", "local_times"), [("Asia/Calcutta", []), ("UTC", ["  Kolkata 09:00"])])
+def test_series_shows_the_local_time_once_for_each_other_time_zone(store_user, timezone, local_times):
+    attendees = [store_user(city.lower(), "monday 09-10", timezone=f"Asia/{city}") for city in ("Calcutta", "Kolkata")]
+    series = ["--repeat", "weekly", "--start", "2026-11-23", "--end", "2026-12-07", "--timezone", timezone]
+
+    assert call("suggest", *attendees, *series).out.splitlines()[2:] == local_times
+
+
 def test_errors_are_printed() -> None:
     assert suggest(ANN, "--step", "7") == (1, "", "CommandError: step: One of 5, 10, 15, 20, 30, 45, 60.\n")
     assert suggest(ANN, "--align", "7") == (1, "", "CommandError: align: One of 5, 10, 15, 30, 60.\n")

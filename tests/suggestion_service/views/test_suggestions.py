@@ -287,3 +287,22 @@ def test_time_zone_defaults_to_the_one_that_all_attendees_share(store_user: Stor
 
     assert (result["timezone"], result["end"]) == ("Europe/Berlin", "2026-11-24T00:00:00+01:00")
     assert result["suggestions"][0]["start"] == "2026-11-23T09:00:00+01:00"
+
+
+@pytest.mark.parametrize(
+    ("names", "expected", "start"),
+    [
+        (("Asia/Calcutta", "Asia/Kolkata"), "Asia/Kolkata", "09:00:00+05:30"),
+        (("Europe/Kyiv", "Europe/Kiev"), "Europe/Kyiv", "09:00:00+02:00"),
+        (("Etc/UTC", "UTC"), "UTC", "09:00:00+00:00"),
+    ],
+)
+def test_two_names_of_a_time_zone_are_one_zone(store_user, suggest, names, expected, start):
+    attendees = [store_user(f"user{index}", "monday 09-11", timezone=name) for index, name in enumerate(names)]
+    window = {"start": "2026-11-23", "end": "2026-12-07", "align": 60}
+
+    single, series = suggest(*attendees, prefer="first", **window), suggest(*attendees, repeat="weekly", **window)
+
+    assert single["timezone"] == series["timezone"] == expected
+    assert single["suggestions"][0]["start"] == series["suggestions"][0]["start"] == f"2026-11-23T{start}"
+    assert series["suggestions"][0]["local_times"].keys() == set(names)

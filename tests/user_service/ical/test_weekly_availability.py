@@ -415,6 +415,25 @@ def test_error_about_time_zones_lists_utc_once(put: Callable[..., Any]) -> None:
     assert response.json()["detail"].endswith("must be in one time zone, not in Europe/Berlin, UTC.")
 
 
+def test_times_may_use_two_names_of_one_time_zone(put):
+    lines = ["DTSTART;TZID=Asia/Calcutta:20240102T090000", "DURATION:PT1H", "RRULE:FREQ=WEEKLY"]
+    other = join_lines("BEGIN:AVAILABLE", *lines, "END:AVAILABLE", "END:VAVAILABILITY")
+    monday = available_calendar("DTSTART;TZID=Asia/Kolkata:20240101T090000", "DTEND;TZID=Asia/Calcutta:20240101T100000")
+
+    data = put(monday.replace("END:VAVAILABILITY\r\n", other)).json()
+
+    assert data.get("timezone") == "Asia/Kolkata"
+    assert data["intervals"] == [{"day": day, "start": "09:00", "end": "10:00"} for day in ("monday", "tuesday")]
+
+
+def test_times_in_utc_are_accepted_under_another_name_of_utc(put):
+    calendar = available_calendar("DTSTART:20240101T080000Z", "DURATION:PT3H")
+
+    response = put(calendar.replace("BEGIN:VAVAIL", "X-WR-TIMEZONE:Etc/UTC\r\nBEGIN:VAVAIL"))
+
+    assert response.json().get("timezone") == "Etc/UTC"
+
+
 def test_times_in_two_zones_return_400(put: Callable[..., Any]) -> None:
     lines = ["DTSTART:20240101T080000Z", "DURATION:PT1H", "RRULE:FREQ=DAILY"]
     other = ["BEGIN:AVAILABLE", *lines, "END:AVAILABLE", "END:VAVAILABILITY"]

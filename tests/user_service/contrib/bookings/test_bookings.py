@@ -523,6 +523,16 @@ def test_series_keeps_the_time_zone_that_all_attendees_share(api_request: Any, b
     assert_problem(book("other", utc, **SEMINAR), 400, "timezone: The attendees have different time zones.")
 
 
+def test_two_names_of_a_time_zone_are_one_zone(api_request, book):
+    for email, name in ((ANN, "Europe/Kiev"), (BEN, "Europe/Kyiv")):
+        api_request("PATCH", f"/users/{email}", {"timezone": name})
+
+    booked = book("seminar", {"start": "2030-03-04T10:00:00Z", "end": "2030-03-04T11:00:00Z"}, **SEMINAR)
+
+    assert (booked.status_code, booked.json().get("timezone")) == (201, "Europe/Kyiv")
+    assert api_request("GET", f"/users/{ANN}").json()["timezone"] == "Europe/Kiev"
+
+
 def test_past_booking_can_be_corrected_for_thirty_days(api_request: Any, book: Any) -> None:
     now = datetime.now(UTC).replace(microsecond=0)
 

@@ -106,6 +106,16 @@ def test_booking_under_the_id_of_a_canceled_one_is_another_meeting(
     assert send_emails() == [(ANN, "CANCEL"), (ANN, "REQUEST")]
 
 
+def test_invitee_reads_a_local_time_rather_than_another_name_of_utc(api_request, book, mail_server, send_emails):
+    for email, name in ((ANN, "Etc/UTC"), (BEN, "Europe/Berlin")):
+        api_request("PATCH", f"/users/{email}", {"timezone": name})
+    book("one", hour(10), invite=[EVE])
+    tasks.send_due(threading.Event())
+
+    [message] = mail_server.take()
+    assert "11:00 to 12:00 (Europe/Berlin)" in message.get_body(("plain",)).get_content()
+
+
 def test_email_shows_the_time_in_the_time_zone_of_a_user(
     api_request: Any, book: Any, mail_server: Any, send_emails: Any
 ) -> None:

@@ -121,6 +121,16 @@ def test_link_without_timezone_uses_that_of_the_attendees_or_else_of_the_organiz
     assert api_request("GET", response["Location"].replace("event", "events")).json()["timezone"] == expected
 
 
+def test_link_without_timezone_takes_two_names_for_one_zone(organizer, attendees, api_request):
+    for email, name in ((ANN, "Europe/Kiev"), (BEN, "Europe/Kyiv")):
+        api_request("PATCH", f"/users/{email}", {"timezone": name})
+    query = {"attendees": [ANN, BEN], "start": TEN["start"], "end": TEN["end"], **MONDAYS}
+
+    response = submit(organizer, f"/event/book?{urlencode(query, doseq=True)}")
+
+    assert api_request("GET", response["Location"].replace("event", "events")).json()["timezone"] == "Europe/Kyiv"
+
+
 def test_page_announces_emails_if_they_are_sent(organizer: Client, attendees: Any, receive_emails: Any) -> None:
     assert "Everyone gets an invitation by email" in organizer.get(booking_url(attendees)).text
 
