@@ -61,7 +61,7 @@ class Group:
 
     Attributes:
         unset: The emails of attendees who have never stored their weekly availability.
-        calendars: The sync status of attendees who have calendars, by email.
+        calendars: The sync status of attendees who have calendars or reservations, by email.
         names: Display names by email, for small groups only.
         event: None unless the attendees are the participants of an event.
     """

@@ -74,7 +74,8 @@ class User:
         sharing: None if the default applies, which is the setting SHARING.
         overrides: The dates on which the weekly availability does not apply.
         packed_busy: The busy times of all calendars, encoded by `intervals.pack`.
-        sync_status: The combined sync status of these calendars. Empty if the user has no calendars.
+        sync_status: The combined sync status of these calendars. A reservation or a deleted calendar sets it too, so
+            use `has_calendar` to learn whether there are any.
         accounts: The accounts at OpenID providers that can log in as this user.
         feed_secret: The secret in the URL of the user's bookings feed.
         new_email: The email to which `change_email` is moving the user.
@@ -99,6 +100,12 @@ class User:
     new_email: str = ""
     old_email: str = ""
     unknown_fields: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def has_calendar(self) -> bool:
+        """Whether the user has a calendar of any kind. Reservations do not count."""
+        stored = self.sync_status
+        return CalendarSyncStatus(as_of=stored.get("as_of"), is_unread=stored.get("is_unread", False)).has_calendar
 
     def to_json(self) -> dict[str, Any]:
         """Return the fields that an export contains. Times are RFC 3339 in UTC."""
@@ -232,7 +239,7 @@ class Availability(NamedTuple):
         week: The weekly availability in `timezone`, in hexadecimal.
         overrides: Those within the window, in hexadecimal, by ISO date.
         busy: The busy times within the window, in minutes since the Unix epoch.
-        sync_status: The combined sync status of the user's calendars, or None if there are none.
+        sync_status: The combined sync status of the user's calendars, or None without calendars and reservations.
     """
 
     email: str

@@ -5,7 +5,7 @@ of its events, or one calendar of its account, could not be read. `as_of` is whe
 end of the period for which its busy times are known.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple, Self
 
 # Replaces the name of an event's participant in a sync status, so that the event's link does not reveal whose calendar
@@ -17,13 +17,21 @@ NEXT_SYNC_KEY = "next_sync"
 
 
 class CalendarSyncStatus(NamedTuple):
-    """Combined sync status of a user's calendars: oldest sync and earliest end of coverage."""
+    """Combined sync status of a user's calendars: oldest sync and earliest end of coverage.
+
+    A user whose only busy time comes from reservations has one too, with the default values.
+    """
 
     as_of: int | None = None
     is_stale: bool = False
     is_unread: bool = False
     until: int | None = None
     is_partial: bool = False
+
+    @property
+    def has_calendar(self) -> bool:
+        """Whether the user has a calendar of their own. Each one either has been synced or is unread."""
+        return self.as_of is not None or self.is_unread
 
     def is_incomplete(self, end: int) -> bool:
         """Return whether busy time may be missing before this minute."""
@@ -53,7 +61,8 @@ class GroupSyncStatus(NamedTuple):
     """The oldest sync behind a query result, and the attendees whose busy time may be incomplete.
 
     Attendees in `beyond` have a calendar whose coverage ends before the window does. `coverage` has `as_of` and `until`
-    for the attendees in `stale`, `unread` and `beyond`.
+    for the attendees in `stale`, `unread` and `beyond`. Those in `not_connected` have no calendar. That list is None if
+    the result comes from release 1.9, which does not report them.
     """
 
     as_of: int | None
@@ -62,21 +71,29 @@ class GroupSyncStatus(NamedTuple):
     beyond: list[str]
     coverage: Mapping[str, tuple[int | None, int | None]]
     partial: list[str]
+    not_connected: list[str] | None
 
     def encode(self) -> dict[str, Any]:
         """Return the JSON that `decode` reads."""
-        return {"calendars": self[:5], "partial": self.partial}  # older releases expect exactly five values
+        # Older releases expect exactly five values.
+        return {"calendars": self[:5], "partial": self.partial, "not_connected": self.not_connected}
 
     @classmethod
     def decode(cls, data: Mapping[str, Any]) -> Self:
         """Decode the result of `encode`. Raise AttributeError, TypeError or ValueError for another document."""
         as_of, stale, unread, beyond, coverage = data["calendars"]
         coverage = {email: (synced_at, until) for email, (synced_at, until) in coverage.items()}
-        return cls(as_of, stale, unread, beyond, coverage, data.get("partial", []))
+        return cls(as_of, stale, unread, beyond, coverage, data.get("partial", []), data.get("not_connected"))
 
 
-def summarize_sync_statuses(statuses: Mapping[str, CalendarSyncStatus], end: int) -> GroupSyncStatus:
-    """Summarize the calendars of a group for a window that ends at the minute `end`."""
+def summarize_sync_statuses(
+    statuses: Mapping[str, CalendarSyncStatus], emails: Iterable[str], end: int
+) -> GroupSyncStatus:
+    """Summarize the calendars of a group for a window that ends at the minute `end`.
+
+    `emails` are the attendees who may be reported as not connected.
+    """
+    connected = {email for email, status in statuses.items() if status.has_calendar}
     stale = sorted(email for email, status in statuses.items() if status.is_stale)
     unread = sorted(email for email, status in statuses.items() if status.is_unread)
     beyond = sorted(email for email, status in statuses.items() if status.until is not None and status.until < end)
@@ -89,4 +106,5 @@ def summarize_sync_statuses(statuses: Mapping[str, CalendarSyncStatus], end: int
             email: (statuses[email].as_of, statuses[email].until) for email in sorted({*stale, *unread, *beyond})
         },
         partial=sorted(email for email, status in statuses.items() if status.is_partial),
+        not_connected=sorted(email for email in emails if email not in connected),
     )

@@ -120,7 +120,7 @@ class CommonTime:
         attendee_index: Converts between emails and the bits of a set of attendees.
         segments: The intervals in which enough attendees are available, in order. For a series: the whole timeline.
         empty_reason: Why there is no common time, if there is none.
-        calendars: How complete the attendees' busy time is. None if no attendee has a calendar.
+        calendars: How complete the attendees' busy time is. None if no attendee has a calendar or a reservation.
         names: Display names by email, for small groups only.
         timeline: Who is available throughout the window. Not sent to suggestion-service.
         attendees_by_tz: For a series, the set of attendees in each time zone.

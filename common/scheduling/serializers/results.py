@@ -64,6 +64,11 @@ class CalendarsSerializer(ServiceSerializer):
     partial = AttendeesOrCountField(  # type: ignore[assignment]  # the metaclass separates fields from attributes
         help_text="Attendees with an account or a calendar that could only be synced in part."
     )
+    not_connected = AttendeesOrCountField(
+        required=False,
+        help_text="Attendees without a calendar. Always empty with `event`. Omitted while availability-service runs "
+        "release 1.9.",
+    )
     readings = serializers.DictField(
         child=SyncStatusSerializer(),
         required=False,
@@ -101,7 +106,9 @@ class QueryResultSerializer(ServiceSerializer):
         help_text="Why each blocker is not available.",
     )
     calendars = CalendarsSerializer(
-        allow_null=True, help_text="How complete the attendees' busy time is. Null if no attendee has a calendar."
+        allow_null=True,
+        help_text="How complete the attendees' busy time is. Null if no attendee has a calendar or a scheduled "
+        "meeting.",
     )
 
 
@@ -162,6 +169,8 @@ def _serialize_calendars(calendars: GroupSyncStatus, query: ResolvedQuery) -> di
         "beyond": calendars.beyond,
         "partial": list_partially_synced(calendars),
     }
+    if calendars.not_connected is not None:
+        emails_by_issue["not_connected"] = calendars.not_connected
     data: dict[str, Any] = {"as_of": format_time(calendars.as_of)}
     for issue, emails in emails_by_issue.items():
         data[issue] = emails if query.include_names else len(emails)

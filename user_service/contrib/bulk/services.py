@@ -25,7 +25,7 @@ def iter_exports() -> Iterator[UserExport]:
         # Remove deleted users from sharing lists. An export has no user ids, so after an import such an entry would
         # grant access to the next owner of the email.
         for user in hide_deleted_users(page):
-            if not user.sync_status:  # the user has no calendars
+            if not user.sync_status:  # the user has never had a calendar
                 yield UserExport(user, {})
                 continue
             try:

@@ -42,7 +42,7 @@ def test_response_has_the_state_of_all_calendars(
 
     statuses = common(ann, bob, **WEEK)["calendars"]
     assert before <= datetime.fromisoformat(statuses.pop("as_of")) <= datetime.now(UTC)
-    assert statuses == {"stale": [], "unread": [], "beyond": [], "partial": []}
+    assert statuses == {"stale": [], "unread": [], "beyond": [], "partial": [], "not_connected": [bob]}
 
     file = b"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:x\r\nEND:VCALENDAR\r\n"
     url = f"{users.url}/users/{bob}/calendars/file"
@@ -52,6 +52,30 @@ def test_response_has_the_state_of_all_calendars(
     assert (counted["stale"], counted["unread"], counted["beyond"]) == (0, 1, 0)
     heatmap = client.get("/availability/heatmap", {"attendees": [ann, bob], **WEEK}).json()
     assert heatmap["calendars"]["unread"] == [bob]
+
+
+def test_attendees_without_a_calendar_are_not_connected(users, store_user, common, client):
+    ann, bob, cyd, dee, eve = (store_user(name, *ALWAYS) for name in ("ann", "bob", "cyd", "dee", "eve"))
+    for email in (ann, cyd):
+        put_resource(users, email, "calendars/work", {"kind": "busy", "intervals": []})
+    assert requests.delete(f"{users.url}/users/{cyd}/calendars/work", timeout=30).status_code == 204
+    booking = {
+        "title": "Plans",
+        "attendees": [ann, dee],
+        "start": "2030-01-07T09:00:00Z",
+        "end": "2030-01-07T10:00:00Z",
+    }
+    assert requests.put(f"{users.url}/bookings/plans", json=booking, timeout=30).status_code == 201
+    file, headers = b"BEGIN:VCALENDAR\r\nEND:VCALENDAR\r\n", {"Content-Type": "text/calendar"}
+    assert requests.put(f"{users.url}/users/{eve}/calendars/file", file, headers=headers, timeout=30).status_code == 202
+    query = {"optional_attendees": bob, **WEEK}
+
+    assert common(ann, cyd, dee, eve, **query)["calendars"]["not_connected"] == [bob, cyd, dee]
+    assert common(ann, cyd, dee, eve, names="false", **query)["calendars"]["not_connected"] == 3
+    heatmap = client.get("/availability/heatmap", {"attendees": [ann, bob], **WEEK}).json()
+    assert heatmap["calendars"]["not_connected"] == [bob]
+    assert common(bob, cyd, **WEEK)["calendars"] is None
+    assert common(bob, dee, **WEEK)["calendars"]["not_connected"] == [bob, dee]
 
 
 def test_busy_blocker_has_the_calendar_as_its_reason(users: Service, store_user: StoreUser, common: SendQuery) -> None:

@@ -102,7 +102,7 @@ def test_incomplete_calendar_has_no_owner(client: APIClient, users: Service, eve
     result = client.get("/availability/common", {"event": event}).json()
     page = client.get("/availability/heatmap", {"event": event, "format": "html"}).text
 
-    unknown = {name: [] for name in ("stale", "unread", "beyond")}
+    unknown = {name: [] for name in ("stale", "unread", "beyond", "not_connected")}
     assert result["calendars"] == {"as_of": None, **unknown, "partial": ["someone"]}
     assert "A calendar of someone is only partly synced." in page
 
