@@ -129,11 +129,11 @@ def test_interrupted_command_has_written_an_audit_line_and_the_remedy(team: Team
 
 def test_cancellation_names_the_organizer_only_if_they_canceled(team: Team, receive_emails: Any) -> None:
     assert call("delete_event", id_of(team.by_ann), "--yes").code == 0
-    assert {text.splitlines()[0] for _, _, text in receive_emails()} == {"This meeting was canceled."}
+    assert {text.splitlines()[0] for _, _, text in receive_emails()} == {"This series was canceled."}
 
     team.send("DELETE", team.by_bob, token=team.bob)
     assert [text.splitlines()[0] for to, _, text in receive_emails() if to == ROOM] == [
-        f"{BOB_NAME} canceled this meeting."
+        f"{BOB_NAME} canceled this series."
     ]
 
 
