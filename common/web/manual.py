@@ -3,9 +3,10 @@
 import functools
 import posixpath
 import re
+from enum import StrEnum
 from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.parse import urlsplit
 
 from django.conf import settings
@@ -28,32 +29,57 @@ _TITLE_TOKEN_COUNT = 3  # heading_open, inline, heading_close
 _MOVED_FOLDERS = {"common/contrib/people": "common/contrib/pages"}
 
 
+class Group(StrEnum):
+    """The headings in the manual's table of contents."""
+
+    CORE = "Core"
+    OPTIONAL_APPS = "Optional apps"
+    OPERATING = "Operating"
+    CONTRIBUTING = "Contributing"
+
+
+class _Link(NamedTuple):
+    url: str
+    title: str
+
+
 class ManualView(PageView):
-    """Show the README of a folder, by default that of this service."""
+    """Show the README of a folder or, without a folder, the table of contents."""
 
     template_name = "common/manual.html"
     is_public = True
     is_translated = False
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        titles = get_readme_titles()
-        requested_folder = kwargs.get("folder") or next(iter(titles))
-        current_folder = _MOVED_FOLDERS.get(requested_folder, requested_folder)
-        if current_folder not in titles:
-            raise NotFound("The manual has no such page.")
         other_manuals = {
             service: f"{url}{MANUAL_PATH}"
             for service in settings.PUBLIC_URLS
             if service != settings.SERVICE_NAME and (url := get_public_url(self.request, service))
         }
-        contents = [(f"{MANUAL_PATH}/{folder}", title, folder == current_folder) for folder, title in titles.items()]
-        return {
-            "title": titles[current_folder],
-            "contents": contents,
-            "is_index": not kwargs,
-            "other_manuals": other_manuals,
-            "readme_html": render_readme(current_folder, tuple(other_manuals.items())),
-        }
+        if not kwargs.get("folder"):
+            return {"title": "Manual", "contents": _build_contents(other_manuals)}
+        titles = get_readme_titles()
+        folder = _MOVED_FOLDERS.get(kwargs["folder"], kwargs["folder"])
+        if folder not in titles:
+            raise NotFound("The manual has no such page.")
+        return {"title": titles[folder], "readme_html": render_readme(folder, tuple(other_manuals.items()))}
+
+
+def _build_contents(other_manuals: dict[str, str]) -> dict[Group, list[_Link]]:
+    contents: dict[Group, list[_Link]] = {group: [] for group in Group}
+    for folder, title in get_readme_titles().items():
+        contents[_get_group(folder)].append(_Link(f"{MANUAL_PATH}/{folder}", title))
+    contents[Group.CORE] += [_Link(url, f"Manual of {service}") for service, url in other_manuals.items()]
+    return {group: links for group, links in contents.items() if links}
+
+
+def _get_group(folder: str) -> Group:
+    parts = set(folder.split("/"))
+    if "contrib" in parts:
+        return Group.OPTIONAL_APPS
+    if parts & {"compose", "management", "store"}:
+        return Group.OPERATING
+    return Group.CONTRIBUTING if folder == "common" else Group.CORE
 
 
 @functools.cache
