@@ -36,6 +36,9 @@ from common.web import links as web_links
 
 logger = logging.getLogger("common.api.exception_handler")  # operators filter logs by this name
 
+# Every root starts with this example. The command `seed_demo` creates its users.
+_DEMO_SUGGESTION_PATH = "/suggestions?attendees=ann@example.org&attendees=bob@example.org"
+
 
 class RootView(PublicView, ServiceView):
     """The API root: links to the service's endpoints. `examples` are URLs to try, by description."""
@@ -60,6 +63,8 @@ class RootView(PublicView, ServiceView):
             return HttpResponseRedirect(start_url)
         links = {"docs": "/docs", "schema": "/schema", "health": "/health", **_filter_existing(self.links)}
         self.examples = _filter_existing(self.examples)
+        if suggestion_url := web_links.get_service_url(request, "suggestion-service", _DEMO_SUGGESTION_PATH):
+            self.examples = {"The next hour in which two people can meet": suggestion_url, **self.examples}
         urls = {name: request.build_absolute_uri(path) for name, path in links.items()}
         return Response({"service": settings.SERVICE_NAME, **urls})
 

@@ -22,6 +22,10 @@ from compose.launcher.supervisor import Program, Supervisor
 
 WORKER = "calendar-reader"
 STARTUP_TIMEOUT_SECONDS = 60
+FIRST_TOKEN_COMMAND = (
+    ".venv/bin/w2meet user-service create_token admin@example.org --new-user Admin "  # noqa: S105  not a secret
+    "--scope self --scope freebusy:read --scope users:read --scope users:write"
+)
 HEALTH_TIMEOUT_SECONDS = 3
 
 
@@ -96,6 +100,8 @@ def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> 
     links = [f"Open the browsable API: {public_url}/?format=api", f"API documentation: {public_url}/docs"]
     if is_enabled("pages"):
         links.append(f"Web pages: {public_url}/start")
+    if env.choice("ACCESS", "open", choices=("open", "token")) == "token":
+        links += [f"Create the first token: {FIRST_TOKEN_COMMAND}", f"Log in with it: {public_url}/login"]
     supervisor.announce(f"ready: {addresses}", *links)
 
 

@@ -4,14 +4,15 @@ import html
 import re
 import shlex
 import subprocess
-from urllib.parse import parse_qs, urlsplit
+from pathlib import Path
+from urllib.parse import parse_qs, urljoin, urlsplit
 
 import pytest
 import requests
 
 from compose.launcher.config import SERVICES
-from tests.support.pages import BROWSER
-from tests.support.servers import ROOT, System
+from tests.support.pages import BROWSER, read_form
+from tests.support.servers import ROOT, System, eventually
 
 
 def browse(url: str) -> requests.Response:
@@ -24,6 +25,11 @@ def find_link(page: str, text: str) -> str:
 
 def find_commands(page: str) -> list[str]:
     return [html.unescape(command) for command in re.findall(r"<pre>([^<]*seed_demo)</pre>", page)]
+
+
+def find_examples(page: str) -> list[str]:
+    examples = page.partition("open an example")[2].partition("</ul>")[0]
+    return [html.unescape(link) for link in re.findall(r'<a href="([^"]*)"', examples)]
 
 
 def seed_demo(system: System) -> None:
@@ -61,6 +67,32 @@ def test_no_link_of_a_root_ends_in_an_error(running: System, service: str) -> No
 
     assert len(links) > 8
     assert statuses == dict.fromkeys(links, 200)
+
+
+@pytest.mark.parametrize("service", SERVICES)
+def test_first_example_of_a_root_is_a_suggestion(running: System, service: str) -> None:
+    seed_demo(running)
+    root = running.urls[service]
+
+    link = find_examples(browse(f"{root}/?format=api").text)[0]
+
+    assert requests.get(urljoin(root, link), timeout=30).json()["suggestions"]
+
+
+@pytest.mark.long
+def test_printed_command_creates_a_token_that_opens_the_examples(tmp_path: Path) -> None:
+    with System(DATA_DIR=str(tmp_path), ACCESS="token", WEB_CONCURRENCY="1") as system, requests.Session() as browser:
+        eventually(lambda: "Log in with it: " in system.log, "the advice for the first token")
+        [(command, login_url)] = re.findall(r"Create the first token: (.*)\nLog in with it: (.*)", system.log)
+        token = subprocess.check_output(shlex.split(command), cwd=ROOT, env=system.env, text=True).strip()
+        seed_demo(system)
+
+        browser.post(login_url, read_form(browser.get(login_url, timeout=30)) | {"token": [token]}, timeout=30)
+
+        root = browser.get(urljoin(login_url, "/?format=api"), timeout=30)
+        responses = [browser.get(urljoin(root.url, link), timeout=30) for link in find_examples(root.text)]
+        assert [response.status_code for response in responses] == [200] * 4
+        assert responses[0].json()["suggestions"]
 
 
 def test_link_from_common_time_to_suggestions_keeps_the_query(running: System) -> None:

@@ -204,4 +204,4 @@ def test_pages_for_logging_in_are_in_one_language(language: str, ann: str, setti
         for client, path in [*pages, (logged_in, "/login"), (logged_in, "/login/tokens")]:
             same = get_texts(client, path, "en") & get_texts(client, path, language)
 
-            assert {text for text in same if ANN not in text} <= {"W2Meet", "Token", "A test"}, path
+            assert {text for text in same if ANN not in text} <= {"W2Meet", "Token", "A test", "create_token"}, path
