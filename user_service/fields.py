@@ -83,6 +83,7 @@ class HexDayField(serializers.CharField):
 class TimeOfDayField(serializers.CharField):
     """A time of day on a quarter of an hour. The internal value is the number of quarters since midnight, 0 to 96."""
 
+    example = "09:30"
     default_error_messages = {
         "invalid_time": gettext_lazy("Write a quarter of an hour between 00:00 and 24:00, such as 08:30.")
     }
@@ -114,6 +115,7 @@ class EndTimeField(TimeOfDayField):
 class DateField(serializers.CharField):
     """An RFC 3339 date within the supported years."""
 
+    example = "2030-01-07"
     default_error_messages = {
         "invalid_date": format_lazy(
             gettext_lazy("Write a date that exists, such as 2026-12-24, between {first} and {last}."),

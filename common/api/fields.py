@@ -290,6 +290,7 @@ class RepeatField(ChoiceField):
 class DateOrDateTimeField(serializers.CharField):
     """A date or an RFC 3339 time."""
 
+    example = "2030-01-07"
     format_hint = window.FORMAT_HINT
 
     def __init__(self, *, allow_naive: bool = False, **kwargs: Any) -> None:
@@ -310,6 +311,7 @@ class DateOrDateTimeField(serializers.CharField):
 class RFC3339Field(DateOrDateTimeField):
     """An RFC 3339 time."""
 
+    example = "2030-01-07T09:00:00+01:00"
     format_hint = "Write a time with its offset, such as 2026-11-23T09:00:00+01:00."
 
     def to_internal_value(self, data: Any) -> datetime:  # type: ignore[override]

@@ -56,6 +56,7 @@ class Control:
     label: str
     widget: Widget
     text: str
+    placeholder: str
     options: Mapping[str, str]
     help_text: str
     errors: list[str]
@@ -191,11 +192,13 @@ def _build_form(serializer: StrictSerializer, texts: Mapping[str, str], errors: 
             label=text_format.label if text_format else str(form_field.label),
             widget=widget,
             text=text,
+            placeholder=_get_placeholder(form_field),
             options=_get_options(form_field, text),
             help_text=text_format.help_text if text_format else format_help_text(form_field),
             errors=errors.get(name, []),
         )
-    visible = [controls.pop(name) for name in serializer.main_fields or list(controls)]
+    required_first = sorted(controls, key=lambda name: not serializer.fields[name].required)
+    visible = [controls.pop(name) for name in serializer.main_fields or required_first]
     return HTMLForm(visible, list(controls.values()), omitted)
 
 
@@ -223,6 +226,12 @@ def _get_widget(form_field: AnyField | None) -> Widget | None:
     if isinstance(form_field, serializers.IntegerField):
         return Widget.NUMBER
     return Widget.INPUT if isinstance(form_field, serializers.CharField) else None
+
+
+def _get_placeholder(form_field: AnyField) -> str:
+    """Return a hint at the format, if the class of the field or of its items has an `example`."""
+    example = getattr(getattr(form_field, "child", form_field), "example", "")
+    return f"e.g. {example}" if example else ""
 
 
 def _get_options(form_field: AnyField, text: str) -> dict[str, str]:

@@ -159,6 +159,10 @@ def test_page_of_an_unknown_user_offers_no_change(client: APIClient, path: str) 
     assert re.findall(r'data-method="(\w+)"', get_page(client, f"/users/eve@example.org{path}")) == ["OPTIONS"]
 
 
+def test_empty_date_field_shows_its_format(client: APIClient) -> None:
+    assert 'name="from" value="" placeholder="e.g. 2030-01-07"' in get_page(client, "/users/ann@example.org/overrides")
+
+
 def test_page_is_not_served_from_the_cache_of_the_browser(client: APIClient) -> None:
     headers = {"Accept": BROWSER, "If-None-Match": client.get(ANN_SHARING)["ETag"]}
 
