@@ -214,6 +214,8 @@ class Walk:
             example = json.loads(raw_form.locator("textarea").input_value())
             for name in [name for name in self.get_required(operation) if example.get(name) in ("", [], None)]:
                 example[name] = self.get_sample(operation, operation.fields[name])
+            if "event" in example:
+                example["event"] = self.parameters["event_id"]
             if form is raw_form:
                 texts = {"_content": json.dumps(example)}
             else:
@@ -236,7 +238,7 @@ class Walk:
                 sample = self.get_sample(operation, schema)
                 self.expect(operation, FILLABLE, is_flat(sample), f"the help of {name} has no format")
                 texts[name] = to_text(sample)
-            if schema.get("type") == "boolean":
+            if schema.get("type") == "boolean" and not {"const", "enum"} & schema.keys():
                 options, default = dict(control["options"]), schema.get("default")
                 shows_default = default is None or to_text(default) in options.get(control["value"], "")
                 self.expect(operation, BOOLEAN, {"true", "false"} <= options.keys() and shows_default, name)
