@@ -6,12 +6,16 @@ import signal
 import warnings
 from collections.abc import Callable, Sequence
 from contextvars import Context
+from functools import partial
 from itertools import count
 from typing import Any
 from unittest import mock
 
 import redis
 from redis.connection import AbstractConnection
+
+# For each primary: its keys, each with its remaining milliseconds and its value, which is None if it has just expired.
+Dump = list[list[tuple[bytes, int, bytes | None]]]
 
 _WRITE = re.compile(rb"\b(H?SET|H?DEL|ZADD|ZREM)\b")
 
@@ -69,21 +73,22 @@ class Primaries:
         for client in self.clients:
             client.flushall()
 
-    def snapshot(self) -> Callable[[], None]:
-        """Return a function that restores the current data."""
-        dumps = [
-            (client, key, max(client.pttl(key), 0), client.dump(key))
-            for client in self.clients
-            for key in client.keys("*")
+    def dump(self) -> Dump:
+        return [
+            [(key, max(client.pttl(key), 0), client.dump(key)) for key in client.keys("*")] for client in self.clients
         ]
 
-        def restore() -> None:
-            self.flush()
-            for client, key, ttl, value in dumps:
+    def restore(self, dump: Dump) -> None:
+        """Replace all data."""
+        self.flush()
+        for client, entries in zip(self.clients, dump, strict=True):
+            for key, ttl, value in entries:
                 if value:
                     client.restore(key, ttl, value)
 
-        return restore
+    def snapshot(self) -> Callable[[], None]:
+        """Return a function that restores the current data."""
+        return partial(self.restore, self.dump())
 
     def read_all(self) -> dict[str, Any]:
         """Return the value of every key, except for rate limits, which expire within a minute."""

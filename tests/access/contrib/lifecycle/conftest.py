@@ -18,6 +18,7 @@ from tests.support.crashes import Primaries
 from tests.support.mail_server import MailServer
 from tests.support.redis_nodes.cluster import Cluster
 from tests.support.redis_nodes.network import DirectNetwork
+from tests.support.scenarios import Scenarios
 from user_service.contrib.notifications import store as outbox
 from user_service.contrib.notifications import tasks
 from user_service.store import connection
@@ -70,9 +71,19 @@ def receive_emails(settings: Any, time_machine: Any) -> Iterator[Callable[[], li
 
 
 @pytest.fixture
-def team(primaries: Primaries, api_request: Any, create_user: Any, create_token: Any, receive_emails: Any) -> Team:
-    team = Team(api_request, create_user, create_token)
-    receive_emails()
-    team.decline_as_bob()
-    receive_emails()
-    return team
+def team(
+    primaries: Primaries,
+    scenarios: Scenarios,
+    api_request: Any,
+    create_user: Any,
+    create_token: Any,
+    receive_emails: Any,
+) -> Team:
+    def build() -> Team:
+        team = Team(api_request, create_user, create_token)
+        receive_emails()
+        team.decline_as_bob()
+        receive_emails()
+        return team
+
+    return scenarios.restore_or_build(f"team on {len(primaries.clients)} nodes", build, primaries)

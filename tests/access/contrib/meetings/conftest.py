@@ -4,9 +4,11 @@ from urllib.parse import urlsplit
 
 import pytest
 from cryptography.fernet import Fernet
+from django_redis import get_redis_connection
 
 from tests.access.contrib.meetings.moved_series import DAY, MOVED, WEEKLY
 from tests.access.contrib.meetings.office import Office
+from tests.support.crashes import Primaries
 from tests.support.mail_server import MailServer
 
 
@@ -25,10 +27,27 @@ def office(open_office):
 
 
 @pytest.fixture
-def path(office):
+def book_once(office, scenarios):
+    """Return a function that calls `book` for the first test of a module, and restores its meeting for the others."""
+
+    def book_once(book):
+        primaries = Primaries([get_redis_connection()])
+        path, state = scenarios.restore_or_build(book.__code__, lambda: (book(), office.get_state()), primaries)
+        office.set_state(state)
+        return path
+
+    return book_once
+
+
+@pytest.fixture
+def path(office, book_once):
     """The series of Ann and Ben, after the move and its emails."""
-    path = office.book(WEEKLY, "Ben")
-    office.receive()
-    assert office.move_date(path, DAY, MOVED).status_code == 302
-    office.receive()
-    return path
+
+    def book():
+        path = office.book(WEEKLY, "Ben")
+        office.receive()
+        assert office.move_date(path, DAY, MOVED).status_code == 302
+        office.receive()
+        return path
+
+    return book_once(book)

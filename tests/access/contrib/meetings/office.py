@@ -98,6 +98,16 @@ class Office:
     def now(self):
         return to_epoch_minutes(datetime.now(UTC))
 
+    def get_state(self):
+        """Return what these people have outside Redis: their addresses, cookies, links and calendars."""
+        cookies = {name: browser.cookies for name, browser in self.browsers.items()}
+        return self.emails, self.root, cookies, self.links, self.entries, self.sick_days
+
+    def set_state(self, state):
+        self.emails, self.root, cookies, self.links, self.entries, self.sick_days = state
+        for name, browser in self.browsers.items():
+            browser.cookies = cookies[name]
+
     def log_in(self, name):
         self.browsers[name] = Client(headers={"Sec-Fetch-Site": "same-origin"})
         self.browsers[name].cookies[authentication.SESSION_COOKIE] = self.create_token(self.emails[name], days=200)

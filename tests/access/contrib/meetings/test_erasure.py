@@ -20,13 +20,17 @@ HOUR = 3600
 
 
 @pytest.fixture
-def path(office):
+def path(office, book_once):
     """A series of Ann, Ben and Cleo. Ann has heard that Ben misses its second date."""
-    path = office.book(WEEKLY, "Ben", "Cleo")
-    office.receive()
-    office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(1))
-    office.receive()
-    return path
+
+    def book():
+        path = office.book(WEEKLY, "Ben", "Cleo")
+        office.receive()
+        office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(1))
+        office.receive()
+        return path
+
+    return book_once(book)
 
 
 def reject_emails_to_ann(office):
