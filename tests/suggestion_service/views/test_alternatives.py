@@ -79,7 +79,7 @@ def test_an_alternative_without_names_has_counts(three_attendees: list[str], sug
 def test_the_command_prints_alternatives(three_attendees: list[str]) -> None:
     output = call("suggest", *three_attendees, "--start", "2026-11-23", "--end", "2026-11-30")
 
-    assert output.out.splitlines()[-2:] == [
+    assert output.err.splitlines()[-2:] == [
         "Without fay@example.org: Monday, 2026-11-23T10:00+00:00",
         "Without bob@example.org: Tuesday, 2026-11-24T14:00+00:00",
     ]
