@@ -13,6 +13,7 @@ from rest_framework.schemas.generators import EndpointEnumerator
 
 from common.api.emails import normalize_email
 from common.api.exceptions import APIProblem
+from common.api.negotiation import wants_html
 from common.api.schema import EMAIL_PARAMETER, ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
@@ -29,7 +30,12 @@ from user_service.serializers.users import (
     UserUpdateSerializer,
 )
 from user_service.services.deletion import delete_user
-from user_service.services.sharing import build_sharing, get_displayed_sharing, hide_deleted_users
+from user_service.services.sharing import (
+    build_sharing,
+    get_displayed_sharing,
+    get_sharing_or_default,
+    hide_deleted_users,
+)
 from user_service.services.users import create_user, update_user
 from user_service.store import users
 
@@ -158,9 +164,12 @@ class SharingView(ServiceView):
         serializer = SharingSerializer(data=request.data)
         serializer.is_valid(raise_exception=True)
         sharing = build_sharing(serializer.validated_data["rule"], serializer.validated_data["people"])
+        email = normalize_email(email)
+        # A page shows the default as if it were stored. Sending that back must not detach the user from the setting.
+        is_untouched_form = wants_html(request) and sharing == get_sharing_or_default(users.get(email))
         user = update_user(
-            normalize_email(email),
-            {"sharing": sharing},
+            email,
+            {} if is_untouched_form else {"sharing": sharing},
             precondition=lambda stored: check_preconditions(request, _displayed_sharing_etag(stored)),
         )
         return Response(

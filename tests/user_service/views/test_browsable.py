@@ -274,3 +274,27 @@ def test_sharing_form_never_falls_back_to_everyone(client: APIClient) -> None:
         select = page.text.partition('name="rule"')[2].partition("</select>")[0]
         [shown, *_] = re.findall(r'value="(\w*)" selected', select) or re.findall(r'value="(\w*)"', select)
         assert shown != "everyone"
+
+
+@pytest.mark.parametrize(
+    ("body_format", "accept", "rule"),
+    [("multipart", BROWSER, "nobody"), ("json", BROWSER, "nobody"), ("json", "application/json", "everyone")],
+    ids=["form", "raw tab", "client"],
+)
+def test_untouched_sharing_form_keeps_following_the_default_rule(
+    client: APIClient, settings: Any, body_format: str, accept: str, rule: str
+) -> None:
+    headers = {"Accept": accept, "Origin": "http://testserver"}
+    assert client.put(ANN_SHARING, {"rule": "everyone"}, body_format, headers=headers).status_code == 200
+
+    settings.SHARING = "nobody"
+
+    assert client.get(ANN_SHARING).json()["rule"] == rule
+
+
+def test_untouched_form_gives_no_week_to_a_user_without_one(client: APIClient, create_user: Callable[..., Any]) -> None:
+    email = create_user("bob@example.org")["email"]
+
+    assert submit(client.put, f"/users/{email}/availability", intervals="").status_code == 200
+
+    assert client.post("/users/availability/query", {"emails": [email]}, format="json").json()["unset"] == [email]
