@@ -71,7 +71,8 @@ class Offers:
         if not self._view.kwargs:
             return None
         try:
-            with override_method(self._view, self._request, "GET") as request:
+            # On exit, this gives the view the request that it is passed, which may be overridden already.
+            with override_method(self._view, self._view.request, "GET") as request:
                 self._view.check_permissions(request)
                 return self._view.get_stored_values(request, **self._view.kwargs)
         except APIException as exc:

@@ -242,3 +242,25 @@ def test_client_with_a_token_is_exempt_from_the_limit_per_address(
     event = api_request("POST", "/events", ann, LUNCH)["Location"]
 
     assert {api_request("PUT", f"{event}/people/{name}", ann, {"intervals": []}).status_code for name in "abc"} == {201}
+
+
+def test_page_that_needs_a_key_does_not_tell_a_user_to_log_in(api_request: Any, lunch: str, bob: str) -> None:
+    assert api_request("PUT", f"{lunch}/people/Guest", None, {"intervals": []}).status_code == 201
+
+    page = api_request("GET", f"{lunch}/people/Guest", bob, Accept="text/html")
+
+    assert page.status_code == 401
+    assert "You are not logged in" not in page.text
+
+
+def test_page_of_a_scheduled_poll_offers_a_response_only_to_its_organizer(
+    api_request: Any, lunch: str, ann: str
+) -> None:
+    slot = {"start": "2030-01-07T12:00:00+01:00", "end": "2030-01-07T13:00:00+01:00"}
+    assert api_request("PUT", f"{lunch}/slot", ann, slot).status_code == 200
+
+    guest, organizer = (api_request("GET", f"{lunch}/people/Dan", token, Accept="text/html") for token in (None, ann))
+
+    assert 'data-method="PUT"' in organizer.text
+    assert 'data-method="PUT"' not in guest.text
+    assert "takes no more answers" in guest.text

@@ -18,7 +18,6 @@ from user_service.contrib.events.ical import build_event_feed
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import RateLimit, check_can_create
-from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import (
     ChangedRevisionsSerializer,
     EventCreateSerializer,
@@ -136,7 +135,6 @@ class EventChangesView(EventBaseView):
 
     name = "Changes"
     serializer_class = KnownRevisionsSerializer
-    example = {"events": {examples.EVENT["id"]: 0}}
 
     @extend_schema(operation_id="find_changed_events", responses=ChangedRevisionsSerializer)
     def post(self, request: Request) -> Response:

@@ -3,6 +3,7 @@
 from http import HTTPStatus
 from typing import Any
 
+from django.utils import timezone
 from drf_spectacular.utils import extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -11,7 +12,7 @@ from common.api.schema import no_content, path_parameter, with_etag
 from common.api.validators import validate_path_param
 from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
-from user_service.contrib.events.exceptions import UnknownParticipant
+from user_service.contrib.events.exceptions import EventClosed, UnknownParticipant
 from user_service.contrib.events.fields import NameField, NewNameField
 from user_service.contrib.events.identifiers import NAME_MAX_LENGTH
 from user_service.contrib.events.serializers.participants import (
@@ -22,6 +23,7 @@ from user_service.contrib.events.serializers.participants import (
 from user_service.contrib.events.services.attendance import set_absence
 from user_service.contrib.events.services.moves import get_moved_date
 from user_service.contrib.events.services.participants import (
+    accepts_responses,
     get_participant,
     remove_participant,
     renew_participant_key,
@@ -44,6 +46,11 @@ class ParticipantView(EventBaseView):
     related_links = {"Replace the key": "key"}
     missing_error = UnknownParticipant
     missing_credential = "KEY"
+
+    def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        event = store.get(kwargs["event_id"]).event
+        if request.method == "PUT" and not accepts_responses(event, get_credentials(request), timezone.now()):
+            raise EventClosed
 
     @extend_schema(operation_id="read_answer", responses=ParticipantSerializer)
     def get(self, request: Request, event_id: str, name: str) -> Response:
