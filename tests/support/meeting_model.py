@@ -144,6 +144,7 @@ class Meeting:
         """Change the schedule. A decline holds while its date overlaps the declined time.
 
         A move holds while its period is in the series, and has another time. A period that has left stays skipped.
+        Someone who has unsubscribed stays declined for a moved date that is canceled.
         """
         new = replace(self, **fields)
         skipped = new.skipped | {period for period in new.moved if period > new.last}
@@ -160,7 +161,9 @@ class Meeting:
             for period in {old_period} | just_moved
             if minutes(self.slot(old_period)) & minutes(new.slot(period))
         }
-        return replace(new, declined=frozenset(declined))
+        silent = {(name, period) for name, period in self.declined if name in self.unsubscribed}
+        canceled = {(name, period) for name, period in silent if period in self.moved and period in skipped}
+        return replace(new, declined=frozenset(declined | canceled))
 
     def cancel(self):
         return self.reschedule(skipped=frozenset(PERIODS))

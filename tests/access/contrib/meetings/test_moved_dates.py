@@ -236,6 +236,16 @@ def test_decline_of_a_canceled_moved_date_holds_only_if_the_restored_date_overla
     assert (WEEKLY.slot(1) in get_attended(office, "Ben")) == attends
 
 
+def test_restored_date_stays_declined_for_someone_who_would_not_hear_of_it(office, path):
+    office.use_link("Ben", path, person="Ben", miss=DAY)
+    office.use_link("Ben", path)
+
+    for action in ("skip", "hold"):
+        office.organize(f"{path}/slot", **{action: DAY})
+
+    assert office.read_busy("Ben") == REGULAR
+
+
 def test_date_that_is_moved_to_a_declined_time_is_declined(office, path):
     office.use_link("Ben", path, person="Ben", miss=WEEKLY.date(2))
     office.organize(f"{path}/slot", skip=WEEKLY.date(2))
