@@ -123,3 +123,20 @@ def test_everything_else_takes_the_reference_for_the_series(office, path, url):
     assert office.call("POST", "/events/query", {"event": reference}).status_code == 200
     assert identify_event_id(reference) == identify_event_id(series["id"])
     assert office.call("PATCH", url, {"title": "Sync"}, token).json()["id"] == series["id"]
+    assert "BEGIN:VCALENDAR" in Client().get(f"/event/{reference}/calendar", follow=True).text
+
+
+def test_shortening_the_date_needs_no_access_to_the_attendees(office, url):
+    office.call("PUT", f"/users/{office.emails['Ben']}/sharing", {"rule": "nobody"})
+    shorter = (MOVED[0], MOVED[1] - 30)
+
+    assert [put_slot(office, url, slot).status_code for slot in (MOVED, shorter, NEW_SLOT)] == [200, 200, 403]
+    assert get_attended(office, "Ann") == sorted([*REGULAR, shorter])
+
+
+def test_delete_event_with_the_reference_keeps_the_page_of_a_canceled_series(office, path):
+    reference = get_item(office)["id"]
+    office.organize(f"{path}/change", delete="1", sure="delete")
+
+    assert commands.call("delete_event", reference, "--yes").code == 1
+    assert "Planning" in Client().get(path).text

@@ -9,6 +9,7 @@ from django.utils.translation import gettext
 
 from common.api.exceptions import Conflict, UnknownEvent
 from common.api.fields import to_event_id
+from common.domain.intervals import subtract
 from common.domain.timezones import to_local
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events import store
@@ -110,7 +111,9 @@ def _build_moved(
     series: EventAggregate, day: date, slot: Slot, credentials: Credentials, without: Collection[str] = ()
 ) -> EventAggregate:
     credentials.check_can_change(series)
-    reinvitable = get_reinvitable_participants(credentials.caller, extract_date(series, day))
+    meeting = extract_date(series, day)
+    adds_time = bool(subtract([slot], meeting.event.meetings))
+    reinvitable = get_reinvitable_participants(credentials.caller, meeting) if adds_time else []
     if abs(to_local(slot[0], series.event.tz).date() - day).days > MAX_MOVE_DAYS:
         message = gettext("A date can move by at most %(count)s days. Choose a closer one.") % {"count": MAX_MOVE_DAYS}
         raise build_field_error("start", message, "too_far")
@@ -120,5 +123,6 @@ def _build_moved(
     new = new.with_event(with_booking_time(new.event, new.event.slot, new.event.series))
     for name in new.participants.keys() & map(new.resolve_name, without):
         new = changes.withdraw_from_date(new, name, day)
-    check_can_book(credentials.caller, extract_date(new, day))
+    if adds_time:
+        check_can_book(credentials.caller, extract_date(new, day))
     return new

@@ -10,6 +10,7 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
 from common.api.exceptions import ServiceUnavailable
+from common.api.fields import to_event_id
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.middleware import set_security_headers
 from common.web.i18n import activate_language
@@ -38,7 +39,7 @@ class EventPageView(PageView):
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Redirect a mangled link, report a canceled meeting, and opt out of search engines and shared caches."""
         path, _, fragment = request.path.lower().partition("#")  # Outlook encodes "#" as "%23"
-        canonical_path = _PATH_WITH_TRAILING_TEXT.sub(r"\1", path)
+        canonical_path = _PATH_WITH_TRAILING_TEXT.sub(r"\1", "/".join(map(to_event_id, path.split("/"))))
         if request.method == "GET" and request.path != canonical_path:
             # Browsers only send the visitor's key to the canonical path.
             request.path = canonical_path

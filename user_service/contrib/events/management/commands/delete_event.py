@@ -5,6 +5,7 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from common.api.exceptions import UnknownEvent
+from common.api.fields import to_event_id
 from common.management.base import ServiceCommand
 from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event, identify_event_id
@@ -39,14 +40,16 @@ class Command(ServiceCommand):
         parser.add_argument("--yes", action="store_true", help="Do not prompt for confirmation.")
 
     def handle(self, *args: Any, **options: Any) -> None:
+        reference = parse_reference(options)
         try:
             aggregate, *others = find_events(options)
         except UnknownEvent:
+            if to_event_id(reference) != reference:
+                raise  # a moved date does not stand for its canceled series
             self._erase_canceled_meeting(options)
             return
         if others:
             raise CommandError("An event and an API booking have this id. Pass the event's link, or add --booking.")
-        reference = parse_reference(options)
         if reference.startswith(f"{aggregate.event.id}_"):
             event = self._cancel_moved_date(aggregate.event, reference, options)
         else:
