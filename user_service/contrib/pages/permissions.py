@@ -15,9 +15,12 @@ from user_service.contrib.pages.authentication import get_credentials
 
 def require_organizer(request: HttpRequest, event: Event) -> None:
     """Raise PermissionDenied unless the visitor is the organizer of the event."""
-    if not get_credentials(request).is_organizer(event):
-        message = gettext("Only the organizer can do this. If that is you, open your personal link first.")
-        raise PermissionDenied(message) if event.creator_id else DeniedForEveryAccount(message)
+    if get_credentials(request).is_organizer(event):
+        return
+    if event.creator_id:
+        raise PermissionDenied(gettext("Only the organizer can do this. If that is you, log in first."))
+    message = gettext("Only the organizer can do this. If that is you, open your personal link first.")
+    raise DeniedForEveryAccount(message)
 
 
 def require_user_access(request: HttpRequest, email: str) -> str:

@@ -1,5 +1,7 @@
 """An organizer's power ends with their login: the browser keeps no key for an event that the login manages."""
 
+import html
+import re
 from collections.abc import Callable
 from contextlib import nullcontext
 from urllib.parse import urlencode
@@ -7,6 +9,7 @@ from urllib.parse import urlencode
 import pytest
 from django.test import Client
 
+from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.commands import call
 from tests.support.login import SAME_ORIGIN, log_in, submit_form, unreachable_redis
@@ -176,3 +179,21 @@ def test_event_pages_delete_the_keys_that_release_1_9_has_stored_before_using_th
     assert (response.status_code, response["Location"]) == (307, f"{path}/change?a=1")
     assert (KEY_COOKIE, path, "0") in {(item.key, item["path"], item["max-age"]) for item in response.cookies.values()}
     assert browser.get(path).status_code == 200
+
+
+def test_guest_stays_a_guest_after_switching_the_time_zone(ann: str) -> None:
+    browser = log_in(ann)
+    path = create_poll(browser)
+    browser.cookies[TIMEZONE_COOKIE] = "Asia/Tokyo"
+
+    page = browser.get(submit_form(browser, f"{path}/key", "/login")["Location"])
+    [query] = re.findall(r'href="(\?clock=[^"]*)"', page.text)
+    respond(browser, path + html.unescape(query), "Cleo")
+
+    assert read_form(log_in(ann).get(path))["before"] == [""]
+
+
+def test_organizer_whose_session_has_ended_is_told_to_log_in(ann: str) -> None:
+    path = create_poll(log_in(ann))
+
+    assert "If that is you, log in" in Client().get(f"{path}/change").text

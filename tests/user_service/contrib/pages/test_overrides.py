@@ -268,3 +268,12 @@ def test_page_warns_that_a_change_may_be_saved_after_a_redis_timeout() -> None:
 
     assert saved.status_code == HTTPStatus.SERVICE_UNAVAILABLE
     assert "It may have been saved. Reload the page to see. What you entered is still here." in saved.text
+
+
+@pytest.mark.parametrize(("times", "is_guess"), [("9-13, 2-6", True), ("9-13, 2pm-6pm", False)])
+def test_hours_that_could_be_an_afternoon_get_a_warning(times: str, is_guess: bool) -> None:
+    visitor = Client()
+
+    saved = save(visitor, first=day(0), choice="times", times=times)
+
+    assert ("For the afternoon" in visitor.get(saved["Location"]).text) is is_guess

@@ -28,6 +28,7 @@ class OverridesForm(SerializerForm):
     version = forms.CharField(required=False)  # the ETag of the overrides when the page was rendered
 
     edit: Callable[[Overrides], Overrides]
+    has_guessed_times = False  # some were read as morning hours, but could be an afternoon
 
     def check_version(self, stored: User) -> None:
         """Raise PreconditionFailed if the overrides have changed since the page was rendered.
@@ -81,11 +82,13 @@ class SetOverridesForm(OverridesForm):
         if data["times"] and choice != CUSTOM_TIMES:
             message = gettext("To be free at the times that you entered, choose “%(choice)s”.")
             self.add_error("choice", message % {"choice": AVAILABILITY_CHOICES[CUSTOM_TIMES]})
+        guesses: list[str] = []
         try:
-            intervals = parse_times(data["times"])
+            intervals = parse_times(data["times"], guesses.append)
         except ValueError as exc:
             self.add_error("times", str(exc))
             return
+        self.has_guessed_times = bool(guesses)
         if choice == CUSTOM_TIMES and not intervals:
             self.add_error("times", gettext("Enter when you’re free, such as 09:00 to 12:00."))
 

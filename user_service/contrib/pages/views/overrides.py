@@ -31,7 +31,8 @@ class OverridesPageView(PageView):
         email = require_user_access(request, email)
         form = RemoveOverridesForm(request.POST) if "remove" in request.POST else SetOverridesForm(request.POST)
         if form.save(lambda: update_overrides(email, form.edit, form.check_version)):
-            return HttpResponseRedirect(f"{overrides_path(email)}#saved")
+            query = "?guessed" if form.has_guessed_times else ""
+            return HttpResponseRedirect(f"{overrides_path(email)}{query}#saved")
         return self._render(email, form)
 
     def _render(self, email: str, submitted_form: OverridesForm) -> HttpResponse:
