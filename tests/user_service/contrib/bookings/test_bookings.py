@@ -600,3 +600,14 @@ def test_user_subscribes_to_their_bookings_at_a_secret_url(api_request: Any, cli
     assert len(Calendar.from_ical(api_request("GET", new_url).content).events) == 1
     api_request("DELETE", f"/users/{ANN}")
     assert api_request("GET", new_url).status_code == 404
+
+
+def test_edit_form_shows_a_single_meeting_in_its_time_zone(book: Any, client: APIClient) -> None:
+    book("one", {"start": "2030-01-07T15:00", "end": "2030-01-07T16:00"}, timezone="Europe/Berlin")
+
+    page = client.get("/bookings/one", headers={"Accept": "text/html"}).text
+
+    assert re.findall(r'name="(?:start|end)" value="(.*?)"', page) == [
+        "2030-01-07T15:00:00+01:00",
+        "2030-01-07T16:00:00+01:00",
+    ]
