@@ -276,4 +276,4 @@ def test_hours_that_could_be_an_afternoon_get_a_warning(times: str, is_guess: bo
 
     saved = save(visitor, first=day(0), choice="times", times=times)
 
-    assert ("For the afternoon" in visitor.get(saved["Location"]).text) is is_guess
+    assert ("If you meant the afternoon" in visitor.get(saved["Location"]).text) is is_guess
