@@ -26,7 +26,7 @@ def test_each_command_has_its_own_description():
     _, listing, _ = ServiceUtility(["manage.py"]).main_help_text().split("\n\n")
 
     descriptions = dict(line.split(maxsplit=1) for line in listing.splitlines())
-    assert descriptions["read_calendars"] == "The same as run_worker, under its earlier name."
+    assert descriptions["list_users"] == "List users."
     assert len(set(descriptions.values())) == len(descriptions)
 
 
