@@ -237,6 +237,7 @@ def test_back_button_shows_no_personal_link_after_a_logout(system: System, token
         page.get_by_label(f"{DAY:%A %-d %B}").check()
         page.get_by_role("button", name="Create the link").click()
         expect(page.get_by_role("heading", name="Lunch")).to_be_visible()
+        page.wait_for_load_state()  # Chromium does not cache a page that is left while it loads
         poll_url = page.url
         page.get_by_role("link", name="Account").click()
         page.get_by_role("button", name="Log out").click()
