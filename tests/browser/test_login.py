@@ -60,14 +60,9 @@ def system(
         running.users, running.availability, running.suggestions = running.urls.values()
         if provider:
             running.urls["provider"] = provider.issuer
-        users = [
-            {
-                "email": item,
-                "name": item[:3].title(),
-                "availability": {"intervals": [weekly_interval("monday", "09:00", "12:00")]},
-            }
-            for item in (ANN, BOB, CYD)
-        ]
+        # The heat map shows the rest of today and six more days. One of two weekdays is always among the six.
+        week = {"intervals": [weekly_interval(day, "09:00", "12:00") for day in ("monday", "thursday")]}
+        users = [{"email": item, "name": item[:3].title(), "availability": week} for item in (ANN, BOB, CYD)]
         lines = "".join(f"{json.dumps(person)}\n" for person in users)
         stored = commands.run("user_service", "import_users", "-", stdin=lines, REDIS_URL=running.redis_url)
         assert stored.code == 0, stored.err
@@ -133,6 +128,7 @@ def test_one_session_works_for_all_services_until_logout(system: System, token: 
     assert get_json(system, f"/users/{ANN}/availability", token)["intervals"] == [
         weekly_interval("monday", "09:00", "10:00"),
         weekly_interval("monday", "11:00", "12:00"),
+        weekly_interval("thursday", "09:00", "12:00"),
         weekly_interval("sunday", "08:00", "09:00"),
     ]
 
