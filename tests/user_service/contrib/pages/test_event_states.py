@@ -207,11 +207,12 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
     save(guest, path, "Ben", f"{DAY}.09")
     change = f"{path}/change"
     form = read_form(organizer.get(change))
+    other_weekday = f"{DAY + timedelta(days=1):%A}"
 
-    confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": ["monday"]})
+    confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": [other_weekday.lower()]})
     assert "1 person has answered about other days" in confirmation.content.decode()
     assert organizer.post(change, read_form(confirmation)).status_code == 302
-    assert "<span>Monday</span>" in fetch_page(guest, path)
+    assert f"<span>{other_weekday}</span>" in fetch_page(guest, path)
     assert "you haven’t answered yet" in fetch_page(guest, path)
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
