@@ -18,7 +18,7 @@ class HealthReport:
     """The health of this service.
 
     `dependencies` has a JSON object for each dependency, by name. Parts of it come unchanged from another service.
-    A degraded dependency only adds `warnings`, because releases before 1.3 accept no status but HEALTHY and UNHEALTHY.
+    A degraded dependency only adds `warnings`, because callers accept no status but HEALTHY and UNHEALTHY.
     """
 
     service: str
