@@ -48,6 +48,9 @@ class ScheduleView(OrganizerView):
         Needs the organizer's key. The event then accepts no more responses, and participants who are users are busy at
         this time in all other events and queries. `repeat` schedules a series. With `if_free`, the response is a 409
         if participants are no longer free, with their names in `people`.
+
+        A meeting that was booked in the browser ignores `if_free` and `buffer`, and so do its moved dates. All its
+        attendees are checked for the time that it gains, with the buffer that it was booked with.
         """
         serializer = ScheduleSerializer(data=request.data, context={"get_event": lambda: store.get(event_id).event})
         serializer.is_valid(raise_exception=True)
@@ -64,5 +67,8 @@ class ScheduleView(OrganizerView):
         """Remove the scheduled time.
 
         Needs the organizer's key. The event accepts responses again.
+
+        For a meeting that was booked in the browser, or one of its moved dates, the response is a 409. Cancel it with
+        `DELETE /events/{event_id}` instead.
         """
         return self.render_event(schedule_event(event_id, None, get_credentials(request)))
