@@ -61,8 +61,7 @@ class GroupSyncStatus(NamedTuple):
     """The oldest sync behind a query result, and the attendees whose busy time may be incomplete.
 
     Attendees in `beyond` have a calendar whose coverage ends before the window does. `coverage` has `as_of` and `until`
-    for the attendees in `stale`, `unread` and `beyond`. Those in `not_connected` have no calendar. That list is None if
-    the result comes from release 1.9, which does not report them.
+    for the attendees in `stale`, `unread` and `beyond`. Those in `not_connected` have no calendar.
     """
 
     as_of: int | None
@@ -71,7 +70,7 @@ class GroupSyncStatus(NamedTuple):
     beyond: list[str]
     coverage: Mapping[str, tuple[int | None, int | None]]
     partial: list[str]
-    not_connected: list[str] | None
+    not_connected: list[str]
 
     def encode(self) -> dict[str, Any]:
         """Return the JSON that `decode` reads."""
@@ -83,7 +82,7 @@ class GroupSyncStatus(NamedTuple):
         """Decode the result of `encode`. Raise AttributeError, TypeError or ValueError for another document."""
         as_of, stale, unread, beyond, coverage = data["calendars"]
         coverage = {email: (synced_at, until) for email, (synced_at, until) in coverage.items()}
-        return cls(as_of, stale, unread, beyond, coverage, data.get("partial", []), data.get("not_connected"))
+        return cls(as_of, stale, unread, beyond, coverage, data.get("partial", []), data.get("not_connected", []))
 
 
 def summarize_sync_statuses(

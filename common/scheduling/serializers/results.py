@@ -65,9 +65,7 @@ class CalendarsSerializer(ServiceSerializer):
         help_text="Attendees with an account or a calendar that could only be synced in part."
     )
     not_connected = AttendeesOrCountField(
-        required=False,
-        help_text="Attendees without a calendar. Always empty with `event`. Omitted while availability-service runs "
-        "release 1.9.",
+        required=False, help_text="Attendees without a calendar. Always empty with `event`."
     )
     readings = serializers.DictField(
         child=SyncStatusSerializer(),
@@ -168,9 +166,8 @@ def _serialize_calendars(calendars: GroupSyncStatus, query: ResolvedQuery) -> di
         "unread": calendars.unread,
         "beyond": calendars.beyond,
         "partial": list_partially_synced(calendars),
+        "not_connected": calendars.not_connected,
     }
-    if calendars.not_connected is not None:
-        emails_by_issue["not_connected"] = calendars.not_connected
     data: dict[str, Any] = {"as_of": format_time(calendars.as_of)}
     for issue, emails in emails_by_issue.items():
         data[issue] = emails if query.include_names else len(emails)
