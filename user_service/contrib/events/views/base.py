@@ -22,8 +22,8 @@ from user_service.contrib.events.serializers.events import EventSerializer
 EVENT_ID_PARAMETER = path_parameter(
     "event_id",
     EVENT_REFERENCE_PATTERN,
-    "The last part of the event's link. With the reference of a moved date, deleting and scheduling act on that date "
-    "alone, and everything else on its series.",
+    "The last part of the event's link. With the reference of a moved date, scheduling the event, deleting it and "
+    "removing a participant act on that date alone, and everything else on its series.",
 )
 
 
