@@ -123,7 +123,7 @@ def test_each_email_is_sent_once(office, workers):
 
 
 def test_each_email_about_a_moved_date_is_sent_once(office, workers):
-    """The releases word these differently, so only their number and their effect are compared."""
+    """Releases may word these differently, so only their number and their effect are compared."""
 
     def count_emails_to_ben():
         return [name for name, _ in workers.take_turns()].count("Ben")
