@@ -65,6 +65,7 @@ def on_demo_calendar_requested(*, email: str, name: str, busy: Intervals, **kwar
 
 
 def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
-    from user_service.contrib.calendars import upgrades  # noqa: PLC0415
+    from user_service.contrib.calendars import tasks, upgrades  # noqa: PLC0415
 
     upgrades.repair_users(page)
+    tasks.refresh_outdated_uploads(page)

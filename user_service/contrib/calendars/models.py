@@ -213,7 +213,8 @@ class Calendar:
         cached_content: The `reservations` as JSON, or an uploaded file compressed with zlib. The first sync of an
             upload removes everything from the file that busy times do not depend on.
         validators: The ETag and Last-Modified headers of a feed, for conditional requests.
-        digest: The parameters of a feed's last sync, followed by a hash of its content.
+        digest: The version of the time zone rules with which W2Meet parsed it. For a feed, the other parameters of its
+            last sync follow, and a hash of its content.
         sync_state_json: Use `sync_state`.
         unknown_fields: Fields that a later release has stored. They are preserved, but never shown.
     """

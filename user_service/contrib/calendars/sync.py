@@ -18,7 +18,7 @@ from django.conf import settings
 
 from common.clock import current_minute
 from common.domain.intervals import FOREVER, Intervals, clip, merge
-from common.domain.timezones import DAY_MINUTES
+from common.domain.timezones import DAY_MINUTES, RULES_VERSION
 from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt, encrypt_credentials
@@ -116,7 +116,7 @@ def sync_upload(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     synced = sync_file(calendar, user, start, end)
     if len(synced.cached_content) > MAX_STORED_FILE_BYTES:
         raise CalendarParseError(f"It has too many times and rules to be stored. {SIZE_REMEDY}")
-    return synced
+    return replace(synced, digest=RULES_VERSION)
 
 
 def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
@@ -138,7 +138,8 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
 
     The window moves once a day. Each feed is then parsed again, so improvements of the parser reach all of them.
     """
-    parameters = f"{user.timezone} {calendar.owner} {calendar.tentative} {calendar.transparent} {start} {end} "
+    options = f"{calendar.owner} {calendar.tentative} {calendar.transparent}"
+    parameters = f"{RULES_VERSION} {user.timezone} {options} {start} {end} "
     # If an earlier release synced the feed last, as after a rollback, its appointments are missing. The earliest
     # releases also cache its content, and do not update the digest.
     is_legacy = calendar.packed_appointments is None or bool(calendar.cached_content)
@@ -201,7 +202,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     ran_out_of_time, made_progress = bool(caldav_state.resume_url), bool(event_counts)
     is_incomplete = ran_out_of_time and made_progress
     failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
-    calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures)
+    calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures, digest=RULES_VERSION)
     return _merge_account(calendar, busy_times, errors, names, sync_state)
 
 
@@ -211,7 +212,8 @@ def _fetch_caldav_account(
     credentials = decrypt_credentials(calendar, user)
     # All-day events depend on the user's time zone, so a new one invalidates the state.
     caldav_state = sync_state.caldav_state if sync_state.timezone == user.timezone else None
-    if calendar.packed_appointments is None:  # an earlier release synced it last, so fetch unchanged calendars too
+    # After a sync by an earlier release, or with other time zone rules, fetch unchanged calendars too.
+    if calendar.packed_appointments is None or calendar.digest != RULES_VERSION:
         caldav_state = caldav_state and caldav.without_versions(caldav_state)
     return run_in_sandbox(
         caldav.CALDAV_TIMEOUT_SECONDS,

@@ -4,15 +4,19 @@ import logging
 import math
 import secrets
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 
 from django.conf import settings
 
+from common.domain.timezones import RULES_VERSION
 from user_service import exceptions
 from user_service.audit import identify_user
 from user_service.contrib.calendars import store, sync
+from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import CalendarKind, is_reservations_calendar
+from user_service.contrib.calendars.services import refresh_calendar
 from user_service.contrib.calendars.signals import reservations_outdated
 from user_service.contrib.lib.worker import Job
 from user_service.models import User
@@ -50,3 +54,13 @@ def sync_calendar(claim: store.Claim) -> None:
         if synced.sync_error and not calendar.sync_error:
             message = "A calendar of the kind %s started failing for %s: %s"
             logger.warning(message, calendar.kind, identify_user(user.id), synced.sync_error)
+
+
+def refresh_outdated_uploads(users: Sequence[User]) -> None:
+    """Queue the uploads that were parsed with other time zone rules. Their next sync could be a day away."""
+    emails = [user.email for user in users if user.sync_status.get("until")]  # the others have no synced calendar
+    for _, user, calendars in store.iter_user_calendars(emails):
+        for name, calendar in calendars.items():
+            if calendar.kind == CalendarKind.UPLOAD and calendar.as_of and calendar.digest != RULES_VERSION:
+                with suppress(exceptions.UnknownUser, UnknownCalendar, exceptions.UserLocked):
+                    refresh_calendar(user.email, name)
