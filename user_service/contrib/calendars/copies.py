@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from common.domain.intervals import Interval, Intervals, merge, subtract
 from user_service.contrib.calendars.models import Calendar
 
-_SHORTEST_DAY_MINUTES = 23 * 60  # the day on which DST starts
+SHORTEST_DAY_MINUTES = 23 * 60  # the day on which DST starts
 
 
 def exclude_copies(
@@ -35,7 +35,7 @@ def exclude_copies(
     busy = subtract(calendar.busy, outdated)
     copies = merge(slot for slot in slots if slot in appointments or not subtract([slot], busy))
 
-    long_intervals = [(start, end) for start, end in calendar.busy if end - start >= _SHORTEST_DAY_MINUTES]
+    long_intervals = [(start, end) for start, end in calendar.busy if end - start >= SHORTEST_DAY_MINUTES]
     explained = merge([*reserved, *own_slots, *appointments]) if long_intervals else ()
     absences = [interval for interval in long_intervals if subtract([interval], explained)]
     return merge([*subtract(busy, copies), *(appointments - own_slots), *absences])

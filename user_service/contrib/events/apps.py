@@ -32,5 +32,6 @@ class EventsConfig(AppConfig):
         signals.email_change_scan_requested.connect(users.change_email_in_all_events)
         reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
+        worker.repair_started.connect(tasks.apply_timezone_rules)
         worker.repair_due.connect(tasks.release_orphaned)
         worker.repair_due.connect(reservations.recheck_moved_dates)

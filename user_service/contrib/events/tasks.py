@@ -1,15 +1,18 @@
-"""Background tasks that repair reservations. They are receivers of the worker's signals."""
+"""Background tasks that repair events and reservations. They are receivers of the worker's signals."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import cache
 from typing import Any
 
+from common.api.exceptions import UnknownEvent
 from common.clock import current_minute
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.events import store
 from user_service.contrib.events.models import ReservationState, decode_reservations
 from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.exceptions import UserLocked
 from user_service.models import User
 
 
@@ -17,6 +20,20 @@ def sync_stalled_reservations(**kwargs: Any) -> None:
     """Finish the reservation syncs that failed requests have left behind."""
     for event_id in store.get_stalled_event_ids():
         sync_reservations(event_id)
+
+
+def apply_timezone_rules(should_continue: Callable[[], bool], **kwargs: Any) -> None:
+    """Save the meetings that new rules of a time zone have shifted, so that reservations and emails follow.
+
+    This scans all events, because a poll of guests has no reservations.
+    """
+    for event_ids in store.iter_id_pages():
+        if not should_continue():
+            return
+        for event_id in store.save_local_times(event_ids):
+            with suppress(UnknownEvent, UserLocked):  # the command that holds the lock saves the event itself
+                store.update(event_id, lambda same: same)
+                sync_reservations(event_id)
 
 
 def release_orphaned(page: Sequence[User], **kwargs: Any) -> None:

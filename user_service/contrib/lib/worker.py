@@ -31,7 +31,9 @@ worker_started = Signal()
 # Sent every PERIODIC_INTERVAL_SECONDS, from a thread of the pool.
 periodic_tasks_due = Signal()
 # Sent so that apps can repair data of earlier releases: at startup, and again after SECOND_REPAIR_DELAY_SECONDS.
-# Each repair goes through all users, and sends the signal once for each batch. Argument: `page`, a list of users.
+# Argument: `should_continue`, a function that a long scan calls between its steps.
+repair_started = Signal()
+# Each repair then goes through all users, and sends this signal once for each batch. Argument: `page`, a list of users.
 repair_due = Signal()
 
 Job = Callable[[], None]
@@ -115,7 +117,7 @@ class Worker:
             # Remove it first: a repair reads all users, so the next periodic run may start before it ends.
             repair_time = self._repair_times.pop(0)
             try:
-                self._repair_users()
+                self._repair()
             except ServiceUnavailable:
                 self._repair_times.insert(0, repair_time)
                 raise
@@ -128,9 +130,13 @@ class Worker:
             with suppress(ServiceUnavailable):  # in a cluster, the tasks can go on without the node that has this key
                 heartbeat.record()
 
-    def _repair_users(self) -> None:
+    def _repair(self) -> None:
+        repair_started.send(Worker, should_continue=self._continue_repair)
         for page in users.iter_pages(REPAIR_PAGE_SIZE):
-            if self._stop.is_set():
+            if not self._continue_repair():
                 return
-            self._send_heartbeat()  # the repair may occupy the only thread for minutes
             repair_due.send(Worker, page=page)
+
+    def _continue_repair(self) -> bool:
+        self._send_heartbeat()  # the repair may occupy the only thread for minutes
+        return not self._stop.is_set()

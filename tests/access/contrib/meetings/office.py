@@ -16,6 +16,7 @@ from icalendar import Calendar
 
 from common.api import authentication
 from common.domain.timezones import from_epoch_minutes, to_epoch_minutes
+from common.domain.window import to_minute
 from tests.support import commands
 from tests.support.access import ROOT
 from tests.support.event_pages import extract_link_path
@@ -46,8 +47,9 @@ def parse_slot(item):
 
 def expand(calendar):
     """Return the title and the slot of each meeting in a calendar, as another library reads them."""
+    tz = ZoneInfo(TIMEZONE)  # of whole days
     return {
-        (str(vevent["SUMMARY"]), (to_epoch_minutes(vevent.start), to_epoch_minutes(vevent.end)))
+        (str(vevent["SUMMARY"]), tuple(to_minute(bound, tz, round_up=False) for bound in (vevent.start, vevent.end)))
         for vevent in recurring_ical_events.of(calendar).between(START, END)
         if vevent["STATUS"] != "CANCELLED"
     }
@@ -170,20 +172,16 @@ class Office:
         body = {"title": title, "attendees": emails, "invite": emails, "timezone": TIMEZONE, "buffer": model.buffer}
         return self.api_request("PUT", f"/bookings/{booking_id}", self.root, body | format_schedule(model) | fields)
 
-    def create_poll(self):
+    def create_poll(self, hours=POLL_HOURS):
         """Create a poll to which Ben, Cleo and Dan have responded, and everyone is subscribed. Return its path."""
         days = ["monday", "tuesday"]
-        body = {"title": "Choir", "timezone": TIMEZONE, "weekdays": days, **POLL_HOURS}
+        body = {"title": "Choir", "timezone": TIMEZONE, "weekdays": days, **hours}
         created = self.call("POST", "/events", body, self.get_token("Ann")).json()
         self.poll_key = created["key"]
         keys = {"Ann": ""}
         for name in ("Ben", "Cleo", GUEST):
             is_guest = name == GUEST
-            body = (
-                {"intervals": [{"day": day, **POLL_HOURS} for day in days]}
-                if is_guest
-                else {"email": self.emails[name]}
-            )
+            body = {"intervals": [{"day": day, **hours} for day in days]} if is_guest else {"email": self.emails[name]}
             keys[name] = hash_key(self.call("PUT", f"/events/{created['id']}/people/{name}", body).json()["key"])
         for name, digest in keys.items():
             subscriptions.subscribe(created["id"], Subscription(self.emails[name], digest, 0, "en-GB"))

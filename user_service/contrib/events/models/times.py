@@ -26,7 +26,15 @@ def hours_to_intervals(hours: Hours, timezone: str, start: int, end: int) -> Int
 
 def move_slot(slot: Slot, new_start: int, tz: ZoneInfo) -> Slot:
     """Return a slot of the same length at `new_start`. A whole day stays a whole day across DST changes."""
+    return new_start, compute_meeting_end(new_start, compute_duration(slot, tz), tz)
+
+
+def compute_duration(slot: Slot, tz: ZoneInfo) -> int:
+    """Return the length in minutes. A calendar day counts as 1440, even across a DST change."""
     start, end = slot
-    is_whole_day = end == compute_meeting_end(start, DAY_MINUTES, tz)
-    duration = DAY_MINUTES if is_whole_day else end - start
-    return new_start, compute_meeting_end(new_start, duration, tz)
+    return DAY_MINUTES if end == compute_meeting_end(start, DAY_MINUTES, tz) else end - start
+
+
+def round_to_day(midnight: int, tz: ZoneInfo) -> Slot:
+    """Return the local day that began at `midnight`, which may be from earlier rules of the time zone."""
+    return timezones.get_day_bounds(timezones.to_local(midnight + DAY_MINUTES // 2, tz).date(), tz)

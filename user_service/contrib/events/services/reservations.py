@@ -26,20 +26,22 @@ from functools import partial
 from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
 from common.domain.intervals import Intervals, clip, intersect, merge, subtract
-from common.domain.timezones import MINUTE
+from common.domain.timezones import MINUTE, get_timezone
 from user_service.contrib.calendars import store as calendar_store
-from user_service.contrib.calendars.copies import exclude_copies
+from user_service.contrib.calendars.copies import SHORTEST_DAY_MINUTES, exclude_copies
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import LeaseLost, ReservationConflict, TooManyEventChanges
 from user_service.contrib.events.models import (
     RETENTION,
+    Event,
     EventAggregate,
     Reservation,
     ReservationState,
     Slot,
     decode_reservations,
     encode_reservations,
+    round_to_day,
 )
 from user_service.contrib.events.store import Lease
 from user_service.models import User
@@ -192,6 +194,8 @@ def _build_scheduled_reservations(
     """Return a user's reservations for the meetings of an event, and mark those at which they were already busy."""
     event = aggregate.event
     slots = aggregate.slots_for_user(user.email, user.id, user.timezone)
+    # A shifted meeting is not a new one: the user's calendar may already have its copy at the new time.
+    existing = [*existing, *(each._replace(slot=_shift(each.slot, event, user)) for each in existing)]
     existing_slots = {reservation.slot for reservation in existing}
     new_slots = [(start, end) for start, end in slots if end > now and (start, end) not in existing_slots]
     prior_conflicts = _slots_in_state(existing, ReservationState.PRIOR_CONFLICT)
@@ -206,6 +210,14 @@ def _build_scheduled_reservations(
         if (start, end) in slots:
             reservations.append(Reservation(event.id, (start, end), ReservationState.PRIOR_CONFLICT, str(start)))
     return reservations
+
+
+def _shift(slot: Slot, event: Event, user: User) -> Slot:
+    """Return a reserved slot under the time zone rules in use. A whole day is in the user's own time zone."""
+    start, end = slot
+    if event.slot and event.all_day_date(event.slot) and end - start >= SHORTEST_DAY_MINUTES:
+        return round_to_day(start, get_timezone(user.timezone))
+    return event.shift_slot(slot)
 
 
 def _build_reservations(event_id: str, slots: Sequence[Slot], state: ReservationState) -> list[Reservation]:

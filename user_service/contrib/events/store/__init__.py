@@ -27,7 +27,7 @@ from user_service.contrib.events.store.reads import (
     get_revisions,
     iter_id_pages,
 )
-from user_service.contrib.events.store.writes import delete, update, update_for_user_change
+from user_service.contrib.events.store.writes import delete, save_local_times, update, update_for_user_change
 
 __all__ = [
     "LEASE_SECONDS",
@@ -50,6 +50,7 @@ __all__ = [
     "get_stalled_event_ids",
     "iter_id_pages",
     "release_lease",
+    "save_local_times",
     "update",
     "update_for_user_change",
 ]

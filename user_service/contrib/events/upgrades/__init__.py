@@ -6,8 +6,9 @@
 | 1.8 | moved dates as meetings of their own | `stored_events.with_current_detached_dates` | each read |
 | 1.8 | the same | `detached_dates` | on their pages, and when a series is declined |
 | 1.8, after a rollback | moved dates whose time it has released | `reservations.recheck_moved_dates` | repair |
+| 1.10 | series and all-day meetings without their local times | `store.save_local_times` | repair |
 
-The worker repairs when it starts. See `lib.worker.repair_due`.
+The worker repairs when it starts. See `lib.worker.repair_started`.
 
 The models and the codec cannot import this package, so they handle these themselves:
 

@@ -42,7 +42,8 @@ def _recheck_date(series: EventAggregate, day: date, slot: Slot) -> None:
     reserved_emails = {
         email
         for email, calendar in calendars.items()
-        if any((each.event_id, each.slot) == (event_id, slot) for each in decode_reservations(calendar.reservations))
+        for each in decode_reservations(calendar.reservations)
+        if each.event_id == event_id and slot in (each.slot, series.event.shift_slot(each.slot))
     }
     names = {attendee.name for attendee in attendees if attendee.email not in reserved_emails}
     while names:

@@ -1,0 +1,34 @@
+"""Read earlier invitations under new rules of a time zone. The delivery log has the instants that the old ones gave."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import TypeVar
+
+from common.domain.timezones import get_timezone
+from user_service.contrib.events.models import Event, Slot, move_slot, round_to_day
+from user_service.contrib.notifications.models import Invitation, MeetingDetails, NotificationKey
+
+_Logged = TypeVar("_Logged", Invitation, MeetingDetails)
+
+
+def apply_shifts(logged: _Logged, key: NotificationKey, event: Event) -> _Logged:
+    """Return a calendar entry with the instants that its local times have now."""
+    new_starts = {old: new for old, new, first_day in event.shifts if str(first_day or "") == key.detail}
+    if new_starts.keys().isdisjoint(logged.starts):
+        return logged
+    return _move(logged, lambda start: move_slot((logged.start, logged.end), new_starts.get(start, start), event.tz))
+
+
+def round_to_days(invitation: Invitation) -> Invitation:
+    """Return an all-day invitation with the instants that its dates have now. Its calendar entry needs no update."""
+    if not invitation.all_day_timezone:
+        return invitation
+    tz = get_timezone(invitation.all_day_timezone)
+    return _move(invitation, lambda start: round_to_day(start, tz))
+
+
+def _move(logged: _Logged, get_slot: Callable[[int], Slot]) -> _Logged:
+    start, end = get_slot(logged.start)
+    starts = tuple(get_slot(old_start)[0] for old_start in logged.starts)
+    recurrence = logged.recurrence._replace(starts=starts) if logged.recurrence else None
+    return replace(logged, start=start, end=end, recurrence=recurrence)
