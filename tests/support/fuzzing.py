@@ -189,12 +189,12 @@ def _fix_window(values: dict[str, Any]) -> None:
 
 
 def _fix_dates(values: dict[str, Any]) -> None:
-    """Move dates to a supported year. 2028 has a 29 February."""
+    """Move dates to a supported year. 2032 has a 29 February."""
     for name in ("date", "from", "to"):
         if isinstance(values.get(name), str):
-            values[name] = f"2028{values[name][4:]}"
+            values[name] = f"2032{values[name][4:]}"
     if isinstance(values.get("dates"), list):
-        values["dates"] = [f"2028{day[4:]}" for day in values["dates"]]
+        values["dates"] = [f"2032{day[4:]}" for day in values["dates"]]
 
 
 def _fix_date_range(values: dict[str, Any]) -> None:

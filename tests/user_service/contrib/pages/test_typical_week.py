@@ -17,13 +17,13 @@ from user_service.contrib.pages.grid import find_typical_week
 WEEK = timedelta(weeks=1)
 # The event, the visitor, a day between two DST changes, and the visitor's hour when the event begins at 15:00.
 GAPS = [
-    ("Europe/Berlin", "America/New_York", "2027-03-10", "09"),
-    ("Europe/Berlin", "America/New_York", "2027-10-27", "09"),
-    ("Europe/Berlin", "Asia/Kolkata", "2027-03-10", "18"),  # 18:30, after Berlin's DST change
-    ("Europe/Berlin", "Australia/Sydney", "2027-03-20", "23"),
-    ("Australia/Sydney", "Europe/Berlin", "2027-09-29", "05"),
-    ("America/Santiago", "America/New_York", "2027-03-20", "15"),
-    ("Europe/Berlin", "Europe/Berlin", "2027-03-25", "15"),
+    ("Europe/Berlin", "America/New_York", "2032-03-10", "09"),
+    ("Europe/Berlin", "America/New_York", "2032-10-27", "09"),
+    ("Europe/Berlin", "Asia/Kolkata", "2032-03-10", "18"),  # 18:30, after Berlin's DST change
+    ("Europe/Berlin", "Australia/Sydney", "2032-03-20", "23"),
+    ("Australia/Sydney", "Europe/Berlin", "2032-09-29", "05"),
+    ("America/Santiago", "America/New_York", "2032-03-20", "15"),
+    ("Europe/Berlin", "Europe/Berlin", "2032-03-25", "15"),
 ]
 
 
@@ -71,7 +71,7 @@ def test_participants_are_shown_a_typical_week(api_request, create_event, settin
 
 def test_organizer_sees_what_a_guest_abroad_has_marked(api_request, create_event, respond) -> None:
     """Saving it again must not move it by an hour."""
-    with time_machine.travel("2027-03-10T12:00:00Z", tick=False):
+    with time_machine.travel("2032-03-10T12:00:00Z", tick=False):
         event = create_event(dates=None, weekdays=["tuesday"], start="14:00", end="20:00")
         respond(event, "Nia", {"day": "tuesday", "start": "09:00", "end": "10:00"}, timezone="America/New_York")
         page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
