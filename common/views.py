@@ -26,7 +26,8 @@ from common import metrics, request_context
 from common.api import authentication
 from common.api.exceptions import InvalidRequest, WrappedAPIError
 from common.api.handlers import problem_response
-from common.api.renderers import HTML_MEDIA_TYPE, JSONRenderer, PrometheusRenderer
+from common.api.negotiation import HTML_MEDIA_TYPE
+from common.api.renderers import JSONRenderer, PrometheusRenderer
 from common.api.views import PublicView, ServiceView
 from common.clients import HEALTHY
 from common.health import get_health_report

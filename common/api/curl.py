@@ -2,7 +2,7 @@
 
 import shlex
 from http import HTTPStatus
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import orjson
 from django.conf import settings
@@ -12,13 +12,17 @@ from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
 from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
+from common.api.forms import AnyField
 from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
+
+if TYPE_CHECKING:
+    from common.api.views import ServiceView
 
 MAX_INLINE_BODY_BYTES = 10_000
 _JSON_MEDIA_TYPE = "application/json"
 
 
-def build_curl_command(request: Request, view: Any, status: int) -> str:
+def build_curl_command(request: Request, view: "ServiceView", status: int) -> str:
     """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms."""
     words = _build_start(str(request.method), _build_url(request, view))
     if status == HTTPStatus.UNAUTHORIZED:
@@ -30,7 +34,7 @@ def build_curl_command(request: Request, view: Any, status: int) -> str:
     return shlex.join(words)
 
 
-def build_example_command(request: Request, view: Any, method: str) -> str:
+def build_example_command(request: Request, view: "ServiceView", method: str) -> str:
     """Return a command for a method that the page cannot send, because it lacks the credential."""
     words = _build_start(method, request.build_absolute_uri(escape_uri_path(request.path)))
     words += _build_auth_options(view.missing_credential)
@@ -56,7 +60,7 @@ def _build_json_options(body: Any) -> list[str]:
     return ["-H", f"Content-Type: {_JSON_MEDIA_TYPE}", "-d", orjson.dumps(body).decode()]
 
 
-def _build_url(request: Request, view: Any) -> str:
+def _build_url(request: Request, view: "ServiceView") -> str:
     url: str = request.build_absolute_uri(escape_uri_path(request.path))
     # A form or a button uses the URL of its page, whose query the API would reject.
     if request.method != "GET" and view.get_query_serializer_class() is None:
@@ -68,7 +72,7 @@ def _build_url(request: Request, view: Any) -> str:
     return add_query(url, query)
 
 
-def _build_body_options(request: Request, view: Any) -> list[str]:
+def _build_body_options(request: Request, view: "ServiceView") -> list[str]:
     """Return the options that send the body. If it is too long or cannot be shown as JSON, they refer to a file."""
     length = int(request.META.get("CONTENT_LENGTH") or 0)
     if not length:
@@ -82,11 +86,11 @@ def _build_body_options(request: Request, view: Any) -> list[str]:
             "--data-binary",
             "@FILE",
         ]
-    if isinstance(body, dict):
+    if view.serializer_class and isinstance(body, dict):
         fields = view.serializer_class().fields
         body = {name: "PASSWORD" if _is_password(fields.get(name)) else value for name, value in body.items()}
     return _build_json_options(body)
 
 
-def _is_password(field: Any) -> bool:
+def _is_password(field: AnyField | None) -> bool:
     return field is not None and field.style.get("input_type") == "password"

@@ -11,8 +11,8 @@ from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
 from common.api.exceptions import PROBLEM_MEDIA_TYPE
-from common.api.renderers import HTML_MEDIA_TYPE
 
+HTML_MEDIA_TYPE = "text/html"
 # Generated clients accept the media types that an operation declares. For a 204, that is only the one of errors.
 _ANY_FORMAT = ("", "*/*", PROBLEM_MEDIA_TYPE)
 

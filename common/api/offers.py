@@ -1,6 +1,7 @@
 """Which methods a page of the browsable API offers: only those that can succeed. It explains the others."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
@@ -12,9 +13,12 @@ from rest_framework.response import Response
 
 from common.api.curl import build_example_command
 from common.api.exceptions import InvalidRequest
+from common.api.parsers import METHODS_WITH_BODY
 
 if TYPE_CHECKING:
     from common.api.views import ServiceView
+
+_METHODS = (*METHODS_WITH_BODY, "DELETE")
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +37,6 @@ class Offers:
         self._view = view
         self._request = request
         self._status = response.status_code
-        self._errors: dict[str, APIException | None] = {}
 
     @property
     def resource(self) -> Mapping[str, Any] | None:
@@ -41,15 +44,11 @@ class Offers:
         return None if self._is_unavailable or isinstance(self._lookup, APIException) else self._lookup
 
     def allows(self, method: str) -> bool:
-        """Return whether to show the form of a method. The view must already be overridden with that method."""
-        if self._is_unavailable:
-            return method == self._request.method  # its form keeps the input
-        if method not in self._errors:
-            self._errors[method] = self._find_error(method)
-        return self._errors[method] is None
+        """Return whether to show the form of a method."""
+        return method in self._errors and self._errors[method] is None
 
     def get_obstacles(self) -> list[Obstacle]:
-        """Return the reasons for which `allows` has denied methods, unless the page's response makes them obvious."""
+        """Return why methods are not offered, unless the caller lacks their scope or the response makes it obvious."""
         obstacles: dict[str, Obstacle] = {}
         for method, error in self._errors.items():
             if error is None or self._is_obvious(error):
@@ -66,26 +65,42 @@ class Offers:
         return self._status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._status == HTTPStatus.TOO_MANY_REQUESTS
 
     @cached_property
+    def _errors(self) -> dict[str, APIException | None]:
+        """For each method that the caller is permitted to use, the error that it would get whatever its body is."""
+        errors = {}
+        for method in _METHODS:
+            if method not in self._view.allowed_methods:
+                continue
+            if self._is_unavailable and method != self._request.method:  # the submitted form stays, to keep its input
+                continue
+            with self._override_method(method) as request, suppress(APIException):
+                self._view.check_permissions(request)
+                errors[method] = None if self._is_unavailable else self._find_error(request)
+        return errors
+
+    @cached_property
     def _lookup(self) -> Mapping[str, Any] | APIException | None:
         """The result of looking up the resource that the path names. A path without parameters names none."""
         if not self._view.kwargs:
             return None
         try:
-            # On exit, this gives the view the request that it is passed, which may be overridden already.
-            with override_method(self._view, self._view.request, "GET") as request:
+            with self._override_method("GET") as request:
                 self._view.check_permissions(request)
                 return self._view.get_stored_values(request, **self._view.kwargs)
         except APIException as exc:
             return exc
 
-    def _find_error(self, method: str) -> APIException | None:
-        """Return the error that every request with this method would get from this page."""
+    def _override_method(self, method: str) -> override_method:
+        # On exit, this gives the view the request that it is passed, which may be overridden already.
+        return override_method(self._view, self._view.request, method)
+
+    def _find_error(self, request: Request) -> APIException | None:
         lookup = self._lookup
-        can_create = method == "PUT" and type(lookup) is self._view.missing_error
+        can_create = request.method == "PUT" and type(lookup) is self._view.missing_error
         if isinstance(lookup, APIException) and not can_create:
             return lookup
         try:
-            self._view.check_can_submit(self._view.request, **self._view.kwargs)
+            self._view.check_can_submit(request, **self._view.kwargs)
         except APIException as exc:
             return exc
         if query_class := self._view.get_query_serializer_class():

@@ -3,7 +3,7 @@
 import json
 from collections.abc import Mapping
 from contextlib import suppress
-from typing import IO, Any
+from typing import IO, TYPE_CHECKING, Any
 
 import orjson
 from django.http import QueryDict, RawPostDataException
@@ -15,6 +15,9 @@ from common.api.authentication import is_same_origin
 from common.api.exceptions import BodyTooLarge, WrappedAPIError
 from common.api.forms import parse_form
 from common.api.limits import MAX_BODY_BYTES, MAX_NAME_LENGTH
+
+if TYPE_CHECKING:  # REST framework imports the parsers while it defines the base class of views
+    from common.api.views import ServiceView
 
 MAX_DEPTH = 32
 METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
@@ -89,7 +92,7 @@ class FormParser(parsers.MultiPartParser):
         return parse_form(form.data, parser_context["view"].serializer_class)
 
 
-def get_body(request: Request, view: Any) -> dict[str, Any] | list[Any] | None:
+def get_body(request: Request, view: "ServiceView") -> dict[str, Any] | list[Any] | None:
     """Return the JSON body of a request, which may have been sent as a form, or None if it has no such body."""
     if request.method not in METHODS_WITH_BODY or view.serializer_class is None:
         return None

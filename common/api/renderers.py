@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from contextlib import suppress
 from http import HTTPStatus
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import orjson
 from django.conf import settings
@@ -13,6 +13,7 @@ from django.urls import Resolver404, resolve
 from django.utils.encoding import escape_uri_path
 from rest_framework import renderers
 from rest_framework.request import Request
+from rest_framework.response import Response
 from rest_framework.reverse import preserve_builtin_query_params
 from rest_framework.settings import api_settings
 
@@ -29,7 +30,11 @@ from common.api.forms import (
 from common.api.offers import Offers
 from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
 
-HTML_MEDIA_TYPE = "text/html"
+if TYPE_CHECKING:  # REST framework imports the renderers while it defines the base class of views
+    from rest_framework.views import APIView
+
+    from common.api.views import ServiceView
+
 MAX_DISPLAYED_CHARACTERS = 30_000  # of a body in the browsable API
 MAX_BREADCRUMB_PATH_LENGTH = 500  # longer than any valid path
 
@@ -75,33 +80,44 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
     def render(
         self, data: Any, accepted_media_type: str | None = None, renderer_context: RendererContext | None = None
     ) -> str:
-        """Render the page.
-
-        A query with empty parameters is redirected to one without them. If required parameters are missing because
-        there is no query yet, or if a link leads to an endpoint without GET, show the forms instead of an error.
-        """
         assert renderer_context is not None
-        view, request, response = (renderer_context[name] for name in ("view", "request", "response"))
-        awaits_input = request.method == "GET" and response.status_code == HTTPStatus.METHOD_NOT_ALLOWED
-        if view.query_serializer_class is not None and request.method == "GET":
-            query = clean_form_data(request.query_params, view.query_serializer_class)
-            if query != request.query_params:
-                response["Location"] = add_query(escape_uri_path(request.path), query)
-                response.status_code = HTTPStatus.FOUND
-                return ""
-            has_parameters = bool(query.keys() - {api_settings.URL_FORMAT_OVERRIDE})
-            awaits_input = not has_parameters and response.status_code == HTTPStatus.BAD_REQUEST
-        if awaits_input:
-            data = None
-            response.status_code = HTTPStatus.OK
-        self.awaits_input = awaits_input
+        view, request, response = _unpack(renderer_context)
+        if self._redirect_to_clean_query(view, request, response):
+            return ""
+        self.awaits_input = self._clear_error_of_first_visit(view, request, response)
         self.offers = Offers(view, request, response)
-        return super().render(data, accepted_media_type, renderer_context)
+        return super().render(None if self.awaits_input else data, accepted_media_type, renderer_context)
+
+    def _redirect_to_clean_query(self, view: "ServiceView", request: Request, response: Response) -> bool:
+        """Make the response a redirect if the query form sent empty fields or unsplit lists. Return whether it did."""
+        if view.query_serializer_class is None or request.method != "GET":
+            return False
+        query = clean_form_data(request.query_params, view.query_serializer_class)
+        if query == request.query_params:
+            return False
+        response["Location"] = add_query(escape_uri_path(request.path), query)
+        response.status_code = HTTPStatus.FOUND
+        return True
+
+    def _clear_error_of_first_visit(self, view: "ServiceView", request: Request, response: Response) -> bool:
+        """Make the status 200 if a link has led to an endpoint without GET, or to a query without its parameters.
+
+        Return whether it did. The page then shows its forms instead of the error.
+        """
+        if view.query_serializer_class is None:
+            lacks_input = response.status_code == HTTPStatus.METHOD_NOT_ALLOWED
+        else:
+            has_parameters = bool(request.query_params.keys() - {api_settings.URL_FORMAT_OVERRIDE})
+            lacks_input = not has_parameters and response.status_code == HTTPStatus.BAD_REQUEST
+        if request.method != "GET" or not lacks_input:
+            return False
+        response.status_code = HTTPStatus.OK
+        return True
 
     def get_context(
         self, data: Any, accepted_media_type: str | None, renderer_context: RendererContext
     ) -> dict[str, Any]:
-        view, request, response = (renderer_context[name] for name in ("view", "request", "response"))
+        view, request, response = _unpack(renderer_context)
         context = super().get_context(data, accepted_media_type, renderer_context)
         if is_problem_document(data):
             context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
@@ -130,10 +146,10 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         for length in range(1, len(segments) + 1):
             path = "/".join(segments[:length]) or "/"
             with suppress(Resolver404):
-                view: Any = resolve(path).func
-                if hasattr(view, "cls"):  # a longer path replaces a shorter one, because an email can contain slashes
+                func: Any = resolve(path).func
+                if hasattr(func, "cls"):  # a longer path replaces a shorter one, because an email can contain slashes
                     url = preserve_builtin_query_params(escape_uri_path(path), request)
-                    breadcrumbs[view] = (view.cls(**view.initkwargs).get_view_name(), url)
+                    breadcrumbs[func] = (func.cls(**func.initkwargs).get_view_name(), url)
         return list(breadcrumbs.values())
 
     def get_content(
@@ -150,10 +166,12 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return f"{content[:MAX_DISPLAYED_CHARACTERS]} ... Truncated. API clients get the full response."
         return content
 
-    def show_form_for_method(self, view: Any, method: str, request: Request, obj: Any) -> bool:
-        return bool(super().show_form_for_method(view, method, request, obj)) and self.offers.allows(method)
+    def show_form_for_method(self, view: "APIView", method: str, request: Request, obj: Any) -> bool:
+        return self.offers.allows(method)
 
-    def get_rendered_html_form(self, data: Any, view: Any, method: str, request: Request) -> Any:
+    def get_rendered_html_form(  # type: ignore[override]
+        self, data: Any, view: "ServiceView", method: str, request: Request
+    ) -> Any:
         """Return the HTMLForm of a method with a body, or else whether to show the method's button."""
         if method not in METHODS_WITH_BODY:
             return super().get_rendered_html_form(data, view, method, request)
@@ -170,7 +188,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return None  # there may be values that could not be read, and a blank form would replace them
         return build_edit_form(serializer_class(), stored_body or {})
 
-    def get_raw_data_form(self, data: Any, view: Any, method: str, request: Request) -> Form | None:
+    def get_raw_data_form(  # type: ignore[override]
+        self, data: Any, view: "ServiceView", method: str, request: Request
+    ) -> Form | None:
         """Return the JSON form, prefilled with the rejected body, the stored values, or an example."""
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
@@ -184,14 +204,19 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         form.initial["_content"] = content.decode()
         return form
 
-    def _get_stored_body(self, view: Any, method: str) -> dict[str, Any] | None:
+    def _get_stored_body(self, view: "ServiceView", method: str) -> dict[str, Any] | None:
         """Return the body with which a request changes nothing, or None if the method creates something."""
         if method not in ("PUT", "PATCH") or method not in view.allowed_methods or self.offers.resource is None:
             return None
+        assert view.serializer_class is not None
         return build_editable_body(view.serializer_class(), self.offers.resource)
 
 
-def _get_rejected_body(view: Any, request: Request, method: str, response_data: Any) -> Any:
+def _unpack(context: RendererContext) -> tuple["ServiceView", Request, Response]:
+    return context["view"], context["request"], context["response"]
+
+
+def _get_rejected_body(view: "ServiceView", request: Request, method: str, response_data: Any) -> Any:
     """Return the request body if the request used `method`, failed, and could be parsed. Otherwise return None."""
     return get_body(request, view) if method == request.method and is_problem_document(response_data) else None
 
