@@ -10,7 +10,6 @@ from rest_framework.response import Response
 
 from common import ical
 from common.api.emails import normalize_email
-from common.api.negotiation import wants_html
 from common.api.parsers import FormParser, JSONParser
 from common.api.schema import EMAIL_PARAMETER, INTERNAL_TAG, with_etag
 from common.api.views import ServiceView, check_preconditions
@@ -92,9 +91,6 @@ class AvailabilityView(ServiceView):
             serializer = AvailabilityInputSerializer(data=request.data, context=context)
             serializer.is_valid(raise_exception=True)
             submitted = ParsedAvailability(week=serializer.validated_data["free"])
-            if wants_html(request) and not submitted.week and not (stored := users.get(email)).has_week:
-                self._check_etag(stored)
-                return self._render(stored)  # the form is untouched, and an empty week would mean "never free"
         user = replace_availability(
             email,
             week=submitted.week,

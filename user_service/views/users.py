@@ -1,6 +1,8 @@
 """Endpoints for users and their sharing settings."""
 
+from collections.abc import Mapping
 from functools import cache
+from typing import Any
 from urllib.parse import quote
 
 from django.conf import settings
@@ -13,7 +15,6 @@ from rest_framework.schemas.generators import EndpointEnumerator
 
 from common.api.emails import normalize_email
 from common.api.exceptions import APIProblem
-from common.api.negotiation import wants_html
 from common.api.schema import EMAIL_PARAMETER, ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView, check_preconditions
 from user_service.access.models import Scope
@@ -30,12 +31,7 @@ from user_service.serializers.users import (
     UserUpdateSerializer,
 )
 from user_service.services.deletion import delete_user
-from user_service.services.sharing import (
-    build_sharing,
-    get_displayed_sharing,
-    get_sharing_or_default,
-    hide_deleted_users,
-)
+from user_service.services.sharing import build_sharing, get_displayed_sharing, hide_deleted_users
 from user_service.services.users import create_user, update_user
 from user_service.store import users
 
@@ -145,7 +141,13 @@ class SharingView(ServiceView):
     """Retrieve or replace the sharing settings of a user."""
 
     serializer_class = SharingSerializer
+    example = {"rule": "", "people": []}  # an untouched form must not share with the users of an example
     scopes = {"GET": (Scope.SELF, Scope.WRITE_USERS), "PUT": (Scope.SELF, Scope.WRITE_USERS)}
+
+    def get_stored_values(self, request: Request, *args: Any, **kwargs: Any) -> Mapping[str, Any] | None:
+        """Start blank if the user has not chosen yet. Sending the default back would detach them from the setting."""
+        user = users.get(normalize_email(kwargs["email"]))
+        return SharingSerializer(get_displayed_sharing(user)).data if user.sharing else None
 
     @extend_schema(operation_id="read_sharing", responses=SharingSerializer)
     def get(self, request: Request, email: str) -> Response:
@@ -164,12 +166,9 @@ class SharingView(ServiceView):
         serializer = SharingSerializer(data=request.data)
         serializer.is_valid(raise_exception=True)
         sharing = build_sharing(serializer.validated_data["rule"], serializer.validated_data["people"])
-        email = normalize_email(email)
-        # A page shows the default as if it were stored. Sending that back must not detach the user from the setting.
-        is_untouched_form = wants_html(request) and sharing == get_sharing_or_default(users.get(email))
         user = update_user(
-            email,
-            {} if is_untouched_form else {"sharing": sharing},
+            normalize_email(email),
+            {"sharing": sharing},
             precondition=lambda stored: check_preconditions(request, _displayed_sharing_etag(stored)),
         )
         return Response(

@@ -23,6 +23,7 @@ ANN_WEEK = "/users/ann@example.org/availability"
 ANN_OVERRIDE = "/users/ann@example.org/overrides/2030-01-08"
 ANN_SHARING = "/users/ann@example.org/sharing"
 EVE = {"email": "eve@example.org", "name": "Eve"}
+JAVA = "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"  # the default Accept of HttpURLConnection
 WEEKEND = [{"day": day, "start": "09:00", "end": "17:30"} for day in ("saturday", "sunday")]
 
 pytestmark = pytest.mark.usefixtures("ann")
@@ -276,25 +277,30 @@ def test_sharing_form_never_falls_back_to_everyone(client: APIClient) -> None:
         assert shown != "everyone"
 
 
-@pytest.mark.parametrize(
-    ("body_format", "accept", "rule"),
-    [("multipart", BROWSER, "nobody"), ("json", BROWSER, "nobody"), ("json", "application/json", "everyone")],
-    ids=["form", "raw tab", "client"],
-)
-def test_untouched_sharing_form_keeps_following_the_default_rule(
-    client: APIClient, settings: Any, body_format: str, accept: str, rule: str
-) -> None:
-    headers = {"Accept": accept, "Origin": "http://testserver"}
-    assert client.put(ANN_SHARING, {"rule": "everyone"}, body_format, headers=headers).status_code == 200
+def test_sharing_form_starts_blank_until_the_user_has_chosen(client: APIClient) -> None:
+    page = get_page(client, ANN_SHARING)
 
+    assert re.findall(r'<option value="(\w*)" selected>', page) == [""]
+    assert client.put(ANN_SHARING, json.loads(get_text(page, "_content")), "json").status_code == 400
+    assert submit(client.put, ANN_SHARING, rule="", people="").status_code == 400
+
+
+@pytest.mark.parametrize("accept", [BROWSER, JAVA, "application/json"])
+def test_default_rule_is_stored_whatever_the_client_accepts(client: APIClient, settings: Any, accept: str) -> None:
     settings.SHARING = "nobody"
+    assert client.put(ANN_SHARING, {"rule": "nobody"}, "json", headers={"Accept": accept}).status_code == 200
 
-    assert client.get(ANN_SHARING).json()["rule"] == rule
+    settings.SHARING = "everyone"
+
+    assert client.get(ANN_SHARING).json()["rule"] == "nobody"
 
 
-def test_untouched_form_gives_no_week_to_a_user_without_one(client: APIClient, create_user: Callable[..., Any]) -> None:
+@pytest.mark.parametrize("accept", [BROWSER, JAVA, "application/json"])
+def test_first_empty_week_is_stored_whatever_the_client_accepts(
+    client: APIClient, create_user: Callable[..., Any], accept: str
+) -> None:
     email = create_user("bob@example.org")["email"]
 
-    assert submit(client.put, f"/users/{email}/availability", intervals="").status_code == 200
+    client.put(f"/users/{email}/availability", {"intervals": []}, "json", headers={"Accept": accept})
 
-    assert client.post("/users/availability/query", {"emails": [email]}, format="json").json()["unset"] == [email]
+    assert not client.post("/users/availability/query", {"emails": [email]}, format="json").json().get("unset")
