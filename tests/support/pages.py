@@ -1,6 +1,8 @@
 """Read the links and forms of pages. BROWSER is the Accept header of a browser."""
 
+import json
 import re
+from html import unescape
 from html.parser import HTMLParser
 from typing import Any
 
@@ -57,3 +59,9 @@ class FormReader(HTMLParser):
 def read_form(page: Any) -> dict[str, list[str]]:
     """Return the fields that the form on a page would send."""
     return FormReader(page.content.decode()).fields
+
+
+def read_raw_body(page: Any) -> Any:
+    """Return the JSON body in the tab "Raw data" of a page of the browsable API."""
+    [text] = re.findall('<textarea name="_content".*?>(.*?)</textarea>', page.text, re.DOTALL)
+    return json.loads(unescape(text))

@@ -13,7 +13,7 @@ from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.formatting import format_api_slot
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import EventSerializer
-from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SeriesSerializer, to_series, to_slot
 from user_service.contrib.events.services.moves import get_moved_date, reschedule_moved_date
 from user_service.contrib.events.services.schedule import schedule_event
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, OrganizerView
@@ -28,11 +28,14 @@ class ScheduleView(OrganizerView):
     example = examples.SLOT
 
     def get_stored_values(self, request: Request, *args: Any, **kwargs: Any) -> Mapping[str, Any] | None:
-        aggregate = store.get(kwargs["event_id"])
+        """Show a series from its first date. The API shows the next one, and a change from there drops past dates."""
+        event = store.get(kwargs["event_id"]).event
         if self.moved_date_reference:
-            return format_api_slot(get_moved_date(aggregate.event, self.moved_date_reference).slot, aggregate.event.tz)
-        event = EventSerializer(aggregate, context={"request": request}).data
-        return {**event["slot"], **event.get("series", {})} if event["slot"] else None
+            return format_api_slot(get_moved_date(event, self.moved_date_reference).slot, event.tz)
+        if event.slot is None:
+            return None
+        series = SeriesSerializer(event.series).data if event.series else {}
+        return {**format_api_slot(event.slot, event.tz), **series}
 
     @extend_schema(
         operation_id="agree_on_slot",
