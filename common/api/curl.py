@@ -1,6 +1,7 @@
 """The curl commands that the browsable API shows. TOKEN, KEY, PASSWORD and FILE are placeholders."""
 
 import shlex
+from collections.abc import Mapping
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
@@ -34,12 +35,16 @@ def build_curl_command(request: Request, view: "ServiceView", status: int) -> st
     return shlex.join(words)
 
 
-def build_example_command(request: Request, view: "ServiceView", method: str) -> str:
-    """Return a command for a method that the page cannot send, because it lacks the credential."""
+def build_example_command(request: Request, view: "ServiceView", method: str, body: Mapping[str, Any] | None) -> str:
+    """Return a command for a method that the page cannot send. If its `body` is unknown, it refers to a file."""
     words = _build_start(method, request.build_absolute_uri(escape_uri_path(request.path)))
     words += _build_auth_options(view.missing_credential)
-    if view.serializer_class and method in METHODS_WITH_BODY:
-        words += _build_json_options(view.get_example())
+    if view.serializer_class is None or method not in METHODS_WITH_BODY:
+        return shlex.join(words)
+    if body is None:
+        return shlex.join(words + _build_file_options(_JSON_MEDIA_TYPE))
+    fields = view.serializer_class().fields
+    words += _build_json_options({name: value for name, value in body.items() if not fields[name].read_only})
     return shlex.join(words)
 
 
@@ -58,6 +63,10 @@ def _build_auth_options(placeholder: str) -> list[str]:
 
 def _build_json_options(body: Any) -> list[str]:
     return ["-H", f"Content-Type: {_JSON_MEDIA_TYPE}", "-d", orjson.dumps(body).decode()]
+
+
+def _build_file_options(media_type: str) -> list[str]:
+    return ["-H", f"Content-Type: {media_type}", "--data-binary", "@FILE"]
 
 
 def _build_url(request: Request, view: "ServiceView") -> str:
@@ -80,12 +89,7 @@ def _build_body_options(request: Request, view: "ServiceView") -> list[str]:
     body = get_body(request, view) if length <= MAX_INLINE_BODY_BYTES else None
     if body is None:
         is_form = request.content_type.startswith(FormParser.media_type)
-        return [
-            "-H",
-            f"Content-Type: {_JSON_MEDIA_TYPE if is_form else request.content_type}",
-            "--data-binary",
-            "@FILE",
-        ]
+        return _build_file_options(_JSON_MEDIA_TYPE if is_form else request.content_type)
     if view.serializer_class and isinstance(body, dict):
         fields = view.serializer_class().fields
         body = {name: "PASSWORD" if _is_password(fields.get(name)) else value for name, value in body.items()}

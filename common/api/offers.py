@@ -1,4 +1,4 @@
-"""Which methods a page of the browsable API offers: only those that can succeed. It explains the others."""
+"""Which methods a page of the browsable API offers, and with which bodies. It explains those that cannot succeed."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -13,6 +13,7 @@ from rest_framework.response import Response
 
 from common.api.curl import build_example_command
 from common.api.exceptions import InvalidRequest
+from common.api.forms import build_editable_body
 from common.api.parsers import METHODS_WITH_BODY
 
 if TYPE_CHECKING:
@@ -38,14 +39,32 @@ class Offers:
         self._request = request
         self._status = response.status_code
 
-    @property
-    def resource(self) -> Mapping[str, Any] | None:
-        """The stored values of the page's resource, or None if there are none or they cannot be read."""
-        return None if self._is_unavailable or isinstance(self._lookup, APIException) else self._lookup
-
     def allows(self, method: str) -> bool:
         """Return whether to show the form of a method."""
         return method in self._errors and self._errors[method] is None
+
+    def get_stored_body(self, method: str) -> dict[str, Any] | None:
+        """Return the body with which a request changes nothing.
+
+        It is empty if the request creates something, and None if it may replace values that cannot be read.
+        """
+        if method == "POST" or self._view.serializer_class is None:
+            return {}
+        if self._is_unavailable:
+            return None
+        if isinstance(self._lookup, APIException):
+            return {} if self._can_create(method) else None
+        return build_editable_body(self._view.serializer_class(), self._lookup or {})
+
+    def get_initial_body(self, method: str) -> Mapping[str, Any] | None:
+        """Like `get_stored_body`, but something new gets an example. So an example never replaces stored values."""
+        body = self.get_stored_body(method)
+        if body != {} or self._view.serializer_class is None:
+            return body
+        try:
+            return self._view.get_example()
+        except APIException:  # an example can be built from stored data
+            return None
 
     def get_obstacles(self) -> list[Obstacle]:
         """Return why methods are not offered, unless the caller lacks their scope or the response makes it obvious."""
@@ -56,7 +75,8 @@ class Offers:
             obstacle = obstacles.setdefault(str(error.detail), Obstacle(str(error.detail), [], []))
             obstacle.methods.append(method)
             if error.status_code == HTTPStatus.UNAUTHORIZED:
-                obstacle.commands.append(build_example_command(self._request, self._view, method))
+                body = self.get_initial_body(method)
+                obstacle.commands.append(build_example_command(self._request, self._view, method, body))
         return list(obstacles.values())
 
     @property
@@ -94,11 +114,12 @@ class Offers:
         # On exit, this gives the view the request that it is passed, which may be overridden already.
         return override_method(self._view, self._view.request, method)
 
+    def _can_create(self, method: str) -> bool:
+        return method == "PUT" and type(self._lookup) is self._view.missing_error
+
     def _find_error(self, request: Request) -> APIException | None:
-        lookup = self._lookup
-        can_create = request.method == "PUT" and type(lookup) is self._view.missing_error
-        if isinstance(lookup, APIException) and not can_create:
-            return lookup
+        if isinstance(self._lookup, APIException) and not self._can_create(str(request.method)):
+            return self._lookup
         try:
             self._view.check_can_submit(request, **self._view.kwargs)
         except APIException as exc:

@@ -22,7 +22,6 @@ from common.api.exceptions import PROBLEM_MEDIA_TYPE, is_problem_document
 from common.api.forms import (
     FormBody,
     build_edit_form,
-    build_editable_body,
     build_submitted_form,
     clean_form_data,
     parse_form,
@@ -176,17 +175,15 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if method not in METHODS_WITH_BODY:
             return super().get_rendered_html_form(data, view, method, request)
         serializer_class, query_class = view.serializer_class, view.query_serializer_class
-        if serializer_class is None or FormParser not in view.parser_classes:
+        if serializer_class is None or FormParser not in view.parser_classes or not self.offers.allows(method):
             return None
         if query_class and issubclass(query_class, serializer_class):
             return None  # the query form has the same fields
         rejected_body = _get_rejected_body(view, request, method, data)
         if isinstance(rejected_body, FormBody):
             return build_submitted_form(serializer_class(), rejected_body, _get_errors(data))
-        stored_body = self._get_stored_body(view, method)
-        if stored_body is None and rejected_body is not None and method != "POST":
-            return None  # there may be values that could not be read, and a blank form would replace them
-        return build_edit_form(serializer_class(), stored_body or {})
+        stored_body = self.offers.get_stored_body(method)
+        return None if stored_body is None else build_edit_form(serializer_class(), stored_body)
 
     def get_raw_data_form(  # type: ignore[override]
         self, data: Any, view: "ServiceView", method: str, request: Request
@@ -197,19 +194,12 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return form
         body = _get_rejected_body(view, request, method, data)
         if body is None:
-            body = self._get_stored_body(view, method) or view.get_example()
+            body = self.offers.get_initial_body(method)
         content: bytes = JSONRenderer().render(body)
         if len(content) <= MAX_DISPLAYED_CHARACTERS:  # indentation makes nested lists up to sixty times longer
             content = JSONRenderer().render(body, renderer_context={"indent": 4})
         form.initial["_content"] = content.decode()
         return form
-
-    def _get_stored_body(self, view: "ServiceView", method: str) -> dict[str, Any] | None:
-        """Return the body with which a request changes nothing, or None if the method creates something."""
-        if method not in ("PUT", "PATCH") or method not in view.allowed_methods or self.offers.resource is None:
-            return None
-        assert view.serializer_class is not None
-        return build_editable_body(view.serializer_class(), self.offers.resource)
 
 
 def _unpack(context: RendererContext) -> tuple["ServiceView", Request, Response]:

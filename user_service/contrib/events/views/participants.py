@@ -1,5 +1,6 @@
 """Endpoints for the participants of an event."""
 
+from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Any
 
@@ -15,6 +16,7 @@ from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.exceptions import EventClosed, UnknownParticipant
 from user_service.contrib.events.fields import NameField, NewNameField
 from user_service.contrib.events.identifiers import NAME_MAX_LENGTH
+from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.participants import (
     ParticipantKeySerializer,
     ParticipantSerializer,
@@ -46,6 +48,9 @@ class ParticipantView(EventBaseView):
     related_links = {"Replace the key": "key"}
     missing_error = UnknownParticipant
     missing_credential = "KEY"
+
+    def get_example(self) -> Mapping[str, Any]:
+        return examples.build_response(store.get(self.kwargs["event_id"]).event.as_poll)
 
     def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
         event = store.get(kwargs["event_id"]).event

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
+from django.utils import timezone
 from drf_spectacular.utils import OpenApiExample, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -25,7 +26,9 @@ class ScheduleView(OrganizerView):
 
     name = "Slot"
     serializer_class = ScheduleSerializer
-    example = examples.SLOT
+
+    def get_example(self) -> Mapping[str, Any]:
+        return examples.build_slot(store.get(self.kwargs["event_id"]).event.as_poll, timezone.now())
 
     def get_stored_values(self, request: Request, *args: Any, **kwargs: Any) -> Mapping[str, Any] | None:
         """Show a series from its first date. The API shows the next one, and a change from there drops past dates."""
