@@ -73,7 +73,7 @@ class PrometheusRenderer(PassthroughRenderer):
 class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
     """The page of a `ServiceView` in the browsable API, with a form for query parameters and a curl command.
 
-    A page offers only the methods that can succeed. Its forms show the rejected input, or else the stored values.
+    A page offers only the methods that can succeed. Its forms show a rejected body, a query, or the stored values.
     """
 
     def render(
@@ -85,6 +85,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return ""
         self.awaits_input = self._clear_error_of_first_visit(view, request, response)
         self.offers = Offers(view, request, response)
+        # A POST that creates no resource, such as a query, is usually edited and sent again.
+        is_repeatable = request.method == "POST" and response.status_code == HTTPStatus.OK
+        self.kept_body = get_body(request, view) if is_repeatable or is_problem_document(data) else None
         return super().render(None if self.awaits_input else data, accepted_media_type, renderer_context)
 
     def _redirect_to_clean_query(self, view: "ServiceView", request: Request, response: Response) -> bool:
@@ -179,20 +182,20 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return None
         if query_class and issubclass(query_class, serializer_class):
             return None  # the query form has the same fields
-        rejected_body = _get_rejected_body(view, request, method, data)
-        if isinstance(rejected_body, FormBody):
-            return build_submitted_form(serializer_class(), rejected_body, _get_errors(data))
+        body = self.kept_body if method == request.method else None
+        if isinstance(body, FormBody):
+            return build_submitted_form(serializer_class(), body, _get_errors(data))
         stored_body = self.offers.get_stored_body(method)
         return None if stored_body is None else build_edit_form(serializer_class(), stored_body)
 
     def get_raw_data_form(  # type: ignore[override]
         self, data: Any, view: "ServiceView", method: str, request: Request
     ) -> Form | None:
-        """Return the JSON form, prefilled with the rejected body, the stored values, or an example."""
+        """Return the JSON form, prefilled with the submitted body, the stored values, or an example."""
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
             return form
-        body = _get_rejected_body(view, request, method, data)
+        body = self.kept_body if method == request.method else None
         if body is None:
             body = self.offers.get_initial_body(method)
         content: bytes = JSONRenderer().render(body)
@@ -204,11 +207,6 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
 
 def _unpack(context: RendererContext) -> tuple["ServiceView", Request, Response]:
     return context["view"], context["request"], context["response"]
-
-
-def _get_rejected_body(view: "ServiceView", request: Request, method: str, response_data: Any) -> Any:
-    """Return the request body if the request used `method`, failed, and could be parsed. Otherwise return None."""
-    return get_body(request, view) if method == request.method and is_problem_document(response_data) else None
 
 
 def _get_errors(response_data: Any) -> list[dict[str, str]]:

@@ -3,7 +3,7 @@
 from rest_framework.test import APIClient
 
 from tests.support.factories import StoreUser
-from tests.support.pages import BROWSER
+from tests.support.pages import BROWSER, read_raw_body
 from tests.support.queries import WEEK
 
 
@@ -17,6 +17,14 @@ def test_a_browser_gets_the_browsable_api(store_user: StoreUser, client: APIClie
     assert "2026-11-23T09:00:00+00:00" in response.text
     assert "<h1>Common Time</h1>" in response.text
     assert "Find the times at which a group can meet." in response.text
+
+
+def test_raw_tab_keeps_a_successful_query(store_user: StoreUser, client: APIClient) -> None:
+    query = {"attendees": [store_user("cyd", "monday 09-12")], **WEEK}
+
+    page = client.post("/availability/common", query, format="json", headers={"Accept": BROWSER})
+
+    assert (page.status_code, read_raw_body(page)) == (200, query)
 
 
 def test_the_root_links_to_all_endpoints(client: APIClient) -> None:
