@@ -14,7 +14,7 @@ from rest_framework.settings import api_settings
 
 from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
 from common.api.forms import AnyField
-from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
+from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body, get_body_length
 
 if TYPE_CHECKING:
     from common.api.views import ServiceView
@@ -83,7 +83,7 @@ def _build_url(request: Request, view: "ServiceView") -> str:
 
 def _build_body_options(request: Request, view: "ServiceView") -> list[str]:
     """Return the options that send the body. If it is too long or cannot be shown as JSON, they refer to a file."""
-    length = int(request.META.get("CONTENT_LENGTH") or 0)
+    length = get_body_length(request)
     if not length:
         return []
     body = get_body(request, view) if length <= MAX_INLINE_BODY_BYTES else None

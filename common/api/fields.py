@@ -14,7 +14,7 @@ from rest_framework.exceptions import ValidationError
 from rest_framework.fields import empty
 from rest_framework.utils.html import is_html_input
 
-from common.api.emails import EMAIL_MAX_LENGTH, MAX_EMAILS, is_valid_email, parse_email, parse_stored_email
+from common.api.emails import EMAIL_MAX_LENGTH, MAX_EMAILS, QUOTED_EMAIL, parse_email, parse_stored_email
 from common.api.limits import MAX_ERRORS
 from common.domain import timezones, window
 from common.domain.recurrence import FREQUENCIES
@@ -242,7 +242,7 @@ class EmailListField(serializers.ListField):
             return texts
         emails = []
         for text in texts:
-            if is_valid_email(text):  # a quoted local part may contain a comma
+            if QUOTED_EMAIL.fullmatch(text.strip()):
                 emails.append(text)
             else:
                 parts = [part for part in text.split(",") if part.strip()]

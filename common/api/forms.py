@@ -11,7 +11,7 @@ from drf_spectacular.drainage import get_override
 from rest_framework import serializers
 from rest_framework.fields import empty
 
-from common.api.emails import MAX_EMAILS, is_valid_email
+from common.api.emails import MAX_EMAILS, QUOTED_EMAIL
 from common.api.fields import TextField, format_help_text
 from common.api.serializers import IgnoredField, StrictSerializer
 
@@ -19,6 +19,8 @@ AnyField = serializers.Field[Any, Any, Any, Any]
 Warn = Callable[[str], None]
 
 _TEXT_FIELDS = (serializers.CharField, serializers.ChoiceField)
+# A quoted email, or text without spaces and without outer commas.
+_WORD = re.compile(rf"{QUOTED_EMAIL.pattern}|[^\s,](?:\S*[^\s,])?")
 _ERROR_PATH = re.compile(r"(?P<name>\w*)(\[(?P<index>\d+)\])?")
 
 
@@ -103,8 +105,7 @@ def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerialize
         if _get_text_format(form_field):
             values = texts  # an empty text has a meaning
         elif isinstance(form_field, serializers.ListField):
-            lines = [line for text in texts for line in text.splitlines()]
-            values = [item for line in lines for item in _split_line(form_field, line) if item]
+            values = _split_items(form_field, "\n".join(texts))
         else:
             values = [text for text in texts if text]
         if len(values) > MAX_EMAILS:
@@ -115,12 +116,11 @@ def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerialize
     return cleaned
 
 
-def _split_line(list_field: serializers.ListField, line: str) -> list[str]:
-    """Return the items in a line. Free text and quoted emails can contain spaces and commas, and so are one item."""
-    line = line.strip()
-    if isinstance(list_field.child, TextField) or (line.startswith('"') and is_valid_email(line)):
-        return [line]
-    return [word.strip(",") for word in line.split()]
+def _split_items(list_field: serializers.ListField, text: str) -> list[str]:
+    """Return the lines of free text, or else the words. Validate nothing: the field first has to count the items."""
+    if isinstance(list_field.child, TextField):
+        return [item for line in text.splitlines() if (item := line.strip())]
+    return _WORD.findall(text)
 
 
 def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> FormBody:

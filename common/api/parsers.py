@@ -14,7 +14,7 @@ from rest_framework.request import Request
 from common.api.authentication import is_same_origin
 from common.api.exceptions import BodyTooLarge, WrappedAPIError
 from common.api.forms import parse_form
-from common.api.limits import MAX_BODY_BYTES, MAX_NAME_LENGTH
+from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES, MAX_NAME_LENGTH
 
 if TYPE_CHECKING:  # REST framework imports the parsers while it defines the base class of views
     from common.api.views import ServiceView
@@ -92,9 +92,15 @@ class FormParser(parsers.MultiPartParser):
         return parse_form(form.data, parser_context["view"].serializer_class)
 
 
+def get_body_length(request: Request) -> int:
+    return int(request.META.get("CONTENT_LENGTH") or 0)
+
+
 def get_body(request: Request, view: "ServiceView") -> dict[str, Any] | list[Any] | None:
-    """Return the JSON body of a request, which may have been sent as a form, or None if it has no such body."""
+    """Return the JSON body or form of a request for a page to show, or None if there is none or it is too large."""
     if request.method not in METHODS_WITH_BODY or view.serializer_class is None:
+        return None
+    if get_body_length(request) > MAX_ECHOED_BYTES:
         return None
     # RawPostDataException means that the view has already consumed the body, and failed.
     with suppress(APIException, WrappedAPIError, RawPostDataException):

@@ -26,8 +26,9 @@ from common.api.forms import (
     clean_form_data,
     parse_form,
 )
+from common.api.limits import MAX_ECHOED_BYTES
 from common.api.offers import Offers
-from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
+from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body, get_body_length
 
 if TYPE_CHECKING:  # REST framework imports the renderers while it defines the base class of views
     from rest_framework.views import APIView
@@ -127,7 +128,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         context["awaits_input"] = self.awaits_input
         context["curl"] = build_curl_command(request, view, response.status_code)
         context["obstacles"] = self.offers.get_obstacles()
-        if isinstance(body := get_body(request, view), FormBody):
+        if get_body_length(request) > MAX_ECHOED_BYTES:
+            context["warnings"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
+        elif isinstance(body := get_body(request, view), FormBody):
             context["warnings"] = [] if is_problem_document(data) else body.warnings
             context["text_errors"] = body.errors.values()
         if query_class := view.query_serializer_class:

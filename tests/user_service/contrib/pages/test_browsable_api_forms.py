@@ -90,7 +90,7 @@ def test_invalid_raw_data_stays_in_its_form(client: APIClient, ann: dict[str, An
 
 
 def test_invalid_raw_data_is_not_shown_larger_than_sent(client: APIClient) -> None:
-    deep = f'{{"email": {"[" * 30}{"1," * 100_000}1{"]" * 30}}}'
+    deep = f'{{"email": {"[" * 30}{"1," * 45_000}1{"]" * 30}}}'
 
     response = client.generic("POST", "/users", deep, "application/json", headers={"Accept": BROWSER})
 
@@ -99,13 +99,12 @@ def test_invalid_raw_data_is_not_shown_larger_than_sent(client: APIClient) -> No
     assert len(response.content) < 2 * len(deep)
 
 
-@pytest.mark.long
 def test_list_that_is_too_long_keeps_all_items(client: APIClient) -> None:
-    response = submit(client, "/users/availability/query", {"Origin": OWN_ORIGIN}, emails="a\n" * 100_000)
+    response = submit(client, "/users/availability/query", {"Origin": OWN_ORIGIN}, emails="a\n" * 30_000)
 
     assert response.status_code == 400
     area = response.text.partition('name="emails"')[2].partition("</textarea>")[0]
-    assert area.split().count("a") >= 99_999
+    assert area.split().count("a") >= 29_999
     assert area.count("\n") <= MAX_EMAILS + 1
 
 
