@@ -27,6 +27,7 @@ from common.api import authentication
 from common.api.exceptions import InvalidRequest, WrappedAPIError
 from common.api.handlers import problem_response
 from common.api.negotiation import HTML_MEDIA_TYPE
+from common.api.parsers import FORM_LIMIT_ERRORS, build_form_limit_error
 from common.api.renderers import JSONRenderer, PrometheusRenderer
 from common.api.views import PublicView, ServiceView
 from common.clients import HEALTHY
@@ -173,6 +174,8 @@ def handler400(request: HttpRequest, exception: Exception) -> HttpResponse:
             return problem_response(request, exception.error)
         with i18n.activate_language(request):
             return views.render_exception(request, exception.error)
+    if isinstance(exception, FORM_LIMIT_ERRORS):  # not as a page, which would read the query string again
+        return problem_response(request, build_form_limit_error(exception))
     if isinstance(exception, DisallowedHost):
         return problem_response(
             request, InvalidRequest("Unknown Host header. Add the name to ALLOWED_HOSTS to serve it.")

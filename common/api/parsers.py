@@ -6,13 +6,15 @@ from contextlib import suppress
 from typing import IO, TYPE_CHECKING, Any
 
 import orjson
+from django.conf import settings
+from django.core.exceptions import RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent
 from django.http import QueryDict, RawPostDataException
 from rest_framework import parsers
 from rest_framework.exceptions import APIException, ParseError, UnsupportedMediaType
 from rest_framework.request import Request
 
 from common.api.authentication import is_same_origin
-from common.api.exceptions import BodyTooLarge, WrappedAPIError
+from common.api.exceptions import BodyTooLarge, InvalidRequest, WrappedAPIError
 from common.api.forms import parse_form
 from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES, MAX_NAME_LENGTH
 
@@ -21,6 +23,7 @@ if TYPE_CHECKING:  # REST framework imports the parsers while it defines the bas
 
 MAX_DEPTH = 32
 METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
+FORM_LIMIT_ERRORS = (RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent)
 
 
 class JSONParser(parsers.JSONParser):
@@ -88,8 +91,20 @@ class FormParser(parsers.MultiPartParser):
         if not is_same_origin(parser_context["request"]):
             remedy = "Send JSON, with the header Content-Type: application/json."
             raise UnsupportedMediaType(str(media_type), f"Forms are accepted only from pages of this service. {remedy}")
-        form = super().parse(stream, media_type, parser_context)
+        try:
+            form = super().parse(stream, media_type, parser_context)
+        except FORM_LIMIT_ERRORS as exc:
+            raise build_form_limit_error(exc) from None
         return parse_form(form.data, parser_context["view"].serializer_class)
+
+
+def build_form_limit_error(exc: Exception) -> APIException:
+    """Return an error that names the limit behind one of Django's FORM_LIMIT_ERRORS."""
+    if isinstance(exc, RequestDataTooBig):
+        return BodyTooLarge(f"A form can have at most {settings.DATA_UPLOAD_MAX_MEMORY_SIZE} bytes of text.")
+    if isinstance(exc, TooManyFilesSent):
+        return InvalidRequest(f"A form can have at most {settings.DATA_UPLOAD_MAX_NUMBER_FILES} files.")
+    return InvalidRequest(f"A form or a query string can have at most {settings.DATA_UPLOAD_MAX_NUMBER_FIELDS} fields.")
 
 
 def get_body_length(request: Request) -> int:

@@ -1,5 +1,6 @@
 """Forms and query strings that are very large."""
 
+from io import BytesIO
 from typing import Any
 
 import pytest
@@ -35,3 +36,22 @@ def test_large_body_is_not_shown_again(client: APIClient, body_format: str) -> N
     assert page.status_code == 400
     assert len(page.content) < MAX_ECHOED_BYTES
     assert f"because it exceeds {MAX_ECHOED_BYTES} bytes" in page.text
+
+
+@pytest.mark.parametrize(
+    ("value", "count", "status", "limit"),
+    [("a" * 10_000, 300, 413, "2621440 bytes"), ("a", 1003, 400, "1000 fields"), (BytesIO(), 101, 400, "100 files")],
+    ids=["bytes", "fields", "files"],
+)
+def test_page_names_the_limit_of_a_form(client: APIClient, value: Any, count: int, status: int, limit: str) -> None:
+    page = submit(client, {"emails": [value] * count})
+
+    assert (page.status_code, page["Content-Type"]) == (status, "text/html; charset=utf-8")
+    assert f"at most {limit}" in page.text
+
+
+def test_error_names_the_limit_of_a_query_string(client: APIClient) -> None:
+    response = client.get("/echo", {"emails": ["a"] * 1001}, headers={"Accept": BROWSER})
+
+    assert response.json()["type"] == "urn:w2meet:problem:bad-request"
+    assert "at most 1000 fields" in response.json()["detail"]
