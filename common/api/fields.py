@@ -198,7 +198,7 @@ class IntegerField(serializers.IntegerField):
 class BooleanField(serializers.BooleanField):
     """A JSON boolean. In a query string, 1 and 0 work as well."""
 
-    default_empty_html = empty  # an unchecked box sends nothing: use the default
+    default_empty_html = empty  # REST framework would read an omitted query parameter as false
 
     def get_value(self, dictionary: Mapping[Any, Any]) -> Any:
         value = super().get_value(dictionary)
