@@ -1,6 +1,7 @@
 """Walk all operations of the three OpenAPI documents in the browsable API, and check the same rules for each.
 
-A new endpoint is covered as it is. If its path has a new parameter, add a resource for it to `Walk.seed`.
+A new endpoint is covered as it is. If its path has a new parameter, add a resource for it to `Walk.seed`. If it edits
+none of the fields in CHANGES, add one.
 """
 
 import json
@@ -9,8 +10,10 @@ import shlex
 import shutil
 import subprocess
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Any
 from urllib.parse import quote, urlsplit
 
@@ -19,11 +22,13 @@ import requests
 from playwright.sync_api import Browser, Locator, Page
 
 from common.api.authentication import SESSION_COOKIE
+from common.domain.week import DAYS
 from tests.support import chromium, commands
 from tests.support.servers import System
 from user_service.access.models import ALL_SCOPES
 
-UNTOUCHED = "an edit form starts with the stored values, and submitting it untouched changes nothing"
+UNTOUCHED = "an edit form or its curl line has the stored values, and sending it untouched changes nothing"
+CHANGED = "a changed field is stored, and other fields and past meetings stay as they are"
 FILLABLE = "a field can be filled in as its help says, or the form points to the raw tab"
 BOOLEAN = "a boolean shows its default, and can send both values"
 REACHABLE = "whatever exists can be reached by clicking from a root"
@@ -39,14 +44,17 @@ EXCEPTIONS = {
 EXCEPTIONS_IF_OPEN = {
     ("read_token", REACHABLE): "there are no tokens",
     ("revoke_token", REACHABLE): "there are no tokens",
-    ("save_answer", OFFERED): "the example of the curl line has dates, and this poll has weekdays",
     ("renew_answer_key", REACHABLE): "the link is on the page of a response, which needs a key",
 }
 
 ANN, BOB, ZOE = "ann@example.org", "bob@example.org", "zoe@example.org"  # those of the examples
-SLOT = {"start": "2030-01-07T10:00:00+01:00", "end": "2030-01-07T11:00:00+01:00"}
 DAY = {"start": "2030-01-09", "end": "2030-01-10"}
-SERIES = {"repeat": "weekly", "until": "2030-02-04", "skipped": ["2030-01-14"]}
+TODAY = datetime.now(UTC).date()
+DATES = [str(TODAY + timedelta(weeks=number, days=3)) for number in range(-2, 4)]  # none ends during the walk
+RUNNING_SERIES = {"repeat": "weekly", "until": DATES[-2], "skipped": [DATES[3]]}
+# The walk changes the first of these fields that an operation has.
+CHANGES = {"until": DATES[-1], "title": "New", "tentative": "busy", "rule": "nobody", "intervals": [], "name": "New"}
+DERIVED_FIELDS = {"updated_at", "answered_at", "expires_at", "as_of", "grid", "row"}
 HOURS = {"start": "09:15", "end": "12:00"}  # a summary in whole hours would lose the quarter
 # A form with all fields filled in is rejected for how they combine. These codes mean that a field was not understood.
 UNREADABLE = re.compile(r"not_a_\w+|invalid(_choice|_date|_time|_row|_grid)?")
@@ -98,6 +106,10 @@ class Operation:
         body = self.resolve(self.spec["requestBody"]["content"]["application/json"]["schema"])
         return {name: self.resolve(item) for name, item in body["properties"].items() if not item.get("readOnly")}
 
+    @property
+    def changes(self) -> dict[str, Any]:
+        return next({name: value} for name, value in CHANGES.items() if name in self.fields)
+
 
 class Walk:
     """A visitor of the browsable API. With a token, they are logged in and have created everything that they find."""
@@ -128,21 +140,29 @@ class Walk:
             return response.json()
 
         self.clear()
-        week = {"intervals": [{"day": day, **HOURS} for day in ("monday", "wednesday")]}
+        week = {"intervals": [{"day": day, **HOURS} for day in DAYS]}
         for email in (ANN, BOB):
             send("POST", "/users", {"email": email, "name": "A B", "timezone": "Europe/Berlin", "availability": week})
         send("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [BOB]})
         send("PUT", f"/users/{ANN}/overrides/2030-01-08", {"intervals": [HOURS]})
         send("PUT", f"/users/{ANN}/calendars/my work", {"kind": "busy", "intervals": [DAY], "tentative": "free"})
         details = {"title": "Talk", "place": "Room 1", "description": "One\ntwo", "buffer": 15}
-        send("PUT", "/bookings/talk%3F1", {"attendees": [ANN, BOB], **details, **SLOT, **SERIES})
+        slot = {"start": f"{DATES[0]}T10:00", "end": f"{DATES[0]}T11:00", "timezone": "Europe/Berlin"}
+        send("PUT", "/bookings/talk%3F1", {"attendees": [ANN, BOB], **details, **slot, **RUNNING_SERIES})
         poll = {"title": "Lunch", "timezone": "Europe/Berlin", "weekdays": ["monday"], "start": "09:00", "end": "12:00"}
-        event = send("POST", "/events", poll)
+        limits = {"duration": 45, "min_attendees": 2, "closes_at": f"{DATES[-1]}T12:00:00Z"}
+        event = send("POST", "/events", {**poll, **limits, "place": "Ann's room"})
         send("PUT", f"/events/{event['id']}/people/my work", {"intervals": [{"day": "monday", **HOURS}]})
         self.parameters = {"email": ANN, "date": "2030-01-08", "name": "my work", "booking_id": "talk?1"}
         self.parameters |= {"event_id": event["id"], "key": event["key"], "token_id": "0" * 16}
         if self.token:
             self.parameters["token_id"] = send("POST", "/tokens", {})["id"]
+
+    def schedule_poll(self) -> None:
+        url = f"{self.system.users}/events/{self.parameters['event_id']}"
+        slot = {"start": f"{DATES[0]}T15:00:00Z", "end": f"{DATES[0]}T16:00:00Z"}
+        assert self.api.put(f"{url}/people/Ann", json={"email": ANN}).ok
+        assert self.api.put(f"{url}/slot", json=slot | RUNNING_SERIES, headers=self.key_header).ok
 
     def clear(self) -> None:
         paths = ["/bookings/talk%3F1", *(f"/users/{email}" for email in (ANN, BOB, ZOE))]
@@ -184,8 +204,7 @@ class Walk:
         prefix = f"#{operation.method.lower()}"
         html_form, raw_form = (self.page.locator(f"{prefix}-{kind}-form") for kind in ("object", "generic-content"))
         if operation.path.endswith("/slot"):  # not in `seed`, because a scheduled event accepts no responses
-            key_header = {"Authorization": f"Bearer {self.parameters['key']}"}
-            assert self.api.put(self.get_url(operation), json=SLOT | SERIES, headers=key_header).ok
+            self.schedule_poll()
         if not self.visit_form(operation):
             return
         has_html_form = html_form.count()
@@ -195,17 +214,39 @@ class Walk:
             if operation.method == "POST":
                 self.check_new(operation, form, raw_form)
             else:
-                before = self.read_stored(operation)
-                self.submit(operation, form)
-                after = self.read_stored(operation)
-                self.expect(operation, UNTOUCHED, self.status < 300, self.shown["response"])
-                self.expect(operation, UNTOUCHED, after == before, f"{before} became {after}")
+                self.check_edit(operation, partial(self.submit_changes, operation, form), {})
             self.check_curl(operation)
+        if operation.method != "POST":
+            self.check_edit(operation, partial(self.submit_changes, operation, form), operation.changes)
         if has_html_form:
             self.visit(operation)
             self.check_controls(operation, html_form)
-        if operation.method != "POST" and (has_html_form or self.status >= 300):
+        if operation.method != "POST":
             self.seed()
+
+    def check_edit(self, operation: Operation, send: Callable[[dict[str, Any]], int], changes: dict[str, Any]) -> None:
+        """Check that exactly these changes are stored. `send` applies them to a form or a curl line."""
+        expected = self.read_stored(operation) | changes
+        status = send(changes)
+        stored = self.read_stored(operation)
+        names = (expected.keys() | stored.keys()) - DERIVED_FIELDS
+        wrong = {name: stored.get(name) for name in names if stored.get(name) != expected.get(name)}
+        self.expect(operation, CHANGED if changes else UNTOUCHED, status == 200 and not wrong, f"{status}, {wrong}")
+
+    def submit_changes(self, operation: Operation, form: Locator, changes: dict[str, Any]) -> int:
+        texts = {name: to_text(value) for name, value in changes.items()}
+        if changes and (raw := form.locator('[name="_content"]')).count():
+            texts = {"_content": json.dumps(json.loads(raw.input_value()) | changes)}
+        self.submit(operation, form, texts)
+        return self.status
+
+    def paste_changes(self, operation: Operation, command: str, changes: dict[str, Any]) -> int:
+        *words, body = shlex.split(command)
+        if body == "@FILE":
+            body = self.api.get(self.get_url(operation), headers=self.key_header).text
+        elif not changes:
+            return self.paste(command)
+        return self.paste(shlex.join([*words, json.dumps(json.loads(body) | changes)]))
 
     def check_new(self, operation: Operation, form: Locator, raw_form: Locator) -> None:
         """Check that a POST succeeds with the example of the raw tab. Samples replace what the example leaves blank."""
@@ -246,6 +287,7 @@ class Walk:
             notes = " ".join(form.locator(".omitted").all_text_contents())
             self.expect(operation, FILLABLE, all(name in notes for name in omitted), f"no word of {omitted}")
         self.submit(operation, form, texts)
+        assert 200 <= self.status < 500, f"{operation.method} {operation.path} failed with {texts}"
         self.check_curl(operation)
         codes = re.findall(r'"code": "(\w+)"', self.shown["response"])
         self.expect(operation, FILLABLE, not any(map(UNREADABLE.fullmatch, codes)), self.shown["response"])
@@ -284,7 +326,11 @@ class Walk:
         if operation.method in self.shown["methods"]:
             return True
         examples = [command for command in self.shown["examples"] if f"-X {operation.method} " in command]
-        if examples:
+        if examples and operation.method in ("PUT", "PATCH"):
+            for changes in ({}, operation.changes):
+                self.check_edit(operation, partial(self.paste_changes, operation, examples[0]), changes)
+            self.seed()
+        elif examples:
             status = self.paste(examples[0])
             self.expect(operation, OFFERED, status < 300, f"{status} from {examples[0]}")
             self.seed()
@@ -313,7 +359,7 @@ class Walk:
         for kind, value in {"object": {}, "boolean": False, "integer": max(schema.get("minimum", 1), 1)}.items():
             if kind in kinds:
                 return value
-        by_format = {"idn-email": BOB, "date": "2030-01-07", "date-time": SLOT["start"]}
+        by_format = {"idn-email": BOB, "date": "2030-01-07", "date-time": "2030-01-07T10:00:00+01:00"}
         texts = (by_format.get(schema.get("format", ""), "10:00"), self.parameters["event_id"])
         return next(text for text in texts if re.search(schema.get("pattern", ""), text))
 
@@ -328,11 +374,13 @@ class Walk:
         return operation.path.format_map({name: quote(value, safe="@") for name, value in self.parameters.items()})
 
     def read_stored(self, operation: Operation) -> Any:
-        """Return the resource of an operation. One without GET is a part of the resource above it."""
+        """Return the resource of an operation, and Ann's past meetings. One without GET is part of the one above it."""
         url = self.get_url(operation)
-        response = self.api.get(url)
+        response = self.api.get(url, headers=self.key_header if "{event_id}" in operation.path else {})
         stored = (self.api.get(url.rpartition("/")[0]) if response.status_code == 405 else response).json()
-        return {name: value for name, value in stored.items() if not name.endswith("_at")}
+        past = self.api.get(f"{self.system.users}/users/{ANN}/meetings?start={DATES[0]}&end={TODAY}").json()
+        series = stored.pop("series", {})
+        return {**stored, **series, "past meetings": [item["meetings"] for item in past["results"]]}
 
     def visit(self, operation: Operation, query: str = "") -> None:
         self.open(self.get_url(operation) + (f"?{query}" if query else ""), source=operation.path)
@@ -354,6 +402,10 @@ class Walk:
             url = urlsplit(link)._replace(query="", fragment="").geturl()
             if target := next((path for path in paths if re.fullmatch(re.sub("{.*?}", "[^/]+", path), url)), None):
                 self.links[source].add(target)
+
+    @property
+    def key_header(self) -> dict[str, str]:
+        return {"Authorization": f"Bearer {self.parameters['key']}"}
 
     @property
     def status(self) -> int:
