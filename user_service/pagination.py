@@ -75,8 +75,11 @@ class KeysetPagination(BasePagination, Generic[T]):
         return page
 
     def get_link_params(self) -> QueryDict:
-        """Return the mutable query parameters of the link to the next page, apart from the cursor."""
-        return QueryDict(f"limit={self.limit}", mutable=True)
+        """Return a mutable copy of the request's query for the link to the next page, with an explicit limit."""
+        assert self.request is not None
+        params = self.request.query_params.copy()
+        params["limit"] = str(self.limit)
+        return params
 
     def get_next_link(self) -> str | None:
         if self.next_cursor is None or self.request is None:

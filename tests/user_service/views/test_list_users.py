@@ -58,6 +58,16 @@ def test_next_leads_to_the_next_page(client: APIClient, create_user: CreateUser)
     assert last["next"] is None
 
 
+def test_next_keeps_the_query_and_replaces_its_cursor(client: APIClient, create_user: CreateUser) -> None:
+    for letter in "abc":
+        create_user(f"{letter}@example.org")
+
+    first = client.get("/users?format=json&limit=1").json()
+    second = client.get(first["next"]).json()
+
+    assert re.fullmatch(r"http://testserver/users\?format=json&limit=1&cursor=[^&]+", second["next"])
+
+
 @pytest.mark.parametrize("limit", [1, 2, 3, 4, 5, 6, 7, 1000])
 def test_pages_of_any_size_list_each_user_once(client: APIClient, create_user: CreateUser, limit: int) -> None:
     emails = sorted(create_user(f"{number}@example.org")["email"] for number in range(6))

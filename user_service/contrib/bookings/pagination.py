@@ -22,8 +22,7 @@ class WindowPagination(KeysetPagination[T]):
 
     def get_link_params(self) -> QueryDict:
         """Repeat the query with an explicit start: the default is now, which would move the window between pages."""
-        assert self.request is not None
-        params = self.request.query_params.copy()
+        params = super().get_link_params()
         params["start"] = format_rfc3339(self.window.start, self.window.tz)
         return params
 
