@@ -12,6 +12,8 @@ import yaml
 from django.conf import settings
 from rest_framework.test import APIClient
 
+from tests.support.openapi import RENEW
+
 _ERROR = "application/problem+json"
 _INT32 = {"minimum": -(2**31), "maximum": 2**31 - 1}
 
@@ -28,10 +30,10 @@ class CheckedClient(APIClient):
         path = _get_path(response)
         service = settings.SERVICE_NAME
         if media_type == _ERROR:
-            _validator(service, "components/schemas/Problem").validate(orjson.loads(response.content))
+            _validate(service, "components/schemas/Problem", orjson.loads(response.content))
         elif path in load_document(service)["paths"]:
             call = f"paths/{quote(path.replace('/', '~1'))}/{method}/responses/{response.status_code}"
-            _validator(service, f"{call}/content/application~1json/schema").validate(orjson.loads(response.content))
+            _validate(service, f"{call}/content/application~1json/schema", orjson.loads(response.content))
         return response
 
 
@@ -39,7 +41,15 @@ def check_request_body(response: Any, body: Any) -> None:
     """Raise ValidationError unless the document allows this body for the request that got this response."""
     path, method = _get_path(response), response.request["REQUEST_METHOD"].lower()
     place = f"paths/{quote(path.replace('/', '~1'))}/{method}/requestBody/content/application~1json/schema"
-    _validator(settings.SERVICE_NAME, place).validate(body)
+    _validate(settings.SERVICE_NAME, place, body)
+
+
+def _validate(service: str, place: str, value: Any) -> None:
+    try:
+        _validator(service, place).validate(value)
+    except jsonschema_rs.ValidationError as exc:
+        exc.add_note(f"This does not match the committed OpenAPI document of {service}. {RENEW}")
+        raise
 
 
 def _get_path(response: Any) -> str:

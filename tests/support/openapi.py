@@ -21,7 +21,7 @@ def check_golden(service: str) -> None:
     if get_enabled_apps():
         assert served == golden.read_text(), f"{golden.relative_to(FOLDER.parent)} is out of date. {RENEW}"
     else:
-        assert yaml.safe_load(served)["paths"].keys() <= yaml.safe_load(golden.read_text())["paths"].keys()
+        assert yaml.safe_load(served)["paths"].keys() <= yaml.safe_load(golden.read_text())["paths"].keys(), RENEW
 
 
 def check_examples() -> None:
