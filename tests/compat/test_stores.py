@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 from typing import Any
 
+import orjson
 import pytest
 import requests
 
@@ -72,7 +73,9 @@ def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path)
             for key in client.scan_iter("event:*", _type="hash"):
                 fields = client.hgetall(key)
                 event = decode_event(key.decode().rpartition(":")[2], fields[b"event"])
-                assert encode_event(event) == fields[b"event"], (name, key)
+                encoded = orjson.loads(encode_event(event))
+                encoded.pop("local", None)  # 1.11 adds the local times
+                assert orjson.dumps(encoded) == fields[b"event"], (name, key)
                 kinds.add(type(event.origin))
                 for stored in (value for field, value in fields.items() if field.startswith(b"person:")):
                     participant = Participant.decode(stored)
