@@ -188,6 +188,22 @@ def test_time_zone_may_be_a_recent_one_of_windows() -> None:
     assert read_users(file) == [ANN | {"timezone": "America/Vancouver"}]
 
 
+@pytest.mark.parametrize(
+    ("label", "timezone", "is_unknown"),
+    [
+        ("Pacific Time - Vancouver", "America/Vancouver", False),
+        ("Mountain Time - Tucson", "US/Mountain", True),
+        ("Eastern Time - London", "US/Eastern", True),  # in Ontario
+    ],
+)
+def test_time_zone_is_that_of_the_city_or_has_a_warning(label: str, timezone: str, is_unknown: bool) -> None:
+    [row] = read_rows(f"Email;Name;Time zone\nann@example.org;Ann Albers;{label}\n")
+
+    assert row.values == ANN | {"timezone": timezone}
+    expected = [f"The city in '{label}' is unknown, so the time zone is {timezone}"] if is_unknown else []
+    assert [warning.partition(".")[0] for warning in row.warnings] == expected
+
+
 def test_columns_that_are_not_used_are_named() -> None:
     file = io.BufferedReader(io.BytesIO(b"E-Mail,Name,Shoe size,,Created at\nann@example.org,Ann,1,,yesterday\n"))
 

@@ -20,7 +20,7 @@ from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, s
 from user_service.contrib.bulk.readers.table import Table, iter_tables
 from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
-from user_service.ical.tzid import resolve_timezone
+from user_service.ical.tzid import has_unknown_city, resolve_timezone
 from user_service.timeparse import parse_ranges
 
 INTERVALS_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
@@ -107,10 +107,15 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
     if name := layout.person.name.build(cells):
         data["name"] = normalize_name(name)
     validate_decoded(data.values())
-    if "timezone" in data:
-        data["timezone"] = _parse_timezone(data["timezone"])
 
     warnings: list[str] = []
+    if label := data.get("timezone"):
+        data["timezone"] = _parse_timezone(label)
+        if has_unknown_city(label):
+            warnings.append(
+                f"The city in {label!r} is unknown, so the time zone is {data['timezone']}. "
+                "If that is wrong, write an IANA name, such as America/Phoenix."
+            )
     if intervals := data.pop("intervals", "" if skips_availability else availability):
         try:
             data["availability"] = {"intervals": parse_ranges(intervals, warn=warnings.append)}
@@ -121,7 +126,7 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
 
 @lru_cache(maxsize=1024)  # a file has few time zones, in every row
 def _parse_timezone(text: str) -> str:
-    if len(words := text.split()) > 1:  # a Windows time zone name
+    if len(words := text.split()) > 1:  # a Windows name, or a label
         with suppress(ValueError):
             return resolve_timezone(" ".join(words))
     validate_new_timezone({"timezone": text})  # the serializer accepts names such as EST, for JSON exports

@@ -12,7 +12,7 @@ from icalendar import Timezone
 from common.domain import timezones
 from common.domain.timezones import DAY
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, VTIMEZONE, Component, serialize
-from user_service.ical.tzid import USED_TIMEZONES_PROPERTY, resolve_timezone
+from user_service.ical.tzid import USED_TIMEZONES_PROPERTY, has_unknown_city, resolve_timezone
 
 # A date in the user's time zone, or an aware datetime.
 DateOrTime = date | datetime
@@ -124,7 +124,7 @@ class TimeZoneResolver:
         return self._cache[tzid]
 
     def _look_up(self, tzid: str) -> _ResolvedZone | None:
-        """Try the calendar's VTIMEZONE, then the IANA database, then an offset in the name."""
+        """Try the calendar's VTIMEZONE, then the IANA database, then a region or an offset in the name."""
         if vtimezone := self._vtimezones.get(tzid):
             try:
                 return _ResolvedZone(_parse_vtimezone(serialize(vtimezone)), is_exact=True)
@@ -133,6 +133,8 @@ class TimeZoneResolver:
                     tzid = resolve_timezone(tzid)
         if tzid in timezones.get_timezone_names() - timezones.FIXED_OFFSET_NAMES.keys():
             return _ResolvedZone(timezones.get_timezone(tzid), is_exact=True)
+        if has_unknown_city(tzid):
+            return _ResolvedZone(timezones.get_timezone(resolve_timezone(tzid)), is_exact=False)
         if match := _OFFSET_TZID.fullmatch(tzid):
             with suppress(ValueError):
                 return _ResolvedZone(_parse_offset(match["offset"]), is_exact=not match["place"].strip())

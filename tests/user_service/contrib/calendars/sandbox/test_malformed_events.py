@@ -212,6 +212,13 @@ def test_invalid_vtimezone_falls_back_to_its_name():
     assert read_busy(content) == (["2027-07-05 17:00/18:00"], 0)
 
 
+@pytest.mark.parametrize(("city", "busy", "guesses"), [("Phoenix", "17:00/18:00", 0), ("Boulder", "16:00/17:00", 1)])
+def test_time_zone_is_that_of_the_city_or_counts_as_a_guess(city, busy, guesses):
+    content = calendar(event(f"DTSTART;TZID=Mountain Time - {city}:20270705T100000", "DURATION:PT1H"))
+
+    assert read_busy(content) == ([f"2027-07-05 {busy}"], guesses)
+
+
 def test_unknown_time_zone_with_an_offset_uses_the_offset():
     content = calendar(event("DTSTART;TZID=(UTC-03:00) Brasilia:20270105T100000", "DURATION:PT1H"))
 

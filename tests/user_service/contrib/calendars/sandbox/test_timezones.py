@@ -5,7 +5,7 @@ from icalendar.timezone.windows_to_olson import WINDOWS_TO_OLSON
 
 from common.domain import timezones
 from user_service.ical.components import Component, parse, serialize
-from user_service.ical.tzid import normalize_timezones, resolve_timezone
+from user_service.ical.tzid import has_unknown_city, normalize_timezones, resolve_timezone
 
 
 @pytest.mark.parametrize(
@@ -27,6 +27,26 @@ from user_service.ical.tzid import normalize_timezones, resolve_timezone
         ("Central Time (Manitoba)", "America/Winnipeg"),
         ("Central Time (Saskatchewan)", "Canada/Saskatchewan"),
         ("Mountain Time (Arizona)", "US/Arizona"),
+        ("Pacific Time - Vancouver", "America/Vancouver"),
+        ("(GMT-08:00) Pacific Time - Whitehorse", "America/Whitehorse"),
+        ("Mountain Time - Phoenix", "America/Phoenix"),
+        ("Mountain Time \N{EN DASH} Arizona", "US/Arizona"),
+        ("Mountain Standard Time - Phoenix", "America/Phoenix"),
+        ("Mountain Time - Chihuahua, Mazatlan", "America/Mazatlan"),
+        ("Central Time - Mexico City", "America/Mexico_City"),
+        ("Central Time (Adelaide)", "Australia/Adelaide"),
+        ("Eastern Time - Cancún", "America/Cancun"),
+        ("Eastern Time - Melbourne, Sydney", "Australia/Melbourne"),
+        ("(GMT+11:00) Eastern Time - Melbourne, Sydney", "Australia/Sydney"),
+        ("Eastern Time - New York City", "US/Eastern"),
+        ("Eastern Time - Toronto", "US/Eastern"),
+        ("Eastern Time (ET)", "US/Eastern"),
+        ("(UTC-04:00) Atlantic Time (Canada)", "Canada/Atlantic"),
+        ("(GMT-08:00) Pacific Time (US & Canada); Tijuana", "US/Pacific"),
+        ("(UTC-07:00) Chihuahua, La Paz, Mazatlan", "America/Mazatlan"),
+        ("(UTC+00:00) Casablanca", "Africa/Casablanca"),
+        ("(UTC+01:00) Casablanca", "Africa/Casablanca"),
+        ("(GMT) Casablanca, Monrovia", "Africa/Monrovia"),
         ("Asia/Beijing", "Asia/Shanghai"),
         ("W. Europe", "Europe/Berlin"),
         ("Romance", "Europe/Paris"),
@@ -58,6 +78,7 @@ from user_service.ical.tzid import normalize_timezones, resolve_timezone
 )
 def test_name_of_another_program_gives_its_iana_zone(name, zone):
     assert resolve_timezone(name) == zone
+    assert not has_unknown_city(name)
 
 
 @pytest.mark.parametrize(
