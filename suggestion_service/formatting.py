@@ -9,7 +9,7 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 
 from common.domain.group import Segment
 from common.domain.recurrence import FORTNIGHTLY, MONTHLY, WEEKLY, weekday_ordinal
-from common.domain.timezones import find_distinct_timezones, is_same_timezone
+from common.domain.timezones import drop_former_names, format_city, group_timezones
 from common.scheduling.formatting import MAX_NAMES_IN_HEADING, format_attendees, join_names, to_datetime
 from common.web.formatting import format_date, format_time_of_day, format_weekday
 from suggestion_service.models import SeriesSummary, Suggestions
@@ -77,15 +77,19 @@ def format_series_attendance(series: SeriesSummary) -> str:
 
 
 def format_local_times(series: SeriesSummary, query_tz: ZoneInfo) -> list[str]:
-    """Return the times of a series in each other time zone, such as `New York 09:00, from 12 Mar 10:00`."""
-    distinct_names = find_distinct_timezones(tz.key for tz in series.local_times)
+    """Return the times of a series in the attendees' cities, such as `New York 09:00, from 12 Mar 10:00`.
+
+    Cities with the same rules share a line. The time zone of the query needs none, unless it has several cities.
+    """
+    zones = {tz.key: tz for tz in series.local_times}
     lines = []
-    for tz, starts in series.local_times.items():
-        if tz.key not in distinct_names or is_same_timezone(tz.key, query_tz.key):
+    for group in group_timezones([*zones, query_tz.key]):
+        cities = [format_city(name) for name in drop_former_names(group)]
+        if query_tz.key in group and len(cities) == 1:
             continue
-        first, *changes = (to_datetime(start, tz) for start in starts)
-        city = tz.key.rpartition("/")[2].replace("_", " ")
-        parts = [f"{city} {format_time_of_day(first)}"]
+        tz = next(zones[name] for name in group if name in zones)
+        first, *changes = (to_datetime(start, tz) for start in series.local_times[tz])
+        parts = [f"{', '.join(cities)} {format_time_of_day(first)}"]
         for change in changes:
             values = {"day": format_date(change), "time": format_time_of_day(change)}
             parts.append(gettext("from %(day)s %(time)s") % values)

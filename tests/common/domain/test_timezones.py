@@ -227,7 +227,10 @@ def test_no_rule_changes_the_offset_within_a_day_of_the_last_change() -> None:
     ("names", "shared"),
     [
         (["Asia/Calcutta"], "Asia/Calcutta"),
-        (["US/Eastern", "America/New_York", "US/Eastern"], "America/New_York"),
+        (["US/Eastern", "America/New_York", "US/Eastern"], "US/Eastern"),
+        (["US/Eastern", "America/New_York"], "America/New_York"),
+        (["Europe/Jersey", "Europe/London"], "Europe/London"),
+        (["Europe/Stockholm", "Europe/Berlin", "Europe/Copenhagen", "Europe/Stockholm"], "Europe/Stockholm"),
         (["GMT", "Etc/UTC", "UTC"], "UTC"),
         (["Europe/Berlin", "Europe/Paris"], None),  # their rules differed in the past
         (["Europe/London", "UTC"], None),

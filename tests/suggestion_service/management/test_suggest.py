@@ -95,6 +95,14 @@ def test_series_shows_the_local_time_once_for_each_other_time_zone(store_user, t
     assert call("suggest", *attendees, *series).out.splitlines()[2:] == local_times
 
 
+@pytest.mark.parametrize("options", [[], ["--timezone", "UTC"]])
+def test_series_names_each_city_of_a_time_zone(store_user, options):
+    attendees = [store_user(city.lower(), "monday 14-15", timezone=f"Europe/{city}") for city in ("Jersey", "London")]
+    series = ["--repeat", "weekly", "--start", "2030-01-07", "--end", "2030-01-21", *options]
+
+    assert call("suggest", *attendees, *series).out.splitlines()[2:] == ["  London, Jersey 14:00"]
+
+
 def test_errors_are_printed() -> None:
     assert suggest(ANN, "--step", "7") == (1, "", "CommandError: step: One of 5, 10, 15, 20, 30, 45, 60.\n")
     assert suggest(ANN, "--align", "7") == (1, "", "CommandError: align: One of 5, 10, 15, 30, 60.\n")

@@ -294,6 +294,7 @@ def test_time_zone_defaults_to_the_one_that_all_attendees_share(store_user: Stor
     [
         (("Asia/Calcutta", "Asia/Kolkata"), "Asia/Kolkata", "09:00:00+05:30"),
         (("Europe/Kyiv", "Europe/Kiev"), "Europe/Kyiv", "09:00:00+02:00"),
+        (("Europe/Copenhagen", "Europe/Stockholm", "Europe/Stockholm"), "Europe/Stockholm", "09:00:00+01:00"),
         (("Etc/UTC", "UTC"), "UTC", "09:00:00+00:00"),
     ],
 )

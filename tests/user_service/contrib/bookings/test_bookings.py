@@ -533,6 +533,18 @@ def test_two_names_of_a_time_zone_are_one_zone(api_request, book):
     assert api_request("GET", f"/users/{ANN}").json()["timezone"] == "Europe/Kiev"
 
 
+def test_series_gets_the_zone_name_of_most_attendees_and_keeps_it(api_request, book):
+    api_request("POST", "/users", {"email": "jo@example.org", "name": "Jo", "timezone": "Europe/Jersey"})
+    for email in (ANN, BEN):
+        api_request("PATCH", f"/users/{email}", {"timezone": "Europe/London"})
+    slot = {"start": "2030-03-04T10:00:00Z", "end": "2030-03-04T11:00:00Z"}
+
+    booked = book("seminar", slot, "jo@example.org", ANN, BEN, if_free=False, **SEMINAR)
+    reduced = book("seminar", slot, "jo@example.org", if_free=False, **SEMINAR)
+
+    assert booked.json()["timezone"] == reduced.json()["timezone"] == "Europe/London"
+
+
 def test_past_booking_can_be_corrected_for_thirty_days(api_request: Any, book: Any) -> None:
     now = datetime.now(UTC).replace(microsecond=0)
 
