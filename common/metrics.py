@@ -13,6 +13,7 @@ from prometheus_client.registry import Collector
 
 from common import __version__
 from common.api.exceptions import ServiceUnavailable
+from common.domain.timezones import RULES_VERSION
 
 _BUCKETS = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
 
@@ -58,6 +59,7 @@ def render_metrics() -> bytes:
         MultiProcessCollector(registry)  # type: ignore[no-untyped-call]
     else:
         registry.register(_process_registry)
-    Info("w2meet", "The version that runs.", registry=registry).info({"version": __version__})
+    versions = Info("w2meet", "The versions of W2Meet and of its time zone rules.", registry=registry)
+    versions.info({"version": __version__, "tzdata": RULES_VERSION})
     registry.register(_ServiceCollector())
     return generate_latest(registry)

@@ -12,6 +12,7 @@ from django.core.signals import request_finished, request_started
 from django.core.wsgi import get_wsgi_application
 from django.db import close_old_connections, reset_queries
 
+from common import timezone_rules
 from common.body_reader import Application, BodyReader
 
 logger = logging.getLogger("checks")
@@ -30,6 +31,7 @@ def load_application(settings_module: str) -> Application:
     _disconnect_database_signals()
     # The checks import all views. This happens before gunicorn forks, so that the workers share that memory.
     _run_system_checks()
+    timezone_rules.log_version()
     gc.set_threshold(GC_THRESHOLD)
     return BodyReader(application)
 

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 import requests
+from tzdata import IANA_VERSION
 
 from common import __version__
 from tests.support.commands import run
@@ -206,7 +207,7 @@ def test_lost_redis_is_logged_once_and_again_when_it_is_back(redis: Redis, servi
 def test_every_service_reports_its_version(services: Sequence[Service]) -> None:
     for service in services:
         assert report(service)["version"] == __version__
-        assert samples(service.url)["w2meet_info", labels(version=__version__)] == 1
+        assert samples(service.url)["w2meet_info", labels(version=__version__, tzdata=IANA_VERSION)] == 1
         assert requests.get(f"{service.url}/schema?format=json", timeout=30).json()["info"]["version"] == __version__
     assert report(services[2])["dependencies"]["availability-service"]["version"] == __version__
 

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 import requests
+from tzdata import IANA_VERSION
 
 from tests.support.core_flow import (
     REDIS_PASSWORD,
@@ -49,6 +50,13 @@ def test_request_id_is_in_the_logs_of_all_services(system: System, group: list[s
     assert response.headers["X-Request-ID"] == "from-the-caller/1"
     line = re.compile(r"^(\S+) +\| .* \[from-the-caller/1\] access: ", re.MULTILINE)
     eventually(lambda: sorted(line.findall(system.log)) == sorted(system.urls), "a line of each service")
+
+
+def test_services_and_worker_log_their_time_zone_rules(system: System) -> None:
+    line = re.compile(rf"^(\S+) +\| .* Using the time zone rules {IANA_VERSION}\.", re.MULTILINE)
+    names = sorted([*system.urls, "user-service"])  # the worker logs under this name too
+
+    eventually(lambda: sorted(line.findall(system.log)) == names, "a line of each")
 
 
 def test_fifty_attendees_with_the_longest_emails_fit_in_one_get(system: System) -> None:

@@ -103,6 +103,11 @@ CASES = {
         165,
         "CalendarsFailing",
     ),
+    "different time zone rules": (
+        {'w2meet_info{version="1.3",tzdata="2026a"}': "1x90", 'w2meet_info{version="1.3",tzdata="2026b"}': "1x90"},
+        70,
+        "SeveralVersions",
+    ),
     "unfinished upgrade": (
         {'w2meet_info{version="1.2"}': "1x90", 'w2meet_info{version="1.3"}': "1x90"},
         70,

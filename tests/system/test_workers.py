@@ -88,6 +88,15 @@ def test_worker_logs_a_redis_outage_and_its_end(store: Redis) -> None:
         assert reader.log.count("WARNING") == 2
 
 
+@pytest.mark.extended
+def test_running_worker_warns_when_the_system_gets_newer_time_zone_rules(store: Redis, tmp_path: Path) -> None:
+    with Worker(store.url, PYTHONTZPATH=str(tmp_path)) as reader, store.client() as client:
+        eventually(lambda: count_searches(client) > 0, "the first search of the reader")
+        (tmp_path / "tzdata.zi").write_text("# version 2999a\n")
+
+        eventually(lambda: "but this system has 2999a" in reader.log, "a warning")
+
+
 def count_searches(client: redis.Redis) -> int:
     """Return how often the worker has searched for due calendars."""
     return int(client.info("commandstats").get("cmdstat_zrange", {}).get("calls", 0))

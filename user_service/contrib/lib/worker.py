@@ -13,6 +13,7 @@ from contextlib import suppress
 
 from django.dispatch import Signal
 
+from common import timezone_rules
 from common.api.exceptions import ServiceUnavailable
 from user_service.contrib.lib import heartbeat
 from user_service.store import users
@@ -65,6 +66,8 @@ class Worker:
         for signum in (signal.SIGTERM, signal.SIGINT):
             # The interrupted main thread may hold the event's lock, so setting the event there could deadlock.
             signal.signal(signum, lambda *_: threading.Thread(target=self._stop.set).start())
+        if not self._run_once:
+            timezone_rules.log_version()
         worker_started.send(Worker, stop=self._stop, run_once=self._run_once)
         started_at = time.monotonic()
         self._next_periodic_run = started_at
@@ -121,6 +124,7 @@ class Worker:
             except ServiceUnavailable:
                 self._repair_times.insert(0, repair_time)
                 raise
+        timezone_rules.warn_if_outdated()  # the system may be updated while W2Meet keeps running
         periodic_tasks_due.send(Worker)
 
     def _send_heartbeat(self) -> None:
