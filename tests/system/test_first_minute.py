@@ -38,6 +38,11 @@ def seed_demo(system: System) -> None:
     subprocess.run(shlex.split(command), cwd=ROOT, env=system.env, check=True, capture_output=True)
 
 
+@pytest.fixture(scope="module")
+def demo_users(running: System) -> None:
+    seed_demo(running)
+
+
 @pytest.mark.parametrize("service", SERVICES)
 def test_root_shows_how_the_services_relate(running: System, service: str) -> None:
     page = browse(f"{running.urls[service]}/?format=api").text
@@ -57,8 +62,8 @@ def test_command_for_containers_is_that_of_the_readme(running: System) -> None:
 
 
 @pytest.mark.parametrize("service", SERVICES)
+@pytest.mark.usefixtures("demo_users")
 def test_no_link_of_a_root_ends_in_an_error(running: System, service: str) -> None:
-    seed_demo(running)
     root = running.urls[service]
     main = browse(f"{root}/?format=api").text.partition("<main")[2]
 
@@ -70,8 +75,8 @@ def test_no_link_of_a_root_ends_in_an_error(running: System, service: str) -> No
 
 
 @pytest.mark.parametrize("service", SERVICES)
+@pytest.mark.usefixtures("demo_users")
 def test_first_example_of_a_root_is_a_suggestion(running: System, service: str) -> None:
-    seed_demo(running)
     root = running.urls[service]
 
     link = find_examples(browse(f"{root}/?format=api").text)[0]
@@ -95,8 +100,8 @@ def test_printed_command_creates_a_token_that_opens_the_examples(tmp_path: Path)
         assert responses[0].json()["suggestions"]
 
 
+@pytest.mark.usefixtures("demo_users")
 def test_link_from_common_time_to_suggestions_keeps_the_query(running: System) -> None:
-    seed_demo(running)
     query = "attendees=ann@example.org&attendees=bob@example.org&start=2030-01-07T10:00%2B01:00&min_attendees=1"
     common_time = browse(f"{running.availability}/availability/common?{query}&encoding=compact&format=api").text
 

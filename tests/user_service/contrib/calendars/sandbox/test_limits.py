@@ -59,7 +59,7 @@ BEYOND_LIMITS: dict[str, tuple[bytes, str]] = {
         "20,000 separate",
     ),
     "too much to keep": (
-        calendar(event("DTSTART:20261123", "EXDATE:" + ",".join(os.urandom(4).hex() for _ in range(400_000)))),
+        calendar(event("DTSTART:20261123", "EXDATE:" + os.urandom(4 * 400_000).hex(",", 4))),
         "too many times and rules",
     ),
     "lines without end": (fill(b"x"), "no END"),
