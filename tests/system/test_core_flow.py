@@ -20,6 +20,8 @@ from tests.support.core_flow import (
 )
 from tests.support.servers import Redis, System, eventually
 
+pytestmark = pytest.mark.quick
+
 EMAIL_LENGTH = 254
 
 

@@ -27,12 +27,11 @@ CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py", "Makefile"]
 READ = re.compile(r"""\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"|^([A-Z]+) \?=""", re.MULTILINE)
 SETTINGS_PAGE = ROOT / "compose" / "README.md"
 WITH_COMMANDS = [page for page in PAGES if any(isinstance(step, Step) for step in parse_session(page))]
-# `make test` runs the examples of the main README only.
-README, *OTHERS = [page for page in WITH_COMMANDS if not has_restart(page)]
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("curl"), reason="the examples need curl")
-@pytest.mark.parametrize("page", [README, *(pytest.param(page, marks=pytest.mark.long) for page in OTHERS)], ids=str)
+@pytest.mark.parametrize("page", [page for page in WITH_COMMANDS if not has_restart(page)], ids=str)
 def test_examples_print_the_documented_output(page: Path, running: System) -> None:
     with redis.Redis.from_url(running.redis_url) as connection:
         connection.flushdb()

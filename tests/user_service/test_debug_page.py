@@ -39,15 +39,16 @@ def test_every_variable_that_can_hold_a_secret_is_tested() -> None:
     assert {"REDIS_URL", "REDIS_PASSWORD"} < names <= build_environment(HOST).keys()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "redis_url"),
     [
         ("user-service", "redis://user:{secret}@{address}/0"),
-        pytest.param("user-service", "redis://{address}/0?password={secret}", marks=pytest.mark.long),
-        pytest.param("user-service", "redis+sentinel://:{secret}@{address}/main", marks=pytest.mark.long),
-        pytest.param("user-service", "redis+cluster://:{secret}@{address}?password={secret}", marks=pytest.mark.long),
-        pytest.param("availability-service", "", marks=pytest.mark.long),
-        pytest.param("suggestion-service", "", marks=pytest.mark.long),
+        ("user-service", "redis://{address}/0?password={secret}"),
+        ("user-service", "redis+sentinel://:{secret}@{address}/main"),
+        ("user-service", "redis+cluster://:{secret}@{address}?password={secret}"),
+        ("availability-service", ""),
+        ("suggestion-service", ""),
     ],
 )
 def test_error_page_shows_no_secret(name: str, redis_url: str) -> None:

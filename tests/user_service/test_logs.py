@@ -16,6 +16,8 @@ from django.conf import settings
 from tests.support.servers import Service, eventually
 from user_service.store import keys
 
+pytestmark = pytest.mark.long
+
 MEMBERS = {
     "time", "level", "service", "request_id", "logger", "method", "route", "status", "milliseconds",
     "downstream_milliseconds",

@@ -32,6 +32,7 @@ def test_pipes_get_lines_with_tabs() -> None:
     assert output.out == ("day\tstart\tend\tminutes\nmonday\t2026-11-23T15:30+05:30\t2026-11-23T16:30+05:30\t60\n")
 
 
+@pytest.mark.long
 def test_terminal_gets_a_table_with_missing_attendees() -> None:
     output = run_on_terminal(
         "availability_service", "common", ANN, BOB, "--optional-attendees", CYD, "--min-attendees", "1", *WINDOW

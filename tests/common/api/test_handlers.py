@@ -199,6 +199,7 @@ def test_browser_gets_an_error_page_with_the_same_status(client: APIClient) -> N
         assert text in response.text
 
 
+@pytest.mark.long
 def test_debug_shows_the_error_page_of_django() -> None:
     with Service("availability-service", DEBUG="true", DJANGO_SETTINGS_MODULE="tests.common.settings") as service:
         response = requests.get(f"{service.url}/broken", headers={"Accept": BROWSER}, timeout=TIMEOUT_SECONDS)

@@ -81,6 +81,7 @@ def test_concurrent_changes_of_the_same_field_all_succeed(client: APIClient, ann
     assert client.get(WEEK).json()["grid"] in weeks
 
 
+@pytest.mark.long
 def test_retrying_after_a_412_loses_no_change(server: Service, create_user: CreateUser) -> None:
     create_user("ann@example.org")
 

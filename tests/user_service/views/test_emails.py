@@ -73,6 +73,7 @@ def test_all_spellings_of_an_email_are_one_user(client: APIClient, created: str)
     assert client.get("/users").json()["results"] == []
 
 
+@pytest.mark.long
 def test_50_long_emails_fit_into_a_request_line(server: Service) -> None:
     # Long emails, percent-encoded: the query has 64,432 bytes.
     emails = [f"a@{number:02}{'ü' * 52}.{'ü' * 56}.{'ü' * 56}.{'ü' * 48}" for number in range(50)]

@@ -53,6 +53,7 @@ def test_user_keeps_their_id_calendars_and_reservations(team: Team, primaries: P
     assert primaries.find(BOB) == [keys.calendars(ROBERT)]
 
 
+@pytest.mark.quick
 def test_user_keeps_their_meetings_and_access_but_not_their_tokens(
     team: Team, api_request: Any, create_token: Any
 ) -> None:
@@ -119,6 +120,7 @@ def test_link_of_someone_who_had_unsubscribed_still_declines(team: Team, client:
     assert team.names(team.by_ann) == ["Ann", "Room"]
 
 
+@pytest.mark.quick
 def test_links_of_two_owners_of_an_address_each_act_for_their_owner(team: Team, client: Any, time_machine: Any) -> None:
     bobs_link = get_personal_link(team.by_ann, BOB)
     change_email()
@@ -151,6 +153,7 @@ def test_organizer_is_told_of_enough_responses_at_the_new_address(team: Team, re
     assert [recipient for recipient, _, _ in receive_emails()] == [ROBERT]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("is_slow", [False, True])
 def test_session_of_a_stranger_with_the_new_address_does_not_become_the_user(
     team: Team, api_request: Any, is_slow: bool
@@ -177,6 +180,7 @@ def test_calendars_are_synced_at_once_under_the_new_address(team: Team) -> None:
     assert calendar_store.claim_due(int(time.time()), 60, "a worker") == (ROBERT, "work", "a worker")
 
 
+@pytest.mark.quick
 def test_entry_for_an_earlier_owner_of_the_old_email_gives_no_access(
     team: Team, api_request: Any, create_user: Any, create_token: Any
 ) -> None:

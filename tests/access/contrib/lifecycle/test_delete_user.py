@@ -143,6 +143,7 @@ def test_failed_precondition_changes_nothing(team: Team, api_request: Any) -> No
     assert team.get(team.api_booking)["attendees"] == [ANN, BOB]
 
 
+@pytest.mark.quick
 @both_ways
 def test_series_continues_but_the_id_of_its_organizer_stops_working(team: Team, api_request: Any, delete: Any) -> None:
     busy = team.busy(ROOM)
@@ -156,6 +157,7 @@ def test_series_continues_but_the_id_of_its_organizer_stops_working(team: Team, 
     team.send("DELETE", team.by_bob, token=new_key)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("is_canceled", [False, True])
 def test_revoked_key_does_not_work_in_the_booking_form(team: Team, api_request: Any, is_canceled: bool) -> None:
     """The form's key determines the id of the event, so that submitting the form twice books one meeting."""
@@ -222,6 +224,7 @@ def test_sharing_list_gets_a_new_version(team: Team, api_request: Any) -> None:
     assert api_request("PUT", path, team.root, {"rule": "nobody"}, **{"If-Match": response["ETag"]}).status_code == 200
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("is_restored", [False, True])
 def test_export_and_import_give_no_access_to_the_next_owner_of_an_email(
     team: Team, primaries: Primaries, api_request: Any, create_user: Any, create_token: Any, is_restored: bool

@@ -89,6 +89,7 @@ def test_busy_attendee_blocks_the_move_unless_they_have_declined(office, path, u
     assert get_attended(office, "Ben") == (REGULAR if has_declined else ALL)
 
 
+@pytest.mark.quick
 def test_rejected_and_unchanged_requests_change_nothing(office, url):
     etag = office.call("GET", url)["ETag"]
     outdated = Client(headers={"Authorization": f"Bearer {office.get_token('Ann')}", "If-Match": '"0"'})
@@ -126,6 +127,7 @@ def test_everything_else_takes_the_reference_for_the_series(office, path, url):
     assert "BEGIN:VCALENDAR" in Client().get(f"/event/{reference}/calendar", follow=True).text
 
 
+@pytest.mark.quick
 def test_shortening_the_date_needs_no_access_to_the_attendees(office, url):
     office.call("PUT", f"/users/{office.emails['Ben']}/sharing", {"rule": "nobody"})
     shorter = (MOVED[0], MOVED[1] - 30)

@@ -160,6 +160,7 @@ def test_organizer_who_cannot_come_is_asked_to_skip_the_date(office):
     assert get_attended(office, "Ben") == slots(WEEKLY, 0, 2, 3)
 
 
+@pytest.mark.quick
 def test_organizer_cannot_decline_with_the_link_in_their_email(office):
     path = book(office, WEEKLY)
 

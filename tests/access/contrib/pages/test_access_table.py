@@ -178,6 +178,7 @@ def build_pattern(endpoint: str) -> re.Pattern[str]:
 PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["event_id"])}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("service", ["user-service", "availability-service", "suggestion-service"])
 def test_table_lists_every_readable_endpoint(service: str, root: str, system: dict[str, Service]) -> None:
     missing = []

@@ -89,6 +89,7 @@ def test_each_visitor_has_their_own_view_of_the_dates(series: str, ann: str, bob
     assert read_dates(browse(ann).get(series))[2] == "Mon 21 Jan 09:00 Move Cancel this date"
 
 
+@pytest.mark.quick
 def test_only_the_attendee_learns_that_they_are_busy_on_a_declined_date(
     series: str, ann: str, bob: str, api_request: APIRequest
 ) -> None:
@@ -280,6 +281,7 @@ def test_date_can_move_without_a_busy_attendee(series: str, ann: str, bob: str, 
     assert len(list_meetings(bob)) == 1
 
 
+@pytest.mark.quick
 def test_only_the_organizer_moves_a_date(series: str, ann: str, bob: str) -> None:
     url, form = build_move_form(browse(ann), series, f"{SECOND}T11:00")
 

@@ -33,6 +33,7 @@ def hours(result: Any) -> dict[str, Any]:
     return {hour["start"]: hour for day in result["days"] for hour in day["hours"]}
 
 
+@pytest.mark.quick
 def test_each_hour_has_counts_and_names_of_free_attendees(store_user: StoreUser, get_heatmap: GetHeatmap) -> None:
     ann, raj = store_user("ann", "monday 09-12"), store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 

@@ -18,6 +18,7 @@ LANGUAGES = sorted(folder.name for folder in texts.LOCALE_DIR.iterdir())
 PLACEHOLDER_OR_LINK = re.compile(r'%\(\w+\)s|\{\w+\}|href="[^"]*"')
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("xgettext"), reason="needs gettext")
 def test_catalogs_are_up_to_date(tmp_path: Path) -> None:
     """If this fails, run `make texts`, and translate the new messages."""

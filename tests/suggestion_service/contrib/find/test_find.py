@@ -83,6 +83,7 @@ def test_a_first_visit_shows_the_form_without_errors() -> None:
     assert not [item for item in ("data-asked", 'role="alert"', "errorlist") if item in markup]
 
 
+@pytest.mark.quick
 def test_the_best_times_are_shown_in_the_chosen_time_zone(two_attendees: list[str], find: Find) -> None:
     page = find(attendees=f"Ann Albers <{ANN}>; {BOB}", duration=60, **WEEK)
 

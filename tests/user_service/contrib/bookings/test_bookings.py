@@ -149,6 +149,7 @@ def test_one_of_ten_concurrent_clients_gets_the_slot(api_request: Any, book: Any
     assert [busy_hours(email) for email in (ANN, BEN, RED)] == [["10-11"]] * 3
 
 
+@pytest.mark.long
 def test_one_of_several_overlapping_groups_gets_the_slot(book: Any) -> None:
     groups = [(ANN, BEN), (BEN, RED), (RED, ANN)]
     for start in range(9, 17):
@@ -269,6 +270,7 @@ def accept(client: APIClient, booking_id: str, *emails: str) -> None:
     assert commands.call("read_calendars", "--once").code == 0
 
 
+@pytest.mark.long
 def test_previous_slot_is_not_a_conflict_until_calendars_are_synced_again(
     client: APIClient, api_request: Any, book: Any, create_user: Any
 ) -> None:

@@ -68,6 +68,7 @@ def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
     assert cyd["created_at"] == cyd["updated_at"] == "2026-01-02T03:04:05.000006Z"
 
 
+@pytest.mark.quick
 def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, client: APIClient) -> None:
     result = import_lines(
         "name,email,intervals,timezone,week,shoe size",

@@ -17,6 +17,8 @@ from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.models import User
 
+pytestmark = pytest.mark.quick
+
 SECRET = {"url": "https://calendar.example.org/private-7c1d", "password": "sésame"}
 WORK = Calendar(name="work", kind="feed")
 

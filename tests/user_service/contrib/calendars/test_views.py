@@ -44,6 +44,7 @@ def test_new_user_has_no_calendars(client: APIClient, ann: dict[str, Any]) -> No
     assert client.get(BUSY).json() == {"busy": [], "calendars": []}
 
 
+@pytest.mark.quick
 def test_pushed_busy_time_applies_at_once_and_replaces_the_old(client: APIClient, ann: dict[str, Any]) -> None:
     created = put(client, WORK, {"kind": "busy", "intervals": [interval(2, 3), interval(0, 1), interval(1, 1.5)]})
 

@@ -215,6 +215,7 @@ def test_time_is_shown_in_the_time_zone_of_the_response(
     }
 
 
+@pytest.mark.quick
 def test_link_in_the_email_declines_only_after_confirmation(
     api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:

@@ -496,6 +496,7 @@ except requests.Timeout:
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "before",
     [

@@ -173,6 +173,7 @@ def test_unavailable_or_unknown_attendees_cannot_be_booked(organizer: Client, at
     assert get_busy_times(api_request, ANN) == []
 
 
+@pytest.mark.quick
 def test_link_reveals_availability_during_the_meeting_only(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees).replace("event", "events")
 
@@ -256,6 +257,7 @@ def test_organizer_can_rename_invite_and_cancel(organizer: Client, attendees: An
     assert [get_busy_times(api_request, email) for email in attendees] == [[], [], []]
 
 
+@pytest.mark.quick
 def test_only_the_organizer_can_change_a_booking(
     organizer: Client, guest: Client, attendees: Any, api_request: Any
 ) -> None:
@@ -374,6 +376,7 @@ def extract_decline_path(text: str) -> str:
     return str(path)
 
 
+@pytest.mark.quick
 def test_attendees_get_an_invitation_with_a_link_to_decline(
     organizer: Client, guest: Client, attendees: Any, receive_emails: Any, api_request: Any
 ) -> None:
@@ -407,6 +410,7 @@ def test_unsubscribing_keeps_the_meeting(organizer: Client, guest: Client, atten
     assert "Ben</bdi>" in organizer.get(path).text
 
 
+@pytest.mark.quick
 def test_unsubscribe_link_is_resent_to_invited_addresses_only(
     organizer: Client, guest: Client, attendees: Any, receive_emails: Any
 ) -> None:

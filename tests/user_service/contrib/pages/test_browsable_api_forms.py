@@ -31,6 +31,7 @@ def test_sec_fetch_site_replaces_a_missing_origin(client: APIClient, site: str) 
     assert submit(client, "/users", {"Sec-Fetch-Site": site}, email="eve@example.org", name="Eve").status_code == 201
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     "headers",
     [

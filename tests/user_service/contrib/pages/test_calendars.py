@@ -304,6 +304,7 @@ def test_too_many_calendars_return_409(visitor: Client, client: APIClient) -> No
     assert len(get_row_texts(response)) == 20
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("headers", [{"Origin": "http://evil.example"}, {"Cookie": ""}])
 def test_form_without_csrf_token_is_rejected(visitor: Client, client: APIClient, headers: dict[str, str]) -> None:
     form = {"csrfmiddlewaretoken": read_form(visitor.get(PAGE))["csrfmiddlewaretoken"][0]}

@@ -473,6 +473,7 @@ def test_update_that_conflicts_with_stored_fields_shows_an_error(organizer: Clie
     assert re.findall(r'name="(\w+)"[^>]* autofocus', rejected.text) == ["end"]
 
 
+@pytest.mark.quick
 def test_edit_link_of_the_organizer_shows_guests_their_own_response(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.12")

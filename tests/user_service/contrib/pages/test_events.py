@@ -16,6 +16,7 @@ from tests.support.pages import find_loaded_urls, read_form
 from user_service.contrib.pages.cookies import KEY_COOKIE
 
 
+@pytest.mark.quick
 def test_event_needs_only_a_day(organizer: Client) -> None:
     path = create(organizer)
 
@@ -184,6 +185,7 @@ def test_response_can_be_submitted_twice(organizer: Client, guest: Client) -> No
     assert [guest.post(path, form).status_code for _ in range(2)] == [302, 302]
 
 
+@pytest.mark.quick
 def test_taken_name_is_rejected_and_input_is_kept(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Fritz", f"{DAY}.09")
@@ -210,6 +212,7 @@ def test_name_can_be_corrected(organizer: Client, guest: Client, api_request: An
     ]
 
 
+@pytest.mark.quick
 def test_personal_link_opens_the_response_in_another_browser(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
@@ -230,6 +233,7 @@ def test_personal_link_opens_the_response_in_another_browser(organizer: Client, 
     assert ">This is the link for everyone. You find your personal link on the device" in rejected.text
 
 
+@pytest.mark.quick
 def test_organizer_can_edit_a_response_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
@@ -256,6 +260,7 @@ def test_invalid_time_is_rejected(organizer: Client) -> None:
     assert organizer.get(f"{path}/slot")["Location"] == path  # the target of a form, opened directly
 
 
+@pytest.mark.quick
 def test_guest_cannot_use_the_actions_of_the_organizer(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.09")
@@ -317,6 +322,7 @@ def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann:
     assert read_form(organizer.get(path))["free"] == form["free"][1:]
 
 
+@pytest.mark.quick
 def test_keys_are_hidden_from_scripts_referrers_and_other_events(organizer: Client) -> None:
     path = create(organizer)
 

@@ -205,6 +205,7 @@ def test_concurrent_change_is_shown_before_mine_is_saved(visitor: Client, client
     assert visitor.post(PAGE, own_form).status_code == HTTPStatus.FOUND  # a second submit changes nothing
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("headers", [{"Origin": "http://evil.example"}, {"Cookie": ""}])
 def test_form_without_csrf_token_is_rejected(visitor: Client, client: APIClient, headers: dict[str, str]) -> None:
     form = {"csrfmiddlewaretoken": read_form(visitor.get(PAGE))["csrfmiddlewaretoken"][0], "first": day(0)}

@@ -69,6 +69,7 @@ def test_participants_are_shown_a_typical_week(api_request, create_event, settin
         ) == date.fromisoformat(source["start"][0][:10])
 
 
+@pytest.mark.quick
 def test_organizer_sees_what_a_guest_abroad_has_marked(api_request, create_event, respond) -> None:
     """Saving it again must not move it by an hour."""
     with time_machine.travel("2032-03-10T12:00:00Z", tick=False):

@@ -269,6 +269,7 @@ def test_my_week_links_to_find_a_time(visitor: Client, client: APIClient, settin
     assert f'href="{path}"' in page
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     "headers",
     [{"Origin": "http://evil.example"}, {"Origin": "http://[::1"}, {"Origin": "null"}, {"Cookie": ""}],
@@ -354,6 +355,7 @@ def test_guest_creates_a_week_and_returns_to_the_query(visitor: Client, settings
     assert save(visitor, week, hours=["0.9"])["Location"] == FIND_URL
 
 
+@pytest.mark.quick
 def test_saving_does_not_redirect_to_other_sites(visitor: Client, ann: dict[str, Any]) -> None:
     assert save(visitor, f"{ANN}?next=https://evil.example/", hours=[])["Location"] == f"{ANN}#saved"
 

@@ -173,6 +173,7 @@ def test_clouds_of_microsoft_have_their_own_hosts(client: APIClient, settings: A
         assert f"{graph}Calendars.ReadBasic" in app.scope.split()
 
 
+@pytest.mark.quick
 def test_deselected_scope_is_rejected(client: APIClient, google: Google) -> None:
     google.deselected = "https://www.googleapis.com/auth/calendar.freebusy"
 
@@ -436,6 +437,7 @@ def test_retry_after_of_the_token_endpoint_is_respected(client: APIClient, provi
     assert datetime.fromisoformat(work["next_read"]) > datetime.now(UTC) + timedelta(minutes=118)
 
 
+@pytest.mark.quick
 def test_next_page_on_another_host_gets_no_token(client: APIClient, microsoft: Microsoft) -> None:
     with Microsoft() as other:
         microsoft.api_behavior = respond_with({"value": [], "@odata.nextLink": f"{other.url}{other.api_path}"})
@@ -539,6 +541,7 @@ def test_no_warning_if_no_access_is_left(client: APIClient, google: Google, capl
     assert get_warnings(caplog) == []
 
 
+@pytest.mark.quick
 def test_consent_of_another_browser_is_rejected(client: APIClient, provider: OAuthCalendars) -> None:
     callback = authorize(client.put(WORK, {"kind": kind(provider)}, format="json").json(), Client())
 
@@ -549,6 +552,7 @@ def test_consent_of_another_browser_is_rejected(client: APIClient, provider: OAu
     assert provider.token_path not in provider.paths
 
 
+@pytest.mark.quick
 def test_consent_is_used_once(client: APIClient, provider: OAuthCalendars) -> None:
     browser = Client()
     callback = authorize(client.put(WORK, {"kind": kind(provider)}, format="json").json(), browser)
@@ -559,6 +563,7 @@ def test_consent_is_used_once(client: APIClient, provider: OAuthCalendars) -> No
     assert browser.get(callback).status_code == 400
 
 
+@pytest.mark.quick
 def test_consent_for_a_replaced_calendar_changes_nothing(client: APIClient, provider: OAuthCalendars) -> None:
     browser = Client()
     callback = authorize(client.put(WORK, {"kind": kind(provider)}, format="json").json(), browser)

@@ -453,6 +453,7 @@ CASES: dict[str, tuple[bytes, list[str], int]] = {
 }
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("name", CASES)
 def test_calendar_makes_these_minutes_busy(name):
     content, intervals, unread = CASES[name]

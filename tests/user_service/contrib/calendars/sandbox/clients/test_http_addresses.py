@@ -18,6 +18,8 @@ from user_service.contrib.calendars.sandbox.clients.http import (
 )
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 
+pytestmark = pytest.mark.quick
+
 NAME = "calendar.example.org"
 
 
