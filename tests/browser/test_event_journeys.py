@@ -94,6 +94,7 @@ def eva_email(system: System) -> Iterator[str]:
     requests.delete(f"{system.users}/users/{email}", timeout=30)
 
 
+@pytest.mark.extended
 def test_six_participants_schedule_a_dinner_and_add_it_to_their_calendars(
     open_page: OpenPage, system: System, eva_email: str, device: dict[str, Any], tmp_path: Path
 ) -> None:

@@ -89,6 +89,7 @@ def test_shared_link_shows_the_local_time_of_each_visitor(
     expect(dan.locator(".meetings .help").first).to_have_text("Mon 7 Jan, 07:15 to 09:00 your time")
 
 
+@pytest.mark.extended
 def test_team_of_six_finds_a_time_without_two_of_them(
     system: System, open_page: OpenPage, device: dict[str, Any], team: list[str]
 ) -> None:

@@ -236,6 +236,7 @@ def test_colleagues_book_decline_reschedule_find_and_cancel(
     assert mail_server.take() == []
 
 
+@pytest.mark.extended
 def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: MailServer, log_in: LogIn) -> None:
     ann = log_in(ANN)
     ann.goto(f"{system.suggestions}/find?{SEARCH_WINDOW}&repeat=weekly")
@@ -263,6 +264,7 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
     assert_accessible(ann)
 
 
+@pytest.mark.extended
 def test_creator_manages_a_poll_from_a_second_device(system: System, log_in: LogIn) -> None:
     first_device = log_in(ANN)
     first_device.locator("summary", has_text="New poll").tap()

@@ -17,6 +17,7 @@ from user_service.store import keys, transfer
 
 
 @pytest.mark.long
+@pytest.mark.extended
 def test_large_calendars_take_little_memory(tmp_path: Path, client: APIClient) -> None:
     store = django_redis.get_redis_connection()
     emails = [f"user{number}@example.org" for number in range(3000)]

@@ -430,6 +430,7 @@ def test_broken_calendar_of_an_account_does_not_affect_the_others(client: APICli
 
 
 @pytest.mark.long
+@pytest.mark.extended
 def test_calendar_that_times_out_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", dav.hang):
@@ -440,6 +441,7 @@ def test_calendar_that_times_out_does_not_affect_the_others(client: APIClient, d
 
 
 @pytest.mark.long
+@pytest.mark.extended
 def test_calendars_that_always_time_out_do_not_starve_others(client: APIClient) -> None:
     with DAV() as dav:
         dav.listed = {name: response(f"/ann/{name}/", properties(displayname(name))) for name in "abc"}
