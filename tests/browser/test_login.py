@@ -16,7 +16,7 @@ from tests.support import chromium, commands
 from tests.support.access import auth_headers
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage, weekly_interval
-from tests.support.event_page import DAY
+from tests.support.event_page import DAY, hour_cell
 from tests.support.factories import email
 from tests.support.real_provider import MISSING, RealProvider, needs_node
 from tests.support.servers import Service, System, eventually, free_port
@@ -248,6 +248,31 @@ def test_back_button_shows_no_personal_link_after_a_logout(system: System, token
         evaluate("history.go(-2)")
         eventually(lambda: evaluate("window.isFromCache && location.href") == poll_url, "the poll from the cache")
         assert re.findall(r"/event/\w{16}#\w{24}", evaluate("document.documentElement.outerHTML")) == []
+
+
+def test_organizer_whose_session_has_ended_logs_in_to_her_response(
+    system: System, token: str, open_page: OpenPage
+) -> None:
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": [str(DAY)], "start": "09:00", "end": "17:00"}
+    poll = requests.post(f"{system.users}/events", json=lunch, headers=auth_headers(token), timeout=30).json()
+    page = open_page(f"{system.users}/login?next=/event/{poll['id']}", timezone_id="UTC")
+    page.on("dialog", lambda dialog: dialog.accept())
+    log_in(page, token)
+    name = page.get_by_label("Your name", exact=True)
+    name.fill("Annie")
+    hour_cell(page, "12:00").click()
+    expect(page.locator("#people")).to_contain_text("Annie")
+    assert "w2meet_event" not in {cookie["name"] for cookie in page.context.cookies()}
+
+    page.context.clear_cookies(name=get_session_cookie(page)["name"])
+    page.goto(page.url)
+    name.fill("Annie")
+    hour_cell(page, "13:00").click()
+
+    expect(page.locator("[data-taken]")).to_contain_text("If that is you, log in")
+    page.locator("[data-taken]").get_by_role("link", name="Log in").click()
+    log_in(page, token)
+    expect(name).to_have_value("Annie")
 
 
 def test_key_that_release_1_9_has_stored_ends_with_its_session(system: System, token: str, open_page: OpenPage) -> None:

@@ -32,12 +32,6 @@ def generate_key(length: int = KEY_LENGTH) -> str:
     return "".join(secrets.choice(_ALPHABET) for _ in range(length))
 
 
-def derive_key(key: str, name: str) -> str:
-    """Derive a deterministic key for a participant whom the owner of `key` adds."""
-    digest = hashlib.sha256(f"{key} {normalize_name(name)}".encode()).digest()
-    return "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in digest[:KEY_LENGTH])
-
-
 def derive_booking_event_id(booking_id: str) -> str:
     """Return the id of the event that stores an API booking.
 
@@ -54,12 +48,18 @@ def is_key(text: str) -> bool:
 
 def derive_event_id(key: str) -> str:
     """Return the id of the page booking with this organizer's key. It is a hash, so it does not reveal the key."""
-    return derive_key(key, name="")[:ID_LENGTH]
+    digest = hashlib.sha256(f"{key} ".encode()).digest()  # stored ids depend on the space
+    return "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in digest[:ID_LENGTH])
 
 
 def hash_key(key: str) -> str:
     """Return the digest that is stored instead of a key. Random keys of this length need no slow hash."""
     return hashlib.sha256(key.encode()).hexdigest()[:32]
+
+
+def build_keyless_digest(purpose: str, value: str) -> str:
+    """Return a digest by which a repeated request is recognized. No key matches it, because keys have no spaces."""
+    return hash_key(f"{purpose} {value}")
 
 
 def normalize_name(name: str) -> str:

@@ -4,23 +4,21 @@ import re
 from dataclasses import replace
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest
 
 from common.contrib.pages.cookies import get_visitor_email
 from user_service.access.authentication import get_optional_caller
 from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.identifiers import KEY_LENGTH, generate_key
-from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.identifiers import KEY_LENGTH
+from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.pages import cookies
 
 # A key follows a "#", which email clients may have URL-encoded once or several times.
 _KEY_IN_LINK = re.compile(rf"(?:^|#|%(?:25)*23)([0-9a-z]{{{KEY_LENGTH}}})(?![0-9a-z])")
 
-# Placeholders in the result of `get_other_identities`.
-ORGANIZER_NAME = ""  # the name of an organizer who has not responded
-LOGIN_KEY = ""  # the key of the logged-in user, who needs none
+ORGANIZER_NAME = ""  # stands for an organizer who has not responded
 
 
 def parse_personal_link(text: str) -> str:
@@ -57,9 +55,9 @@ def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: s
     is_editing_by_name = "person" in request.GET
     if name is None or name == active_name or is_editing_by_name:
         return credentials
-    key = get_other_identities(request, aggregate, credentials.caller).get(name)
-    if key is not None:
-        return replace(credentials, key=key)
+    keys_by_name = get_other_identities(request, aggregate, credentials.caller)
+    if name in keys_by_name:
+        return replace(credentials, key=keys_by_name[name])
     if name == ORGANIZER_NAME or not active:
         return credentials
     was_renamed = active.former_name == aggregate.resolve_name(name)
@@ -69,12 +67,14 @@ def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: s
     return Credentials(rate_limit_key=credentials.rate_limit_key)
 
 
-def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller: Caller | None) -> dict[str, str]:
+def get_other_identities(
+    request: HttpRequest, aggregate: EventAggregate, caller: Caller | None
+) -> dict[str, str | None]:
     """Return the keys that the visitor can switch to, by participant name.
 
-    The result can contain ORGANIZER_NAME as a name, and LOGIN_KEY as a key.
+    A name can be ORGANIZER_NAME. The logged-in user needs no key, and has None.
     """
-    keys_by_name: dict[str, str] = {}
+    keys_by_name: dict[str, str | None] = {}
     for key in cookies.get_other_keys(request):
         credentials = Credentials(key=key)
         if participant := credentials.get_own_participant(aggregate):
@@ -83,25 +83,10 @@ def get_other_identities(request: HttpRequest, aggregate: EventAggregate, caller
             keys_by_name.setdefault(ORGANIZER_NAME, key)
     login = Credentials(caller=caller)
     if participant := login.get_own_participant(aggregate):
-        keys_by_name.setdefault(participant.name, LOGIN_KEY)
+        keys_by_name.setdefault(participant.name, None)
     elif login.is_organizer(aggregate.event) and is_valid_key(aggregate, cookies.get_key(request)):
-        keys_by_name.setdefault(ORGANIZER_NAME, LOGIN_KEY)  # a guest has responded in the organizer's browser
+        keys_by_name.setdefault(ORGANIZER_NAME, None)  # a guest has responded in the organizer's browser
     return keys_by_name
-
-
-def is_replaced_by_login(key: str | None, event: Event, caller: Caller | None) -> bool:
-    """Return whether this is the organizer's key, and the caller can manage the event without it.
-
-    A browser must neither store nor show such a key, because it would outlive the login.
-    """
-    return Credentials(caller=caller).is_organizer(event) and Credentials(key=key).is_organizer(event)
-
-
-def activate_key(request: HttpRequest, response: HttpResponse, event: Event, key: str, caller: Caller | None) -> None:
-    """Like `cookies.set_key`, but swap a key that the login replaces for one that belongs to nobody."""
-    keys = [key, *cookies.get_all_keys(request)]
-    safe_keys = [generate_key() if is_replaced_by_login(other, event, caller) else other for other in keys]
-    cookies.replace_keys(request, response, event.id, safe_keys)
 
 
 def is_valid_key(aggregate: EventAggregate, key: str | None) -> bool:

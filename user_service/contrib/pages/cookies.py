@@ -57,13 +57,18 @@ def get_all_keys(request: HttpRequest) -> list[str]:
 
 def set_key(request: HttpRequest, response: HttpResponse, event_id: str, key: str) -> None:
     """Make `key` the active one. The previous key moves to the other keys."""
-    replace_keys(request, response, event_id, [key, *get_all_keys(request)])
+    replace_keys(request, response, event_id, key, get_all_keys(request))
 
 
-def replace_keys(request: HttpRequest, response: HttpResponse, event_id: str, keys: Iterable[str]) -> None:
-    """Replace all keys for the event. The first becomes the active one."""
-    active_key, *other_keys = islice(dict.fromkeys(keys), 1 + MAX_OTHER_KEYS)
-    _set_cookie(request, response, KEY_COOKIE, active_key, event_path(event_id))
+def replace_keys(
+    request: HttpRequest, response: HttpResponse, event_id: str, active_key: str | None, keys: Iterable[str]
+) -> None:
+    """Replace all keys for the event. `keys` may include the active one."""
+    if active_key:
+        _set_cookie(request, response, KEY_COOKIE, active_key, event_path(event_id))
+    elif KEY_COOKIE in request.COOKIES:
+        response.delete_cookie(KEY_COOKIE, path=event_path(event_id), samesite="Lax")
+    other_keys = [key for key in dict.fromkeys(keys) if key != active_key][:MAX_OTHER_KEYS]
     if other_keys or _OTHER_KEYS_COOKIE in request.COOKIES:
         _set_cookie(request, response, _OTHER_KEYS_COOKIE, _SEPARATOR.join(other_keys), event_path(event_id))
 

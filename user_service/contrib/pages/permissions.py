@@ -11,13 +11,14 @@ from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.events.models import Event
 from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.key_policy import has_login
 
 
 def require_organizer(request: HttpRequest, event: Event) -> None:
     """Raise PermissionDenied unless the visitor is the organizer of the event."""
     if get_credentials(request).is_organizer(event):
         return
-    if event.creator_id:
+    if has_login(event):
         raise PermissionDenied(gettext("Only the organizer can do this. If that is you, log in first."))
     message = gettext("Only the organizer can do this. If that is you, open your personal link first.")
     raise DeniedForEveryAccount(message)

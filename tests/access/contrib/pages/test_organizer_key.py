@@ -1,9 +1,11 @@
 """An organizer's power ends with their login: the browser keeps no key for an event that the login manages."""
 
+import hashlib
 import html
 import re
 from collections.abc import Callable
 from contextlib import nullcontext
+from typing import Any
 from urllib.parse import urlencode
 
 import pytest
@@ -15,7 +17,8 @@ from tests.support.commands import call
 from tests.support.login import SAME_ORIGIN, log_in, submit_form, unreachable_redis
 from tests.support.pages import read_form
 from user_service.access.services.tokens import verify_token
-from user_service.contrib.pages.cookies import KEY_COOKIE
+from user_service.contrib.events.services.events import renew_organizer_key
+from user_service.contrib.pages.cookies import KEY_COOKIE, KEY_COOKIES
 from user_service.store import tokens
 
 ORIGIN = {"Origin": SAME_ORIGIN}
@@ -35,6 +38,10 @@ def book(browser: Client) -> str:
 def respond(browser: Client, path: str, name: str) -> None:
     form = read_form(browser.get(path)) | {"name": name, "free": ["2030-01-07.12"]}
     assert browser.post(path, form, headers=ORIGIN).status_code == 302
+
+
+def get_keys(browser: Client) -> list[str]:
+    return re.findall(r"\w+", " ".join(browser.cookies[name].value for name in KEY_COOKIES if name in browser.cookies))
 
 
 def can_manage(browser: Client, path: str) -> bool:
@@ -125,6 +132,84 @@ def test_booking_form_holds_no_key_to_the_meeting(ann: str, api_request: APIRequ
     [path] = {browser.post(BOOKING_URL, form, headers=ORIGIN)["Location"] for _ in range(2)}
 
     assert api_request("DELETE", path.replace("event", "events"), form["key"][0]).status_code == 403
+
+
+@pytest.mark.parametrize("is_canceled", [False, True])
+def test_next_login_cannot_submit_the_booking_form_again(
+    ann: str, bob: str, api_request: APIRequest, is_canceled: bool
+) -> None:
+    browser = log_in(ann)
+    [key] = read_form(browser.get(BOOKING_URL))["key"]
+    event = submit_form(browser, BOOKING_URL, "/login", key=key, title="Review")["Location"].replace("event", "events")
+    if is_canceled:
+        api_request("DELETE", event, ann)
+
+    rejected = submit_form(log_in(bob), BOOKING_URL, "/login", key=key, title="Party")
+
+    assert rejected.status_code == 403
+    assert "Party" not in api_request("GET", event, ann).text
+    submit_form(browser, BOOKING_URL, "/login", key=key, title="Retro")
+    assert api_request("GET", event, ann).json()["title"] == "Retro"
+
+
+def test_logged_in_organizer_responds_and_retries_without_any_key(ann: str, api_request: APIRequest) -> None:
+    browser = log_in(ann)
+    path = create_poll(browser)
+    form = read_form(browser.get(path))
+
+    for url, name in [(f"{path}?person=", "Dora"), (path, "Annie")] * 2:
+        assert browser.post(url, form | {"name": name}, headers=ORIGIN).status_code == 302
+
+    people = api_request("GET", path.replace("event", "events"), ann).json()["people"]
+    assert (sorted(person["name"] for person in people), get_keys(browser)) == (["Annie", "Dora"], [])
+
+
+def test_cookie_does_not_lead_to_a_response_that_the_organizer_has_entered(
+    ann: str, lunch: tuple[str, str], api_request: APIRequest
+) -> None:
+    """Release 1.10 stored an unused key in the cookie, and derived the participant's key from it."""
+    (path, _), browser, unused_key = lunch, log_in(ann), "0" * 24
+    browser.cookies[KEY_COOKIE] = unused_key
+    digest = hashlib.sha256(f"{unused_key} dora".encode()).digest()
+    derived_key = "".join("0123456789abcdefghjkmnpqrstvwxyz"[byte % 32] for byte in digest[:24])
+
+    respond(browser, f"{path}?person=", "Dora")
+
+    for key in (derived_key, *get_keys(browser)):
+        assert api_request("GET", f"{path.replace('event', 'events')}/people/Dora", key).status_code == 403
+
+
+def test_taken_name_asks_for_a_login_if_the_response_belongs_to_one(
+    ann: str, bob: str, lunch: tuple[str, str], api_request: APIRequest, settings: Any
+) -> None:
+    path, _ = lunch
+    respond(log_in(ann), path, "Annie")
+    api_request("PUT", f"{path.replace('event', 'events')}/people/Bob", bob, {"email": BOB})
+    api_request("PUT", f"{path.replace('event', 'events')}/people/Cleo", None, {"intervals": []})
+
+    def get_advice(name: str) -> str:
+        page = Client().post(path, {"name": name, "timezone": "UTC"})
+        [advice] = re.findall(r"If that is you, (.*?);", page.text)
+        assert (page.status_code, f'href="/login?next={path}"' in page.text) == (403, advice == "log in")
+        return str(advice)
+
+    assert [get_advice(name) for name in ("annie", "Bob", "Cleo")] == ["log in", "log in", "use your personal link"]
+    settings.IS_OPEN = True
+    assert {get_advice(name) for name in ("Annie", "Bob")} == {"use your personal link"}
+
+
+def test_new_key_replaces_the_login_after_a_switch_to_open_access(
+    ann: str, lunch: tuple[str, str], settings: Any
+) -> None:
+    (path, _), browser = lunch, log_in(ann)
+    respond(browser, path, "Annie")
+    settings.IS_OPEN = True
+    assert "open your personal link" in browser.get(f"{path}/change").text
+
+    submit_form(browser, f"{path}/key", path, key=renew_organizer_key(path.rpartition("/")[2]))
+
+    assert can_manage(browser, path)
+    assert read_form(browser.get(path))["before"] == ["Annie"]
 
 
 def test_response_of_the_organizer_belongs_to_their_login(ann: str) -> None:

@@ -4,13 +4,22 @@ from dataclasses import dataclass
 from zoneinfo import ZoneInfo
 
 from django import forms
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext, gettext_lazy
 
 from common.contrib.pages.forms import SerializerForm
 from user_service.contrib.events.exceptions import NameTaken
 from user_service.contrib.events.models import Participant
 from user_service.contrib.pages.selection import Selection
 from user_service.contrib.pages.serializers import ResponseFormSerializer
+
+
+class NameTakenByUser(NameTaken):
+    """The participant who has this name logs in, and may never have seen a personal link."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
+        message = gettext("%(name)s has answered already. If that is you, log in; otherwise add an initial.")
+        self.page_message = message % {"name": name}
 
 
 class ResponseForm(SerializerForm):
@@ -35,7 +44,8 @@ class ResponseForm(SerializerForm):
     shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the initially selected cells
     week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week
 
-    conflict_fields = {NameTaken: "name"}
+    conflict_fields = {NameTaken: "name", NameTakenByUser: "name"}
+    offers_login = False  # after NameTakenByUser
 
     def clean(self) -> None:
         name = self.cleaned_data.get("name", "")

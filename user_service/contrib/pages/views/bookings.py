@@ -28,9 +28,10 @@ from user_service.contrib.events.permissions import Credentials, RateLimit, chec
 from user_service.contrib.events.serializers.details import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.events.services.rescheduling import BookingPreview, preview_booking
 from user_service.contrib.pages import cookies, services
-from user_service.contrib.pages.authentication import activate_key, get_credentials
+from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
 from user_service.contrib.pages.context.summary import format_repeating_slot
+from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.serializers import PageBookingSerializer

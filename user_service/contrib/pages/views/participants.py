@@ -22,6 +22,7 @@ from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date
+from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
@@ -143,6 +144,7 @@ class SwitchParticipantView(EventPageView):
         aggregate = event_store.get(event_id)
         caller = authentication.get_page_caller(request)
         url = event_path(event_id)
+        key: str | None
         if "key" in request.POST:
             key = _validate_personal_link(aggregate, request.POST["key"])
         else:
@@ -150,15 +152,13 @@ class SwitchParticipantView(EventPageView):
             name = request.POST.get("person")
             if name in keys_by_name:
                 key = keys_by_name[name]
-                if key == authentication.LOGIN_KEY:
-                    key = generate_key()  # it belongs to no participant, so the login identifies the visitor
             else:
                 key = generate_key()
                 login = Credentials(caller=caller)
                 if login.get_own_participant(aggregate) or login.is_organizer(aggregate.event):
                     url += "?new"  # otherwise the response would be that of the logged-in user
         response = HttpResponseRedirect(url)
-        authentication.activate_key(request, response, aggregate.event, key, caller)
+        activate_key(request, response, aggregate.event, key, caller)
         return response
 
 

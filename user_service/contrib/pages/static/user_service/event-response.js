@@ -187,6 +187,7 @@ export function enableAutosave(form, afterSave) {
     const isNameTaken = page.querySelector("[data-taken]")?.hidden === false;
     showStatus(isNameTaken || message === undefined ? gettext("Not saved yet") : message, true);
     if (isNameTaken && nameTakenNotice.hidden) {
+      nameTakenNotice.replaceChildren(...page.querySelector("[data-taken]").children); // a login, or a personal link
       nameTakenNotice.hidden = false;
       nameTakenNotice.firstElementChild.textContent = message;
       nameTakenNotice.scrollIntoView({ block: "nearest" });

@@ -1,0 +1,78 @@
+"""An organizer's power ends with their login.
+
+Cookies and forms stay in a browser after a logout. So if a login manages an event, nothing that the organizer does
+there depends on a key that the browser has:
+
+- The browser gets no key, and loses the organizer's key if it had it: `activate_key` and `refresh_keys`.
+- The organizer's response belongs to whoever manages the event: `get_response_digest`.
+- The key in a booking form opens nothing, and works for one user: `build_booking_digest` and `can_resubmit_booking`.
+- After a logout, pages ask for the login instead of a personal link: `has_login` and `belongs_to_login`.
+
+Someone for whom the organizer responds has no key at all, with or without a login.
+"""
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+
+from user_service.access.models import Caller
+from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
+from user_service.contrib.events.models import CanceledMeeting, Event, Participant
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.pages import cookies
+
+
+def is_managed_by(event: Event, caller: Caller | None) -> bool:
+    """Return whether the caller can manage the event without a key."""
+    return Credentials(caller=caller).is_organizer(event)
+
+
+def activate_key(
+    request: HttpRequest, response: HttpResponse, event: Event, key: str | None, caller: Caller | None
+) -> None:
+    """Make `key` the active one, and keep the browser's other keys. Without an active key, only the login counts."""
+    active_key = key if _may_keep(key, event, caller) else None
+    other_keys = [other for other in cookies.get_all_keys(request) if _may_keep(other, event, caller)]
+    cookies.replace_keys(request, response, event.id, active_key, other_keys)
+
+
+def refresh_keys(request: HttpRequest, response: HttpResponse, event: Event, caller: Caller | None) -> None:
+    """Update the keys of a browser that opens the page of an event."""
+    key = cookies.get_key(request)
+    if key is None and not is_managed_by(event, caller):
+        # Issue the key now, so that submitting the form twice does not add a second participant.
+        activate_key(request, response, event, generate_key(), caller)
+    elif not all(_may_keep(other, event, caller) for other in cookies.get_all_keys(request)):
+        activate_key(request, response, event, key, caller)
+
+
+def _may_keep(key: str | None, event: Event, caller: Caller | None) -> bool:
+    return not (is_managed_by(event, caller) and Credentials(key=key).is_organizer(event))
+
+
+def get_response_digest(event: Event, credentials: Credentials) -> str | None:
+    """Return the `key_digest` for the visitor's own response, or None if it gets the browser's key."""
+    return event.key_digest if credentials.is_organizer(event) else None
+
+
+def build_booking_digest(form_key: str, caller: Caller) -> str:
+    """Return the `key_digest` of a booking. The form's key becomes the organizer's, unless a login can manage it."""
+    return build_keyless_digest("login", form_key) if Credentials(caller=caller).creator_id else hash_key(form_key)
+
+
+def can_resubmit_booking(earlier: Event | CanceledMeeting, booking: Event) -> bool:
+    """Return whether a form has the same user and key as when it booked `earlier`, as far as those are stored."""
+    is_same_user = not earlier.creator_id or earlier.creator_id == booking.creator_id
+    is_same_key = not earlier.key_digest or earlier.key_digest == booking.key_digest
+    return is_same_user and is_same_key
+
+
+def has_login(event: Event) -> bool:
+    """Return whether the organizer can log in to manage the event."""
+    return bool(event.creator_id) and not settings.IS_OPEN
+
+
+def belongs_to_login(event: Event, participant: Participant) -> bool:
+    """Return whether the participant can log in to edit their response. Pages show them no personal link."""
+    if participant.is_user:
+        return not settings.IS_OPEN
+    return has_login(event) and event.has_organizer_key(participant)
