@@ -6,5 +6,5 @@ MAX_CALENDAR_BYTES = 10 * 1024 * 1024  # for an uploaded file, also inside a for
 MAX_ERRORS = 200
 # Error messages truncate an unknown field name to this length, because it can be as long as the body.
 MAX_NAME_LENGTH = 64
-# A page does not show larger input again, because escaping can make it many times larger.
+# The browsable API does not show larger input again, because escaping can make it many times larger.
 MAX_ECHOED_BYTES = 100_000

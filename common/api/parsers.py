@@ -8,7 +8,7 @@ from typing import IO, TYPE_CHECKING, Any
 import orjson
 from django.conf import settings
 from django.core.exceptions import RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent
-from django.http import QueryDict, RawPostDataException
+from django.http import HttpRequest, QueryDict, RawPostDataException
 from rest_framework import parsers
 from rest_framework.exceptions import APIException, ParseError, UnsupportedMediaType
 from rest_framework.request import Request
@@ -107,7 +107,7 @@ def build_form_limit_error(exc: Exception) -> APIException:
     return InvalidRequest(f"A form or a query string can have at most {settings.DATA_UPLOAD_MAX_NUMBER_FIELDS} fields.")
 
 
-def get_body_length(request: Request) -> int:
+def get_body_length(request: HttpRequest) -> int:
     return int(request.META.get("CONTENT_LENGTH") or 0)
 
 

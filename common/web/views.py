@@ -17,7 +17,15 @@ from django.views.decorators.gzip import gzip_page
 from django.views.generic import TemplateView
 from rest_framework.exceptions import APIException, PermissionDenied
 
-from common.api.exceptions import DeniedForEveryAccount, ServiceUnavailable, flatten_errors, get_retry_after
+from common.api.exceptions import (
+    BodyTooLarge,
+    DeniedForEveryAccount,
+    ServiceUnavailable,
+    flatten_errors,
+    get_retry_after,
+)
+from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES
+from common.api.parsers import get_body_length
 from common.middleware import CSP_SELF, set_security_headers
 from common.web.i18n import activate_english, activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM, get_public_origins
@@ -49,6 +57,8 @@ class PageView(TemplateView):
             response = self._dispatch_with_error_page(request, *args, **kwargs)
             if isinstance(response, SimpleTemplateResponse):
                 response.render()  # while the language is still active
+            if _echoes_too_much(request, response):
+                response = render_exception(request, BodyTooLarge(), self.get_back_url())
         # Most pages depend on the session or on other cookies.
         patch_vary_headers(response, ["Accept-Language", "Cookie"])
         response.headers.setdefault("Cache-Control", "private")
@@ -68,6 +78,12 @@ class PageView(TemplateView):
         if response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:  # the view has redisplayed its form
             response.headers.setdefault("Retry-After", ServiceUnavailable.headers["Retry-After"])
         return response
+
+
+def _echoes_too_much(request: HttpRequest, response: HttpResponseBase) -> bool:
+    """Return whether a large form has come back as a huge page. A form that was saved redirects instead."""
+    is_large_form = get_body_length(request) > MAX_ECHOED_BYTES
+    return is_large_form and isinstance(response, HttpResponse) and len(response.content) > MAX_BODY_BYTES
 
 
 def _redirect_to_login(request: HttpRequest) -> HttpResponse:

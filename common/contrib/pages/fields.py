@@ -11,6 +11,7 @@ from common.api.emails import INVISIBLE_CHARACTERS
 from common.api.fields import EmailListField
 from common.api.limits import MAX_BODY_BYTES
 from common.contrib.pages.widgets import MultiEmailInput
+from common.domain.yielding import yield_often
 
 MAX_LISTED_ERRORS = 5
 MAX_SHOWN_LENGTH = 60
@@ -34,12 +35,12 @@ def split_addresses(text: str) -> list[str]:
     Commas, semicolons, spaces and line breaks separate addresses. `Ann Albers <ann@example.org>` (RFC 5322) works too.
     The display name may contain a comma if it is quoted or if, as in Outlook, semicolons separate the entries.
     """
-    tokens = list(_TOKEN.finditer(INVISIBLE_CHARACTERS.sub("", text)))
-    has_semicolons = any(token["delimiter"] == ";" for token in tokens)
+    text = INVISIBLE_CHARACTERS.sub("", text)
+    has_semicolons = ";" in text and any(token["delimiter"] == ";" for token in yield_often(_TOKEN.finditer(text)))
     delimiters = ";\n" if has_semicolons else ",\n"
     addresses: list[str] = []
     words: list[str] = []
-    for token in tokens:
+    for token in yield_often(_TOKEN.finditer(text)):
         if token.lastgroup == "word":
             words.append(token.group())
         elif token.lastgroup == "bracketed":
@@ -50,7 +51,7 @@ def split_addresses(text: str) -> list[str]:
         elif token.group() in delimiters:
             addresses += words
             words.clear()
-    return [address for address in map(_unwrap_address, addresses + words) if address]
+    return [address for address in map(_unwrap_address, yield_often(addresses + words)) if address]
 
 
 def _is_quoted(word: str) -> bool:

@@ -15,9 +15,9 @@ from django.utils.translation import gettext
 from common.api.exceptions import InvalidRequest
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, from_local
-from common.domain.window import FIRST_YEAR, LAST_YEAR
+from common.domain.window import FIRST_YEAR, LAST_YEAR, MAX_SERIES_DAYS
 from user_service.contrib.events.formatting import format_slot_value
-from user_service.contrib.events.models import Event, EventAggregate, changes
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, changes
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
 from user_service.contrib.events.services.schedule import ParticipantSelection
 
@@ -50,7 +50,7 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
     # The values after the end are participant names for a single meeting, and skipped dates for a series. They are
     # passed as both `if_free` and `skipped`. That is harmless: for a series, entries of `if_free` that name no
     # participant are ignored, and for a single meeting, `skipped` is ignored.
-    end, *names_or_dates = rest.split("/")
+    end, *names_or_dates = rest.split("/", maxsplit=max(MAX_PARTICIPANTS, MAX_SERIES_DAYS))
     if_free: ParticipantSelection
     if start:
         if_free = [*names_or_dates, *_get_unseen_names(data, aggregate)]
@@ -78,7 +78,7 @@ def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:
     """Return the participants who have responded since the page was loaded."""
     if "known" not in data:
         return []
-    seen_names = data.get("known", "").split("/")
+    seen_names = set(data.get("known", "").split("/"))
     return [participant.name for participant in aggregate.participants.values() if participant.name not in seen_names]
 
 
