@@ -198,7 +198,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
             return form
-        body = self.kept_body if method == request.method else None
+        body: Any = self.kept_body if method == request.method else None
         if body is None:
             body = self.offers.get_initial_body(method)
         content: bytes = JSONRenderer().render(body)
