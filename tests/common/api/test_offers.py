@@ -63,7 +63,7 @@ class NoteView(ServiceView):
 
 
 def build_view(method: str = "GET", query: str = "", **attributes: Any) -> NoteView:
-    view = NoteView(args=(), kwargs={"name": "it's"}, **attributes)
+    view = NoteView(**{"kwargs": {"name": "it's"}, **attributes})
     request = APIRequestFactory().generic(method, URL + query, json.dumps(STORED), "application/json")
     view.request = view.initialize_request(request)
     return view
@@ -88,6 +88,8 @@ def build_offers(status: int, **arguments: Any) -> Offers:
         (404, {"read_error": UnknownNote, "example_error": ServiceUnavailable}, "PUT", "", 0, None),
         (200, {"needs_query": True}, "PUT PATCH", "DELETE", 0, STORED),
         (200, {"needs_query": True, "query": "?text=a"}, ALL, "", 0, STORED),
+        (200, {"read_error": NotFound, "http_method_names": ["put"]}, "", "PUT", 0, None),
+        (200, {"kwargs": {}}, ALL, "", 0, EXAMPLE),
         (429, {}, "", "", 0, None),
         (503, {"method": "PUT", "read_error": ServiceUnavailable}, "PUT", "", 0, None),
         (503, {"method": "PUT", "denied_method": "PUT"}, "", "", 0, None),
