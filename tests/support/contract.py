@@ -52,6 +52,15 @@ def _validate(service: str, place: str, value: Any) -> None:
         raise
 
 
+def omit_read_only_fields(response: Any, body: dict[str, Any]) -> dict[str, Any]:
+    """Return the body as OpenAPI recommends sending it, for the request that got this response."""
+    document = load_document(settings.SERVICE_NAME)
+    operation = document["paths"][_get_path(response)][response.request["REQUEST_METHOD"].lower()]
+    reference = operation["requestBody"]["content"]["application/json"]["schema"]["$ref"]
+    fields = document["components"]["schemas"][reference.rpartition("/")[2]]["properties"]
+    return {name: value for name, value in body.items() if not fields[name].get("readOnly")}
+
+
 def _get_path(response: Any) -> str:
     """Return the route as the document writes it."""
     return "/" + re.sub(r"<(\w+:)?(\w+)>", r"{\2}", response.resolver_match.route) if response.resolver_match else ""

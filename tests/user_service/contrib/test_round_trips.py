@@ -13,7 +13,7 @@ from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver, resolve
 
 from tests.support import calendar_api
-from tests.support.contract import check_request_body
+from tests.support.contract import check_request_body, omit_read_only_fields
 from tests.support.events import ALWAYS, ANN, BEN, CHOIR, LUNCH, SERIES, TUESDAY_NOON, hour
 from tests.support.pages import read_form
 from tests.support.stub_server import StubServer, respond_with
@@ -182,6 +182,11 @@ def test_response_can_be_sent_back_and_changes_nothing(resources: Resources, rea
     assert read(resource) == document
     check_request_body(response, document)
 
+    response = write(resource, omit_read_only_fields(response, document))
+
+    assert response.status_code == 200, response.content
+    assert read(resource) == document
+
 
 def test_every_endpoint_that_updates_is_covered(resources: Resources) -> None:
     def get_views(patterns: list[URLPattern | URLResolver]) -> set[Any]:
@@ -306,6 +311,11 @@ def test_calendar_can_be_sent_back_with_new_intervals(resources: Resources, read
     calendar = resources.pushed_calendar()
 
     assert write(calendar, read(calendar) | {"intervals": [hour(9), hour(11)]}).json()["busy_count"] == 2
+
+
+def test_calendar_with_only_some_options_needs_its_source(resources: Resources, write: Any) -> None:
+    """Otherwise the missing options would be reset."""
+    assert get_errors(write(resources.feed(), {"kind": "feed", "tentative": "free"})) == [("url", "required")]
 
 
 def test_edited_feed_is_still_synced_from_its_url(resources: Resources, read: Any, write: Any) -> None:

@@ -29,6 +29,7 @@ from tests.support.calendar_api import (
     sync_due,
 )
 from tests.support.commands import call
+from tests.support.contract import omit_read_only_fields
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OAuthCalendars, respond_with_error
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.stub_server import close_connection, respond_with
@@ -329,10 +330,22 @@ def test_calendar_that_is_sent_back_keeps_its_selection(client: APIClient, googl
     google.busy["team@group.example"] = [(NINE + HOUR, NINE + 2 * HOUR)]
     work = connect(client, google, calendars=["primary", "team@group.example"])
 
-    assert client.put(WORK, work, format="json").status_code == 200
+    whole = client.put(WORK, work, format="json")
+    writable = client.put(WORK, omit_read_only_fields(whole, work), format="json")
     sync_again(client)
 
     assert busy(client) == [interval(0, 2)]
+    assert (whole.status_code, writable.status_code) == (200, 200)
+
+
+def test_calendar_that_is_replaced_loses_its_selection(client: APIClient, google: Google) -> None:
+    google.busy["team@group.example"] = [(NINE + HOUR, NINE + 2 * HOUR)]
+    connect(client, google, calendars=["primary", "team@group.example"])
+
+    response = client.put(WORK, {"kind": "google", "tentative": "busy", "transparent": "free"}, format="json")
+    sync_due()
+
+    assert (response.status_code, busy(client)) == (202, [interval(0, 1)])
 
 
 def test_calendar_that_is_sent_back_with_a_change_stays_connected(client: APIClient, microsoft: Microsoft) -> None:
