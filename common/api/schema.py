@@ -1,6 +1,6 @@
 """OpenAPI: shared parameters, decorators for views and serializers, and extensions of drf-spectacular."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from copy import deepcopy
 from typing import Any, TypeVar
 
@@ -22,6 +22,7 @@ from common.api.fields import TextField
 from common.api.serializers import StrictSerializer
 from common.api.views import PublicView, ServiceView
 
+_SCHEMA_PREFIX = "#/components/schemas/"
 _SECURITY_SCHEME = "token"
 _STRING_LIST = {"type": "array", "items": {"type": "string"}}
 _PROBLEM_SCHEMA = {
@@ -258,6 +259,31 @@ def type_read_only_fields(result: dict[str, Any], **kwargs: Any) -> dict[str, An
                     # Generators ignore the siblings of a reference.
                     request_fields[name] = ({"allOf": [schema]} if "$ref" in schema else schema) | field
     return result
+
+
+def allow_new_response_fields(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
+    """Postprocessing hook: allow unknown fields in the schemas that responses share with requests.
+
+    Otherwise a generated client rejects the response of a later release that has added a field to one of them.
+    """
+    schemas = result["components"]["schemas"]
+    responses = [operation["responses"] for path in result["paths"].values() for operation in path.values()]
+    names = set(_find_schema_names(responses))
+    while nested_names := set(_find_schema_names([schemas[name] for name in names])) - names:
+        names |= nested_names
+    for name in names:
+        if schemas[name].get("additionalProperties") is False:
+            del schemas[name]["additionalProperties"]
+    return result
+
+
+def _find_schema_names(node: Any) -> Iterator[str]:
+    """Yield the name of each schema to which a part of the document refers."""
+    if isinstance(node, str) and node.startswith(_SCHEMA_PREFIX):
+        yield node.removeprefix(_SCHEMA_PREFIX)
+    elif isinstance(node, (dict, list)):
+        for child in node.values() if isinstance(node, dict) else node:
+            yield from _find_schema_names(child)
 
 
 def complete_operations(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:

@@ -48,6 +48,9 @@ def before_load_schema(context: HookContext, raw_schema: dict[str, Any]) -> None
     They are left out there because many client generators do not support them.
     """
     schemas = raw_schema["components"]["schemas"]
+    for schema in schemas.values():
+        if "properties" in schema:  # only the responses of a later release may have other fields
+            schema["additionalProperties"] = False
     # Only a sample, because fuzzing all time zones would take too long.
     schemas["TimeZone"]["enum"] = ["UTC", *sorted(timezones.get_timezone_names())[::50]]
     schemas["Moment"]["pattern"] = _DATE_TIME_PATTERN

@@ -1,11 +1,16 @@
-"""Clients that are generated with the commands of the manual complete the core flow."""
+"""Clients that are generated with the commands of the manual complete the core flow, also with a later release."""
 
+import json
 import os
 import re
 import shutil
+import socket
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
+from typing import Any
 
 import pytest
 import requests
@@ -13,6 +18,7 @@ import requests
 from tests.support import commands
 from tests.support.emulators import install, pip_install
 from tests.support.servers import ROOT, Redis, Service, System
+from tests.support.stub_server import StubServer, respond_with
 
 pytestmark = pytest.mark.long
 
@@ -45,6 +51,42 @@ openapi-python-client() { python -m openapi_python_client "$@"; }
 openapi-generator-cli() { python -c 'import openapi_generator_cli as generator; generator.cli()' "$@"; }
 """
 SECONDS = 300
+NEW_FIELD = "added_later"
+
+
+class LaterRelease(StubServer):
+    """A proxy that adds a field to each object of a response, and accepts it back. It serves one request at a time."""
+
+    def __init__(self, service_url: str) -> None:
+        super().__init__()
+        self._service_url = service_url
+        self.behave = self._forward
+
+    def _forward(self, connection: socket.socket) -> None:
+        request = self.received[-1]
+        method, path, _ = request.line.split()
+        body = json.loads(request.body or "null", object_hook=self._remove_field)
+        headers = {name: request.headers[name] for name in ("Accept", "Authorization", "Content-Type")}
+        response = requests.request(method, self._service_url + path, json=body, headers=headers, timeout=30)
+        content = response.content and response.json(object_hook=self._add_field)
+        status = f"{response.status_code} {response.reason}"
+        respond_with(content, status, response.headers.get("Content-Type", "text/plain"))(connection)
+
+    @staticmethod
+    def _add_field(fields: dict[str, Any]) -> dict[str, Any]:
+        is_map_by_email = all("@" in name for name in fields)
+        return fields if is_map_by_email else fields | {NEW_FIELD: 1}
+
+    @staticmethod
+    def _remove_field(fields: dict[str, Any]) -> dict[str, Any]:
+        return {name: value for name, value in fields.items() if name != NEW_FIELD}
+
+
+@pytest.fixture
+def later_urls(system: System) -> Iterator[list[str]]:
+    """Return URLs of the three services at which responses have a field that the OpenAPI documents lack."""
+    with ExitStack() as stack:
+        yield [stack.enter_context(LaterRelease(url)).url for url in system.urls.values()]
 
 
 @pytest.fixture(scope="module")
@@ -126,7 +168,9 @@ def test_manual_names_exactly_the_tested_generators() -> None:
 
 
 @pytest.mark.parametrize("heading", PROGRAMS, ids=PROGRAMS.get)
-def test_generated_client_runs_the_example_and_the_core_flow(heading: str, folder: Path, system: System) -> None:
+def test_generated_client_runs_the_example_and_the_core_flow(
+    heading: str, folder: Path, system: System, later_urls: list[str]
+) -> None:
     for email in ("ann@example.org", "bob@example.org"):
         free = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
         body = {"email": email, "name": "Someone", "availability": free}
@@ -139,7 +183,7 @@ def test_generated_client_runs_the_example_and_the_core_flow(heading: str, folde
     assert re.match(r"2030-01-07.09:00:00", execute(folder, example))
 
     domain = program.read_text().partition("ann@")[2].partition('"')[0]
-    assert execute(folder, program, *system.urls.values()).splitlines() == [
+    assert execute(folder, program, *later_urls).splitlines() == [
         "2030-01-07T11:00:00+01:00",  # the end of the common time
         "2030-01-07T09:00:00+01:00",  # the first suggestion
         "9007199254740991",  # the largest seed

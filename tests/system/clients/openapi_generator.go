@@ -90,7 +90,9 @@ func main() {
 	fmt.Println(must(users.UpdateUser(ctx, ann).UserChanges(renamed).Execute()).Name)
 	work := users.ReplaceCalendar(ctx, ann, "work")
 	pushed := user.CalendarInput{Kind: user.NEWCALENDARKINDENUM_BUSY, Intervals: []user.BusyInterval{}}
-	edited := toRequest[user.CalendarInput](must(work.CalendarInput(pushed).Execute()))
+	calendar := must(work.CalendarInput(pushed).Execute())
+	calendar.AdditionalProperties = nil
+	edited := toRequest[user.CalendarInput](calendar)
 	edited.SetTentative(user.TENTATIVEENUM_FREE)
 	fmt.Println(must(work.CalendarInput(edited).Execute()).Tentative)
 
