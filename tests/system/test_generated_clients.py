@@ -143,6 +143,9 @@ def create_go_module(folder: Path) -> None:
         pytest.skip(f"go or {GO_MODULE} is not installed")
     shutil.copytree(GO_MODULE_SOURCE, folder / "validator")
     (folder / "validator/go.mod").write_text(f"module {GO_MODULE}\n")
+    # Debian's version is from 2016 and rejects everything but structs. v2.0.1 also accepts lists and numbers.
+    validator = folder / "validator/validator.go"
+    validator.write_text(validator.read_text().replace("return ErrUnsupported", "return nil"))
     run(folder, "go", "mod", "init", "example")
     run(folder, "go", "mod", "edit", f"-require={GO_MODULE}@v2.0.1", f"-replace={GO_MODULE}=./validator")
 
@@ -191,6 +194,7 @@ def test_generated_client_runs_the_example_and_the_core_flow(
         "agreed Dinner",  # scheduled with `if_free`, then edited and sent back
         "Anna",  # a renamed user
         "free",  # a calendar that was edited and sent back
+        f"0 bob@{domain}",  # a query with that calendar: how many are stale, and who has none
         "Interview",  # booked
         "204",  # canceled
         f"urn:w2meet:problem:unknown-attendees ann@{domain}",  # a deleted user

@@ -63,6 +63,8 @@ console.log((await updateUser({ ...ann, body: { ...user.data, name: "Anna" } }))
 const work = { path: { email: attendees[0], name: "work" } };
 const calendar = await replaceCalendar({ ...work, body: { kind: "busy", intervals: [] }, throwOnError: true });
 console.log((await replaceCalendar({ ...work, body: { ...calendar.data, tentative: "free" } })).data?.tentative);
+const sync = (await common({ query })).data?.calendars;
+console.log(Array.isArray(sync?.stale) && sync.stale.length, String(sync?.not_connected));
 
 const interview = { path: { booking_id: "hey" } };
 const booked = await book({

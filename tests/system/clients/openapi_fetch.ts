@@ -62,6 +62,8 @@ const edited = await users.PUT("/users/{email}/calendars/{name}", {
   body: { ...calendar.data, tentative: "free" },
 });
 console.log(edited.data?.tentative);
+const sync = (await availability.GET("/availability/common", { params: { query } })).data?.calendars;
+console.log(Array.isArray(sync?.stale) && sync.stale.length, String(sync?.not_connected));
 
 const interview = { params: { path: { booking_id: "fetch" } } };
 const booked = await users.PUT("/bookings/{booking_id}", {

@@ -95,6 +95,8 @@ func main() {
 	edited := toRequest[user.CalendarInput](calendar)
 	edited.SetTentative(user.TENTATIVEENUM_FREE)
 	fmt.Println(must(work.CalendarInput(edited).Execute()).Tentative)
+	sync := must(common.Execute()).GetCalendars()
+	fmt.Println(len(*sync.Stale.ArrayOfString), (*sync.NotConnected.ArrayOfString)[0])
 
 	interview := user.BookingInput{Title: "Interview", Attendees: group, Start: first.Start, End: first.End}
 	fmt.Println(must(bookings.Book(ctx, "go").BookingInput(interview).Execute()).Title)

@@ -49,6 +49,8 @@ print(users.read_user(ann).name)
 calendar = users.replace_calendar(ann, "work", user_client.NewCalendar.from_dict({"kind": "busy", "intervals": []}))
 edited = user_client.NewCalendar.from_dict(calendar.to_dict() | {"tentative": "free"})
 print(users.replace_calendar(ann, "work", edited).tentative.value)
+sync = availability.common(attendees=group, **window).calendars
+print(len(sync.stale.actual_instance), *sync.not_connected.actual_instance)
 
 bookings = user_client.BookingsApi(user_api)
 start, end = (datetime(2030, 1, 7, hour, tzinfo=UTC) for hour in (8, 9))

@@ -57,6 +57,8 @@ pushed = models.NewCalendar(kind=models.NewCalendarKindEnum.BUSY, intervals=[])
 calendar = replace_calendar.sync(ann, "work", client=users, body=pushed)
 edited = models.NewCalendar.from_dict(calendar.to_dict() | {"tentative": "free"})
 print(replace_calendar.sync(ann, "work", client=users, body=edited).tentative)
+sync = common.sync(client=availability, attendees=group, **window).calendars
+print(len(sync.stale), *sync.not_connected)
 
 start, end = (datetime(2030, 1, 7, hour, tzinfo=UTC) for hour in (8, 9))
 interview = models.NewBooking(title="Interview", attendees=group, start=start, end=end)
