@@ -155,6 +155,7 @@ SPECTACULAR_SETTINGS = {
         "drf_spectacular.hooks.postprocess_schema_enums",
         "common.api.schema.add_shared_components",
         "common.api.schema.type_read_only_fields",
+        "common.api.schema.guard_partial_updates",
         "common.api.schema.allow_new_response_fields",
         "common.api.schema.complete_operations",
         "common.api.schema.describe_tags",

@@ -261,6 +261,19 @@ def type_read_only_fields(result: dict[str, Any], **kwargs: Any) -> dict[str, An
     return result
 
 
+def guard_partial_updates(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
+    """Postprocessing hook: declare the read-only `id` of a PATCH body as nullable, although `null` is rejected.
+
+    `from_dict` of OpenAPI Generator's Python models sends `null` for each nullable field that the dictionary lacks.
+    With `"id": null`, such a request fails instead of clearing the other fields.
+    """
+    for path in result["paths"].values():
+        for name in _find_schema_names(path.get("patch", {}).get("requestBody")):
+            if id_field := result["components"]["schemas"][name]["properties"].get("id"):
+                id_field["type"] = ["string", "null"]
+    return result
+
+
 def allow_new_response_fields(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]:
     """Postprocessing hook: allow unknown fields in the schemas that responses share with requests.
 

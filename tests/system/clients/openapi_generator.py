@@ -1,12 +1,14 @@
 """The core flow with clients made by OpenAPI Generator."""
 
 import sys
+from contextlib import suppress
 from datetime import UTC, date, datetime
 
 import availability_client
 import suggestion_client
 import user_client
 from user_client import AnswerInterval, NewAnswer, NewAvailability, NewEvent, NewUser
+from user_client.exceptions import BadRequestException
 
 user_url, availability_url, suggestion_url = sys.argv[1:]
 user_api = user_client.ApiClient(user_client.Configuration(user_url))
@@ -36,6 +38,10 @@ result = availability.common(event=event.id)
 print(*result.attendees, result.common[0].start.isoformat())
 
 organizer = user_client.EventsApi(user_client.ApiClient(user_client.Configuration(user_url, access_token=event.key)))
+organizer.update_event(event.id, event_changes=user_client.EventChanges(place="Canteen"))
+with suppress(BadRequestException):  # `from_dict` sends null for the place
+    organizer.update_event(event.id, event_changes=user_client.EventChanges.from_dict({"title": "Brunch"}))
+assert organizer.read_event(event.id).place == "Canteen"
 slot = user_client.NewSlot(
     start=result.common[0].start, end=result.common[0].end, if_free=user_client.NewSlotIfFree(actual_instance=True)
 )

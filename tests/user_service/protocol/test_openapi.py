@@ -22,6 +22,19 @@ def test_field_that_rejects_null_has_a_type(client: APIClient) -> None:
     assert all(field["description"].startswith("Ignored") for field in untyped)
 
 
+def test_patch_that_can_clear_fields_has_a_nullable_id(client: APIClient) -> None:
+    """A generated client that sends null for each missing nullable field then gets an error, and clears nothing."""
+    document = client.get("/schema?format=json").json()
+    bodies = [path["patch"]["requestBody"] for path in document["paths"].values() if "patch" in path]
+
+    assert bodies
+    for body in bodies:
+        schema_name = body["content"]["application/json"]["schema"]["$ref"].rpartition("/")[2]
+        fields = document["components"]["schemas"][schema_name]["properties"]
+        nullable = {name for name, field in fields.items() if "null" in field.get("type", ())}
+        assert not nullable or "id" in nullable, schema_name
+
+
 def test_compact_endpoints_are_tagged_as_internal(client: APIClient) -> None:
     document = client.get("/schema?format=json").json()
 
