@@ -29,6 +29,7 @@ PROGRAMS = {
     "Python with openapi-python-client": "openapi_python_client.py",
     "Python with OpenAPI Generator": "openapi_generator.py",
     "Go with OpenAPI Generator": "openapi_generator.go",
+    "Java with OpenAPI Generator": "OpenApiGenerator.java",
     "TypeScript with openapi-typescript": "openapi_fetch.ts",
     "TypeScript with Hey API": "hey_api.ts",
 }
@@ -45,11 +46,16 @@ COMPILE = (
 # The only library that a Go client needs, from Debian's golang-gopkg-validator.v2-dev.
 GO_MODULE = "gopkg.in/validator.v2"
 GO_MODULE_SOURCE = Path("/usr/share/gocode/src", GO_MODULE)
+# A Java client needs these annotations, from Debian's libjakarta-annotation-api-java, and Jackson.
+JAVA_ANNOTATIONS = Path("/usr/share/java/jakarta-annotation-api.jar")
+# Debian lacks Jackson's module for java.time, but the generator contains all of Jackson.
+JACKSON = "python/openapi_generator_cli/openapi-generator.jar"
 # The cached scripts of these packages name the Python that installed them, which may be gone.
 SHELL_FUNCTIONS = """
 openapi-python-client() { python -m openapi_python_client "$@"; }
 openapi-generator-cli() { python -c 'import openapi_generator_cli as generator; generator.cli()' "$@"; }
 """
+QUICK_JAVA = "-XX:TieredStopAtLevel=1"  # short runs are faster without the optimizing compiler
 SECONDS = 300
 NEW_FIELD = "added_later"
 
@@ -103,13 +109,17 @@ def folder(tools: Path, tmp_path: Path) -> Path:
     return tmp_path
 
 
+def get_tools(folder: Path) -> Path:
+    return (folder / "node_modules").resolve().parent
+
+
 def run(folder: Path, *command: str | Path) -> str:
     """Run a command in the folder, with the installed packages, and return its output."""
-    tools = (folder / "node_modules").resolve().parent
+    tools = get_tools(folder)
     env = os.environ | {
         "PATH": f"{tools}/node_modules/.bin:{Path(sys.executable).parent}:{os.environ['PATH']}",
         "PYTHONPATH": f"{tools}/python:{folder}",
-        "JAVA_OPTS": "-XX:TieredStopAtLevel=1",  # short runs are faster without the optimizing compiler
+        "JAVA_OPTS": QUICK_JAVA,
         "GOPROXY": "off",
     }
     result = subprocess.run(
@@ -130,6 +140,8 @@ def generate(folder: Path, heading: str, **urls: str) -> None:
     script, _ = get_code_blocks(heading)
     if "openapi-generator-cli" in script and not shutil.which("java"):
         pytest.skip("java is not installed")
+    if "-g java" in script and not (shutil.which("javac") and JAVA_ANNOTATIONS.exists()):
+        pytest.skip(f"javac or {JAVA_ANNOTATIONS.name} is not installed")
     if "go mod" in script:
         create_go_module(folder)
     script = re.sub(r"^(pip install|npm install|go mod) .*\n", "", script, flags=re.MULTILINE)
@@ -151,11 +163,17 @@ def create_go_module(folder: Path) -> None:
 
 
 def execute(folder: Path, source: Path, *arguments: str) -> str:
-    """Run a program. One in Go or TypeScript must compile first."""
+    """Run a program. One in Go, Java or TypeScript must compile first."""
     if source.suffix == ".py":
         return run(folder, sys.executable, source, *arguments)
     if source.suffix == ".go":
         return run(folder, "go", "run", "-trimpath", source, *arguments)
+    if source.suffix == ".java":
+        class_path = f"classes:{JAVA_ANNOTATIONS}:{get_tools(folder) / JACKSON}"
+        if not (folder / "classes").exists():
+            clients = folder.glob("*/src/main/**/*.java")
+            run(folder, "javac", f"-J{QUICK_JAVA}", "-proc:none", "-cp", class_path, "-d", "classes", *clients)
+        return run(folder, "java", QUICK_JAVA, "-cp", class_path, source, *arguments)
     run(folder, "tsc", *COMPILE, source)
     run(folder, "esbuild", source, "--bundle", "--platform=node", "--format=esm", "--outfile=main.mjs")
     return run(folder, "node", "main.mjs", *arguments)
@@ -170,7 +188,11 @@ def test_manual_names_exactly_the_tested_generators() -> None:
     assert all(any(package.endswith(version) for package in (*PYTHON, *NODE)) for version in versions)
 
 
-@pytest.mark.parametrize("heading", PROGRAMS, ids=PROGRAMS.get)
+@pytest.mark.parametrize(
+    "heading",
+    [pytest.param(heading, marks=[pytest.mark.extended] if "Java" in heading else []) for heading in PROGRAMS],
+    ids=PROGRAMS.get,
+)
 def test_generated_client_runs_the_example_and_the_core_flow(
     heading: str, folder: Path, system: System, later_urls: list[str]
 ) -> None:
