@@ -8,6 +8,7 @@ from pathlib import Path
 from urllib.parse import parse_qs, urljoin, urlsplit
 
 import pytest
+import redis
 import requests
 
 from compose.launcher.config import SERVICES
@@ -40,6 +41,8 @@ def seed_demo(system: System) -> None:
 
 @pytest.fixture(scope="module")
 def demo_users(running: System) -> None:
+    with redis.Redis.from_url(running.redis_url) as connection:
+        connection.flushdb()  # the examples of the READMEs store other users with these emails
     seed_demo(running)
 
 
