@@ -31,6 +31,7 @@ def attendees(create_user: Any) -> list[str]:
     return [ANN, BEN, CLEO]
 
 
+@pytest.mark.quick
 def test_booking_reserves_all_attendees_and_redirects_to_its_page(
     organizer: Client, attendees: Any, api_request: Any
 ) -> None:
@@ -46,6 +47,7 @@ def test_booking_reserves_all_attendees_and_redirects_to_its_page(
     assert [get_busy_times(api_request, email) for email in attendees] == 3 * [["07 09:00"]]
 
 
+@pytest.mark.quick
 def test_booking_can_end_at_midnight(organizer: Client, create_user: Any, api_request: Any) -> None:
     create_user(ANN, name="Ann", timezone="Europe/Berlin", availability=hours("20:00", "24:00"))
     late = {"start": "2030-01-07T23:00:00+01:00", "end": "2030-01-08T00:00:00+01:00"}
@@ -272,6 +274,7 @@ def test_only_the_organizer_can_change_a_booking(
     assert (get_busy_times(api_request, ANN), get_busy_times(api_request, CLEO)) == (["07 09:00"], [])
 
 
+@pytest.mark.quick
 def test_busy_or_unknown_users_cannot_be_invited(organizer: Client, guest: Client, attendees: Any) -> None:
     book(guest, [CLEO])
     path = book(organizer, [ANN, BEN])

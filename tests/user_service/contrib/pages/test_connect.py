@@ -33,6 +33,7 @@ def test_only_configured_providers_are_offered(google: Google, settings: Any) ->
     assert 'value="microsoft"' not in page
 
 
+@pytest.mark.quick
 def test_button_leads_to_the_provider_and_back(google: Google) -> None:
     browser = Client()
     google.authorization_error = "access_denied"
@@ -67,6 +68,7 @@ def give_consent(browser: Client, response: Any) -> str:
     return str(browser.get(back.removeprefix("http://testserver"))["Location"])
 
 
+@pytest.mark.quick
 def test_user_selects_which_google_calendars_to_sync(google: Google, client: APIClient) -> None:
     google.busy = {"primary": [(NINE, NINE + HOUR)], "choir@group.example": [(NINE + 2 * HOUR, NINE + 3 * HOUR)]}
     browser = Client()

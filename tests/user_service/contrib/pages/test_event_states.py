@@ -52,6 +52,7 @@ def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> N
     assert "Anyone who has it can change your answer." in page
 
 
+@pytest.mark.quick
 def test_organizer_who_has_not_responded_sees_the_results_first(organizer: Client, guest: Client) -> None:
     def are_results_first(browser: Client) -> bool:
         page = fetch_page(browser, path)
@@ -223,6 +224,7 @@ def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(orga
     assert organizer.post(change, read_form(organizer.get(change)) | {"title": "Lunch"}).status_code == 302
 
 
+@pytest.mark.quick
 def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: Client, guest: Client) -> None:
     path = create(organizer, title="Lunch")
     save(organizer, path, "Ann", f"{DAY}.12")
@@ -386,6 +388,7 @@ def test_query_prefills_the_event_form(organizer: Client) -> None:
     } == {200}
 
 
+@pytest.mark.quick
 def test_update_form_can_page_to_later_dates(organizer: Client, api_request: Any) -> None:
     path = create(organizer)
     form = read_form(organizer.get(f"{path}/change"))
@@ -415,6 +418,7 @@ def test_weekends_may_have_hours_of_their_own(organizer: Client, api_request: An
     assert "other_hours" not in api_request("GET", event).json()
 
 
+@pytest.mark.quick
 def test_weekends_of_a_weekly_event_may_have_hours_of_their_own(organizer: Client, api_request: Any) -> None:
     weekend = {"weekend_start": "10:00", "weekend_end": "12:00"}
     path = create(organizer, kind="weekdays", weekdays=["friday", "sunday"], **weekend)

@@ -303,6 +303,7 @@ def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, 
     assert read_form(guest.get(f"{path}?clock=event"))["free"] == [f"{DAY}.12/7", f"{DAY}.13/8"]
 
 
+@pytest.mark.quick
 def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann: Any, api_request: Any) -> None:
     path = create(organizer, dates=[str(DAY + timedelta(days=after)) for after in range(7)])
     organizer.cookies["w2meet_email"] = ann["email"]

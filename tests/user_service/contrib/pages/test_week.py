@@ -119,6 +119,7 @@ def test_taken_email_offers_to_open_its_week(visitor: Client, ann: dict[str, Any
     assert re.findall(r'<input[^>]*id="known_email"[^>]*>', page)[0].count('value="ann@example.org"') == 1
 
 
+@pytest.mark.quick
 def test_known_user_opens_their_week_by_email(visitor: Client) -> None:
     assert visitor.get("/week", {"email": "Ann@Example.org"})["Location"] == ANN
 
@@ -193,6 +194,7 @@ def stale(visitor: Client, client: APIClient, ann: dict[str, Any]) -> Any:
     return visitor.post(ANN, form | {"hours": ["2.14"], "name": "Anna"})
 
 
+@pytest.mark.quick
 def test_stale_save_changes_nothing_and_shows_both_weeks(stale: Any, client: APIClient) -> None:
     assert stale.status_code == HTTPStatus.PRECONDITION_FAILED
     rows = re.findall(r"<th scope=\"row\">(.*?)</th><td>(.*?)</td><td>(.*?)</td>", stale.content.decode())
