@@ -90,6 +90,21 @@ def test_administrators_cannot_connect_an_account_for_another_user(
 
 
 @pytest.mark.usefixtures("_google")
+def test_read_only_login_cannot_connect_an_account(
+    api_request: APIRequest, ann: str, create_token: CreateToken
+) -> None:
+    connect = api_request("PUT", CALENDAR, ann, {"kind": "google"}).json()["connect_url"]
+    anns, read_only = browser_of(ann), browser_of(create_token(ANN, "freebusy:read"))
+
+    denied = read_only.get(connect)
+
+    assert (denied.status_code, "This is the week of" in denied.text) == (403, False)
+    back = requests.get(anns.get(connect)["Location"], allow_redirects=False, timeout=30).headers["Location"]
+    read_only.cookies["w2meet_login"] = anns.cookies["w2meet_login"].value
+    assert read_only.get(back).status_code == 403
+
+
+@pytest.mark.usefixtures("_google")
 def test_api_clients_cannot_select_calendars_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
     chosen = {"kind": "google", "calendars": ["primary", "team@example.org"]}
     assert api_request("PUT", CALENDAR, ann, chosen).status_code == 202
@@ -102,7 +117,7 @@ def test_api_clients_cannot_select_calendars_of_an_account(api_request: APIReque
     assert api_request("PUT", CALENDAR, ann, chosen | {"calendars": ["team@example.org"]}).status_code == 202
     assert api_request("PUT", CALENDAR, root, {"kind": "google"}).status_code == 202
     form = {"add": "google", "name": "google", "may_replace": "on"}
-    assert browser_of(root).post(f"/week/{ANN}/calendars", form).status_code == 302
+    assert browser_of(root).post(f"/week/{ANN}/calendars", form)["Location"].endswith("/calendars#saved")
     assert api_request("PUT", CALENDAR, root, chosen | {"calendars": ["primary"]}).status_code == 403
 
 
