@@ -1,4 +1,4 @@
-"""The system check of ALLOWED_HOSTS."""
+"""The system checks of ALLOWED_HOSTS and PRODUCTION."""
 
 import os
 import subprocess
@@ -7,8 +7,9 @@ from typing import Any
 
 import pytest
 
-from common.checks import check_allowed_hosts
+from common.checks import check_allowed_hosts, check_production
 from tests.support.servers import ROOT, TIMEOUT_SECONDS
+from user_service.checks import check_redis_password
 
 
 @pytest.mark.parametrize(
@@ -71,3 +72,21 @@ def test_startup_reports_a_malformed_entry_and_fails_only_if_none_is_valid(hosts
     assert started.returncode == exit_code
     assert started.stderr.endswith("separate them by commas: a.example.com\n")
     assert len(started.stderr.splitlines()) == 1 + exit_code
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "error"),
+    [
+        ("DEBUG", True, "common.E001"),
+        ("ALLOWED_HOSTS", ["localhost", "*"], "common.E002"),
+        ("IS_OPEN", True, "common.E003"),
+        ("REDIS_PASSWORD", "x" * 15, "user_service.E001"),
+    ],
+)
+def test_unsafe_setting_is_an_error_only_in_production(settings: Any, name: str, value: Any, error: str) -> None:
+    settings.IS_OPEN, settings.REDIS_PASSWORD = False, "x" * 16
+    setattr(settings, name, value)
+    assert check_production() + check_redis_password() == []
+
+    settings.PRODUCTION = True
+    assert [message.id for message in check_production() + check_redis_password()] == [error]

@@ -30,7 +30,7 @@ def use_service_settings(module: str, **env: str) -> Iterator[None]:
 
     Redis is empty at the start and at the end.
     """
-    initial = _evaluate_settings(INITIAL_SETTINGS)
+    initial = evaluate_settings(INITIAL_SETTINGS)
     with ExitStack() as stack:
         monkeypatch = stack.enter_context(pytest.MonkeyPatch.context())
         for name, value in {"DJANGO_SETTINGS_MODULE": module, **env}.items():
@@ -39,7 +39,7 @@ def use_service_settings(module: str, **env: str) -> Iterator[None]:
         # What only user-service sets goes back to Django's default. Its Redis connections stay open.
         defaults = {name: value for name, value in vars(global_settings).items() if name in initial}
         del defaults["CACHES"]
-        target = defaults | _evaluate_settings(module)
+        target = defaults | evaluate_settings(module)
         # Only differences: overriding INSTALLED_APPS runs each `ready()` again, and URL converters register once.
         differences = {name: value for name, value in target.items() if (name, value) not in initial.items()}
 
@@ -51,7 +51,7 @@ def use_service_settings(module: str, **env: str) -> Iterator[None]:
         yield
 
 
-def _evaluate_settings(module: str) -> dict[str, Any]:
+def evaluate_settings(module: str) -> dict[str, Any]:
     """Return the settings of a module for the current environment, without touching the active ones.
 
     The modules that it builds on are executed again too, because they read variables and share mutable values.

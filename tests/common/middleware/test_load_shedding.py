@@ -3,6 +3,7 @@
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
 import pytest
 from rest_framework.test import APIClient
@@ -74,3 +75,10 @@ def test_yield_often_returns_all_items_in_order(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr("common.domain.yielding.YIELD_INTERVAL_SECONDS", 0)
 
     assert list(yield_often(range(5))) == [0, 1, 2, 3, 4]
+
+
+@pytest.mark.parametrize(("limit", "status"), [(0, 503), (1, 200)])
+def test_requests_beyond_max_in_flight_are_rejected(client: APIClient, settings: Any, limit: int, status: int) -> None:
+    settings.MAX_IN_FLIGHT = limit
+
+    assert client.post("/echo", {"text": "a"}, format="json").status_code == status

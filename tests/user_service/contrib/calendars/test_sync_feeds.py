@@ -16,6 +16,7 @@ from rest_framework.test import APIClient
 from tests.support.calendar_api import NINE, WORK, busy, calendar, event, interval, put, sync_due
 from tests.support.stub_server import StubServer, respond_with
 from user_service.contrib.calendars import sync
+from user_service.contrib.calendars.tasks import claim_sync_job
 from user_service.store import keys
 
 pytestmark = pytest.mark.usefixtures("calendar_keys", "ann")
@@ -186,3 +187,49 @@ def test_feed_synced_by_an_earlier_release_is_parsed_again(feed: Feed, parsed: l
         count = len(parsed)
         assert feed.refresh()[0] == feed.refresh()[0] == interval(0, 1)
         assert len(parsed) == count + 1
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("status", "state"), [("200 OK", "ok"), ("400 Bad Request", "failing")])
+def test_next_sync_is_after_calendar_seconds(
+    client: APIClient, feed: Feed, settings: Any, status: str, state: str
+) -> None:
+    settings.CALENDAR_SECONDS = 3600
+    feed.behave = respond_with(calendar(), status, "text/calendar")
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+
+    sync_due()
+
+    work = client.get(WORK).json()
+    delay = datetime.fromisoformat(work["next_read"]) - datetime.now(UTC)
+    assert work["state"] == state
+    assert timedelta(minutes=59) <= delay <= timedelta(hours=1 + sync.JITTER, minutes=1)
+
+
+@pytest.mark.quick
+def test_unfinished_sync_is_taken_over_after_the_lease(
+    client: APIClient, feed: Feed, settings: Any, clock: Any
+) -> None:
+    settings.CALENDAR_LEASE_SECONDS = 600
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+    assert claim_sync_job()
+
+    clock.shift(500)
+    assert claim_sync_job() is None
+    clock.shift(101)
+    assert claim_sync_job()
+
+
+@pytest.mark.quick
+def test_one_reader_syncs_all_calendars_in_one_thread(
+    client: APIClient, feed: Feed, settings: Any, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level("INFO")
+    settings.CALENDAR_READERS = 1
+    for number in range(2):
+        put(client, f"{WORK}{number}", {"kind": "feed", "url": feed.url})
+
+    sync_due()
+
+    first, second = (record.thread for record in caplog.records if record.getMessage().startswith("Synced"))
+    assert first == second
