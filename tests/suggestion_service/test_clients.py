@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 import requests
 
-from tests.support.factories import email
+from tests.support.factories import email, emails
 from tests.support.problems import assert_problem
 from tests.support.queries import DAY
 from tests.support.reference_model import minute
@@ -134,3 +134,25 @@ def test_a_hanging_availability_service_is_reported_after_its_timeout(stub_serve
     assert (without_alternatives.status_code, without_alternatives.json()["alternatives"]) == (200, [])
     assert_problem(late, 504, "availability-service did not answer within 1 s.")
     assert health["error"] == "availability-service did not answer within 1 s."
+
+
+def test_alternatives_are_omitted_if_the_group_has_changed(service: Service, stub_server: StubServer) -> None:
+    changed = VALID_BODY | {"people": [ANN, BOB, email("dee"), FAY], "segments": [[NINE, ELEVEN, "5"]]}
+    stub_server.behave = in_sequence(respond_with(EMPTY | {"people": [ANN, BOB, FAY]}), respond_with(changed))
+
+    assert send_query(service, ANN, BOB, FAY).json()["alternatives"] == []
+
+
+@pytest.mark.parametrize(("count", "quorum", "days"), [(5, 3, 60), (2000, 1000, 50)])
+def test_search_for_alternatives_halves_the_quorum_and_is_shorter_for_large_groups(
+    service: Service, stub_server: StubServer, count: int, quorum: int, days: int
+) -> None:
+    window = [minute("2030-01-01T00:00Z"), minute("2030-03-02T00:00Z"), "UTC"]
+    stub_server.behave = respond_with(EMPTY | {"people": emails(count), "window": window})
+
+    query = {"attendees": emails(count), "start": "2030-01-01", "end": "2030-03-02"}
+    requests.post(f"{service.url}/suggestions", json=query, timeout=30)
+
+    relaxed = stub_server.received[-1].json
+    assert relaxed["min_attendees"] == quorum
+    assert minute(relaxed["end"]) - minute(relaxed["start"]) == days * 24 * 60

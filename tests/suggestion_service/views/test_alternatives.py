@@ -109,3 +109,22 @@ def test_an_alternative_has_at_least_half_of_the_attendees(store_user: StoreUser
         ("monday 09:00-10:00", pair),
         ("tuesday 09:00-10:00", trio[:2]),
     ]
+
+
+def test_one_shorter_meeting_is_the_last_of_three_alternatives(store_user: StoreUser, suggest: SendQuery) -> None:
+    together = ("thursday 09-09:30", "friday 09-09:30")
+    ann = store_user("ann", "monday 09-10", "tuesday 09-10", *together)
+    bob = store_user("bob", "monday 09-10", "wednesday 09-10", *together)
+    cyd = store_user("cyd", "tuesday 09-10", "wednesday 09-10", *together)
+
+    assert summarize_alternatives(suggest(ann, bob, cyd, limit=5, **WEEK)) == [
+        ("monday 09:00-10:00", [cyd]),
+        ("tuesday 09:00-10:00", [bob]),
+        ("thursday 09:00-09:30", []),
+    ]
+
+
+def test_an_alternative_may_end_after_the_default_window(three_attendees: list[str], suggest: SendQuery) -> None:
+    result = suggest(*three_attendees, duration=120, start="2030-01-07T10:15Z")
+
+    assert ("monday 10:00-12:00", [email("fay")]) in summarize_alternatives(result)

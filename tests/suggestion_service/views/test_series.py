@@ -333,3 +333,11 @@ def test_monthly_series_can_start_on_the_28th_but_not_on_the_29th(store_user, su
     result = suggest(ann, repeat="monthly", start="2030-01-27", end="2030-01-30", limit=5)
 
     assert [series["start"][:10] for series in result["suggestions"]] == ["2030-01-27", "2030-01-28"]
+
+
+def test_longest_duration_counts_only_time_with_enough_attendees(store_user, suggest) -> None:
+    ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 09-09:30")
+
+    result = suggest(ann, bob, repeat="weekly", min_attendees=2, start="2030-01-07")
+
+    assert (result["empty_reason"], result["longest_minutes"]) == ("too_short", 30)

@@ -9,6 +9,7 @@ from rest_framework.test import APIClient
 from tests.support.calendar_files import calendar
 from tests.support.factories import email
 from tests.support.problems import assert_problem, get_field_errors
+from tests.support.reference_model import minute
 from tests.support.servers import Service
 
 LUNCH = {
@@ -141,3 +142,17 @@ def test_segments_of_a_series_have_the_event_zones_and_preferred_times(client: A
     assert (result["zones"], result["must"]) == ({"UTC": "1"}, [])
     assert {present for _, _, present in result["segments"]} == {"0", "1"}
     assert {present for _, _, present in result["gladly"]} == {"0"}
+
+
+def test_long_query_about_an_event_is_queued(client: APIClient, event: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("common.concurrency.MAX_WAITING", 0)
+
+    assert_problem(client.get("/availability/common", {"event": event, "end": "2030-02-01"}), 503, code="overloaded")
+
+
+def test_common_time_of_an_event_may_run_over_the_window(client: APIClient, event: str) -> None:
+    query = {"event": event, "end": "2030-01-07T11:15Z", "run_over": 30}
+
+    [(start, end, _)] = client.post("/availability/segments", query, format="json").json()["segments"]
+
+    assert (start, end) == (minute("2030-01-07T11:00Z"), minute("2030-01-07T11:45Z"))

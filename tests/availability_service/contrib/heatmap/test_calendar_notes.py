@@ -48,6 +48,7 @@ def test_up_to_date_calendars_have_no_note(send_query: GetText) -> None:
         assert "Some calendars" not in send_query({email("ann"): [MONDAY, False, False, LATER]}, kind)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("kind", ["html", "svg"])
 def test_note_describes_the_problem_of_each_calendar(kind: str, send_query: GetText) -> None:
     statuses: SyncStatuses = {

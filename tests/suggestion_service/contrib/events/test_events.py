@@ -38,6 +38,16 @@ def event(availability: Service, users: Service) -> str:
     return str(created["id"])
 
 
+@pytest.fixture
+def trio(availability: Service, users: Service) -> Any:
+    """Create an event. Ann shares 15 minutes with Cleo, and two hours with Ben."""
+    created = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()
+    for name, start, end in (("Ann", "11:00", "15:00"), ("Ben", "13:00", "15:00"), ("Cleo", "11:00", "11:15")):
+        response = {"intervals": [_hours("2030-01-07", start, end)]}
+        requests.put(f"{users.url}/events/{created['id']}/people/{name}", json=response, timeout=30)
+    return created
+
+
 def _starts(response: Any) -> list[str]:
     return [suggestion["start"][8:16] for suggestion in response.json()["suggestions"]]
 
@@ -107,3 +117,16 @@ def test_all_day_meeting_is_found_on_the_day_of_a_dst_change(
 
             calendar = icalendar.Calendar.from_ical(client.get("/suggestions", query | {"format": "ics"}).content)
             assert [f"{calendar.events[0][side].dt}" for side in ("DTSTART", "DTEND")] == [day[:10], end[:10]]
+
+
+def test_quorum_does_not_replace_a_required_participant(
+    client: APIClient, trio: dict[str, str], users: Service
+) -> None:
+    headers = {"Authorization": f"Bearer {trio['key']}"}
+    requests.patch(f"{users.url}/events/{trio['id']}", json={"required_people": ["Ben"]}, headers=headers, timeout=30)
+
+    assert _starts(client.get("/suggestions", {"event": trio["id"], "min_attendees": 1})) == ["07T13:00"]
+
+
+def test_blockers_depend_on_the_duration_of_the_event(client: APIClient, trio: dict[str, str]) -> None:
+    assert client.get("/suggestions", {"event": trio["id"]}).json()["blockers"] == ["Cleo"]
