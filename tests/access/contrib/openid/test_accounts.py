@@ -188,3 +188,20 @@ def test_the_command_in_the_error_can_be_pasted_into_a_shell(create_user: Callab
 
     with pytest.raises(AccountMismatch, match=re.escape("allow_account '`date`$x'\"'\"'@example.org' aaaaaaaa")):
         log_in(OTHER_A, email)
+
+
+def test_allowing_a_linked_account_changes_nothing(create_user: Callable[..., None]) -> None:
+    create_user(ANN)
+    log_in(A, ANN)
+
+    commands.call("allow_account", ANN, A)
+
+    assert users.get(ANN).accounts == (A,)
+
+
+def test_sign_up_in_a_session_without_an_account_links_none(api_request: APIRequest) -> None:
+    session = start_session(replace(log_in(A, ANN), account=""))  # as early releases stored it
+
+    api_request("POST", "/users", session.secret, {"email": ANN, "name": "Ann"})
+
+    assert users.get(ANN).accounts == ()

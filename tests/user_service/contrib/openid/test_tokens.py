@@ -566,3 +566,49 @@ def test_trust_in_emails_is_rejected_for_public_providers(settings: Any, issuer:
     settings.OIDC_ISSUER, settings.OIDC_AUDIENCE, settings.OIDC_TRUST_EMAIL = issuer, AUDIENCE, True
 
     assert [exc_info.id for exc_info in check_settings()] == ["user_service.E006"] * is_open
+
+
+def test_token_of_another_type_is_rejected_whatever_its_claims(provider: Provider) -> None:
+    assert_rejected(provider.sign(provider.claims(), typ="logout+jwt"))
+
+
+def test_explicit_access_token_may_have_a_nonce(provider: Provider) -> None:
+    assert verify_access_token(provider.token(nonce="abc")).subject == "ann"
+
+
+@pytest.mark.parametrize("key_id", [None, "unknown"])
+def test_access_token_must_name_even_the_only_key(provider: Provider, key_id: str | None) -> None:
+    provider.keys = [provider.key]
+
+    assert_rejected(provider.sign(provider.claims(), kid=key_id))
+
+
+def test_id_token_must_name_one_of_several_keys(provider: Provider, settings: Any) -> None:
+    settings.OIDC_CLIENT_ID = AUDIENCE
+
+    with pytest.raises(KeyError):
+        tokens.verify_id_token(provider.sign(provider.claims(nonce="abc"), kid=None), "abc")
+
+
+def test_without_an_audience_even_a_token_for_the_empty_one_is_rejected(provider: Provider, settings: Any) -> None:
+    settings.OIDC_AUDIENCE = ""
+
+    assert_rejected(provider.token(aud=[""]))
+
+
+def test_public_provider_is_allowed_if_it_has_to_verify_emails(settings: Any) -> None:
+    settings.OIDC_ISSUER = "https://accounts.google.com"
+
+    assert check_settings() == []
+
+
+@pytest.mark.parametrize(
+    ("endpoints", "invalid"),
+    [
+        ({}, "jwks_uri"),
+        ({"jwks_uri": "https://example.org/keys", "token_endpoint": "http://example.org/token"}, "token_endpoint"),
+    ],
+)
+def test_provider_needs_keys_and_https_for_all_endpoints(endpoints: dict[str, str], invalid: str) -> None:
+    with pytest.raises(ValueError, match=f"its {invalid} must be an https URL"):
+        clients.validate_metadata({"issuer": "https://example.org", **endpoints}, "https://example.org")
