@@ -192,6 +192,7 @@ def test_typed_title_keeps_a_removed_attendee(team: Team) -> None:
     assert team.get(team.by_ann)["title"] == f"Farewell, {BOB_NAME}"
 
 
+@pytest.mark.quick
 def test_command_prints_the_events_that_lose_their_organizer(team: Team, api_request: Any) -> None:
     event_ids = {id_of(team.by_bob), id_of(team.only_organized)}
 

@@ -22,3 +22,7 @@ def test_proxies_may_be_trusted_as_a_network(settings: Any, trusted: list[str], 
     settings.FORWARDED_ALLOW_IPS = trusted
 
     assert get_client_address(RequestFactory().get("/", REMOTE_ADDR=peer, HTTP_X_FORWARDED_FOR="203.0.113.7")) == client
+
+
+def test_trusted_proxy_is_the_client_if_it_forwards_no_address() -> None:
+    assert get_client_address(RequestFactory().get("/", REMOTE_ADDR="127.0.0.1")) == "127.0.0.1"

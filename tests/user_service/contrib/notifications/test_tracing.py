@@ -90,6 +90,7 @@ def test_entries_of_release_1_7_have_a_status_without_a_time(book: Any, mail_ser
     ]
 
 
+@pytest.mark.quick
 def test_attendees_of_a_page_booking_who_declined_or_unsubscribed(book: Any, receive_emails: Any) -> None:
     path = page_bookings.book(Client(), [ANN, BEN, RED])
     links = {message["To"]: extract_link_path(text) for message, text in receive_emails()}
@@ -104,6 +105,7 @@ def test_attendees_of_a_page_booking_who_declined_or_unsubscribed(book: Any, rec
     assert receive_emails() == []
 
 
+@pytest.mark.quick
 def test_guest_of_a_poll_waits_for_a_time_and_leaves_no_address(lunch: Any, respond: Any) -> None:
     event_id = lunch.path.removeprefix("/events/")
     respond(lunch, "Cleo")

@@ -229,6 +229,7 @@ def test_organizer_reschedules_only_to_a_time_without_conflicts(
     assert reschedule(organizer, path, "2030-01-08T15:00").status_code == 302, "it does not conflict with itself"
 
 
+@pytest.mark.quick
 def test_api_applies_the_same_rules_to_a_page_booking(organizer: Client, attendees: Any, api_request: Any) -> None:
     path = book(organizer, attendees).replace("event", "events")
     key = organizer.cookies["w2meet_event"].value
@@ -347,6 +348,7 @@ def test_deleted_user_leaves_the_meeting(organizer: Client, attendees: Any, api_
     assert reschedule(organizer, path, "2030-01-08T14:30").status_code == 302
 
 
+@pytest.mark.quick
 def test_page_booking_is_in_the_feed_but_not_in_the_api_list(
     organizer: Client, attendees: Any, api_request: Any
 ) -> None:
