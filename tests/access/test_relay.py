@@ -7,6 +7,7 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
+from common.api.authentication import SESSION_COOKIE
 from tests.support.access import ANN, BOB, QUERY_PATHS, RELAYING_SERVICES, APIRequest, auth_headers, http_get
 from tests.support.commands import run
 from tests.support.problems import assert_problem
@@ -142,3 +143,21 @@ def test_user_service_rejects_requests_of_a_service_with_open_access(ann: str) -
     with Service("availability-service", ACCESS="open") as service:
         assert_problem(http_get(service, "/availability/common", attendees=ANN), 401)
         assert requests.get(f"{service.url}/health", timeout=30).status_code == 200
+
+
+def test_query_from_another_site_cannot_use_the_session(ann: str, availability: Service) -> None:
+    response = requests.post(
+        f"{availability.url}/availability/common",
+        json={"attendees": [ANN]},
+        cookies={SESSION_COOKIE: ann},
+        headers={"Origin": "https://other.example.org"},
+        timeout=30,
+    )
+
+    assert_problem(response, 403, "Cross-origin request refused")
+
+
+def test_malformed_body_with_a_valid_token_returns_400(ann: str, availability: Service) -> None:
+    headers = auth_headers(ann) | {"Content-Type": "application/json"}
+
+    assert_problem(requests.post(f"{availability.url}/availability/common", "{", headers=headers, timeout=30), 400)

@@ -4,10 +4,12 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from rest_framework.exceptions import PermissionDenied
 
-from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
+from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken, find_allowed_scopes
 from tests.support.problems import assert_problem
-from user_service.access.services.scopes import SCOPE_DESCRIPTIONS
+from user_service.access.models import Caller
+from user_service.access.services.scopes import SCOPE_DESCRIPTIONS, require_any_scope
 
 WEEK = {"intervals": [{"day": "tuesday", "start": "09:00", "end": "12:00"}]}
 REQUESTS: dict[str, tuple[str, str, Any]] = {
@@ -138,3 +140,50 @@ def test_mistyped_path_below_a_user_is_not_blamed_on_the_scopes(api_request: API
 
     assert_problem(response, 403, code="permission-denied")
     assert response.json()["detail"].startswith("Unknown path below a user: availabilty. Known paths: availability")
+
+
+@pytest.mark.usefixtures("ann", "bob")
+@pytest.mark.parametrize(
+    ("methods", "path", "scopes"),
+    [
+        ("GET POST DELETE", f"/users/{ANN}/overrides", {"self", "users:write"}),
+        ("GET POST DELETE", f"/users/{BOB}/overrides", {"users:write"}),
+        ("GET PUT DELETE", f"/users/{BOB}/overrides/2030-01-07", {"users:write"}),
+        ("GET", "/tokens", {"self"}),
+        ("GET DELETE", "/tokens/5f2d8c1e9a7b4c60", {"self"}),
+    ],
+)
+def test_overrides_and_tokens_need_their_scopes(
+    api_request: APIRequest, create_token: CreateToken, methods: str, path: str, scopes: set[str]
+) -> None:
+    for method in methods.split():
+        assert find_allowed_scopes(api_request, create_token, method, path) == scopes, method
+
+
+def test_unsupported_method_needs_no_scope(ann: str, api_request: APIRequest) -> None:
+    assert_problem(api_request("DELETE", "/users", ann), 405)
+
+
+def test_scope_self_allows_nothing_to_a_program() -> None:
+    with pytest.raises(PermissionDenied):
+        require_any_scope(Caller(email=None, scopes=frozenset(["self"]), token_id="-"), ["self"])
+
+
+def test_scope_self_does_not_replace_another_scope_for_your_own_email(ann: str, api_request: APIRequest) -> None:
+    assert_problem(api_request("POST", "/users", ann, {"email": ANN, "name": "Ann"}), 403)
+
+
+@pytest.mark.usefixtures("ann", "bob")
+def test_administrator_reads_the_week_of_a_user_who_shares_with_nobody(
+    root: str, api_request: APIRequest, settings: Any
+) -> None:
+    settings.SHARING = "nobody"
+
+    assert api_request("GET", f"/users/{BOB}/availability", root).status_code == 200
+
+
+@pytest.mark.usefixtures("ann")
+def test_token_without_the_scope_self_cannot_copy_itself(api_request: APIRequest, create_token: CreateToken) -> None:
+    response = api_request("POST", "/tokens", create_token(ANN, "users:read"), {"scopes": ["users:read"]})
+
+    assert_problem(response, 403, "This needs a token with the scope self")

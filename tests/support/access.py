@@ -7,6 +7,7 @@ import requests
 
 from common.api import authentication
 from tests.support.servers import Service
+from user_service.access.models import ALL_SCOPES
 
 ANN, BOB, ROOT = "ann@example.org", "bob@example.org", "root@example.org"
 APIRequest = Callable[..., Any]
@@ -25,3 +26,8 @@ def http_get(service: Service, path: str, token: str | None = None, **query: Any
 
 RELAYING_SERVICES = ("availability-service", "suggestion-service")
 QUERY_PATHS = {"availability-service": "/availability/common", "suggestion-service": "/suggestions"}
+
+
+def find_allowed_scopes(api_request: APIRequest, create_token: CreateToken, method: str, path: str) -> set[str]:
+    """Return each scope with which Ann's request is not denied. It may still fail, because it has no body."""
+    return {scope for scope in ALL_SCOPES if api_request(method, path, create_token(ANN, scope)).status_code != 403}
