@@ -37,7 +37,9 @@ from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.selection import list_choices
+from user_service.contrib.calendars.crypto import decrypt_credentials
 from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
+from user_service.contrib.calendars.store import get_user_calendars
 from user_service.store import users
 
 
@@ -158,6 +160,7 @@ def test_other_calendars_can_be_selected_without_a_new_consent(client: APIClient
     assert busy(client) == [interval(2, 3)]
 
 
+@pytest.mark.quick
 def test_clouds_of_microsoft_have_their_own_hosts(client: APIClient, settings: Any) -> None:
     settings.MICROSOFT_URL = ""
     for cloud, login, graph in (
@@ -613,9 +616,52 @@ def test_invalid_input_creates_no_calendar(client: APIClient, body: dict[str, An
     assert client.get(CALENDARS).json() == {"calendars": []}
 
 
+@pytest.mark.quick
 def test_production_rejects_test_only_urls(settings: Any) -> None:
     settings.GOOGLE_URL = "http://127.0.0.1:1"
     assert check_settings() == []
 
     settings.PRODUCTION = True
     assert [exc_info.msg for exc_info in check_settings()] == ["GOOGLE_URL is for tests only."]
+
+
+@pytest.mark.quick
+@pytest.mark.usefixtures("microsoft")
+def test_token_is_not_kept_for_another_provider(client: APIClient, google: Google) -> None:
+    give_consent(client.put(WORK, {"kind": "google"}, format="json").json())
+    assert "refresh_token" in get_credentials()
+
+    client.put(WORK, {"kind": "microsoft"}, format="json")
+
+    assert "refresh_token" not in get_credentials()
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("account", "selection"), [(ACCOUNT, ["team"]), ("other@example.org", None)])
+def test_new_consent_keeps_the_selection_only_for_the_same_account(
+    client: APIClient, google: Google, account: str, selection: list[str] | None
+) -> None:
+    work = client.put(WORK, {"kind": "google", "calendars": ["team"]}, format="json").json()
+    give_consent(work)
+
+    google.claims = {"email": account}
+    give_consent(work)
+
+    assert get_credentials().get("calendars") == selection
+
+
+def get_credentials() -> Any:
+    user, calendars = get_user_calendars("ann@example.org")
+    return decrypt_credentials(calendars["work"], user)
+
+
+@pytest.mark.quick
+def test_consent_does_not_connect_a_later_calendar_with_the_same_name(client: APIClient, google: Google) -> None:
+    browser = Client()
+    callback = authorize(client.put(WORK, {"kind": "google"}, format="json").json(), browser)
+    client.delete(WORK)
+    client.put(WORK, {"kind": "google"}, format="json")
+
+    browser.get(callback)
+
+    assert "refresh_token" not in get_credentials()

@@ -219,6 +219,7 @@ def test_redirect_loop_ends(stub_server: StubServer) -> None:
     assert len(stub_server.received) == 6
 
 
+@pytest.mark.quick
 def test_password_in_an_address_is_sent_to_its_origin_only(stub_server: StubServer, other: StubServer) -> None:
     stub_server.behave = in_sequence(
         redirect("/here"), redirect(f"http://eve:x@{other.url.removeprefix('http://')}/there")

@@ -200,3 +200,7 @@ def test_invalid_references_are_rejected(target: str) -> None:
     with pytest.raises(UserActionRequired) as exc_info:
         resolve_url("https://calendar.example.org/a.ics", target)
     assert exc_info.value.reason == INVALID_URL
+
+
+def test_feed_without_a_password_needs_no_https(resolver: dict[str, str]) -> None:
+    assert find_destination("http://1.1.1.1/")[0] == "1.1.1.1"
