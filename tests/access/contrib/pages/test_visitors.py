@@ -73,6 +73,7 @@ def test_tab_uses_the_key_of_the_participant_whom_it_shows(poll: str) -> None:
 
 def test_user_and_guest_take_turns_in_one_browser(poll: str, bob: str) -> None:
     browser, path = visit(other_key=CLEO, token=bob), f"/event/{poll}"
+    assert "Use my week" in browser.get(path).text
     browser.post(path, {"week": BOB, "timezone": "UTC"})
     assert f"{path}#" not in browser.get(path).text
     assert browser.post(f"{path}/key")["Location"] == f"{path}?new"
@@ -106,6 +107,34 @@ def test_participant_sees_no_controls_of_the_organizer(poll: str, ann: str, api_
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
 
     assert visit(CLEO).get(f"/event/{poll}?another").context["is_time_fixed"]
+
+
+def test_organizer_overwrites_no_response_by_accident(poll: str, ann: str) -> None:
+    browser, path, form = visit(token=ann), f"/event/{poll}", {"timezone": "UTC"}
+    browser.post(path, form | {"name": "Ann"})
+
+    assert browser.post(f"{path}?person=", form | {"name": "Cleo"}).status_code == 403
+    saved = browser.post(f"{path}?person=Removed", form | {"name": "Max", "before": "Removed"})
+
+    assert saved["Location"] == "?person=Max"
+    assert set(store.get(poll).participants) == {"ann", "cleo", "dan", "max"}
+
+
+def test_guest_has_a_key_before_responding_but_cannot_subscribe_yet(poll: str) -> None:
+    browser, path = visit(), f"/event/{poll}"
+
+    browser.get(path)
+
+    assert browser.cookies[KEY_COOKIE].value
+    assert browser.post(f"{path}/mail", {"email": BOB})["Location"] == path
+    assert browser.post(f"{path}/key")["Location"] == path
+
+
+def test_key_opens_each_of_its_responses(poll: str) -> None:
+    participants.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))
+
+    for name in ("Dan", "Eve"):
+        assert visit(DAN).get(f"/event/{poll}?person={name}").context["participant"].name == name
 
 
 def test_changed_response_gets_no_new_key(poll: str, ann: str, api_request: APIRequest) -> None:
@@ -281,5 +310,6 @@ def test_there_are_no_tokens_without_logins(settings: Any) -> None:
 
 
 @pytest.mark.usefixtures("bob")
-def test_user_cannot_look_up_the_week_of_another(ann: str) -> None:
+def test_only_an_administrator_can_look_up_the_week_of_another(ann: str, root: str) -> None:
     assert visit(token=ann).get("/week", {"email": BOB})["Location"] == f"/week/{ANN}"
+    assert visit(token=root).get("/week", {"email": BOB})["Location"] == f"/week/{BOB}"
