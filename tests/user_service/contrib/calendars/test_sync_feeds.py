@@ -221,15 +221,16 @@ def test_unfinished_sync_is_taken_over_after_the_lease(
 
 
 @pytest.mark.quick
-def test_one_reader_syncs_all_calendars_in_one_thread(
-    client: APIClient, feed: Feed, settings: Any, caplog: pytest.LogCaptureFixture
-) -> None:
-    caplog.set_level("INFO")
+def test_worker_whose_readers_are_busy_leaves_calendars_to_others(client: APIClient, feed: Feed, settings: Any) -> None:
+    def claim_as_another_worker(connection: socket.socket) -> None:
+        claim_sync_job()
+        respond_with(calendar(), "200 OK", "text/calendar")(connection)
+
     settings.CALENDAR_READERS = 1
+    feed.behave = claim_as_another_worker
     for number in range(2):
         put(client, f"{WORK}{number}", {"kind": "feed", "url": feed.url})
 
     sync_due()
 
-    first, second = (record.thread for record in caplog.records if record.getMessage().startswith("Synced"))
-    assert first == second
+    assert len(feed.received) == 1
