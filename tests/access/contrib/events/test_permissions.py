@@ -16,7 +16,7 @@ from user_service.access.models import DEFAULT_SCOPES, Caller
 from user_service.contrib.bookings.exceptions import UnknownBooking
 from user_service.contrib.bookings.services import get_booking_to_ignore, get_feed_bookings
 from user_service.contrib.events import store
-from user_service.contrib.events.exceptions import KeyRequired, OrganizerCannotDecline
+from user_service.contrib.events.exceptions import KeyRequired, OrganizerCannotDecline, UnknownParticipant
 from user_service.contrib.events.identifiers import NO_KEY, REVOKED_KEY, hash_key
 from user_service.contrib.events.models import (
     ApiBooking,
@@ -47,6 +47,7 @@ from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.contrib.events.services.schedule import build_rescheduled
 from user_service.contrib.events.services.users import get_current_email
 from user_service.contrib.events.upgrades.detached_dates import get_original_series
+from user_service.contrib.notifications.services.deliveries import get_deliveries
 from user_service.contrib.notifications.services.roster import get_roster
 from user_service.contrib.notifications.services.subscriptions import subscribe, unsubscribe
 from user_service.contrib.notifications.tokens import Subscription
@@ -162,11 +163,13 @@ def test_conflicts_of_others_are_shown_only_to_an_organizer_who_may_see_them(
     assert get_attendee_conflicts(meeting, Credentials(caller=build_caller(email, *scopes))).keys() == names
 
 
-def test_organizer_of_a_poll_cannot_decline_it() -> None:
-    ann = build_attendee(ANN, key_digest=hash_key(ORGANIZER_KEY))
+def test_user_who_was_added_with_the_organizer_key_can_decline_only_with_their_own_login() -> None:
+    bob = build_attendee(BOB, key_digest=hash_key(ORGANIZER_KEY))
+    poll = build_meeting(bob, origin=POLL).event
 
+    check_can_decline(poll, bob, Credentials(caller=build_caller(BOB)))
     with pytest.raises(OrganizerCannotDecline):
-        check_can_decline(build_meeting(ann, origin=POLL).event, ann, Credentials(key=ORGANIZER_KEY))
+        check_can_decline(poll, bob, Credentials(key=ORGANIZER_KEY))
 
 
 @pytest.mark.parametrize(("key", "is_shown"), [("detached", True), ("attendee", True), ("stranger", False)])
@@ -435,3 +438,21 @@ def test_guest_can_undo_their_own_decline() -> None:
     undo_decline(EVENT_ID, "Dan", Credentials(key="own"))
 
     assert "dan" in store.get(EVENT_ID).participants
+
+
+def test_deleted_user_is_never_available_and_cannot_return() -> None:
+    deleted = build_attendee(BOB, key_digest=hash_key("own"), hours=POLL.hours)
+    poll = build_meeting(build_attendee(ANN), origin=POLL, decline_records=(deleted,))
+    save(poll)
+    users.delete(BOB)
+
+    assert get_conflicts(poll, {"bob": deleted}, [FREE_SLOT]) == {"bob": [FREE_SLOT]}
+    with pytest.raises(UnknownParticipant):
+        undo_decline(EVENT_ID, "Bob", Credentials(key="own"))
+
+
+@pytest.mark.parametrize(("unsubscribed", "shown"), [(BOB, BOB), ("private@example.org", None)])
+def test_unsubscribed_address_is_shown_only_if_it_is_that_of_the_user(unsubscribed: str, shown: str | None) -> None:
+    [delivery] = get_deliveries(build_meeting(build_attendee(BOB, unsubscribed_digest=hash_key(unsubscribed))))
+
+    assert delivery.email == shown

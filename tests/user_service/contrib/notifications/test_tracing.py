@@ -90,7 +90,6 @@ def test_entries_of_release_1_7_have_a_status_without_a_time(book: Any, mail_ser
     ]
 
 
-@pytest.mark.quick
 def test_attendees_of_a_page_booking_who_declined_or_unsubscribed(book: Any, receive_emails: Any) -> None:
     path = page_bookings.book(Client(), [ANN, BEN, RED])
     links = {message["To"]: extract_link_path(text) for message, text in receive_emails()}
