@@ -12,6 +12,7 @@ from user_service.contrib.calendars.sync import get_network_policy
 pytestmark = [pytest.mark.quick, pytest.mark.usefixtures("calendar_keys")]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("is_trusted", [True, False])
 def test_only_a_trusted_server_can_name_another_host_for_the_password(
     stub_server: StubServer, is_trusted: bool
@@ -28,6 +29,7 @@ def test_only_a_trusted_server_can_name_another_host_for_the_password(
     assert fetcher.trusts(home) == is_trusted
 
 
+@pytest.mark.quick
 def test_calendar_on_another_host_than_its_home_is_ignored(stub_server: StubServer) -> None:
     calendar = "<resourcetype><C:calendar/></resourcetype>"
     fetcher = Fetcher(get_network_policy(), stub_server.url, None, FEED_LIMITS)
