@@ -396,6 +396,7 @@ def respond_with_owner(home: str, owner: str) -> Behavior:
     return multistatus(listed, collection(f"{home}work/"))
 
 
+@pytest.mark.quick
 def test_shared_calendars_are_synced_only_if_selected(hostile: Hostile) -> None:
     """Stalwart and RustiCal also list other users' calendar homes, possibly first."""
     homes = "".join(f"<href>/dav/{name}/</href>" for name in ("bob", "ann", "more"))
