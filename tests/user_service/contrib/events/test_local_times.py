@@ -137,3 +137,15 @@ def test_edit_by_release_1_10_is_no_change_of_rules(edit):
 
     assert (loaded, loaded.has_unsaved_shift) == (edited, False)
     assert add_local_times(loaded, stored) == encode_event(edited)
+
+
+@given(zone=zones, day=days, start=times, minutes=st.sampled_from([15, 1380, 1440, 1500]))
+@example(zone=CAIRO, day=date(2030, 4, 25), start=time(10), minutes=1440)
+def test_nothing_shifts_under_the_same_rules(zone, day, start, minutes):
+    moved = MovedDate(day, at(zone, day, start, minutes), day)
+    series = Series("weekly", day + WEEK, (day,), (moved,))
+    event = build_event(PageBooking(timezone=zone), at(zone, day - WEEK, start, minutes), series)
+
+    loaded = decode_event("id", encode_event(event))
+
+    assert (loaded, loaded.has_unsaved_shift) == (event, False)

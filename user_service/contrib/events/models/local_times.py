@@ -11,17 +11,17 @@ from datetime import date, datetime, time
 from typing import NamedTuple
 
 from common.domain.recurrence import iter_series_dates
-from common.domain.timezones import compute_meeting_end, from_local, get_day_bounds, to_local
+from common.domain.timezones import DAY_MINUTES, compute_meeting_end, from_local, get_day_bounds, to_local
 from user_service.contrib.events.models.event import Event, Series, Shift
-from user_service.contrib.events.models.times import Slot, compute_duration
+from user_service.contrib.events.models.times import Slot
 
 
 class LocalSlot(NamedTuple):
-    """A slot in local time. An all-day meeting has no `start`. A `duration` of 1440 minutes is a calendar day."""
+    """A slot in local time. An all-day meeting has no `start`. Only a slot that `lasts_a_day` can change length."""
 
     day: date
     start: time | None
-    duration: int
+    lasts_a_day: bool
 
 
 class LocalTimes(NamedTuple):
@@ -46,7 +46,7 @@ def build_local_times(event: Event) -> LocalTimes | None:
     if not (event.slot and (event.series or event.all_day_date(event.slot))):
         return None
     slots = [event.slot, *(moved.slot for moved in event.moved_dates.values())]
-    rule = Series(event.series.repeat, event.series.until) if event.series else None
+    rule = event.series.rule if event.series else None
     return LocalTimes(event.timezone, {slot: _to_local_slot(event, slot) for slot in slots}, rule, _get_starts(event))
 
 
@@ -85,17 +85,19 @@ def _get_starts(event: Event) -> dict[date, int]:
 
 def _to_local_slot(event: Event, slot: Slot) -> LocalSlot:
     start = to_local(slot[0], event.tz)
-    return LocalSlot(start.date(), None if event.all_day_date(slot) else start.time(), compute_duration(slot, event.tz))
+    lasts_a_day = slot[1] == compute_meeting_end(slot[0], DAY_MINUTES, event.tz)
+    return LocalSlot(start.date(), None if event.all_day_date(slot) else start.time(), lasts_a_day)
 
 
 def _resolve(event: Event, slot: Slot, local: LocalSlot) -> Slot:
     if local.start is None:
         return get_day_bounds(local.day, event.tz)
-    start, _ = slot
+    start, minutes = slot[0], slot[1] - slot[0]
     local_start = datetime.combine(local.day, local.start)
     if to_local(start, event.tz) != local_start:  # otherwise it stays, even in the second of two equal hours
         start = from_local(local_start, event.tz)
-    return start, compute_meeting_end(start, local.duration, event.tz)
+    end = compute_meeting_end(start, DAY_MINUTES, event.tz) if local.lasts_a_day else start + minutes
+    return start, end
 
 
 def _skip_missing_times(event: Event, first: LocalSlot) -> LocalSlot:

@@ -26,13 +26,10 @@ def hours_to_intervals(hours: Hours, timezone: str, start: int, end: int) -> Int
 
 def move_slot(slot: Slot, new_start: int, tz: ZoneInfo) -> Slot:
     """Return a slot of the same length at `new_start`. A whole day stays a whole day across DST changes."""
-    return new_start, compute_meeting_end(new_start, compute_duration(slot, tz), tz)
-
-
-def compute_duration(slot: Slot, tz: ZoneInfo) -> int:
-    """Return the length in minutes. A calendar day counts as 1440, even across a DST change."""
     start, end = slot
-    return DAY_MINUTES if end == compute_meeting_end(start, DAY_MINUTES, tz) else end - start
+    is_whole_day = end == compute_meeting_end(start, DAY_MINUTES, tz)
+    duration = DAY_MINUTES if is_whole_day else end - start
+    return new_start, compute_meeting_end(new_start, duration, tz)
 
 
 def round_to_day(midnight: int, tz: ZoneInfo) -> Slot:
