@@ -10,6 +10,7 @@ from common.api.exceptions import UnknownEvent
 from common.clock import current_minute
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.events import store
+from user_service.contrib.events.exceptions import TooManyEventChanges
 from user_service.contrib.events.models import ReservationState, decode_reservations
 from user_service.contrib.events.services.reservations import sync_reservations
 from user_service.exceptions import UserLocked
@@ -31,7 +32,8 @@ def apply_timezone_rules(should_continue: Callable[[], bool], **kwargs: Any) -> 
         if not should_continue():
             return
         for event_id in store.save_local_times(event_ids):
-            with suppress(UnknownEvent, UserLocked):  # the command that holds the lock saves the event itself
+            # Every update saves the shift first, so a competing request or a command with a lock does it too.
+            with suppress(UnknownEvent, UserLocked, TooManyEventChanges):
                 store.update(event_id, lambda same: same)
                 sync_reservations(event_id)
 

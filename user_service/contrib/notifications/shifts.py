@@ -4,6 +4,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TypeVar
 
+from common.clock import current_minute
 from common.domain.timezones import get_timezone
 from user_service.contrib.events.models import Event, Slot, move_slot, round_to_day
 from user_service.contrib.notifications.models import Invitation, MeetingDetails, NotificationKey
@@ -17,6 +18,12 @@ def apply_shifts(logged: _Logged, key: NotificationKey, event: Event) -> _Logged
     if new_starts.keys().isdisjoint(logged.starts):
         return logged
     return _move(logged, lambda start: move_slot((logged.start, logged.end), new_starts.get(start, start), event.tz))
+
+
+def find_next_shifted_start(delivered: MeetingDetails, shifted: MeetingDetails, current: MeetingDetails) -> int | None:
+    """Return the next meeting that `apply_shifts` has changed, and that the recipient still has."""
+    starts = (set(shifted.starts) - set(delivered.starts)) & set(current.starts)
+    return min((start for start in starts if start + current.duration > current_minute()), default=None)
 
 
 def round_to_days(invitation: Invitation) -> Invitation:

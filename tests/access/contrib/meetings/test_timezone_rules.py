@@ -201,3 +201,22 @@ def test_meeting_of_release_1_10_gets_its_local_time_unnoticed(office, path, cha
     assert (office.receive(), office.call("GET", get_api_path(path))["ETag"]) == ([], etag)
     change_rules()
     assert office.read_file(path) == {("Planning", slot) for slot in shift(*ALL)}
+
+
+def test_shift_of_past_dates_alone_sends_no_email(office, path, change_rules):
+    office.time_machine.move_to("2030-03-30T12:00Z")
+    change_rules("Africa/Maputo")  # DST all year
+
+    run_worker()
+
+    assert office.receive() == []
+
+
+def test_unreadable_event_does_not_keep_the_others_from_shifting(office, path, change_rules, caplog):
+    django_redis.get_redis_connection().hset(keys.event("a" * 16), "event", "{}")
+    change_rules()
+
+    run_worker()
+
+    assert office.read_busy("Ben") == shift(*ALL)
+    assert "Could not read event:" in caplog.text
