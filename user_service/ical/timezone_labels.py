@@ -27,8 +27,11 @@ _LABEL = re.compile(r"(\((?:UTC|GMT)([+-][01]\d:[0-5]\d)?\) )?(.+)", re.ASCII)
 # For example "Mountain Standard Time - Phoenix", or "Moscow+03 - Omsk".
 _REGION_AND_CITIES = re.compile(r"(.+?)(?:(?: Standard| Daylight| Summer)? Time\b(?: [Zz]one)?|[+-]\d\d - )(.*)")
 _CITY_SEPARATOR = re.compile(r"[,;()\N{EN DASH}\N{EM DASH}]|(?:^| )[-:]")
-_NOT_A_CITY = re.compile(r"$|(?:USA?|UTC|[A-Z]{1,3}T)\b")  # such as "US & Canada", "EST" and "UTC-5"
-_WHOLE_REGION = re.compile(r"Atlantic Time \(Canada\)$|Pacific Time \(US .*Tijuana$")  # labels of Outlook
+# For example "US & Canada", "EST" and "UTC-5".
+_NOT_A_CITY = re.compile(r"$|(?:USA?|United States|Canada|North America|UTC|[A-Z]{1,3}T)\b")
+# "Melbourne, FL" is a namesake of the city in the database. The exceptions are the REGIONS_WITHOUT_DST.
+_STATE_WITH_DST = re.compile(r", (?!AB|AZ|BC|MB|SK|YT)[A-Z]{2}\)?$")
+_WHOLE_REGION = re.compile(r"Pacific Time \(US .*Tijuana$")  # a label of Outlook
 # Labels may be outdated, so they can have any offset of these years. Raising the first would reject accepted labels.
 _YEARS = range(2010, 2060)
 _RECENT_YEARS = slice(_YEARS.index(2026), None)
@@ -48,15 +51,18 @@ def parse_label(label: str) -> LabelMatch | None:
     if match is None:
         return None
     prefix, offset_text, text = match.groups()
-    if text in REGIONS_WITHOUT_DST:  # the offset may be from before or after DST ended there
-        return LabelMatch(REGIONS_WITHOUT_DST[text])
+    for place, name in REGIONS_WITHOUT_DST.items():
+        if text == place or text.endswith(f"({place})"):  # the offset may be from before or after DST ended there
+            return LabelMatch(name)
     offset = datetime.strptime(offset_text or "+00:00", "%z").utcoffset() if prefix else None
     listed = _find_listed_place(text, offset)
     region, cities = _split_cities(text)
     city = _find_city(cities, _get_region_offsets(region) if offset is None else [offset])
     # A city that follows its region gets the region's name, so that the users of a region share one time zone.
     if city and not (listed and get_yearly_offsets(city)[-1] == get_yearly_offsets(listed)[-1]):
-        return LabelMatch(city)
+        return (
+            LabelMatch(listed, has_unknown_city=True) if listed and _STATE_WITH_DST.search(text) else LabelMatch(city)
+        )
     return LabelMatch(listed, has_unknown_city=bool(cities) and not city) if listed else None
 
 

@@ -194,6 +194,7 @@ def test_time_zone_may_be_a_recent_one_of_windows() -> None:
         ("Pacific Time - Vancouver", "America/Vancouver", False),
         ("Mountain Time - Tucson", "US/Mountain", True),
         ("Eastern Time - London", "US/Eastern", True),  # in Ontario
+        ("Eastern Time - Melbourne, FL", "US/Eastern", True),
     ],
 )
 def test_time_zone_is_that_of_the_city_or_has_a_warning(label: str, timezone: str, is_unknown: bool) -> None:
