@@ -164,6 +164,13 @@ def test_logged_in_organizer_responds_and_retries_without_any_key(ann: str, api_
     assert (sorted(person["name"] for person in people), get_keys(browser)) == (["Annie", "Dora"], [])
 
 
+def test_namesake_that_is_added_on_another_device_overwrites_nobody(ann: str, lunch: tuple[str, str]) -> None:
+    url, phone = f"{lunch[0]}?person=", log_in(ann)
+    respond(log_in(ann), url, "Dora")
+
+    assert phone.post(url, read_form(phone.get(url)) | {"name": "Dora"}, headers=ORIGIN).status_code == 403
+
+
 def test_cookie_does_not_lead_to_a_response_that_the_organizer_has_entered(
     ann: str, lunch: tuple[str, str], api_request: APIRequest
 ) -> None:
