@@ -70,8 +70,9 @@ def test_startup_reports_a_malformed_entry_and_fails_only_if_none_is_valid(hosts
     )
 
     assert started.returncode == exit_code
-    assert started.stderr.endswith("separate them by commas: a.example.com\n")
-    assert len(started.stderr.splitlines()) == 1 + exit_code
+    problems = [line for line in started.stderr.splitlines() if " INFO " not in line]
+    assert problems[-1].endswith("separate them by commas: a.example.com")
+    assert len(problems) == 1 + exit_code
 
 
 @pytest.mark.parametrize(
