@@ -28,10 +28,13 @@ _LABEL = re.compile(r"(\((?:UTC|GMT)([+-][01]\d:[0-5]\d)?\) )?(.+)", re.ASCII)
 _REGION_AND_CITIES = re.compile(r"(.+?)(?:(?: Standard| Daylight| Summer)? Time\b(?: [Zz]one)?|[+-]\d\d - )(.*)")
 _CITY_SEPARATOR = re.compile(r"[,;()\N{EN DASH}\N{EM DASH}]|(?:^| )[-:]")
 # For example "US & Canada", "EST" and "UTC-5".
-_NOT_A_CITY = re.compile(r"$|(?:USA?|United States|Canada|North America|UTC|[A-Z]{1,3}T)\b")
-# "Melbourne, FL" is a namesake of the city in the database. The exceptions are the REGIONS_WITHOUT_DST.
-_STATE_WITH_DST = re.compile(r", (?!AB|AZ|BC|MB|SK|YT)[A-Z]{2}\)?$")
-_WHOLE_REGION = re.compile(r"Pacific Time \(US .*Tijuana$")  # a label of Outlook
+_NOT_A_CITY = re.compile(r"$|(?:USA?|United States|North America|UTC|[A-Z]{1,3}T)\b")
+# "Melbourne, FL" is a namesake of the city in the database. These are the US states with DST, and Ontario.
+_STATE_WITH_DST = re.compile(
+    r", (?:A[KLR]|C[AOT]|DE|FL|GA|I[ADLN]|K[SY]|LA|M[ADEINOST]"
+    r"|N[CDEHJMVY]|O[HKNR]|PA|RI|S[CD]|T[NX]|UT|V[AT]|W[AIVY])\b"
+)
+_WHOLE_REGION = re.compile(r"(?:Atlantic|Eastern) Time \(Canada\)$|Pacific Time \(US .*Tijuana$")
 # Labels may be outdated, so they can have any offset of these years. Raising the first would reject accepted labels.
 _YEARS = range(2010, 2060)
 _RECENT_YEARS = slice(_YEARS.index(2026), None)

@@ -194,6 +194,8 @@ def test_time_zone_may_be_a_recent_one_of_windows() -> None:
         ("Pacific Time - Vancouver", "America/Vancouver", False),
         ("Mountain Time - Tucson", "US/Mountain", True),
         ("Eastern Time - London", "US/Eastern", True),  # in Ontario
+        ("Eastern Time - Sydney, AU", "Australia/Sydney", False),
+        ("Pacific Time (Canada)", "US/Pacific", True),
         ("Eastern Time - Melbourne, FL", "US/Eastern", True),
     ],
 )
