@@ -181,6 +181,7 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
         ("list_tokens", ANN),
         ("revoke_token", ANN, token),
         ("show_event", event),
+        ("list_conflicts",),
         ("list_events",),
         ("list_meetings", ANN),
         ("delete_event", event, "--yes"),
