@@ -147,7 +147,8 @@ def open_with_khal(folder: Path, files: Sequence[str]) -> list[str]:
     Path(folder, "calendar").mkdir(parents=True)
     configuration, file, shown = folder / "khal.conf", folder / "invite.ics", []
     configuration.write_text(_KHAL.replace("FOLDER", str(folder)))
-    khal = ["khal", "--config", str(configuration)]
+    # Unlike W2Meet, khal needs the time zone rules of the system.
+    khal = ["env", "-u", "PYTHONTZPATH", "khal", "--config", str(configuration)]
     for text in files:
         file.write_text(text, newline="")
         subprocess.run([*khal, "import", "--batch", str(file)], timeout=SECONDS, check=True, stdin=subprocess.DEVNULL)
