@@ -16,6 +16,7 @@ PAGES = [
     ("user-service", "/login"),
     ("user-service", "/manual"),
     ("user-service", "/manual/compose"),
+    ("user-service", "/manual/compose/settings"),
     ("suggestion-service", f"/find?{GROUP}&min_attendees=1&{WEEK}"),
     ("availability-service", f"/heatmap?{GROUP}&{WEEK}"),
 ]

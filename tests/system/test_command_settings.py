@@ -35,8 +35,8 @@ def get_command_environment(**own: str) -> dict[str, str]:
 
 
 def test_every_setting_of_a_service_is_shared() -> None:
-    manual = (ROOT / "compose" / "README.md").read_text()
-    service_settings = manual[manual.index("## Settings") : manual.index("### Only in containers")]
+    manual = (ROOT / "compose" / "settings" / "README.md").read_text()
+    service_settings = manual[: manual.index("## Only in containers")]
     documented = set(re.findall(r"^\| `([A-Z0-9_]+)` \|", service_settings, re.MULTILINE))
 
     unshared = {name for name in documented - find_shared_variables() if not name.endswith("_PORT")}

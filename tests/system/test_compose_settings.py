@@ -10,7 +10,7 @@ from tests.support.containers import FILE, Compose
 from tests.support.containers import SETTINGS as READ
 from tests.support.servers import ROOT
 
-MANUAL = (ROOT / "compose" / "README.md").read_text()
+MANUAL = (ROOT / "compose" / "settings" / "README.md").read_text()
 LISTED = set(re.findall(r"`([A-Z][A-Z0-9_]+)`", "".join(re.findall(r"^\| (`.+?`) \|", MANUAL, re.MULTILINE))))
 # Images set the first two. Shells set the others for other programs, so Compose must not reject them.
 IGNORED = {"PORT", "STATIC_ROOT", "PYTHON", "XDG_DATA_HOME"}

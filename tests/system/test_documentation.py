@@ -25,7 +25,7 @@ from tests.support.servers import ROOT, System
 
 CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py", "Makefile"]
 READ = re.compile(r"""\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"|^([A-Z]+) \?=""", re.MULTILINE)
-SETTINGS_PAGE = ROOT / "compose" / "README.md"
+SETTINGS_PAGE = ROOT / "compose" / "settings" / "README.md"
 WITH_COMMANDS = [page for page in PAGES if any(isinstance(step, Step) for step in parse_session(page))]
 
 
