@@ -68,7 +68,7 @@ def test_images_and_manual_name_this_version() -> None:
 
     assert {image["newTag"] for image in yaml.safe_load(base)["images"]} == {__version__}
     assert GUIDE.read_text().count(f":{__version__} --push") == 2
-    assert f"\n### {__version__}\n" in (ROOT / "compose" / "upgrading" / "README.md").read_text()
+    assert f"\n## {__version__}\n" in (ROOT / "compose" / "upgrading" / "notes" / "README.md").read_text()
 
 
 def test_everything_is_in_one_namespace(cluster: Cluster) -> None:
