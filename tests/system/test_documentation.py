@@ -21,11 +21,11 @@ from tests.support.documentation import (
     has_restart,
     parse_session,
 )
+from tests.support.environment import SETTINGS_PAGE
 from tests.support.servers import ROOT, System
 
 CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py", "Makefile"]
 READ = re.compile(r"""\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"|^([A-Z]+) \?=""", re.MULTILINE)
-SETTINGS_PAGE = ROOT / "compose" / "settings" / "README.md"
 WITH_COMMANDS = [page for page in PAGES if any(isinstance(step, Step) for step in parse_session(page))]
 
 
