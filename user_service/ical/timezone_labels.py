@@ -23,7 +23,7 @@ REGIONS_WITHOUT_DST = {
     "Saskatchewan": "Canada/Saskatchewan",
     "Yukon": "Canada/Yukon",
 }
-_LABEL = re.compile(r"(\((?:UTC|GMT)([+-][01]\d:[0-5]\d)?\) )?(.+)", re.ASCII)
+_LABEL = re.compile(r"(\((?:UTC|GMT)([+-][01]?\d:[0-5]\d)?\) )?(.+)", re.ASCII)
 # For example "Mountain Standard Time - Phoenix", or "Moscow+03 - Omsk".
 _REGION_AND_CITIES = re.compile(r"(.+?)(?:(?: Standard| Daylight| Summer)? Time\b(?: [Zz]one)?|[+-]\d\d - )(.*)")
 _CITY_SEPARATOR = re.compile(r"[,;()\N{EN DASH}\N{EM DASH}]|(?:^| )[-:]")
@@ -34,7 +34,8 @@ _STATE_WITH_DST = re.compile(
     r", (?:A[KLR]|C[AOT]|DE|FL|GA|I[ADLN]|K[SY]|LA|M[ADEINOST]"
     r"|N[CDEHJMVY]|O[HKNR]|PA|RI|S[CD]|T[NX]|UT|V[AT]|W[AIVY])\b"
 )
-_WHOLE_REGION = re.compile(r"(?:Atlantic|Eastern) Time \(Canada\)$|Pacific Time \(US .*Tijuana$")
+# The places after "Eastern Time (US & Canada)," are not in that region. They only share its offset in winter.
+_WHOLE_REGION = re.compile(r"(?:.+ Time \(USA? ?(?:&|and|/) ?Canada\)|(?:Atlantic|Eastern) Time \(Canada\))(?:$|[,;])")
 # Labels may be outdated, so they can have any offset of these years. Raising the first would reject accepted labels.
 _YEARS = range(2010, 2060)
 _RECENT_YEARS = slice(_YEARS.index(2026), None)
@@ -57,7 +58,9 @@ def parse_label(label: str) -> LabelMatch | None:
     for place, name in REGIONS_WITHOUT_DST.items():
         if text == place or text.endswith(f"({place})"):  # the offset may be from before or after DST ended there
             return LabelMatch(name)
-    offset = datetime.strptime(offset_text or "+00:00", "%z").utcoffset() if prefix else None
+    if _WHOLE_REGION.match(text):
+        text, _, _ = text.partition(" (")
+    offset = datetime.strptime((offset_text or "+0:00").zfill(len("+00:00")), "%z").utcoffset() if prefix else None
     listed = _find_listed_place(text, offset)
     region, cities = _split_cities(text)
     city = _find_city(cities, _get_region_offsets(region) if offset is None else [offset])
@@ -70,14 +73,16 @@ def parse_label(label: str) -> LabelMatch | None:
 
 
 def _find_listed_place(text: str, offset: timedelta | None) -> str | None:
-    names = filter(None, map(_get_timezones_by_place().get, re.split(r", | Time", text)))
+    """Return the time zone of a place in the text, or of the text as a Windows name."""
+    places = map(_get_timezones_by_place().get, re.split(r", | Time", text))
+    names = filter(None, [*places, WINDOWS_TO_OLSON.get(text.replace("Daylight Time", "Standard Time"))])
     return next(names, None) if offset is None else _choose_by_offset(names, offset)
 
 
 def _split_cities(text: str) -> tuple[str, list[str]]:
     """Split "Eastern Time - Melbourne, Sydney" into "Eastern" and its cities."""
     match = _REGION_AND_CITIES.fullmatch(text)
-    if match is None or _WHOLE_REGION.match(text):
+    if match is None or text in WINDOWS_TO_OLSON:
         return text, []
     parts = map(str.strip, _CITY_SEPARATOR.split(match[2]))
     return match[1], [part for part in parts if not _NOT_A_CITY.match(part)]
