@@ -1,11 +1,11 @@
-"""Read earlier invitations under new rules of a time zone. The delivery log has the instants that the old ones gave."""
+"""Read earlier invitations under a new time zone, or new rules of one. The delivery log has the old instants."""
 
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TypeVar
 
 from common.clock import current_minute
-from common.domain.timezones import get_timezone
+from common.domain.timezones import get_day_bounds, get_timezone, to_local
 from user_service.contrib.events.models import Event, Slot, move_slot, round_to_day
 from user_service.contrib.notifications.models import Invitation, MeetingDetails, NotificationKey
 
@@ -32,6 +32,22 @@ def round_to_days(invitation: Invitation) -> Invitation:
         return invitation
     tz = get_timezone(invitation.all_day_timezone)
     return _move(invitation, lambda start: round_to_day(start, tz))
+
+
+def localize_days(invitation: Invitation, event: Event) -> Invitation:
+    """Return an all-day invitation with the same dates in the time zone that its all-day meeting has now."""
+    if invitation.all_day_timezone in ("", event.timezone) or not (event.slot and event.all_day_date(event.slot)):
+        return invitation
+    old_tz = get_timezone(invitation.all_day_timezone)
+
+    def localize(logged: _Logged) -> _Logged:
+        if (logged.start, logged.end) != round_to_day(logged.start, old_tz):
+            return logged
+        moved = _move(logged, lambda start: get_day_bounds(to_local(start, old_tz).date(), event.tz))
+        return replace(moved, recurrence=moved.recurrence and moved.recurrence._replace(timezone=event.timezone))
+
+    previous_details = invitation.previous_details and localize(invitation.previous_details)
+    return replace(localize(invitation), all_day_timezone=event.timezone, previous_details=previous_details)
 
 
 def _move(logged: _Logged, get_slot: Callable[[int], Slot]) -> _Logged:

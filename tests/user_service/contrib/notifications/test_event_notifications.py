@@ -438,3 +438,33 @@ def test_guest_declines_and_returns_through_the_link_after_unsubscribing(
     Client().post(link, {"rejoin": "Ben"})
     assert len(api_request("GET", lunch.path).json()["people"]) == 1
     assert receive_emails() == []
+
+
+@pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-04-06"}])
+def test_new_time_zone_of_an_all_day_meeting_sends_nothing(
+    api_request: Any, create_event: Any, respond: Any, subscribe: Any, receive_emails: Any, series: dict[str, str]
+) -> None:
+    all_day = {"start": "00:00", "end": "24:00"}
+    hike = create_event(title="Hike", dates=None, weekdays=["saturday"], duration=1440, **all_day)
+    subscribe(hike, hike.key, "ann@example.org")
+    bens_key = respond(hike, "Ben", {"day": "saturday", **all_day})
+    ben = subscribe(hike, bens_key, "ben@example.org")
+    saturday = {"start": "2030-01-12T00:00:00+01:00", "end": "2030-01-13T00:00:00+01:00"}
+    api_request("PUT", f"{hike.path}/slot", saturday | series, hike.key)
+    if series:
+        assert ben.browser.post(f"{ben.path}/absences", {"person": "Ben", "miss": "2030-01-19"}).status_code == 302
+    assert receive_emails()
+
+    for timezones in (["Europe/London"], ["Asia/Kathmandu", "Pacific/Kiritimati"], ["Pacific/Pago_Pago"]):
+        for timezone in timezones:
+            assert api_request("PATCH", hike.path, {"timezone": timezone}, hike.key).status_code == 200
+        assert summarize(receive_emails()) == []
+
+    api_request("PATCH", hike.path, {"place": "Harz"}, hike.key)
+    updates = [(str(get_vevent(mail).start), "Previously" in text) for mail, text in receive_emails()]
+    assert updates == [("2030-01-12", False)] * 2
+
+    api_request("PATCH", hike.path, {"timezone": "Asia/Tokyo"}, hike.key)
+    api_request("DELETE", f"{hike.path}/people/Ben", key=bens_key)
+    [cancellation] = [text for mail, text in receive_emails() if mail["To"] == ben.email]
+    assert "You declined" in cancellation

@@ -11,6 +11,7 @@ from icalendar import Calendar
 
 from common.domain.week import DAYS
 from user_service.contrib.calendars.tasks import claim_sync_job
+from user_service.contrib.events import store
 
 SATURDAY, SUNDAY = "2030-01-12", "2030-01-13"
 WEEKEND = {"dates": [SATURDAY, SUNDAY], "start": "00:00", "end": "24:00", "duration": 1440}
@@ -187,3 +188,46 @@ def test_all_day_meeting_follows_its_user_to_a_new_time_zone(
 
     assert get_busy() == [{"start": "2030-01-11T11:00:00Z", "end": "2030-01-12T11:00:00Z"}]
     assert claim_sync_job() is None
+
+
+@pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-04-06", "skipped": ["2030-01-19"]}])
+def test_all_day_meeting_keeps_its_dates_if_the_poll_moves_to_another_time_zone(
+    api_request: Any, create_event: Any, create_user: Any, series: dict[str, Any]
+) -> None:
+    email = create_user("lia@example.org", timezone="Europe/Lisbon")["email"]
+    event = create_event(**WEEKEND | {"dates": None, "weekdays": ["friday", "saturday"]})
+    api_request("PUT", f"{event.path}/people/Lia", {"email": email})
+    for start, end, rule in (("2030-01-11", SATURDAY, {}), (SATURDAY, SUNDAY, series)):
+        slot = {"start": f"{start}T00:00:00+01:00", "end": f"{end}T00:00:00+01:00"}
+        assert api_request("PUT", f"{event.path}/slot", slot | rule, event.key).status_code == 200
+
+    def get_dates() -> dict[str, Any]:
+        calendar = Calendar.from_ical(api_request("GET", f"{event.path}?format=ics").text)
+        aggregate = store.get(event.path.removeprefix("/events/"))
+        return {
+            "file": [vevent.start for vevent in recurring_ical_events.of(calendar).at(2030)],
+            "busy": api_request("GET", f"/users/{email}/busy?start=2030-01-10&end=2030-04-10").json()["busy"],
+            "vacated": aggregate.past_slots_for_user(aggregate.participants["lia"].user_id, "Europe/Lisbon"),
+        }
+
+    before = get_dates()
+    for tz in (*ZONES, *FAR):
+        slot = api_request("PATCH", event.path, {"timezone": tz}, event.key).json()["slot"]
+
+        assert (slot["start"][:16], slot["end"][:16]) == (f"{SATURDAY}T00:00", f"{SUNDAY}T00:00")
+        assert get_dates() == before
+
+
+def test_busy_time_follows_a_meeting_that_becomes_all_day_in_another_time_zone(
+    api_request: Any, create_event: Any, create_user: Any
+) -> None:
+    email = create_user("lia@example.org", timezone="Europe/Lisbon")["email"]
+    event = create_event(**WEEKEND, timezone="Europe/London")
+    api_request("PUT", f"{event.path}/people/Lia", {"email": email})
+    slot = {"start": f"{SATURDAY}T00:00:00+01:00", "end": f"{SUNDAY}T00:00:00+01:00"}
+    api_request("PUT", f"{event.path}/slot", slot, event.key)
+
+    api_request("PATCH", event.path, {"timezone": "Europe/Berlin"}, event.key)
+
+    busy = api_request("GET", f"/users/{email}/busy?start=2030-01-01&end=2030-01-20").json()["busy"]
+    assert busy == [{"start": f"{SATURDAY}T00:00:00Z", "end": f"{SUNDAY}T00:00:00Z"}]
