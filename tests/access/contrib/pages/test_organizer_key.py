@@ -79,6 +79,16 @@ def test_browser_cannot_manage_an_event_after_its_session_was_ended_elsewhere(
     assert not can_manage(browser, path)
 
 
+@pytest.mark.usefixtures("bob")
+@pytest.mark.parametrize("create", [create_poll, book])
+def test_logged_in_organizer_gets_no_key_cookie(ann: str, create: Callable[[Client], str]) -> None:
+    browser = log_in(ann)
+
+    create(browser)
+
+    assert get_keys(browser) == []
+
+
 def test_personal_link_leaves_no_key_in_a_browser_that_is_logged_in(ann: str, lunch: tuple[str, str]) -> None:
     path, key = lunch
     browser = log_in(ann)

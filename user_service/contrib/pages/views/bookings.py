@@ -31,7 +31,7 @@ from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings
 from user_service.contrib.pages.context.summary import format_repeating_slot
-from user_service.contrib.pages.key_policy import activate_key
+from user_service.contrib.pages.key_policy import is_managed_by
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.serializers import PageBookingSerializer
@@ -69,7 +69,8 @@ class BookingCreateView(PageView):
         except NotFree as exc:
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         response = HttpResponseRedirect(event_path(booking.event.id))
-        activate_key(request, response, booking.event, key, get_caller(request))
+        if not is_managed_by(booking.event, get_caller(request)):
+            cookies.set_key(request, response, booking.event.id, key)
         cookies.set_flash(request, response, booking.event.id, cookies.Flash.BOOKED)
         return response
 
