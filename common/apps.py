@@ -2,15 +2,19 @@
 
 from django.apps import AppConfig
 from django.core.checks import register
+from django.utils.autoreload import autoreload_started, file_changed
 
+from common.autoreload import restart_for_translations, watch_cached_files
 from common.checks import check_allowed_hosts, check_production
 
 
 class CommonConfig(AppConfig):
-    """Registers the system checks."""
+    """Registers the system checks, and the files that `runserver` watches."""
 
     name = "common"
 
     def ready(self) -> None:
         register(check_production)
         register(check_allowed_hosts)
+        autoreload_started.connect(watch_cached_files)
+        file_changed.connect(restart_for_translations)
