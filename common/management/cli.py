@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from importlib import import_module
 
 from django.core.exceptions import ImproperlyConfigured
-from django.core.management import ManagementUtility, get_commands
+from django.core.management import BaseCommand, ManagementUtility, get_commands
 
 from common import __version__
 
@@ -39,6 +39,11 @@ class ServiceUtility(ManagementUtility):
             sys.stdout.write(f"{__version__}\n")
         else:
             super().execute()
+
+    def fetch_command(self, subcommand: str) -> BaseCommand:
+        if subcommand == "test":
+            sys.exit("The tests use pytest. Run `make test` in the root of the repository, or see tests/README.md.")
+        return super().fetch_command(subcommand)
 
     def main_help_text(self, commands_only: bool = False) -> str:
         commands = sorted(name for name, app in get_commands().items() if not app.startswith(_THIRD_PARTY_PREFIXES))
