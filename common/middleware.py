@@ -259,6 +259,9 @@ class SecurityHeadersMiddleware(MiddlewareMixin):
     """Adds security headers to HTML and SVG responses, unless the view has set them. JSON needs none."""
 
     def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
+        # CSRF_COOKIE_SECURE would also apply to plain HTTP, where browsers would then reject the cookie.
+        if settings.CSRF_COOKIE_NAME in response.cookies and request.is_secure():
+            response.cookies[settings.CSRF_COOKIE_NAME]["secure"] = True
         if settings.DEBUG and response.status_code == HTTPStatus.INTERNAL_SERVER_ERROR:
             return response  # Django's error page has inline styles and scripts
         is_document = response.get("Content-Type", "").startswith(_DOCUMENT_MEDIA_TYPES)

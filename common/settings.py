@@ -55,6 +55,13 @@ if CORS_ALLOWED_ORIGINS := env.origins("ALLOWED_ORIGINS"):
     CORS_EXPOSE_HEADERS = ["Content-Disposition", "ETag", "Location", "Retry-After", "X-Request-ID"]
 CSRF_FAILURE_VIEW = "common.web.views.csrf_failure"
 CSRF_COOKIE_HTTPONLY = True
+SILENCED_SYSTEM_CHECKS = [
+    # SecurityHeadersMiddleware sets the headers of pages. HSTS and redirects belong to the proxy that terminates TLS.
+    "security.W001",
+    "security.W002",  # SecurityHeadersMiddleware sets X-Frame-Options
+    "security.W009",  # nothing is signed with SECRET_KEY
+    "security.W016",  # SecurityHeadersMiddleware makes the CSRF cookie Secure over HTTPS
+]
 _TEMPLATE_BUILTINS = [
     "common.web.templatetags.language",
     "common.staticfiles",

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from common.checks import check_allowed_hosts, check_production
+from tests.support import commands
 from tests.support.servers import ROOT, TIMEOUT_SECONDS
 from user_service.checks import check_redis_password
 
@@ -91,3 +92,11 @@ def test_unsafe_setting_is_an_error_only_in_production(settings: Any, name: str,
 
     settings.PRODUCTION = True
     assert [message.id for message in check_production() + check_redis_password()] == [error]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("service", ["user_service", "availability_service", "suggestion_service"])
+def test_deployment_check_has_no_warning(service: str) -> None:
+    result = commands.run(service, "check", "--deploy", "--fail-level=WARNING")
+
+    assert (result.code, result.err) == (0, "")
