@@ -29,8 +29,8 @@ class TextFormat:
     """How a form shows a structured value as text. A field declares it as `style={"text_format": ...}`.
 
     Attributes:
-        parse: Returns the JSON value of a text, or `empty` to omit the field. It reports each guess to its second
-            argument, and raises ValueError with a message for the user.
+        parse: Returns the JSON value of a text, a `WholeBody`, or `empty` to omit the field. It reports each guess to
+            its second argument, and raises ValueError with a message for the user.
         format: Returns the text of a JSON value.
     """
 
@@ -38,6 +38,10 @@ class TextFormat:
     help_text: str
     parse: Callable[[str, Warn], Any]
     format: Callable[[Any], str]
+
+
+class WholeBody(dict[str, Any]):
+    """A JSON object that was typed into the only control of a form. It can also set fields that have no control."""
 
 
 class Widget(StrEnum):
@@ -85,6 +89,7 @@ class FormBody(dict[str, Any]):
         texts: The submitted text of each field.
         errors: Why a text could not be parsed, by field name.
         warnings: The guesses that were needed to parse the texts.
+        whole_body_field: The field whose text was a `WholeBody`, if any. Its control shows all errors.
     """
 
     def __init__(self) -> None:
@@ -92,6 +97,7 @@ class FormBody(dict[str, Any]):
         self.texts: dict[str, str] = {}
         self.errors: dict[str, str] = {}
         self.warnings: list[str] = []
+        self.whole_body_field: str | None = None
 
 
 def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
@@ -140,7 +146,10 @@ def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer]) -
         elif form_field is not None and _get_widget(form_field):
             value = form_field.get_value(cleaned)
             body.texts[name] = _format_value(form_field, value)
-        if value is not empty:
+        if isinstance(value, WholeBody):
+            body.update(value)
+            body.whole_body_field = name
+        elif value is not empty:
             body[name] = value
     return body
 
@@ -158,7 +167,7 @@ def build_submitted_form(serializer: StrictSerializer, body: FormBody, errors: I
     """Return a form with the submitted texts. `errors` are those of the response's problem document."""
     messages: dict[str, list[str]] = {}
     for error in errors:
-        path = _ERROR_PATH.match(error["field"])
+        path = _ERROR_PATH.match(body.whole_body_field or error["field"])
         assert path, "the pattern matches an empty text"
         is_line = path["index"] and _get_widget(serializer.fields.get(path["name"])) == Widget.LINES
         message = f"{int(path['index']) + 1}: {error['message']}" if is_line else error["message"]

@@ -12,6 +12,7 @@ from tests.support.servers import System
 
 KIM, LEE = "kim@example.org", "lee@example.org"
 SCOPES = ("self", "freebusy:read", "users:read", "users:write")
+TUESDAY_MORNING = [[int(day == 1 and 8 <= hour < 12) for hour in range(24)] for day in range(7)]
 
 
 @pytest.fixture(scope="module")
@@ -65,7 +66,7 @@ def test_two_new_users_get_their_common_time_and_a_suggestion(system: System, to
     log_in(page, token)
 
     create_user(page, KIM, "Europe/Berlin", "Mon-Fri 9-17")
-    create_user(page, LEE, "America/New_York", "Tue 8-12")
+    create_user(page, LEE, "America/New_York", str(TUESDAY_MORNING))
     click_link(page, "Users")
     click_link(page, LEE)
     click_link(page, "Availability")

@@ -1,20 +1,26 @@
-"""How the forms of the browsable API show hours: as text, in the format of the CSV import."""
+"""How the forms of the browsable API show hours: as text, in the format of the CSV import. A week can be JSON too."""
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
+from io import BytesIO
 from itertools import groupby
 from typing import Any
 
+from rest_framework.exceptions import ParseError
 from rest_framework.fields import empty
 
-from common.api.forms import TextFormat, Warn
+from common.api.forms import TextFormat, Warn, WholeBody
+from common.api.parsers import JSONParser
 from common.domain.week import DAYS
 from user_service.timeparse import parse_ranges, parse_times
 
 MAX_TEXT_LENGTH = 5000  # the most detailed week has about 4,400 characters
 _WEEK_EXAMPLE = "Mon-Fri 9-17; Sat 10:00-12:30"
 _DAY_EXAMPLE = "9-12, 13:00-17:30"
-_WEEK_HELP = f"Days and times in the user's time zone, such as `{_WEEK_EXAMPLE}`. Empty means never available."
+_WEEK_HELP = (
+    f"Days and times in the user's time zone, such as `{_WEEK_EXAMPLE}`, or JSON, such as an array of 7 days by "
+    "24 hours. Empty means never available."
+)
 
 Intervals = list[dict[str, str]]
 
@@ -28,9 +34,23 @@ def _parse(parse: Callable[..., Intervals], example: str, text: str, warn: Warn)
         raise ValueError(f"{exc} Use a format such as: {example}") from None
 
 
+def _parse_week(text: str, warn: Warn) -> WholeBody:
+    """Parse days and times, or JSON: a body for `AvailabilityInputSerializer`, or only its intervals or its grid."""
+    if not text.lstrip().startswith(("[", "{")):
+        return WholeBody(intervals=_parse(parse_ranges, _WEEK_EXAMPLE, text, warn))
+    try:
+        data = JSONParser().parse(BytesIO(text.encode()))
+    except ParseError as exc:
+        raise ValueError(exc.detail) from None
+    if isinstance(data, dict):
+        return WholeBody(data)
+    is_grid = data and not isinstance(data[0], dict)
+    return WholeBody(grid=data) if is_grid else WholeBody(intervals=data)
+
+
 def _parse_availability(text: str, warn: Warn) -> Any:
     """Omit the availability of a new user if the text is empty, so that it counts as never entered."""
-    return {"intervals": WEEK_TEXT.parse(text, warn)} if text.strip() else empty
+    return dict(_parse_week(text, warn)) if text.strip() else empty
 
 
 def _format_day(intervals: Iterable[Mapping[str, str]]) -> str:
@@ -49,7 +69,7 @@ def _format_week(intervals: Intervals) -> str:
     return "\n".join(lines)
 
 
-WEEK_TEXT = TextFormat("Availability", _WEEK_HELP, partial(_parse, parse_ranges, _WEEK_EXAMPLE), _format_week)
+WEEK_TEXT = TextFormat("Availability", _WEEK_HELP, _parse_week, _format_week)
 AVAILABILITY_TEXT = TextFormat(
     "Availability", _WEEK_HELP, _parse_availability, lambda availability: _format_week(availability["intervals"])
 )

@@ -25,6 +25,7 @@ ANN_SHARING = "/users/ann@example.org/sharing"
 EVE = {"email": "eve@example.org", "name": "Eve"}
 JAVA = "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"  # the default Accept of HttpURLConnection
 WEEKEND = [{"day": day, "start": "09:00", "end": "17:30"} for day in ("saturday", "sunday")]
+GRID = [[int(day >= 5 and 9 <= hour < 17) for hour in range(24)] for day in range(7)]
 
 pytestmark = pytest.mark.usefixtures("ann")
 
@@ -104,6 +105,26 @@ def test_form_replaces_the_availability(client: APIClient, text: str, intervals:
 
 
 @pytest.mark.parametrize(
+    "value", [GRID, WEEKEND, {"grid": GRID}, {"intervals": WEEKEND}, {"grid": GRID, "intervals": WEEKEND}]
+)
+def test_forms_accept_the_availability_as_json(client: APIClient, value: Any) -> None:
+    text = f" {json.dumps(value, indent=16)}\r\n"  # a grid is then longer than days and times may be
+
+    assert submit(client.put, ANN_WEEK, intervals=text).status_code == 200
+    assert submit(client.post, "/users", **EVE, availability=text).status_code == 201
+
+    for path in (ANN_WEEK, "/users/eve@example.org/availability"):
+        assert client.get(path).json()["grid"] == GRID
+
+
+def test_form_accepts_the_response_to_get(client: APIClient) -> None:
+    before = client.put(ANN_WEEK, {"intervals": WEEKEND}, format="json").json()
+
+    assert submit(client.put, ANN_WEEK, intervals=json.dumps(before)).status_code == 200
+    assert client.get(ANN_WEEK).json() == before
+
+
+@pytest.mark.parametrize(
     ("text", "message"),
     [
         ("Mon-Fri 9-5", "ends before it starts"),
@@ -111,8 +132,14 @@ def test_form_replaces_the_availability(client: APIClient, text: str, intervals:
         ("<b>always</b>", "Use a format such as: Mon-Fri 9-17"),
         ("Mon-Sun " + "9-10," * 200, "1000"),
         ("x" * 5001, "at most 5000 characters"),
+        ("[[0, 1", "Invalid JSON"),
+        (json.dumps(GRID[:6]), "7 rows"),
+        ("{}", "Provide grid or intervals."),
+        ('{"intervals": [], "<b>": 1}', "Unknown field."),
+        ('{"intervals": [], "intervals": []}', "occurs twice"),
+        ("[" * 100 + "]" * 100, "levels deep"),
     ],
-    ids=["ambiguous", "not a quarter", "markup", "too many", "too long"],
+    ids=lambda text: text[:20],
 )
 def test_invalid_availability_stays_in_the_form(client: APIClient, text: str, message: str) -> None:
     before = client.get(ANN_WEEK).json()
@@ -212,7 +239,9 @@ def test_prefilled_text_means_the_same_week(bitmask: int) -> None:
         for day, start, end in week.to_intervals(bitmask)
     ]
 
-    assert WeekIntervalsField().run_validation(WEEK_TEXT.parse(WEEK_TEXT.format(intervals), pytest.fail)) == bitmask
+    body = WEEK_TEXT.parse(WEEK_TEXT.format(intervals), pytest.fail)
+
+    assert WeekIntervalsField().run_validation(body["intervals"]) == bitmask
 
 
 @pytest.mark.parametrize("email", ["eve@example.org", "o'neil+a/b?c#d&e%2f@example.org", "eve@bücher.example"])
