@@ -189,7 +189,7 @@ class BatchQuerySerializer(StrictSerializer):
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        # Earlier releases of availability-service send a window but no encoding, and do not expect `results`.
+        # availability-service sends a window but no encoding. It does not read `results`, which are slow to render.
         has_window = attrs["start"] < attrs["end"]
         attrs.setdefault("encoding", COMPACT_ENCODING if has_window else PLAIN_ENCODING)
         return attrs
