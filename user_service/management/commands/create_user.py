@@ -1,0 +1,48 @@
+"""Create a user."""
+
+from typing import Any
+
+from django.core.management.base import CommandError, CommandParser
+
+from common.domain.timezones import DEFAULT_TIMEZONE
+from common.management.base import ServiceCommand
+from user_service.access.models import ADMINISTRATOR
+from user_service.audit import identify_user
+from user_service.serializers.forms import AVAILABILITY_TEXT
+from user_service.serializers.users import UserCreateSerializer, UserSerializer
+from user_service.services.users import create_user
+
+
+class Command(ServiceCommand):
+    """The equivalent of POST /users. It parses the availability like the form of the browsable API."""
+
+    help = (
+        "Create a user.\n\n"
+        "Example: create_user zoe@example.org Zoe --timezone Europe/Berlin --availability 'Mon-Fri 9-17'"
+    )
+
+    def add_arguments(self, parser: CommandParser) -> None:
+        super().add_arguments(parser)
+        parser.add_argument("email", metavar="EMAIL")
+        parser.add_argument("name", metavar="NAME")
+        parser.add_argument("--timezone", default=DEFAULT_TIMEZONE, help="An IANA time zone. Default: %(default)s.")
+        parser.add_argument(
+            "--availability", action="append", default=[], metavar="TEXT", help=AVAILABILITY_TEXT.help_text
+        )
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        data = {name: options[name] for name in ("email", "name", "timezone")}
+        try:
+            data["availability"] = AVAILABILITY_TEXT.parse("\n".join(options["availability"]), self.warn)
+        except ValueError as exc:
+            raise CommandError(f"availability: {exc}") from None
+        serializer = UserCreateSerializer(data=data)
+        serializer.is_valid(raise_exception=True)
+        fields = serializer.validated_data
+        availability = fields.pop("availability", {})
+        user = create_user(ADMINISTRATOR, week=availability.get("free"), **fields)
+        self.log_change("created", identify_user(user.id))
+        if options["json"]:
+            self.write_json(UserSerializer(user).data)
+        else:
+            self.write(f"created {user.email}")
