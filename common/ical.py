@@ -15,7 +15,7 @@ from rest_framework.response import Response
 
 from common.api.renderers import PassthroughRenderer
 from common.domain import timezones
-from common.domain.recurrence import FORTNIGHTLY, MONTHLY, iter_series_dates, weekday_ordinal
+from common.domain.recurrence import MONTHLY, WEEKS_BY_FREQUENCY, iter_series_dates, weekday_ordinal
 from common.domain.timezones import from_epoch_minutes, to_local
 
 MEDIA_TYPE = "text/calendar"
@@ -103,7 +103,7 @@ def add_recurrence(event: icalendar.Event, starts: Sequence[int], frequency: str
     if frequency == MONTHLY:
         rule = {"FREQ": "MONTHLY", "BYDAY": f"{weekday_ordinal(first.date())}{WEEKDAYS[first.weekday()]}"}
     else:
-        rule = {"FREQ": "WEEKLY", "INTERVAL": 2 if frequency == FORTNIGHTLY else 1}
+        rule = {"FREQ": "WEEKLY", "INTERVAL": WEEKS_BY_FREQUENCY[frequency]}
     rule["UNTIL"] = last.date() if is_all_day else from_epoch_minutes(starts[-1])
     event.add("RRULE", rule)
     meeting_dates = {start.date() for start in local_starts}

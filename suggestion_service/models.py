@@ -6,13 +6,14 @@ A meeting is a `Segment`: its start, its end, and the set of attendees who are a
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, get_args
 from zoneinfo import ZoneInfo
 
 from common.domain.group import EmptyReason, Segment
 from common.scheduling.models import CommonTime, EventDetails
 
 Preference = Literal["first", "last", "random", "best"]
+PREFERENCES: tuple[Preference, ...] = get_args(Preference)
 
 DEFAULT_DURATION = 60
 

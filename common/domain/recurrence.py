@@ -7,6 +7,8 @@ from zoneinfo import ZoneInfo
 from common.domain.timezones import DAY, from_local, to_local
 
 FREQUENCIES = WEEKLY, FORTNIGHTLY, MONTHLY = "weekly", "fortnightly", "monthly"
+# The distance between two dates that may belong to a series. A monthly series takes one of these dates in each month.
+WEEKS_BY_FREQUENCY = {WEEKLY: 1, FORTNIGHTLY: 2, MONTHLY: 1}
 MAX_WEEKDAY_ORDINAL = 4  # not every month has a fifth Monday
 _DAYS_PER_WEEK = 7
 
@@ -56,4 +58,4 @@ def iter_series_starts(first: int, last: date, frequency: str, tz: ZoneInfo) -> 
 
 def _get_step(frequency: str) -> int:
     """Return the days between two dates that may belong to a series."""
-    return 2 * _DAYS_PER_WEEK if frequency == FORTNIGHTLY else _DAYS_PER_WEEK
+    return WEEKS_BY_FREQUENCY[frequency] * _DAYS_PER_WEEK

@@ -9,6 +9,7 @@ from dataclasses import replace
 from datetime import date
 from heapq import heappop, heappush, heapreplace
 from itertools import groupby, islice
+from typing import assert_never
 from zoneinfo import ZoneInfo
 
 from common.domain.attendance import SlidingAttendance, attendance_by_start
@@ -78,17 +79,23 @@ def select_meetings(
 
     `preferred` is the timeline of an event without its participants' "if needed" times.
     """
-    if criteria.prefer == "first":
-        return list(islice(candidates, criteria.limit))
-    meetings = list(candidates)
-    if criteria.prefer == "random":
-        return random.Random(criteria.seed).sample(meetings, min(criteria.limit, len(meetings)))  # noqa: S311
-    if criteria.prefer == "last":
-        meetings.reverse()
-    else:
-        counts = _count_preferred(meetings, preferred)
-        meetings.sort(key=lambda meeting: (-meeting.present.bit_count(), -counts.get(meeting.start, 0), meeting.start))
-    return meetings[: criteria.limit]
+    match criteria.prefer:
+        case "first":
+            return list(islice(candidates, criteria.limit))
+        case "last":
+            return list(candidates)[::-1][: criteria.limit]
+        case "random":
+            meetings = list(candidates)
+            return random.Random(criteria.seed).sample(meetings, min(criteria.limit, len(meetings)))  # noqa: S311
+        case "best":
+            meetings = list(candidates)
+            counts = _count_preferred(meetings, preferred)
+            meetings.sort(
+                key=lambda meeting: (-meeting.present.bit_count(), -counts.get(meeting.start, 0), meeting.start)
+            )
+            return meetings[: criteria.limit]
+        case _:
+            assert_never(criteria.prefer)
 
 
 def _count_preferred(meetings: Sequence[Segment], preferred: Sequence[Segment] | None) -> dict[int, int]:

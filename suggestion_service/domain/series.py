@@ -9,14 +9,13 @@ from zoneinfo import ZoneInfo
 from common.domain.attendance import attendance_by_start
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
-from common.domain.recurrence import FORTNIGHTLY, WEEKLY
+from common.domain.recurrence import MONTHLY, WEEKS_BY_FREQUENCY
 from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, to_local
 from common.domain.window import Window
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
 from suggestion_service.models import Criteria, SeriesSuggestion
 
-_CYCLE_DAYS = {WEEKLY: 7, FORTNIGHTLY: 14}
 _DAYS_IN_EVERY_MONTH = 28
 # Minutes of a meeting outside these local times count as inconvenient.
 _WORKDAY_START = 9 * 60
@@ -130,8 +129,8 @@ def _get_cycle_day(day_number: int, repeat: str | None) -> int | None:
 
     Return None for the fifth Tuesday, for example, because not every month has one.
     """
-    if repeat in _CYCLE_DAYS:
-        return day_number % _CYCLE_DAYS[repeat]
+    if repeat and repeat != MONTHLY:
+        return day_number % (7 * WEEKS_BY_FREQUENCY[repeat])
     day_of_month = (EPOCH + day_number * DAY).day
     if day_of_month > _DAYS_IN_EVERY_MONTH:
         return None

@@ -19,6 +19,7 @@ from icalendar import Calendar, Event
 
 from common.domain.recurrence import FREQUENCIES
 from common.domain.week import DAYS
+from suggestion_service.models import PREFERENCES
 from tests.support import commands, factories
 from tests.support.pages import BROWSER, FormReader
 from tests.support.routes import EXAMPLES, get_routes
@@ -39,7 +40,7 @@ ANN, CYD = map(factories.email, ("ann", "cyd"))  # in Berlin and New York
 NAME = EXAMPLES["name"]  # of a calendar
 IS_CALENDAR = {"Content-Type": "text/calendar"}
 CHOICES = [
-    *(("prefer", prefer) for prefer in ("first", "last", "random", "best")),
+    *(("prefer", prefer) for prefer in PREFERENCES),
     *(("repeat", item) for item in FREQUENCIES),
 ]
 

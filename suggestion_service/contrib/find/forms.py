@@ -15,15 +15,16 @@ from common.domain.timezones import next_full_hour
 from common.domain.window import END_OF_LAST_YEAR
 from common.scheduling.models import AvailabilityQuery
 from common.web.formatting import format_duration
-from suggestion_service.models import RequestedCriteria
+from suggestion_service.models import PREFERENCES, RequestedCriteria
 from suggestion_service.serializers import DEFAULT_RANGE_STEP, SuggestionRequestSerializer, build_criteria
 
-PREFERENCE_CHOICES = [
-    ("best", gettext_lazy("Most people first")),
-    ("first", gettext_lazy("Soonest first")),
-    ("last", gettext_lazy("Latest first")),
-    ("random", gettext_lazy("Random")),
-]
+_PREFERENCE_LABELS = {
+    "best": gettext_lazy("Most people first"),
+    "first": gettext_lazy("Soonest first"),
+    "last": gettext_lazy("Latest first"),
+    "random": gettext_lazy("Random"),
+}
+PREFERENCE_CHOICES = [(preference, _PREFERENCE_LABELS[preference]) for preference in sorted(PREFERENCES)]
 ALIGN_CHOICES = [
     ("", gettext_lazy("At any minute")),
     ("5", gettext_lazy("Every 5 minutes")),

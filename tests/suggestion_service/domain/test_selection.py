@@ -13,7 +13,7 @@ from common.domain.group import Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from suggestion_service.domain.selection import find_candidates, find_longest_duration, select_meetings
-from suggestion_service.models import Criteria, Preference
+from suggestion_service.models import PREFERENCES, Criteria, Preference
 from tests.support import reference_model
 from tests.support.meetings import WIDE_WINDOW, Situation, attendance_by_minute, list_candidates, situations
 from tests.support.reference_model import dst_transitions, local_time, minute
@@ -23,7 +23,6 @@ ALL = ANN | BOB | CYD
 STEPS = [5, 10, 15, 20, 30, 45, 60]
 ALIGNMENTS = [5, 10, 15, 30, 60]
 HALF_HOURS = ["Australia/Lord_Howe"]  # the only zone with regular DST changes of 30 minutes
-PREFERENCES: list[Preference] = ["first", "last", "best", "random"]
 
 MORNING = Segment(540, 660, ANN | BOB)
 EVENING = Segment(1080, 1140, ALL)
@@ -316,3 +315,14 @@ def test_a_meeting_starts_before_the_end_of_the_window(window_end: int, starts: 
     window = Window(0, window_end, get_timezone("UTC"))
 
     assert [meeting.start for meeting in list_candidates([MORNING], required=ANN, quorum=1, window=window)] == starts
+
+
+def test_each_preference_has_its_own_order() -> None:
+    meetings = [Segment(hour * 60, hour * 60 + 60, ALL if hour == 5 else ANN) for hour in range(10)]
+
+    orders = {
+        tuple(select_meetings(meetings, Criteria(duration=60, step=60, prefer=prefer, limit=10)))
+        for prefer in PREFERENCES
+    }
+
+    assert len(orders) == len(PREFERENCES)

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import asdict
 from io import BufferedReader, TextIOWrapper
 from pathlib import Path
-from typing import Any, cast
+from typing import Any, cast, get_args
 
 from django.core.management.base import CommandError, CommandParser
 from django.utils import timezone
@@ -27,9 +27,10 @@ from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
 from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.services.sharing import bind_to_current_users, edit_all_sharing_lists
+from user_service.store.users import UpsertOutcome
 
 STDIN = "-"
-OUTCOMES = ("created", "updated", "unchanged", "bad")
+OUTCOMES = (*get_args(UpsertOutcome), "bad")
 USERS_SHOWN = 3
 RENAMES_SHOWN = 20
 HELP = f"""\
