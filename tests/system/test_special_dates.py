@@ -175,6 +175,7 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
     token, event = re.findall(r'"id": "(\w+)"', day.run("user_service", *making))
     others = [
         ("seed_demo",),
+        ("create_user", "yan@example.org", "Yan", "--availability", "Mon-Fri 9-17"),
         ("import_users", str(file)),
         ("export_users",),
         ("list_users",),
