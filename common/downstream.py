@@ -13,7 +13,7 @@ from django.conf import settings
 from django.utils.module_loading import import_string
 from rest_framework.exceptions import APIException
 
-from common.metrics import downstream_duration, downstream_errors
+from common.metrics import record_downstream_request
 from common.request_context import downstream_seconds, problem_code
 
 # An outage ends this long after the last failure, because failures and successes alternate under overload.
@@ -58,12 +58,13 @@ def measure_downstream(name: str) -> Iterator[None]:
     """
     started_at = time.perf_counter()
     outage = get_outage(name)
+    problem = None
     try:
         yield
     except APIException as exc:
         if exc.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            downstream_errors.labels(name, exc.default_code).inc()
-            problem_code.set(exc.default_code)
+            problem = exc.default_code
+            problem_code.set(problem)
             if getattr(exc, "is_outage", True):
                 outage.record_failure(str(exc.detail))
         raise
@@ -72,7 +73,7 @@ def measure_downstream(name: str) -> Iterator[None]:
     finally:
         seconds = time.perf_counter() - started_at
         downstream_seconds.set(downstream_seconds.get() + seconds)
-        downstream_duration(name).observe(seconds)
+        record_downstream_request(name, seconds, problem)
 
 
 def get_downstream_client() -> Any:

@@ -86,7 +86,7 @@ class ObservabilityMiddleware:
         method = request.method or ""
         route = request_context.get_route(request)
         method_label = method if method in _KNOWN_METHODS else "OTHER"
-        metrics.request_duration(method_label, route, response.status_code).observe(seconds)
+        metrics.record_request(method_label, route, response.status_code, seconds)
         _log_access(method, route, response.status_code, seconds)
         return response
 

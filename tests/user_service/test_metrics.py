@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import signal
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -14,7 +15,7 @@ from rest_framework.test import APIClient
 
 from tests.support.metrics import labels, sample, samples
 from tests.support.problems import assert_problem, get_field_errors
-from tests.support.servers import HOST, Service, eventually, free_port
+from tests.support.servers import HOST, Redis, Service, eventually, free_port
 
 ROUTE = "/users/<path:email>"
 
@@ -120,6 +121,23 @@ def test_counts_start_at_zero_and_their_files_are_deleted() -> None:
         service.start().wait_until_ready()
 
         assert count(service, "GET", ROUTE, 404) == 0
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_new_worker", [False, True])
+def test_deleted_folder_fails_no_request_and_is_logged_once(tmp_path: Path, is_new_worker: bool) -> None:
+    with Redis(tmp_path) as redis, Service("user-service", WEB_CONCURRENCY="1", REDIS_URL=redis.url) as service:
+        shutil.rmtree(get_metrics_folder(service))
+        if is_new_worker:
+            [worker] = service.workers
+            os.kill(worker, signal.SIGKILL)
+            eventually(lambda: set(service.workers) - {worker}, "another worker")
+
+        assert requests.get(f"{service.url}/users", timeout=30).status_code == 200
+        assert sample(service.url, "w2meet_users_stored") == 0
+        redis.stop()  # the first error is counted in a new file
+        assert requests.get(f"{service.url}/users", timeout=30).status_code == 503
+        assert service.log.count("Request metrics are missing") == 1
 
 
 @pytest.mark.parametrize(
