@@ -5,7 +5,7 @@ from django.core.checks import register
 from django.utils.autoreload import autoreload_started, file_changed
 
 from common.autoreload import restart_for_translations, watch_cached_files
-from common.checks import check_allowed_hosts, check_production
+from common.checks import check_allowed_hosts, check_production, check_public_urls
 
 
 class CommonConfig(AppConfig):
@@ -16,5 +16,6 @@ class CommonConfig(AppConfig):
     def ready(self) -> None:
         register(check_production)
         register(check_allowed_hosts)
+        register(check_public_urls)
         autoreload_started.connect(watch_cached_files)
         file_changed.connect(restart_for_translations)

@@ -44,6 +44,16 @@ def check_allowed_hosts(**kwargs: Any) -> list[CheckMessage]:
     return messages
 
 
+def check_public_urls(**kwargs: Any) -> list[CheckMessage]:
+    """Warn of public URLs with a path. They are no error, because the API works behind a proxy that strips it."""
+    services = [service for service, url in settings.PUBLIC_URLS.items() if urlsplit(url).path]
+    if not services:
+        return []
+    variables = ", ".join(f"{service.replace('-', '_').upper()}_PUBLIC_URL" for service in services)
+    hint = f"Remove the path from {variables}, and give W2Meet its own host name, such as https://meet.example.org."
+    return [CheckMessage(WARNING, "Styles and links break if a public URL has a path.", hint, id="common.W002")]
+
+
 def _is_host_pattern(entry: str) -> bool:
     domain, _port = split_domain_port(entry)
     return entry == "*" or (bool(domain) and domain == entry.lower())

@@ -1,4 +1,4 @@
-"""The system checks of ALLOWED_HOSTS and PRODUCTION."""
+"""The system checks of ALLOWED_HOSTS, the public URLs and PRODUCTION."""
 
 import os
 import subprocess
@@ -9,7 +9,7 @@ import pytest
 
 from common.checks import check_allowed_hosts, check_production
 from tests.support import commands
-from tests.support.servers import ROOT, TIMEOUT_SECONDS
+from tests.support.servers import ROOT, TIMEOUT_SECONDS, Service
 from user_service.checks import check_redis_password
 
 
@@ -100,3 +100,17 @@ def test_deployment_check_has_no_warning(service: str) -> None:
     result = commands.run(service, "check", "--deploy", "--fail-level=WARNING")
 
     assert (result.code, result.err) == (0, "")
+
+
+@pytest.mark.long
+def test_service_starts_and_warns_of_the_public_urls_that_have_a_path() -> None:
+    with Service(
+        "user-service",
+        USER_SERVICE_PUBLIC_URL="https://example.org/meet",
+        AVAILABILITY_SERVICE_PUBLIC_URL="https://example.org:8443/",
+        SUGGESTION_SERVICE_PUBLIC_URL="https://example.org/meet/",
+    ) as service:
+        [warning] = [line for line in service.log.splitlines() if "PUBLIC_URL" in line]
+
+    assert "WARNING" in warning
+    assert "from USER_SERVICE_PUBLIC_URL, SUGGESTION_SERVICE_PUBLIC_URL," in warning
