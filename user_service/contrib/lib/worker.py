@@ -31,7 +31,8 @@ REPAIR_PAGE_SIZE = 500
 worker_started = Signal()
 # Sent every PERIODIC_INTERVAL_SECONDS, from a thread of the pool.
 periodic_tasks_due = Signal()
-# Sent so that apps can repair data of earlier releases: at startup, and again after SECOND_REPAIR_DELAY_SECONDS.
+# Sent at startup, and again after SECOND_REPAIR_DELAY_SECONDS, so that apps can bring stored data up to date: with new
+# time zone rules, or after an earlier release has written it.
 # Argument: `should_continue`, a function that a long scan calls between its steps.
 repair_started = Signal()
 # Each repair then goes through all users, and sends this signal once for each batch. Argument: `page`, a list of users.
