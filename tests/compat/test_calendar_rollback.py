@@ -10,7 +10,7 @@ from cryptography.fernet import Fernet
 
 from tests.support import factories
 from tests.support.calendar_api import NINE, calendar, event, interval
-from tests.support.commands import command
+from tests.support.commands import command, run
 from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
 from tests.support.stub_server import StubServer, respond_with
@@ -52,3 +52,26 @@ def test_releases_agree_on_an_absence_around_a_booking_whichever_has_synced_it(t
         for folder, end in ((ROOT, 5), (source, 3), (ROOT, 4)):
             sync(folder, end)
             assert query(new) == query(old) == [(0, end)]
+
+
+def test_previous_release_syncs_a_reencrypted_calendar_without_the_old_key(tmp_path: Path) -> None:
+    source = unpack_release(PREVIOUS_RELEASE, tmp_path / "source")
+    old_key, new_key = (Fernet.generate_key().decode() for _ in range(2))
+    with (
+        Redis(tmp_path) as redis,
+        StubServer() as feed,
+        OldService(source, "user-service", REDIS_URL=redis.url, CALENDAR_KEYS=old_key) as old,
+    ):
+        feed.behave = respond_with(calendar(event(0, 1)), "200 OK", "text/calendar")
+        factories.create_user(old.url, "ann", *factories.ALWAYS)
+        work = f"{old.url}/users/{ANN}/calendars/work"
+        assert requests.put(work, json={"kind": "feed", "url": feed.url}, timeout=30).ok
+
+        result = run("user_service", "reencrypt_calendars", REDIS_URL=redis.url, CALENDAR_KEYS=f"{new_key},{old_key}")
+        assert result.code == 0
+
+        env = os.environ | {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
+        env |= {"CALENDAR_KEYS": new_key, "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32"}
+        worker = command("user_service", "run_worker", "--once")
+        subprocess.run(worker, cwd=source, env=env, check=True, timeout=TIMEOUT_SECONDS)
+        assert requests.get(work, timeout=30).json()["state"] == "ok"

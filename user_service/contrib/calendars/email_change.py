@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from common.clock import current_minute
 from user_service.contrib.calendars import store
-from user_service.contrib.calendars.crypto import decrypt, encrypt
+from user_service.contrib.calendars.crypto import DecryptionError, can_decrypt, decrypt, encrypt, map_secrets
 from user_service.contrib.calendars.fields import MAX_OWNER_EMAILS
 from user_service.contrib.calendars.models import (
     KINDS_WITH_OWNER,
@@ -13,7 +13,6 @@ from user_service.contrib.calendars.models import (
     Calendar,
     is_reservations_calendar,
 )
-from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.exceptions import CannotChangeEmail
 from user_service.models import User
 
@@ -21,7 +20,7 @@ from user_service.models import User
 def validate_credentials(user: User) -> None:
     """Raise CannotChangeEmail unless the credentials of all calendars can be encrypted for another email."""
     for calendar in store.get_calendars_with_caches(user.email).values():
-        if not _can_decrypt(calendar, user):
+        if not can_decrypt(calendar, user):
             raise CannotChangeEmail(
                 f"The credentials of the calendar {calendar.name} cannot be decrypted. "
                 "Set CALENDAR_KEYS as for user-service, or delete this calendar."
@@ -38,7 +37,7 @@ def copy_calendars(old_user: User, new_user: User, warn: Callable[[str], None]) 
     earlier_copies = store.get_calendars_with_caches(new_user.email)
     copies = {name: _rebind_calendar(calendar, old_user, new_user) for name, calendar in originals.items()}
     for name, calendar in originals.items():
-        if _can_decrypt(calendar, old_user):
+        if can_decrypt(calendar, old_user):
             continue
         remedy = f"{new_user.email} must connect it again"
         if name in earlier_copies and earlier_copies[name].generation == calendar.generation:
@@ -57,35 +56,21 @@ def copy_calendars(old_user: User, new_user: User, warn: Callable[[str], None]) 
     store.replace_calendars(new_user.email, edit)
 
 
-def _can_decrypt(calendar: Calendar, user: User) -> bool:
-    try:
-        for ciphertext in filter(None, [calendar.secret, calendar.sync_state.encrypted_names]):
-            decrypt(ciphertext, calendar, user)
-    except UserActionRequired:
-        return False
-    return True
-
-
 def _rebind_calendar(calendar: Calendar, old_user: User, new_user: User) -> Calendar:
     """Return the calendar with its secrets encrypted for `new_user`, and the old email added to `owner`.
 
     It is due at once, because a sync that was queued or running under the old email is dropped.
     """
 
-    def reencrypt(ciphertext: str) -> str:
+    def rebind(ciphertext: str) -> str:
         try:
             return encrypt(decrypt(ciphertext, calendar, old_user), calendar, new_user)
-        except UserActionRequired:
+        except DecryptionError:
             return ciphertext  # the next sync fails, and asks the user to add the calendar again
 
-    if calendar.secret:
-        calendar = replace(calendar, secret=reencrypt(calendar.secret))
+    calendar = map_secrets(calendar, rebind)
     if calendar.next_sync is not None:
         calendar = replace(calendar, next_sync=current_minute())
-    sync_state = calendar.sync_state
-    if sync_state.encrypted_names:
-        encrypted_names = reencrypt(sync_state.encrypted_names)
-        calendar = calendar.with_sync_state(replace(sync_state, encrypted_names=encrypted_names))
     if calendar.kind in KINDS_WITH_OWNER:  # invitations that were declined under the old email stay declined
         addresses = dict.fromkeys([*calendar.owner.split(","), old_user.email])
         others = [address for address in addresses if address not in ("", new_user.email)]

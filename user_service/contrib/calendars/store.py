@@ -6,7 +6,7 @@ The user's record holds the merged busy times of all their calendars. It is upda
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from common.api.exceptions import Conflict
 from common.domain.intervals import merge, pack
@@ -206,11 +206,7 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
 
     busy = merge(interval for calendar in new_calendars.values() for interval in calendar.busy)
     sync_status = summarize_sync_status(new_calendars.values())
-    # The counter makes the record differ after every change, which compare-and-set and migrations rely on.
-    sync_status["change"] = (user.sync_status.get("change") or 0) + 1
-    save_user = command(
-        "SET", keys.user(user.email), replace(user, packed_busy=pack(busy), sync_status=sync_status).encode()
-    )
+    save_user = _build_user_command(replace(user, packed_busy=pack(busy)), sync_status)
 
     calendars_key, cache_key = keys.calendars(user.email), keys.sync_cache(user.email)
     if new is None:
@@ -235,6 +231,12 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
     return commands
 
 
+def _build_user_command(user: User, sync_status: Mapping[str, Any]) -> Command:
+    # The counter makes the record differ after every change, which compare-and-set and migrations rely on.
+    change = (user.sync_status.get("change") or 0) + 1
+    return command("SET", keys.user(user.email), replace(user, sync_status={**sync_status, "change": change}).encode())
+
+
 def _carry_over_unknown_fields(new: Calendar, old: Calendar | None) -> Calendar:
     """Preserve the fields of a later release, unless the source was replaced: they may describe the old source."""
     if old and (old.generation == new.generation or old.kind == new.kind == CalendarKind.BUSY):
@@ -253,6 +255,28 @@ def change_calendar_if_current(
         return current
 
     change_calendar(email, name, edit_if_current, claim)
+
+
+def rewrite_calendar(email: str, name: str, edit: Callable[[Calendar], Calendar]) -> bool:
+    """Change only the stored form of a calendar, if it still exists. Return whether `edit` has changed it.
+
+    Unlike `change_calendar`, this keeps the calendar's place in the queue, and lets a running sync store its result.
+    """
+    for _ in range(MAX_ATTEMPTS):
+        stored = next(iter_user_calendars([email], with_cache_of=name), None)
+        if stored is None or name not in stored.calendars:
+            return False
+        new = edit(stored.calendars[name])
+        if new == stored.calendars[name]:
+            return False
+        commands = [
+            _build_user_command(stored.user, stored.user.sync_status),
+            command("HSET", keys.calendars(email), name, new.encode()),
+            command("HSET", keys.sync_cache(email), name, new.encode_sync_cache()),
+        ]
+        if write(compare_and_set({command("GET", keys.user(email)): stored.record}, commands)):
+            return True
+    raise TooManyChanges
 
 
 def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:

@@ -21,7 +21,13 @@ from common.domain.intervals import FOREVER, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES, RULES_VERSION
 from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
 from user_service.contrib.calendars.connect.providers import get_oauth_app
-from user_service.contrib.calendars.crypto import decrypt_credentials, encrypt, encrypt_credentials
+from user_service.contrib.calendars.crypto import (
+    DecryptionError,
+    decrypt_credentials,
+    encrypt,
+    encrypt_credentials,
+    reencrypt,
+)
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
 from user_service.contrib.calendars.models import (
     Calendar,
@@ -49,6 +55,7 @@ from user_service.contrib.calendars.services import get_sync_window
 from user_service.models import User
 
 MAX_BACKOFF_MINUTES = 6 * 60
+DECRYPTION_RETRY_MINUTES = 50  # with the jitter, a calendar recovers within an hour after its key is back
 MAX_COUNTED_FAILURES = 10  # caps `Calendar.failures`, the exponent of the backoff
 # The fraction of a delay that is added at random, so that calendars are not all synced at once.
 JITTER = 0.1
@@ -61,6 +68,7 @@ logger = logging.getLogger(__name__)
 
 def sync(calendar: Calendar, user: User) -> Calendar:
     """Return the calendar with new busy times, or with the error and its old busy times, and its next sync time."""
+    calendar = reencrypt(calendar)  # or saving the result could undo a concurrent `reencrypt_calendars`
     start, end = get_sync_window()
     try:
         synced = SYNC_FUNCTIONS[calendar.kind](calendar, user, start, end)
@@ -93,7 +101,9 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, error.reason)
 
     delay: float
-    if isinstance(error, UserActionRequired):
+    if isinstance(error, DecryptionError):
+        state, delay = CalendarState.REFUSED, DECRYPTION_RETRY_MINUTES
+    elif isinstance(error, UserActionRequired):
         state, delay = CalendarState.REFUSED, DAY_MINUTES
     else:
         base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
