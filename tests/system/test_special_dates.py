@@ -190,6 +190,7 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
         ("allow_account", ANN, f"{'1' * 8}-{'1' * 24}"),
         ("read_calendars", "--once"),
         ("run_worker", "--once"),
+        ("reencrypt_calendars",),
         ("migrate_store",),
         ("check_health",),
         ("change_email", "zoe@example.org", "zoe@example.com"),
