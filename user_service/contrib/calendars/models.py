@@ -192,7 +192,7 @@ _SYNC_CACHE_KEYS = {"cached_content": "kept", "sync_state_json": "progress"}
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Calendar:
-    """A source of busy times. Event titles, locations and attendees are never stored.
+    """A source of busy times. Event titles, locations and attendees are stored only in an upload that is not synced.
 
     Attributes:
         kind: A CalendarKind, unless a later release wrote the record.

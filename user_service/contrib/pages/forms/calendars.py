@@ -209,7 +209,10 @@ class UploadForm(CalendarForm):
 
     file = forms.FileField(
         label=gettext_lazy("File"),
-        help_text=gettext_lazy("An .ics file, or a ZIP file if it is large. After changes, upload it again."),
+        help_text=gettext_lazy(
+            "An .ics file, or a ZIP file if it is large. After changes, upload it again. "
+            "We store the whole file until we have read its times. A copy can remain on the server and in its backups."
+        ),
         widget=forms.FileInput({"accept": ".ics,.zip,text/calendar"}),
     )
 
