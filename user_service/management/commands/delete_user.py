@@ -5,10 +5,12 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from common.api.emails import normalize_email
+from common.api.exceptions import ServiceUnavailable
 from common.management.base import ServiceCommand
 from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser
 from user_service.services.deletion import delete_user, get_users_to_delete, remove_references
+from user_service.store.persistence import has_replicas, rewrite_append_only_files
 
 
 class Command(ServiceCommand):
@@ -19,6 +21,7 @@ class Command(ServiceCommand):
         "It scans all events and users, to remove them from meetings, polls and sharing lists. It prints the links of\n"
         "events that continue without their organizer. If it is interrupted, run it again.\n"
         "An email that has no user is still removed from these places, which completes a DELETE /users/{email}.\n"
+        "Finally, it makes Redis rewrite its append-only file, and warns if that fails.\n"
         "On a terminal, it prompts for confirmation.\n\n"
         "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
@@ -60,8 +63,19 @@ class Command(ServiceCommand):
         else:
             for email in deleted:
                 self.write(f"deleted {email}")
+        self._erase_from_disk()
         if unknown:
             raise CommandError(f"There is no user with the email {', '.join(unknown)}.")
+
+    def _erase_from_disk(self) -> None:
+        """A failure is only a warning, because the exit code tells whether the users are deleted."""
+        try:
+            with self.warn_if_interrupted("The deleted data may still be in the append-only file of Redis."):
+                rewrite_append_only_files()
+                if has_replicas():
+                    self.warn("Run BGREWRITEAOF on each replica of Redis, to erase the data from its disk too.")
+        except ServiceUnavailable as exc:
+            self.warn(f"{exc.detail} Run this command again, or run BGREWRITEAOF on each Redis server.")
 
     def _report_orphaned_event(self, email: str, url: str) -> None:
         if not self.as_json and url not in self.organizers_by_url:

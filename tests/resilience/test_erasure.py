@@ -1,0 +1,72 @@
+"""delete_user also removes the user from the files of Redis."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.support.commands import Result, run
+from tests.support.servers import HOST, Redis, eventually
+
+pytestmark = pytest.mark.long
+
+ANN = "ann@example.org"
+READABLE_FILES = ("--rdbcompression", "no")
+
+
+def create_ann(url: str) -> None:
+    assert run("user_service", "create_token", ANN, "--new-user", "Ann", REDIS_URL=url).code == 0
+
+
+def delete_ann(url: str) -> Result:
+    result = run("user_service", "delete_user", ANN, "--yes", REDIS_URL=url, LOG_LEVEL="WARNING")
+    assert (result.code, result.out) == (0, f"deleted {ANN}\n"), result.err
+    return result
+
+
+def is_on_disk(folder: Path) -> bool:
+    return any(ANN.encode() in path.read_bytes() for path in folder.rglob("*") if path.is_file())
+
+
+def test_user_is_erased_from_disk_even_if_an_earlier_rewrite_is_running(tmp_path: Path) -> None:
+    with Redis(tmp_path, None, *READABLE_FILES) as redis, redis.client() as client:
+        create_ann(redis.url)
+        assert is_on_disk(tmp_path)
+        client.config_set("rdb-key-save-delay", 4_000_000 // client.dbsize())
+        client.bgrewriteaof()
+        client.config_set("rdb-key-save-delay", 0)
+
+        assert delete_ann(redis.url).err == ""
+
+        assert not is_on_disk(tmp_path)
+
+
+def test_denied_rewrite_is_a_warning_and_a_second_run_completes_it(tmp_path: Path) -> None:
+    account = ("--user", "w2meet", "on", ">secret", "~*", "&*", "+@all", "-bgrewriteaof")
+    with Redis(tmp_path, None, *READABLE_FILES, *account) as redis:
+        create_ann(redis.url)
+
+        assert "no permission to run BGREWRITEAOF" in delete_ann(redis.url.replace("//", "//w2meet:secret@")).err
+        assert is_on_disk(tmp_path)
+
+        assert run("user_service", "delete_user", ANN, "--yes", REDIS_URL=redis.url).code == 1
+        assert not is_on_disk(tmp_path)
+
+
+def test_redis_without_an_append_only_file_gets_none(tmp_path: Path) -> None:
+    with Redis(tmp_path, None, "--appendonly", "no") as redis:
+        create_ann(redis.url)
+
+        assert delete_ann(redis.url).err == ""
+        assert list(tmp_path.iterdir()) == []
+
+
+def test_replicas_are_reported(tmp_path_factory: pytest.TempPathFactory) -> None:
+    with (
+        Redis(tmp_path_factory.mktemp("master")) as master,
+        Redis(tmp_path_factory.mktemp("replica"), None, "--replicaof", HOST, str(master.port)),
+        master.client() as client,
+    ):
+        create_ann(master.url)
+        eventually(lambda: client.info()["connected_slaves"], "the replica")
+
+        assert "Run BGREWRITEAOF on each replica" in delete_ann(master.url).err
