@@ -1,4 +1,4 @@
-"""The `w2meet` command: runs the whole system, or a management command of one service."""
+"""The `w2meet` command: runs the whole system, a backup, or a management command of one service."""
 
 import os
 import signal
@@ -10,7 +10,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from common import __version__
 from common.management.cli import ServiceUtility, exit_on_closed_pipe
-from compose.launcher import config, run
+from compose.launcher import config, redis_data, run
 from compose.launcher.shared_settings import use_shared_settings
 
 EXAMPLES = """\
@@ -34,8 +34,11 @@ def main() -> None:
             ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()
         else:
             with exit_on_closed_pipe():
-                _build_parser().parse_args()
-            run.main()
+                arguments = _build_parser().parse_args()
+            if arguments.command == "run":
+                run.main()
+            else:
+                sys.exit(redis_data.run_script(arguments.command, *arguments.file))
     except ImproperlyConfigured as exc:
         sys.exit(str(exc))
     except KeyboardInterrupt:  # Ctrl-C before the supervisor has installed its signal handlers
@@ -58,8 +61,11 @@ def _build_parser() -> ArgumentParser:
         formatter_class=RawDescriptionHelpFormatter,
     )
     parser.add_argument("--version", action="version", version=__version__)
-    commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
+    commands = parser.add_subparsers(title="commands", dest="command", metavar="COMMAND", required=True)
     commands.add_parser("run", help="start Redis and the three services, until Ctrl-C", description=run.__doc__)
+    commands.add_parser("backup", help="save the data in a tar file").add_argument("file", nargs=1)
+    commands.add_parser("restore", help="replace the data with a backup").add_argument("file", nargs=1)
+    commands.add_parser("repair", help="cut the damaged end off Redis's append-only file").set_defaults(file=[])
     for service in config.SERVICES:
         commands.add_parser(service, help=f"run a management command of {service}")
     return parser

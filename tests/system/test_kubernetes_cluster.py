@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import uuid
+from collections.abc import Callable
 from itertools import product
 from pathlib import Path
 from threading import Event, Thread, Timer
@@ -14,6 +15,7 @@ import pytest
 import requests
 
 from compose.launcher.config import SERVICES
+from tests.support.backups import BACKUP_CHECKS, Operator
 from tests.support.certificates import create_server_context
 from tests.support.containers import REDIS_IMAGE
 from tests.support.kubernetes import NAME, Cluster
@@ -215,3 +217,15 @@ def test_no_acknowledged_write_is_lost_when_pods_die(browser: requests.Session) 
         wait_for_pods()
 
     assert [email for email in visitor.stored if not browser.get(f"https://{HOST}/users/{email}", timeout=60).ok] == []
+
+
+@pytest.mark.parametrize("check", BACKUP_CHECKS)
+def test_backups_work_as_documented(
+    browser: requests.Session, manifests: Path, check: Callable[[Operator], None]
+) -> None:
+    exec_prefix = "kubectl -n w2meet exec -i redis-0 --"
+
+    check(Operator("--kubernetes", manifests, os.environ, exec_prefix, lambda: kubectl("logs redis-0 || true")))
+
+    eventually(lambda: browser.get(f"https://{HOST}/users/{EMAILS[0]}", timeout=60).ok, "the stored user")
+    eventually(lambda: not any("redis-data" in pod for pod in find_pods()), "the end of the helpers", pause_seconds=0.5)

@@ -1,0 +1,200 @@
+"""`w2meet backup`, `restore` and `repair`. The tests of Compose and Kubernetes run the same script in containers."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tarfile
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from redis import ResponseError
+
+from compose.launcher.data_dir import lock_data_dir
+from tests.support.commands import Result
+from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, eventually
+
+pytestmark = pytest.mark.long
+
+ZEROS = bytes(4096)
+HALF_COMMAND = b"*3\r\n$3\r\nSET\r\n$4\r\nha"
+
+
+def start(data: Path, *words: str, **env: str) -> "subprocess.Popen[str]":
+    """Start `w2meet` in the folder that contains the data folder."""
+    return subprocess.Popen(
+        [sys.executable, "-m", "compose.launcher.cli", *words],
+        env=os.environ | {"PYTHONPATH": str(ROOT), "DATA_DIR": data.name, "REDIS_URL": ""} | env,
+        cwd=data.parent,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+    )
+
+
+def w2meet(data: Path, *words: str, typed: str = "", **env: str) -> Result:
+    process = start(data, *words, **env)
+    out, err = process.communicate(typed, TIMEOUT_SECONDS)
+    return Result(process.returncode, out, err)
+
+
+def store(data: Path, key: str) -> None:
+    with Redis(data) as redis, redis.client() as client:
+        client.set(key, "x" * 700)
+
+
+def load(data: Path) -> set[str]:
+    with Redis(data) as redis, redis.client() as client:
+        return {key.decode() for key in client.scan_iter(count=1000)}
+
+
+def append(data: Path, tail: bytes) -> None:
+    (path,) = [*data.glob("appendonlydir/*.incr.aof"), *data.glob("appendonly.aof")]
+    path.write_bytes(path.read_bytes() + tail)
+
+
+def read_tree(folder: Path) -> dict[Path, bytes | None]:
+    return {path: path.read_bytes() if path.is_file() else None for path in folder.rglob("*")}
+
+
+@pytest.fixture
+def data(tmp_path: Path) -> Path:
+    """A data folder with the key "ann"."""
+    folder = tmp_path / "Ann's data"
+    with lock_data_dir(folder):
+        (folder / "calendar-key").write_text("first key")
+        (folder / "settings.json").write_text("{}")
+        store(folder, "ann")
+    return folder
+
+
+@pytest.fixture
+def backup(data: Path) -> Path:
+    """A backup of `data`, which has since got the key "bob"."""
+    result = w2meet(data, "backup", "my backup.tar", REDIS_PASSWORD="secret")
+    assert result.code == 0, result.err
+    store(data, "bob")
+    return data.parent / "my backup.tar"
+
+
+def test_restore_can_be_undone(data: Path, backup: Path) -> None:
+    (data / "calendar-key").write_text("second key")
+
+    result = w2meet(data, "restore", backup.name)
+
+    assert (result.code, load(data), (data / "calendar-key").read_text()) == (0, {"ann"}, "first key")
+    (replaced,) = data.glob("replaced-*")
+    assert str(replaced) in result.out
+    assert w2meet(data, "restore", str(replaced)).code == 0
+    assert (load(data), (data / "calendar-key").read_text()) == ({"ann", "bob"}, "second key")
+
+
+def test_backup_is_private_and_restores_on_a_new_machine(backup: Path, tmp_path: Path) -> None:
+    new = tmp_path / "new"
+
+    assert w2meet(new, "restore", backup.name).code == 0
+
+    assert load(new) == {"ann"}
+    assert {path.name for path in new.iterdir()} - {"appendonlydir", "appendonly.aof"} == {"calendar-key", "lock"}
+    assert {path.stat().st_mode & 0o777 for path in (backup, new / "calendar-key")} == {0o600}
+
+
+def test_copied_folder_restores_and_a_missing_key_is_kept(data: Path, tmp_path: Path) -> None:
+    shutil.copytree(data, tmp_path / "copy", ignore=shutil.ignore_patterns("calendar-key"))
+    append(data, ZEROS)
+
+    assert w2meet(data, "restore", "copy").code == 0
+
+    assert (load(data), (data / "calendar-key").read_text()) == ({"ann"}, "first key")
+
+
+def test_backup_that_is_cut_off_at_any_block_changes_nothing(data: Path, backup: Path, tmp_path: Path) -> None:
+    with tarfile.open(backup) as archive:
+        end = max(member.offset_data + member.size for member in archive)
+    before = read_tree(data)
+
+    for size in [*range(0, end, tarfile.BLOCKSIZE), end - 1]:
+        (tmp_path / "cut.tar").write_bytes(backup.read_bytes()[:size])
+        result = w2meet(data, "restore", "cut.tar")
+
+        assert (result.code, read_tree(data)) == (1, before), size
+        assert result.err.endswith("Nothing was changed.\n")
+
+
+def test_half_written_last_command_is_accepted(data: Path) -> None:
+    append(data, HALF_COMMAND)
+
+    assert w2meet(data, "backup", "backup.tar").code == w2meet(data, "restore", "backup.tar").code == 0
+    assert load(data) == {"ann"}
+
+
+def test_backup_during_writes_and_a_rewrite_has_all_earlier_writes(data: Path, tmp_path: Path) -> None:
+    with lock_data_dir(data), Redis(data) as redis, redis.client() as client, ThreadPoolExecutor() as pool:
+        client.config_set("rdb-key-save-delay", 300_000)
+        result = pool.submit(w2meet, data, "backup", "backup.tar")
+        while not result.done():
+            client.incr("counter")
+            with suppress(ResponseError):  # one is running
+                client.bgrewriteaof()
+
+    assert result.result().code == w2meet(tmp_path / "new", "restore", "backup.tar").code == 0
+    assert load(tmp_path / "new") == {"ann", "counter"}
+
+
+@pytest.mark.parametrize(
+    ("tail", "message"),
+    [(ZEROS, "Redis cannot load the data"), (b"*1\r\n$8\r\nFLUSHALL\r\n", "The data has no keys")],
+    ids=["damaged", "empty"],
+)
+def test_failed_backup_keeps_the_previous_one(data: Path, backup: Path, tail: bytes, message: str) -> None:
+    append(data, tail)
+    before = read_tree(data.parent)
+
+    result = w2meet(data, "backup", backup.name)
+
+    assert (result.code, read_tree(data.parent)) == (1, before)
+    assert message in result.err
+
+
+@pytest.mark.parametrize("command", ["backup", "restore"])
+def test_ctrl_c_changes_nothing(data: Path, backup: Path, command: str) -> None:
+    before = read_tree(data.parent)
+    process = start(data, command, backup.name)
+    eventually(lambda: any(data.glob("tmp-*")), "the copy", pause_seconds=0.001)
+
+    os.killpg(process.pid, signal.SIGINT)
+
+    process.communicate(timeout=TIMEOUT_SECONDS)
+    assert (process.returncode, read_tree(data.parent)) == (130, before)
+
+
+def test_mistakes_change_nothing(data: Path, backup: Path, tmp_path: Path) -> None:
+    before = read_tree(tmp_path)
+
+    with lock_data_dir(data):
+        assert "uses the data" in w2meet(data, "restore", backup.name).err
+    assert "REDIS_URL is set" in w2meet(data, "backup", backup.name, REDIS_URL=os.environ["REDIS_URL"]).err
+    assert "There is no data" in w2meet(tmp_path / "typo", "backup", backup.name).err
+    assert "is not a file" in w2meet(data, "backup", ".").err
+    assert "no files of Redis" in w2meet(data, "restore", ".").err
+    assert "needs no repair" in w2meet(data, "repair", typed="y\n").err
+
+    assert read_tree(tmp_path) == before
+
+
+def test_repair_removes_zeros_only_after_confirmation(data: Path) -> None:
+    append(data, ZEROS)
+    before = read_tree(data)
+
+    declined = w2meet(data, "repair", typed="\n")
+    assert (declined.code, read_tree(data)) == (1, before)
+    assert f"{len(ZEROS)} bytes" in declined.out, declined.err
+
+    assert w2meet(data, "repair", typed="y\n").code == 0
+    assert load(data) == {"ann"}
+    assert any(path.read_bytes().endswith(ZEROS) for path in data.glob("replaced-*/**/*.aof"))
