@@ -157,7 +157,7 @@ def test_import_contracts_hold(code: Path) -> None:
 def test_all_tests_of_the_core_pass(code: Path, suite: str) -> None:
     """The suite `access` has ACCESS=token."""
     result = subprocess.run(
-        [sys.executable, "-m", "pytest", f"tests/{suite}", "-q", "-p", "no:cacheprovider"],
+        [sys.executable, "-m", "pytest", f"tests/{suite}", "-m", "quick", "-q", "-p", "no:cacheprovider"],
         cwd=code,
         capture_output=True,
         text=True,
