@@ -4,13 +4,13 @@ import errno
 import socket
 import sys
 from collections.abc import Mapping, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 
 import redis
 from redis.connection import parse_url
 
 from common.redis_url import STANDALONE, InvalidRedisURLError, parse_redis_url
-from compose.launcher.config import env_name
+from compose.launcher.config import HOST, REDIS, env_name
 
 CONNECT_TIMEOUT_SECONDS = 3
 
@@ -21,7 +21,7 @@ def check_ports(ports: Mapping[str, int], hosts: Sequence[str]) -> None:
     variables = []
     with ExitStack() as sockets:  # they stay open, to detect two services on the same port
         for service, port in ports.items():
-            for host in hosts:
+            for host in [HOST] if service == REDIS else hosts:  # Redis is never published
                 probe = sockets.enter_context(socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET))
                 probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
                 try:
@@ -35,6 +35,17 @@ def check_ports(ports: Mapping[str, int], hosts: Sequence[str]) -> None:
     if errors:
         names = ", ".join(dict.fromkeys(variables))
         sys.exit("\n".join([*errors, f"Is W2Meet running already? To use other ports, set {names}."]))
+
+
+def find_free_port(preferred: Sequence[int]) -> int:
+    """Return the first of these ports that is free on the loopback address, or else any free one."""
+    for port in preferred:
+        with suppress(OSError):
+            socket.create_server((HOST, port)).close()
+            if not _is_reachable((HOST, port)):  # macOS can bind it although another server listens on all addresses
+                return port
+    with socket.create_server((HOST, 0)) as probe:
+        return int(probe.getsockname()[1])
 
 
 def check_redis(url: str, password: str) -> None:

@@ -3,9 +3,11 @@
 import fcntl
 import os
 import secrets
+import shlex
+import stat
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from compose.launcher.config import ROOT
@@ -25,18 +27,47 @@ def get_data_dir() -> Path:
 
 
 @contextmanager
-def lock_data_dir(directory: Path) -> Iterator[None]:
-    """Create the data directory and lock it: two Redis servers in one directory would corrupt the data."""
+def lock_data_dir(directory: Path) -> Iterator[int]:
+    """Create the data directory and lock it: two Redis servers in one directory would corrupt the data.
+
+    Yield the file descriptor of the lock. Processes that inherit it keep the lock, even if this one is killed.
+    """
+    in_use = f"Another W2Meet uses the data in {directory}."
+    other_folder = "DATA_DIR to use another folder."
+    # This also finds a Redis without the lock: one that was started by hand, or by a launcher before 1.12.
+    if pids := _find_writers(directory):
+        sys.exit(f"{in_use} Stop it with `kill {' '.join(map(str, pids))}`, or set {other_folder}")
+    lock_path = directory / LOCK_FILE
     try:
         directory.mkdir(parents=True, exist_ok=True)
-        lock_file = (directory / LOCK_FILE).open("a")
+        lock_file = lock_path.open("a")
         fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
-        sys.exit(f"Another W2Meet uses the data in {directory}. Set DATA_DIR to use another folder.")
+        sys.exit(f"{in_use} Stop it with `kill $(lsof -t {shlex.quote(str(lock_path))})`, or set {other_folder}")
     except OSError as exc:
-        sys.exit(f"Cannot store data in {directory}: {exc.strerror}. Set DATA_DIR to use another folder.")
+        sys.exit(f"Cannot store data in {directory}: {exc.strerror}. Set {other_folder}")
     with lock_file:
-        yield
+        yield lock_file.fileno()
+
+
+def _find_writers(directory: Path) -> list[int]:
+    """Return the processes that write the lock file or an append-only file, without their children. It needs /proc."""
+    resolved = directory.resolve()
+    paths = {resolved / name for name in (LOCK_FILE, "appendonlydir", "appendonly.aof")}  # the last is Redis 6.2's
+    parent_pids = {}
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):  # it has ended, or belongs to another user
+            if any(file in paths or file.parent in paths for file in _list_written_files(process)):
+                _state, parent_pid, *_ = (process / "stat").read_bytes().rpartition(b")")[2].split()
+                parent_pids[int(process.name)] = int(parent_pid)
+    return sorted(pid for pid, parent_pid in parent_pids.items() if parent_pid not in parent_pids)
+
+
+def _list_written_files(process: Path) -> Iterator[Path]:
+    for descriptor in (process / "fd").iterdir():
+        with suppress(FileNotFoundError):  # it has just been closed
+            if descriptor.lstat().st_mode & stat.S_IWUSR:
+                yield descriptor.readlink()
 
 
 def get_or_create_calendar_key(directory: Path) -> str:

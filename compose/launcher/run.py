@@ -13,11 +13,11 @@ import requests
 from common import env
 from common.optional_apps import is_enabled
 from compose.launcher import config
-from compose.launcher.checks import check_ports, check_redis
+from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
 from compose.launcher.data_dir import get_data_dir, get_or_create_calendar_key, lock_data_dir
 from compose.launcher.redis_server import build_redis_command
-from compose.launcher.shared_settings import share_settings
+from compose.launcher.shared_settings import get_last_redis_port, share_settings
 from compose.launcher.supervisor import Program, Supervisor
 
 WORKER = "calendar-reader"
@@ -39,18 +39,20 @@ def main() -> None:
 
     with ExitStack() as stack:
         programs = []
+        locks = []
         if redis_url := os.environ.get("REDIS_URL"):
             check_ports(ports, hosts)
             check_redis(redis_url, env.string("REDIS_PASSWORD", ""))
             stack.enter_context(share_settings(ports))
         else:
+            locks.append(stack.enter_context(lock_data_dir(get_data_dir())))
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
         if is_enabled("calendars"):
             programs.append(_build_worker())
 
         os.chdir(ROOT)  # Python looks for packages in the current directory first
-        supervisor = Supervisor(is_verbose=env.string("LOG_LEVEL", "").upper() == "DEBUG")
+        supervisor = Supervisor(is_verbose=env.string("LOG_LEVEL", "").upper() == "DEBUG", pass_fds=locks)
         threading.Thread(target=_announce_when_healthy, args=(supervisor, ports), daemon=True).start()
         sys.exit(supervisor.run(programs))
 
@@ -63,17 +65,27 @@ def build_gunicorn_command(service: str, *urls: str) -> list[str]:
 
 
 def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hosts: Sequence[str]) -> Program:
-    """Lock the data directory until `stack` closes, point the services to a local Redis, and return that Redis."""
-    port = env.port(env_name(REDIS, "PORT"), config.REDIS_PORT)
+    """Point the services to a local Redis, share their settings until `stack` closes, and return that Redis."""
+    port = _choose_redis_port()
     all_ports = {**service_ports, REDIS: port}
     check_ports(all_ports, hosts)
     data_dir = get_data_dir()
-    stack.enter_context(lock_data_dir(data_dir))
     if not env.boolean("PRODUCTION", default=False):
         config.set_default("CALENDAR_KEYS", get_or_create_calendar_key(data_dir))
     os.environ["REDIS_URL"] = f"redis://{HOST}:{port}/0"
     stack.enter_context(share_settings(all_ports))
     return Program(REDIS, f"{REDIS} ({HOST}:{port})", build_redis_command(port, data_dir), captures_output=True)
+
+
+def _choose_redis_port() -> int:
+    variable = env_name(REDIS, "PORT")
+    if env.string(variable, ""):
+        return env.port(variable, config.REDIS_PORT)
+    port = find_free_port([config.REDIS_PORT, get_last_redis_port()])
+    if port != config.REDIS_PORT:
+        print(f"Port {config.REDIS_PORT} is in use, so the Redis of W2Meet uses port {port}.")
+        print(f"w2meet commands find it there. A plain manage.py needs {variable}={port}.", flush=True)
+    return port
 
 
 def _build_service(service: str, port: int, hosts: Sequence[str]) -> Program:

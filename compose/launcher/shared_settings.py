@@ -41,7 +41,8 @@ def find_shared_variables() -> set[str]:
 def share_settings(ports: Mapping[str, int]) -> Iterator[None]:
     """Offer the ports and the current settings to commands until the block ends.
 
-    `ports` includes Redis only if the launcher starts it.
+    `ports` includes Redis only if the launcher starts it. That port stays in the file afterwards: otherwise,
+    commands would fall back to the default port, which may belong to someone else's Redis.
     """
     settings = {name: os.environ[name] for name in sorted(find_shared_variables()) if name in os.environ}
     settings.update({env_name(service, "PORT"): str(port) for service, port in ports.items()})
@@ -57,7 +58,15 @@ def share_settings(ports: Mapping[str, int]) -> Iterator[None]:
         yield
     finally:
         if _read_settings(external_redis_url) == settings:  # or another system on the same Redis has replaced them
-            path.unlink(missing_ok=True)
+            if REDIS in ports:
+                path.write_text(json.dumps({_REDIS_PORT: settings[_REDIS_PORT]}))  # in place: the disk may be full
+            else:
+                path.unlink(missing_ok=True)
+
+
+def get_last_redis_port() -> int:
+    """Return the port on which the launcher has last started Redis in the data directory, or else the default."""
+    return int(_read_settings("").get(_REDIS_PORT, config.REDIS_PORT))
 
 
 def use_shared_settings() -> None:
@@ -100,7 +109,7 @@ def _write_privately(path: Path, text: str) -> None:
 
 
 def _read_settings(external_redis_url: str) -> dict[str, str]:
-    """Return the settings of a system that is running or was killed, or else {}."""
+    """Return the settings of a system, or {}. One that has stopped in order leaves at most the port of its Redis."""
     # RuntimeError: there is no home directory.
     with suppress(FileNotFoundError, NotADirectoryError, RuntimeError):
         path = _get_path(external_redis_url)

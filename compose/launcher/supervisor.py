@@ -55,10 +55,11 @@ class Supervisor:
     """Runs programs. Create it in the main thread, because it installs signal handlers.
 
     Until `announce` is called, log lines are buffered unless `is_verbose`. They are printed if the startup fails and no
-    service has printed the cause itself.
+    service has printed the cause itself. Each program inherits the file descriptors in `pass_fds`.
     """
 
-    def __init__(self, *, is_verbose: bool) -> None:
+    def __init__(self, *, is_verbose: bool, pass_fds: Sequence[int]) -> None:
+        self._pass_fds = pass_fds
         self._is_ready = False
         self._is_verbose = is_verbose
         self._events: SimpleQueue[_Exited | _Shutdown] = SimpleQueue()
@@ -116,6 +117,7 @@ class Supervisor:
             stdout=subprocess.PIPE if program.captures_output else None,
             stderr=subprocess.STDOUT,
             errors="replace",
+            pass_fds=self._pass_fds,
             start_new_session=True,  # otherwise Ctrl-C would reach all programs at once, but they must stop in order
         )
         self._log_status(f"{program.name} started (pid={program.process.pid})")

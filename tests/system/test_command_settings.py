@@ -48,7 +48,7 @@ def test_every_setting_of_a_service_is_shared() -> None:
 
 
 @pytest.mark.usefixtures("clean_environment")
-def test_file_is_private_has_only_our_variables_and_is_deleted(tmp_path: Path) -> None:
+def test_file_is_private_has_only_our_variables_and_keeps_only_the_port_of_redis(tmp_path: Path) -> None:
     os.environ.update(CALENDAR_KEYS="key", CLOUD_SECRET="secret", LOG_LEVEL="ERROR")
 
     with share_settings(PORTS):
@@ -56,7 +56,7 @@ def test_file_is_private_has_only_our_variables_and_is_deleted(tmp_path: Path) -
         assert stat.S_IMODE(file.stat().st_mode) == 0o600
         assert json.loads(file.read_text()).keys() == {"CALENDAR_KEYS", "USER_SERVICE_PORT", "REDIS_PORT"}
 
-    assert not file.exists()
+    assert json.loads(file.read_text()) == {"REDIS_PORT": "9379"}
 
 
 @pytest.mark.usefixtures("clean_environment")
