@@ -31,6 +31,7 @@ HEALTH_TIMEOUT_SECONDS = 3
 
 def main() -> None:
     """Run Redis, the three services and the worker until Ctrl-C or SIGTERM."""
+    os.environ.pop("DJANGO_SETTINGS_MODULE", None)  # each service has its own
     env.integer("WEB_CONCURRENCY", 2)  # validate it here: gunicorn's error would not name the variable
     ports = {service: env.port(env_name(service, "PORT"), default) for service, default in config.SERVICES.items()}
     publish_address = config.get_publish_address(HOST)
