@@ -66,7 +66,8 @@ class Supervisor:
         self._startup_log: list[str] = []
         for signum in (signal.SIGINT, signal.SIGTERM):
             signal.signal(signum, lambda *_: self._events.put(_Shutdown()))
-        signal.signal(signal.SIGHUP, lambda *_: self._shut_down_silently())
+        if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it
+            signal.signal(signal.SIGHUP, lambda *_: self._shut_down_silently())
         threading.Thread(target=self._watch_stdout, daemon=True).start()
 
     def run(self, programs: Sequence[Program]) -> str | None:
