@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from compose.launcher import conda_forge
 from tests.support import containers
 from tests.support.core_flow import REDIS_PASSWORD
 from tests.support.kubernetes import OVERLAYS, Cluster
@@ -41,6 +42,7 @@ def system(redis: Redis) -> Iterator[System]:
 @pytest.fixture(scope="package")
 def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
     """A system with one worker per service, behind a proxy, where a Redis that is too old comes first on the PATH."""
+    conda_forge.get_or_install_valkey()  # beforehand, so that the log is that of any later start
     script = tmp_path_factory.mktemp("bin") / "redis-server"
     script.write_text(OLD_REDIS)
     script.chmod(0o755)
