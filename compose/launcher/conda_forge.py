@@ -13,6 +13,7 @@ from pathlib import Path
 
 INSTALL_DIR = Path(sys.prefix, "conda-forge")
 INSTALLER_LOCK = Path(__file__).parents[1] / "installer.lock"
+PIP_INSTALL = ("-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-deps", "--require-hashes")
 
 
 def get_or_install_valkey() -> str:
@@ -32,11 +33,7 @@ def get_or_install(program: str, requirement: str) -> str:
         print(f"Downloading {program} from conda-forge.", flush=True)
         INSTALL_DIR.mkdir(exist_ok=True)
         with tempfile.TemporaryDirectory(dir=INSTALL_DIR) as temp_dir:
-            # The installer is larger than what it installs, so it is deleted afterwards.
-            tools = f"{temp_dir}/tools"
-            options = ["--quiet", "--disable-pip-version-check", "--no-deps", "--require-hashes", "--retries=1"]
-            _run_python("-m", "pip", "install", *options, f"--requirement={INSTALLER_LOCK}", f"--target={tools}")
-            _run_python(__file__, requirement, temp_dir, PYTHONPATH=tools)
+            install(requirement, Path(temp_dir, "prefix"), sys.executable)
             with suppress(OSError):  # another process installed it first
                 Path(temp_dir, "prefix").rename(prefix)
         package_name = re.split("[<>=]", requirement)[0]
@@ -46,22 +43,30 @@ def get_or_install(program: str, requirement: str) -> str:
     return str(prefix / "bin" / program)
 
 
-def _run_python(*arguments: str, **environment: str) -> None:
-    if subprocess.run([sys.executable, "-P", *arguments], env=os.environ | environment, check=False).returncode:
-        raise OSError("see the output above")
+def install(requirement: str, prefix: Path, python: str) -> None:
+    """Install a package into `prefix`, or raise OSError. The installer runs in `python`, which must have pip."""
+    prefix.parent.mkdir(exist_ok=True)
+    # The installer is larger than what it installs, so it is deleted afterwards.
+    with tempfile.TemporaryDirectory(dir=prefix.parent) as temp_dir:
+        get_installer = [*PIP_INSTALL, "--retries=1", f"--requirement={INSTALLER_LOCK}", f"--target={temp_dir}"]
+        run_installer = [__file__, requirement, str(prefix), temp_dir]
+        for arguments in (get_installer, run_installer):
+            if subprocess.call([python, "-I", *arguments]):
+                raise OSError("see the output above")
 
 
-async def _install(requirement: str, temp_dir: Path) -> None:
+async def _run_installer(requirement: str, prefix: str, temp_dir: str) -> None:
+    sys.path.insert(0, temp_dir)
     from rattler import Gateway, VirtualPackage, install, solve  # noqa: PLC0415  it is only installed for this subprocess
 
-    cache = temp_dir / "cache"
+    cache = Path(temp_dir, "cache")
     gateway = Gateway(cache_dir=cache)
     packages = await solve(["conda-forge"], [requirement], gateway, virtual_packages=VirtualPackage.detect())
-    await install(packages, temp_dir / "prefix", cache, show_progress=False)
+    await install(packages, prefix, cache, show_progress=False)
 
 
 if __name__ == "__main__":
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     sys.tracebacklimit = 0  # messages are enough
-    asyncio.run(_install(sys.argv[1], Path(sys.argv[2])))
+    asyncio.run(_run_installer(*sys.argv[1:]))
     os._exit(0)  # threads of rattler may still run. A normal exit could then crash the interpreter

@@ -24,8 +24,8 @@ from tests.support.documentation import (
 from tests.support.environment import SETTINGS_PAGE
 from tests.support.servers import ROOT, System
 
-CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py", "Makefile"]
-READ = re.compile(r"""\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"|^([A-Z]+) \?=""", re.MULTILINE)
+CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py"]
+READ = re.compile(r'\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"')
 WITH_COMMANDS = [page for page in PAGES if any(isinstance(step, Step) for step in parse_session(page))]
 
 

@@ -1,9 +1,6 @@
 """`make run` when it cannot start: it prints the reason in one line, leaves nothing behind, and fails."""
 
 import re
-import shutil
-import subprocess
-import sys
 from contextlib import closing
 from pathlib import Path
 from socket import create_server
@@ -14,10 +11,8 @@ from django.core.exceptions import ImproperlyConfigured
 from compose.launcher import config
 from compose.launcher.checks import check_ports, check_redis
 from tests.support import processes
-from tests.support.documentation import NEWEST_PYTHON, OLDEST_PYTHON
-from tests.support.servers import HOST, ROOT, Redis, System, free_port
+from tests.support.servers import HOST, Redis, System, free_port
 
-PYTHON_WITHOUT_PIP = "#!/bin/sh\nexit 0\n"
 CORRUPT = {
     "appendonly.aof.manifest": "file appendonly.aof.1.incr.aof seq 1 type i\n",
     "appendonly.aof.1.incr.aof": "*2\r\n$3\r\nGET and then something that is no command\r\n" * 9,
@@ -156,60 +151,3 @@ def test_malformed_setting(variable: str, value: str, expected: str, tmp_path: P
     assert f"{variable} must be {expected}, not '{value}'." in output
     assert "Traceback" not in output
     assert "redis  " not in output  # its log would bury the reason
-
-
-def make_run_in(folder: Path, python: Path) -> "subprocess.CompletedProcess[str]":
-    """Run `make run` where nothing is installed yet."""
-    (folder / "compose").mkdir()
-    for name in ("Makefile", "run.lock", "compose/w2meet"):
-        shutil.copy(ROOT / name, folder / name)
-    command = ["make", "run", f"PYTHON={python}"]
-    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-
-
-def script(folder: Path, text: str) -> Path:
-    """Create a fake Python interpreter that runs the script."""
-    python = folder / "python3"
-    python.write_text(text)
-    python.chmod(0o755)
-    return python
-
-
-@pytest.mark.parametrize(
-    ("minor", "platform", "is_supported"),
-    [
-        *(
-            (minor, "linux", OLDEST_PYTHON <= minor <= NEWEST_PYTHON)
-            for minor in range(OLDEST_PYTHON - 1, NEWEST_PYTHON + 2)
-        ),
-        (OLDEST_PYTHON, "darwin", False),
-        (OLDEST_PYTHON + 1, "darwin", True),
-    ],
-)
-def test_python_that_is_too_old_too_new_or_without_venv(
-    minor: int, platform: str, is_supported: bool, tmp_path: Path
-) -> None:
-    pretend = f"import sys; sys.version_info, sys.platform = (3, {minor}), '{platform}'; sys.modules['venv'] = None"
-    body = f'test "$1" = --version && exec echo Python 3.{minor}.0\nexec {sys.executable} -c "{pretend}; $2"'
-    result = make_run_in(tmp_path, script(tmp_path, f"#!/bin/sh\n{body}\n"))
-
-    assert result.returncode != 0
-    supported = f"3.{OLDEST_PYTHON} to 3.{NEWEST_PYTHON}, on a Mac 3.{OLDEST_PYTHON + 1} to "
-    needed = f"This is Python 3.{minor}.0. W2Meet needs Python {supported}"
-    no_venv = "This Python cannot make virtual environments. On Debian and Ubuntu, install python3-venv."
-    assert result.stderr.startswith(no_venv if is_supported else needed)
-    assert not (tmp_path / ".venv").exists()
-
-
-def test_missing_python(tmp_path: Path) -> None:
-    result = make_run_in(tmp_path, tmp_path / "nope")
-
-    assert result.returncode != 0
-    assert result.stderr.splitlines()[0].startswith(f"{tmp_path / 'nope'} was not found. W2Meet needs Python 3.")
-
-
-def test_first_start_announces_the_installation(tmp_path: Path) -> None:
-    result = make_run_in(tmp_path, script(tmp_path, PYTHON_WITHOUT_PIP))
-
-    assert result.returncode != 0
-    assert re.match(r"Installing the \d\d packages of run.lock into .venv", result.stdout)
