@@ -19,6 +19,8 @@ from user_service.contrib.events.services.availability import get_conflicts
 from user_service.contrib.events.upgrades.reservations import recheck_moved_dates
 from user_service.store import keys, users
 
+pytestmark = pytest.mark.quick  # no other quick test follows a shift into reservations and emails
+
 NEWS = "The rules of the time zone Europe/Berlin have changed."
 
 
