@@ -96,9 +96,10 @@ def test_debounce_ends_after_a_minute_of_continuous_changes(
     waited = 0
     while not (messages := receive_emails(5)):
         waited += 5
+        assert waited <= 60, "the changes still postpone the email"
         api_request("PATCH", lunch.path, {"place": f"Room {waited}"}, lunch.key)
 
-    assert 50 <= waited <= 60
+    assert waited >= 50
     [(_, text)] = messages
     assert f"Room {waited}" in text.splitlines()
     assert receive_emails() == [], "the email already had the latest change"
