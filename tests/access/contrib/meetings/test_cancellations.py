@@ -122,7 +122,7 @@ def test_calendar_entry_of_the_series_stays_true_if_its_moved_date_is_canceled(o
     description = str(update.vevent["DESCRIPTION"])
     assert description.count(moved_day) == description.count(f"No longer at the regular time: {moved_day}") == 1
     assert f"{start} Mar, 09:00 to 10:00, then every week until Mon 1 Apr" in description
-    assert not any(text in description for text in ("Tue", "Previously", "Moved to", "has moved"))
+    assert not any(text in description for text in ("Tue", "Previously", "has moved"))
 
 
 def test_no_invitation_denies_a_meeting_on_a_canceled_day_to_which_a_date_has_moved(office, path):

@@ -226,7 +226,6 @@ def test_only_events_can_change_the_reservations_calendar(
         rejected = api_request(method, f"{calendars}/w2meet-events", body)
         assert_problem(rejected, 409, "The calendar w2meet-events holds", code="reserved-calendar")
     assert "w2meet-events" not in call_command("export_users").out
-    assert "Remove w2meet-events" not in api_request("GET", f"/week/{ann}/calendars").content.decode()
     old = {"email": ann, "name": "Ann", "calendars": {"w2meet-events": {"intervals": [[31553280, 31553340]]}}}
     (tmp_path / "users").write_text(json.dumps(old))
     assert call_command("import_users", str(tmp_path / "users")).code == 0
@@ -234,6 +233,9 @@ def test_only_events_can_change_the_reservations_calendar(
 
     assert {api_request("PUT", f"{calendars}/own{number}", empty_calendar).status_code for number in range(20)} == {201}
     assert api_request("PUT", f"{calendars}/own20", empty_calendar).status_code == 409
+    page = api_request("GET", f"/week/{ann}/calendars").text
+    assert "own0" in page
+    assert "w2meet-events" not in page
 
 
 def test_users_who_were_busy_before_scheduling_stay_busy(
