@@ -9,6 +9,7 @@ from availability_service.domain import find_blockers, list_earliest_meetings
 from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
+from tests.support.properties import min_examples
 from tests.support.reference_model import can_meet_without, runs
 
 INDEX = AttendeeIndex(tuple("abcde"))
@@ -27,6 +28,7 @@ def quorum_lists(draw: st.DrawFn) -> list[tuple[frozenset[str], int]]:
     return quorums
 
 
+@min_examples(50)
 @given(st.lists(PERIODS, min_size=1, max_size=12), quorum_lists(), st.integers(1, 20), st.sampled_from([None, 5, 10]))
 def test_meeting_is_possible_without_the_blockers_but_not_without_only_some(periods, quorums, duration, align) -> None:
     free = [group for group, minutes in periods for _ in range(minutes)] + [frozenset()] * duration
@@ -43,3 +45,11 @@ def test_meeting_is_possible_without_the_blockers_but_not_without_only_some(peri
     candidates = sorted(GROUP if len(quorums) == 1 else blockers)
     fewer = combinations(candidates, len(blockers) - 1) if blockers else ()
     assert not any(can_meet_without(frozenset(others), free, quorums, duration, starts) for others in fewer)
+
+
+def test_blocker_of_one_quorum_also_lowers_the_next() -> None:
+    quorums = [Quorum(INDEX.to_bitmask("c"), 1), Quorum(INDEX.to_bitmask(GROUP), 2)]
+
+    reason = find_blockers([Segment(0, 60, INDEX.to_bitmask("a"))], quorums)
+
+    assert INDEX.to_emails(reason.blockers) == ["c"]

@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 
 from availability_service.domain import limit_to_hours
 from common.domain.group import Segment
+from tests.support.properties import min_examples
 
 END = 30
 
@@ -18,6 +19,7 @@ def intervals(draw: st.DrawFn) -> list[tuple[int, int]]:
     return list(zip(borders[::2], borders[1::2], strict=False))
 
 
+@min_examples(50)
 @given(st.lists(st.integers(0, 7), min_size=END, max_size=END), intervals())
 def test_no_one_is_available_outside_the_hours(minutes: list[int], hours: list[tuple[int, int]]) -> None:
     segments = [Segment(minute, minute + 1, present) for minute, present in enumerate(minutes)]
@@ -28,6 +30,7 @@ def test_no_one_is_available_outside_the_hours(minutes: list[int], hours: list[t
     assert displayed == [
         present if any(start <= minute < end for start, end in hours) else 0 for minute, present in enumerate(minutes)
     ]
+    assert all(segment.start < segment.end for segment in limited)
     assert all(before.present != after.present for before, after in pairwise(limited))
 
 

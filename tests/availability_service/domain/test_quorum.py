@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from availability_service.domain import build_timeline, filter_by_quorum
 from availability_service.models import Attendee
 from common.domain.group import NO_AVAILABILITY, NO_OVERLAP, AttendeeIndex, EmptyReason, Quorum, Segment
+from tests.support.properties import min_examples
 from tests.support.reference_model import Attendee as ModelAttendee
 from tests.support.reference_model import presence, queries, runs
 
@@ -109,6 +110,7 @@ def test_reason_is_no_overlap_if_enough_attendees_have_free_time() -> None:
     assert reason(apart, ALL, 3) == EmptyReason(NO_AVAILABILITY, CYD)
 
 
+@min_examples(50)
 @given(situations())
 def test_common_time_has_all_segments_with_a_quorum(situation: Situation) -> None:
     groups, required = situation
@@ -120,6 +122,7 @@ def test_common_time_has_all_segments_with_a_quorum(situation: Situation) -> Non
         assert (empty_reason is None) == bool(common)
 
 
+@min_examples(50)
 @given(situations(), st.integers(0, 7))
 def test_reason_is_about_the_first_quorum_that_is_missing(situation: Situation, mandatory: int) -> None:
     groups, required = situation
@@ -133,6 +136,7 @@ def test_reason_is_about_the_first_quorum_that_is_missing(situation: Situation, 
     assert common or empty_reason == filter_by_quorum(with_required or segments, quorums[bool(with_required) :])[1]
 
 
+@min_examples(50)
 @given(situations())
 def test_reason_is_no_availability_if_too_few_attendees_have_free_time(situation: Situation) -> None:
     groups, required = situation
@@ -144,6 +148,7 @@ def test_reason_is_no_availability_if_too_few_attendees_have_free_time(situation
         assert not too_few or empty_reason.blockers == bits(idle) != 0
 
 
+@min_examples(50)
 @given(situations())
 def test_blockers_of_no_overlap_match_a_check_of_every_subset(situation: Situation) -> None:
     groups, required = situation
@@ -166,6 +171,7 @@ def test_blockers_of_no_overlap_match_a_check_of_every_subset(situation: Situati
         assert times[blockers] == min(time for time in times.values() if time is not None)
 
 
+@min_examples(20)
 @given(queries(max_days=4), st.data())
 def test_common_time_matches_a_check_of_every_minute(
     query: tuple[list[ModelAttendee], int, int], data: st.DataObject

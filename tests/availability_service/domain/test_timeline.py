@@ -15,6 +15,7 @@ from common.domain.group import AttendeeIndex, Segment
 from common.domain.intervals import get_utc_offsets
 from common.domain.timezones import get_timezone, get_timezone_names
 from common.domain.week import DAYS, NEVER, DayInterval, day_from_range, from_intervals
+from tests.support.properties import min_examples
 from tests.support.reference_model import (
     ALWAYS,
     DAY,
@@ -69,6 +70,17 @@ def test_hours_in_berlin_and_kathmandu_overlap_by_quarters() -> None:
     ]
 
 
+def test_busy_time_wins_over_an_override() -> None:
+    start = minute("2026-11-23T00:00+01:00")
+    overrides = {date(2026, 11, 23): day_from_range(0, 8)}
+    ann = Attendee("ann@example.org", BERLIN, NEVER, QUARTERS, overrides, busy=((start, start + 60),))
+
+    _, segments = build_timeline([ann], start, start + 120)
+
+    assert segments == [Segment(start, start + 60, 0), Segment(start + 60, start + 120, 1)]
+
+
+@min_examples(30)
 @given(queries())
 def test_segments_match_a_check_of_every_minute(query: tuple[list[ModelAttendee], int, int]) -> None:
     attendees, start, end = query
@@ -112,6 +124,7 @@ def test_segments_are_right_at_unusual_dst_changes(name: str, start: str, end: s
     )
 
 
+@min_examples(20)
 @given(queries(max_days=3))
 def test_segments_have_no_gaps_and_are_merged(query: tuple[list[ModelAttendee], int, int]) -> None:
     attendees, start, end = query
@@ -201,6 +214,7 @@ def test_ten_attendees_in_three_zones_keep_their_names() -> None:
     assert named_segments(attendees, start, end) == runs(presence(attendees, start, end), start)
 
 
+@min_examples(50)
 @given(dst_transitions(), st.integers(0, 4 * DAY), st.integers(1, 4 * DAY))
 def test_offsets_match_a_check_of_every_minute(change: tuple[ZoneInfo, int], before: int, length: int) -> None:
     tz, about = change
@@ -228,6 +242,7 @@ def test_unknown_emails_have_no_bits() -> None:
     assert AttendeeIndex(()).to_bitmask(["eve@example.org"]) == 0
 
 
+@min_examples(50)
 @given(st.lists(st.text("abcXYZé@.", max_size=3), unique=True, max_size=70), st.data())
 def test_bits_are_converted_back_to_sorted_names(emails: list[str], data: st.DataObject) -> None:
     chosen = data.draw(st.sets(st.sampled_from(emails))) if emails else set()

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 
 from common.domain import week
 from common.domain.week import DayInterval
+from tests.support.properties import min_examples
 from tests.support.reference_model import ALWAYS, weeks
 
 EMPTY_DAY = [0] * 24
@@ -78,6 +79,7 @@ def test_never_and_always_are_the_empty_and_the_full_grid() -> None:
     assert week.to_intervals(ALWAYS) == [DayInterval(day, 0, 96) for day in range(7)]
 
 
+@min_examples(20)
 @given(grids)
 def test_grid_survives_a_round_trip(grid: week.Grid) -> None:
     restored = week.to_grid(week.from_grid(grid))
@@ -87,6 +89,7 @@ def test_grid_survives_a_round_trip(grid: week.Grid) -> None:
     assert week.to_binary(week.from_grid(grid)) == "".join(4 * str(cell) for row in grid for cell in row)
 
 
+@min_examples(20)
 @given(weeks() | grids.map(week.from_grid))
 def test_week_survives_a_round_trip_and_its_grid_has_the_whole_hours(free: int) -> None:
     hours = [[week.get_hour_quarters(free, day, hour) for hour in range(24)] for day in range(7)]
@@ -97,6 +100,7 @@ def test_week_survives_a_round_trip_and_its_grid_has_the_whole_hours(free: int) 
     assert int(week.to_binary(free), 2) == free
 
 
+@min_examples(20)
 @given(weeks() | grids.map(week.from_grid))
 def test_formats_have_a_fixed_length(free: int) -> None:
     is_of_hours = week.from_grid(week.to_grid(free)) == free
@@ -104,6 +108,7 @@ def test_formats_have_a_fixed_length(free: int) -> None:
     assert len(week.to_hex(free)) == (42 if is_of_hours else 168)
 
 
+@min_examples(20)
 @given(grids)
 def test_intervals_are_merged_but_end_at_midnight(grid: week.Grid) -> None:
     expected = [
@@ -117,6 +122,7 @@ def test_intervals_are_merged_but_end_at_midnight(grid: week.Grid) -> None:
     assert week.to_intervals(week.from_grid(grid)) == expected
 
 
+@min_examples(20)
 @given(st.lists(st.tuples(st.integers(0, 6), st.integers(0, 95), st.integers(1, 96)), max_size=8))
 def test_overlapping_and_touching_intervals_are_merged(spans: list[tuple[int, int, int]]) -> None:
     intervals = [DayInterval(day, start, min(96, start + length)) for day, start, length in spans]
@@ -161,6 +167,7 @@ def test_grid_must_be_a_list_of_7_rows(rows: object) -> None:
     assert [position for position, _ in week.get_grid_errors(rows)] == [""]
 
 
+@min_examples(20)
 @given(grids, st.dictionaries(positions, st.sampled_from(NOT_A_CELL), max_size=5))
 def test_every_invalid_cell_is_reported_once_in_order(
     grid: list[list[object]], errors: dict[tuple[int, int], object]
@@ -173,6 +180,7 @@ def test_every_invalid_cell_is_reported_once_in_order(
     ]
 
 
+@min_examples(20)
 @given(
     grids,
     st.dictionaries(st.integers(0, 6), st.sampled_from(NOT_A_ROW), max_size=2),

@@ -23,6 +23,7 @@ from common.domain.timezones import (
     to_local,
 )
 from common.domain.window import Window, WindowError, WindowRequest, parse_date_or_datetime, resolve
+from tests.support.properties import min_examples
 from tests.support.reference_model import DAY, ZONES, dst_transitions, local_time, minute, quarters, supported_minutes
 
 NOW = datetime(2026, 11, 23, 8, 20, tzinfo=UTC)
@@ -201,6 +202,7 @@ def test_huge_text_is_rejected_quickly() -> None:
     assert process_time() - started_at < 10  # a pattern that backtracks takes minutes
 
 
+@min_examples(50)
 @given(
     st.one_of(
         st.text(max_size=30),
@@ -261,6 +263,7 @@ def test_default_window_has_each_hour_once_except_at_transitions(
     assert {slot: minutes[slot] for slot in range(168) if minutes[slot] != 60} == exceptions
 
 
+@min_examples(50)
 @given(instants, st.integers(0, 59))
 def test_default_window_lasts_seven_calendar_days(instant: ZonedMinute, second: int) -> None:
     tz, now = instant
@@ -291,6 +294,7 @@ def test_next_hour_is_a_full_hour_of_local_time(name: str, now: str, hour: str) 
     assert format_rfc3339(next_full_hour(datetime.fromisoformat(now), get_timezone(name)), get_timezone(name)) == hour
 
 
+@min_examples(50)
 @given(instants, st.sampled_from([0, 0.000_001, 30, 59.5]))
 def test_next_hour_matches_a_check_of_every_minute(instant: ZonedMinute, seconds: float) -> None:
     tz, now = instant
@@ -325,6 +329,7 @@ def test_from_local_with_skipped_and_repeated_local_times(name: str, target: str
     )
 
 
+@min_examples(50)
 @given(instants, st.integers(-70, 70))
 @example((get_timezone("Pacific/Apia"), minute("2011-12-30T09:00Z")), 60)
 @example((get_timezone("Africa/Monrovia"), minute("1972-01-07T00:30Z")), 20)
@@ -458,6 +463,7 @@ def test_window_outside_of_the_allowed_years_is_rejected(name: str, start: str, 
     assert exc_info.value.field == field
 
 
+@min_examples(50)
 @given(instants)
 @example((get_timezone("Africa/Monrovia"), minute("1971-06-01T00:00Z")))
 def test_formatted_minute_is_parsed_as_the_same_minute(instant: ZonedMinute) -> None:
@@ -469,6 +475,7 @@ def test_formatted_minute_is_parsed_as_the_same_minute(instant: ZonedMinute) -> 
     assert parse_date_or_datetime(text) == at(about * 60)
 
 
+@min_examples(50)
 @given(instants)
 def test_minute_is_formatted_in_local_time(instant: ZonedMinute) -> None:
     tz, about = instant

@@ -16,6 +16,7 @@ from suggestion_service.domain.selection import find_candidates, find_longest_du
 from suggestion_service.models import PREFERENCES, Criteria, Preference
 from tests.support import reference_model
 from tests.support.meetings import WIDE_WINDOW, Situation, attendance_by_minute, list_candidates, situations
+from tests.support.properties import min_examples
 from tests.support.reference_model import dst_transitions, local_time, minute
 
 ANN, BOB, CYD = 0b100, 0b010, 0b001
@@ -100,6 +101,7 @@ def names(present: int) -> frozenset[str]:
     return frozenset(name for bit, name in enumerate("abcd") if present >> bit & 1)
 
 
+@min_examples(200)
 @given(
     situations(),
     criteria(),
@@ -175,6 +177,15 @@ def test_a_new_sequence_of_starts_begins_at_the_next_aligned_minute() -> None:
     ]
 
 
+def test_no_new_sequence_of_starts_begins_when_an_attendee_leaves() -> None:
+    changing = [Segment(540, 570, ALL), Segment(570, 660, ANN)]
+
+    assert list_candidates(changing, required=ANN, quorum=1, duration=60, step=60) == [
+        Segment(540, 600, ANN),
+        Segment(600, 660, ANN),
+    ]
+
+
 def test_the_longest_meeting_begins_at_an_aligned_minute() -> None:
     assert longest([Segment(550, 660, ANN)], required=ANN, quorum=1, align=60) == 60
     assert longest([Segment(550, 660, ANN)], required=ANN, quorum=1, align=30) == 90
@@ -185,6 +196,7 @@ def test_the_longest_meeting_begins_at_an_aligned_minute() -> None:
     )
 
 
+@min_examples(50)
 @given(
     st.lists(st.tuples(st.integers(1, 60), st.integers(0, 0b1111)), max_size=9),
     st.integers(1, 2),
@@ -213,6 +225,7 @@ def test_more_attendees_never_remove_a_start_time(
     assert starts(few, few) <= starts(many, few if optional else many)
 
 
+@min_examples(50)
 @given(situations())
 def test_the_longest_meeting_matches_a_search_of_every_minute(situation: Situation) -> None:
     intervals, required, quorum = situation
@@ -228,6 +241,7 @@ def test_the_longest_meeting_matches_a_search_of_every_minute(situation: Situati
     assert longest(intervals, required=required, quorum=quorum) == expected
 
 
+@min_examples(50)
 @given(situations(), st.sampled_from(STEPS), st.sampled_from([None, *ALIGNMENTS]))
 def test_meetings_fit_up_to_the_longest_one(situation: Situation, step: int, align: int | None) -> None:
     intervals, required, quorum = situation
@@ -253,6 +267,7 @@ def test_no_candidates_give_no_suggestions(prefer: Preference) -> None:
     assert select_meetings([], Criteria(prefer=prefer, limit=3, seed=7)) == []
 
 
+@min_examples(50)
 @given(meetings(), st.sampled_from(PREFERENCES), st.integers(1, 50), st.integers(0, 2**64))
 def test_up_to_limit_distinct_meetings_are_chosen(
     actual: list[Segment], prefer: Preference, limit: int, seed: int
@@ -264,6 +279,7 @@ def test_up_to_limit_distinct_meetings_are_chosen(
     assert set(chosen) <= set(actual)
 
 
+@min_examples(50)
 @given(meetings(), st.integers(1, 14))
 def test_first_and_last_choose_from_either_end(actual: list[Segment], limit: int) -> None:
     starts = sorted(meeting.start for meeting in actual)
@@ -276,6 +292,7 @@ def test_first_and_last_choose_from_either_end(actual: list[Segment], limit: int
     ][:limit]
 
 
+@min_examples(50)
 @given(meetings(), st.integers(1, 14))
 def test_best_is_most_attendees_then_soonest(actual: list[Segment], limit: int) -> None:
     ranked = [
@@ -285,6 +302,7 @@ def test_best_is_most_attendees_then_soonest(actual: list[Segment], limit: int) 
     assert select_meetings(actual, Criteria(prefer="best", limit=limit, seed=0)) == ranked[:limit]
 
 
+@min_examples(50)
 @given(meetings(), st.integers(1, 14), st.integers(0, 2**64))
 def test_a_seed_repeats_random_meetings(actual: list[Segment], limit: int, seed: int) -> None:
     assert select_meetings(actual, Criteria(prefer="random", limit=limit, seed=seed)) == select_meetings(

@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 
 from common.domain.recurrence import FREQUENCIES, iter_series_dates
 from common.domain.timezones import from_local, get_day_bounds, to_local
+from tests.support.properties import min_examples
 from tests.support.timezone_rules import FORMER_RULES, use_rules
 from user_service.contrib.events.models import Event, MovedDate, PageBooking, Poll, Series
 from user_service.contrib.events.store.codec import add_local_times, decode_event, encode_event
@@ -43,6 +44,7 @@ def exists(zone, day, start):
     return datetime.combine(day, start, ZoneInfo(zone)).astimezone(UTC).astimezone(ZoneInfo(zone)).time() == start
 
 
+@min_examples(50)
 @given(zone=zones, change=changes, first=days, start=times, repeat=st.sampled_from(FREQUENCIES))
 @example(zone=VANCOUVER, change=(FORMER_RULES, {}), first=date(2030, 9, 5), start=time(10), repeat="weekly")
 @example(zone="Africa/Casablanca", change=(FORMER_RULES, {}), first=CAIRO_DST, start=time(0, 30), repeat="weekly")
@@ -70,6 +72,7 @@ def test_series_keeps_its_local_times_and_its_exceptions(zone, change, first, st
         assert (saved, saved.shifts, saved.has_unsaved_shift) == (new, new.shifts, False)
 
 
+@min_examples(50)
 @given(zone=zones, change=changes, first=days, weeks=st.integers(0, 4))
 @example(zone="Africa/Casablanca", change=(FORMER_RULES, {}), first=CAIRO_DST, weeks=0)
 @example(zone=CAIRO, change=({}, FORMER_RULES), first=CAIRO_DST, weeks=2)
@@ -85,6 +88,7 @@ def test_all_day_meeting_keeps_its_dates(zone, change, first, weeks):
         assert list(map(new.all_day_date, new.meetings)) == [first + week * WEEK for week in range(weeks + 1)]
 
 
+@min_examples(50)
 @given(zone=zones, change=changes, day=days, start=times)
 def test_single_meeting_keeps_its_instant(zone, change, day, start):
     with use_rules(change[0]):
@@ -139,6 +143,7 @@ def test_edit_by_release_1_10_is_no_change_of_rules(edit):
     assert add_local_times(loaded, stored) == encode_event(edited)
 
 
+@min_examples(50)
 @given(zone=zones, day=days, start=times, minutes=st.sampled_from([15, 1380, 1440, 1500]))
 @example(zone=CAIRO, day=date(2030, 4, 25), start=time(10), minutes=1440)
 def test_nothing_shifts_under_the_same_rules(zone, day, start, minutes):
