@@ -271,6 +271,10 @@ def guard_partial_updates(result: dict[str, Any], **kwargs: Any) -> dict[str, An
         for name in _find_schema_names(path.get("patch", {}).get("requestBody")):
             if id_field := result["components"]["schemas"][name]["properties"].get("id"):
                 id_field["type"] = ["string", "null"]
+                id_field["description"] += (
+                    " `null` is rejected. The field is nullable so that a generated client that sends `null` for each"
+                    " omitted nullable field gets a 400, instead of clearing the other fields."
+                )
     return result
 
 
