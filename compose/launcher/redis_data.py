@@ -22,7 +22,7 @@ def run_script(command: str, *arguments: str) -> int:
         sys.exit(f"There is no data in {data_dir}. Set DATA_DIR to the data folder.")
     changes_data = command != "backup"
     if changes_data:
-        _validate_owner(data_dir / LOCK_FILE)
+        _validate_owner(data_dir)
 
     environment = os.environ | {"DATA_DIR": str(data_dir), "W2MEET_PYTHON": sys.executable}
     words = ["sh", str(COMPOSE_DIR / "redis-data"), "--local", command, *arguments]
@@ -32,9 +32,12 @@ def run_script(command: str, *arguments: str) -> int:
         return script.wait()
 
 
-def _validate_owner(lock_file: Path) -> None:
-    if lock_file.exists() and lock_file.stat().st_uid != os.geteuid():
-        sys.exit(f"Run this command as the owner of {lock_file}. Otherwise, Redis could not open the new files.")
+def _validate_owner(data_dir: Path) -> None:
+    """Reject `sudo` on the data of another user. The lock file belongs to the user who runs W2Meet."""
+    lock_file = data_dir / LOCK_FILE
+    path = lock_file if lock_file.exists() else data_dir
+    if path.exists() and path.stat().st_uid not in (0, os.geteuid()):
+        sys.exit(f"Run this command as the owner of {path}. Otherwise, Redis could not open the new files.")
 
 
 def _print_server() -> None:
