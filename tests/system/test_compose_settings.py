@@ -2,6 +2,8 @@
 
 import json
 import re
+import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -15,6 +17,21 @@ LISTED = set(re.findall(r"`([A-Z][A-Z0-9_]+)`", "".join(re.findall(r"^\| (`.+?`)
 # Images set the first two. Shells set the others for other programs, so Compose must not reject them.
 IGNORED = {"PORT", "STATIC_ROOT", "PYTHON", "XDG_DATA_HOME"}
 REJECTED = {"DATA_DIR", "REDIS_PORT"}
+
+
+def test_creating_the_settings_file_again_keeps_its_key(tmp_path: Path) -> None:
+    (line,) = re.findall(r".*> compose/\.env.*", (ROOT / "compose" / "README.md").read_text())
+    folder = tmp_path / "compose"
+    folder.mkdir()
+    shutil.copy(ROOT / "compose" / ".env.example", folder)
+    subprocess.run(["sh", "-c", line], cwd=tmp_path, check=True)
+    first = (folder / ".env").read_text()
+
+    again = subprocess.run(["sh", "-c", line], cwd=tmp_path, check=False)
+
+    assert re.search(r"^CALENDAR_KEYS=\S{44}$", first, re.MULTILINE)
+    assert (folder / ".env").read_text() == first
+    assert again.returncode != 0
 
 
 def test_example_has_every_setting_with_its_default() -> None:
