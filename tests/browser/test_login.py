@@ -17,6 +17,7 @@ from tests.support.access import auth_headers
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage, weekly_interval
 from tests.support.event_page import DAY, hour_cell
+from tests.support.events import LUNCH
 from tests.support.factories import email
 from tests.support.real_provider import MISSING, RealProvider, needs_node
 from tests.support.servers import Service, System, eventually, free_port
@@ -218,36 +219,66 @@ def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "everyone", "people": []}
 
 
-def test_back_button_shows_no_personal_link_after_a_logout(system: System, token: str, browser: Browser) -> None:
+@pytest.fixture
+def caching_page(browser: Browser) -> Iterator[Page]:
+    """A page with the back/forward cache, which Playwright normally turns off."""
     with browser.browser_type.launch(
         executable_path=chromium.path(),
         args=[*chromium.OPTIONS, "--enable-bfcache"],
         ignore_default_args=["--disable-back-forward-cache"],
     ) as caching_browser:
-        page = caching_browser.new_page(locale="en-GB")
-        page.add_init_script("addEventListener('pageshow', ({ persisted }) => { window.isFromCache = persisted; })")
-        page.goto(f"{system.users}/event/new")
-        log_in(page, token)
-        page.wait_for_url(f"{system.users}/event/new")
-        page.locator("[name=title]").fill("Lunch")
-        page.get_by_label(f"{DAY:%A %-d %B}").check()
-        page.get_by_role("button", name="Create the link").click()
-        expect(page.get_by_role("heading", name="Lunch")).to_be_visible()
-        page.wait_for_load_state()  # Chromium does not cache a page that is left while it loads
-        poll_url = page.url
-        page.get_by_role("link", name="Account").click()
-        page.get_by_role("button", name="Log out").click()
-        expect(page.get_by_role("heading", name="Log in", exact=True)).to_be_visible()
+        yield caching_browser.new_page(locale="en-GB")
 
-        # Playwright loses track of a page that comes from the cache.
-        session = page.context.new_cdp_session(page)
 
-        def evaluate(expression: str) -> Any:
-            return session.send("Runtime.evaluate", {"expression": expression})["result"].get("value")
+def log_out_and_go_back(page: Page, system: System) -> str:
+    """Return the HTML that the Back button shows in place of the current page after a logout."""
+    page.wait_for_load_state()  # Chromium does not cache a page that is left while it loads
+    page.goto(f"{system.users}/login")
+    page.get_by_role("button", name="Log out").click()
+    expect(page.get_by_role("heading", name="Log in", exact=True)).to_be_visible()
 
-        evaluate("history.go(-2)")
-        eventually(lambda: evaluate("window.isFromCache && location.href") == poll_url, "the poll from the cache")
-        assert re.findall(r"/event/\w{16}#\w{24}", evaluate("document.documentElement.outerHTML")) == []
+    # Playwright loses track of a page that comes from the cache.
+    session = page.context.new_cdp_session(page)
+
+    def evaluate(expression: str) -> Any:
+        return session.send("Runtime.evaluate", {"expression": expression})["result"].get("value")
+
+    evaluate("window.isLeft = true; history.go(-2)")
+    eventually(lambda: evaluate("!window.isLeft && document.readyState === 'complete'"), "the earlier page")
+    return str(evaluate("document.documentElement.outerHTML"))
+
+
+def test_back_button_shows_no_personal_link_after_a_logout(system: System, token: str, caching_page: Page) -> None:
+    page = caching_page
+    page.goto(f"{system.users}/event/new")
+    log_in(page, token)
+    page.wait_for_url(f"{system.users}/event/new")
+    page.locator("[name=title]").fill("Lunch")
+    page.get_by_label(f"{DAY:%A %-d %B}").check()
+    page.get_by_role("button", name="Create the link").click()
+    expect(page.get_by_role("heading", name="Lunch")).to_be_visible()
+
+    html = log_out_and_go_back(page, system)
+
+    assert "Lunch" in html
+    assert re.findall(r"/event/\w{16}#\w{24}", html) == []
+
+
+def test_back_button_shows_no_key_from_the_browsable_api_after_a_logout(
+    system: System, token: str, caching_page: Page
+) -> None:
+    page = caching_page
+    page.goto(f"{system.users}/login?next=/events")
+    log_in(page, token)
+    page.wait_for_url(f"{system.users}/events")
+    page.get_by_role("link", name="Raw data").click()  # a script sends this form, so the result can be cached
+    form = page.locator("#post-generic-content-form")
+    form.get_by_label("Content:").fill(json.dumps(LUNCH))
+    form.get_by_role("button", name="POST").click()
+    expect(page.get_by_text("HTTP 201 Created")).to_be_visible()
+    [key] = re.findall(r'"key": "(\w+)"', page.locator(".response-info").inner_text())
+
+    assert key not in log_out_and_go_back(page, system)
 
 
 def test_organizer_whose_session_has_ended_logs_in_to_her_response(
