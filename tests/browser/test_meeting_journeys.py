@@ -242,7 +242,7 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
     ann.goto(f"{system.suggestions}/find?{SEARCH_WINDOW}&repeat=weekly")
     ann.get_by_role("textbox", name="Who must come?").fill(f"{BOB}, {CYD}")  # the page adds Ann
     series_url = book(ann, SERIES)
-    expect(ann.get_by_role("status")).to_have_text("Booked. The invitations were sent by email.")
+    expect(ann.get_by_role("status")).to_have_text("Booked. The invitations will be sent by email.")
 
     ann.get_by_role("link", name="Move: Mon 14 Jan").tap()
     expect(ann.locator(".summary")).to_have_text(f"{SERIES} Currently: Mon 14 Jan, 09:00 to 10:00")

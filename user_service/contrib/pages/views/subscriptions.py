@@ -107,7 +107,7 @@ class SubscriptionView(ConfirmView):
         else:  # an unidentified visitor of a booking, who may be an attendee without the link to decline
             subscriptions.resend_unsubscribe_link(aggregate, email)
             # The message is the same for every address, so that it does not reveal who is invited.
-            text = gettext("If %(email)s is invited, we have sent it the link again. Nobody else gets an email.")
+            text = gettext("If %(email)s is invited, we’ll send it the link again. Nobody else gets an email.")
             return self._render_message(gettext("Invited? Check your inbox"), text % {"email": email})
 
         text = gettext("Open the link in our email to %(email)s. Check your spam folder, too: we only ask once a day.")
