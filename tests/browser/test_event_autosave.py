@@ -373,3 +373,34 @@ def test_name_conflict_on_a_second_device_asks_for_the_personal_link(page: Page,
     expect(state(page)).to_have_text("Saved")
     assert event.participant_names == ["ben"]
     assert event.hours("ben") == ["09:00-10:00", "15:00-16:00"]
+
+
+def test_organizer_who_enters_a_namesake_replaces_nobody(open_page: OpenPage, event: Event) -> None:
+    event.respond("Ben", "09:00", "11:00")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    page.on("dialog", lambda dialog: dialog.accept())
+    add_link, other_name = page.get_by_role("link", name="Answer for someone else"), page.locator("#id_name")
+    add_link.click()
+    page.wait_for_url("**?person=")
+    other_name.fill("Dora")
+    hour_cell(page, "10:00").click()
+    page.get_by_role("link", name="Back to the poll").click()  # before the autosave
+    eventually(lambda: event.hours("Dora"), "the first response")
+
+    add_link.click()
+    page.wait_for_url("**?person=")
+    expect(other_name).to_be_empty()
+    other_name.fill("Dora")
+    hour_cell(page, "12:00").click()
+    notice = page.locator("[data-taken]")
+    expect(notice).to_contain_text("Dora has answered already. If this is someone else, add an initial.")
+    notice.get_by_role("link", name="Edit Dora").click()
+    expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "true")
+
+    page.goto(event.link)
+    expect(name(page)).to_be_empty()  # the draft is not the organizer's own response
+    add_link.click()
+    expect(other_name).to_have_value("Dora")
+    other_name.fill("Dora B.")
+    paint(page, "13:00")
+    assert (event.hours("Dora"), event.hours("Dora B.")) == (["10:00-11:00"], ["12:00-14:00"])

@@ -281,6 +281,32 @@ def test_back_button_shows_no_key_from_the_browsable_api_after_a_logout(
     assert key not in log_out_and_go_back(page, system)
 
 
+def test_next_login_is_asked_before_their_week_replaces_a_response(
+    system: System, token: str, issue: IssueToken, open_page: OpenPage
+) -> None:
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "17:00"}
+    poll = requests.post(f"{system.users}/events", json=lunch, headers=auth_headers(token), timeout=30).json()
+    page = open_page(f"{system.users}/event/{poll['id']}", timezone_id="UTC", viewport={"width": 390, "height": 664})
+    name = page.get_by_label("Your name", exact=True)
+    name.fill("Dora")
+    page.get_by_role("gridcell", name="14:00").first.click()
+    expect(page.locator("[data-state]")).to_have_text("Saved")
+    dora = get_json(system, f"/events/{poll['id']}/people/Dora", token)
+    page.goto(f"{system.users}/login?next=/event/{poll['id']}")
+    log_in(page, issue(BOB))
+
+    page.get_by_role("button", name="Use my week").click()
+    prompt = page.get_by_role("alert").filter(has_text="Are you Dora?")
+    expect(prompt).to_be_in_viewport()
+    assert_accessible(page)
+    prompt.get_by_role("button", name="No, I’m someone else").click()
+    expect(name).to_have_value("Bob")
+    page.get_by_role("button", name="Use my week").click()
+
+    expect(page.get_by_text("Your week answers for you")).to_be_visible()
+    assert get_json(system, f"/events/{poll['id']}/people/Dora", token) == dora
+
+
 def test_organizer_whose_session_has_ended_logs_in_to_her_response(
     system: System, token: str, open_page: OpenPage
 ) -> None:

@@ -498,7 +498,7 @@ def test_rejected_response_is_shown_in_the_submitted_time_zone(organizer: Client
     assert (rejected.status_code, read_form(rejected)["timezone"]) == (400, ["Europe/Berlin"])
     assert "<b>Europe/Berlin</b> time" in rejected.text
     assert guest.post(path, form | {"name": "Ben"}).status_code == 302
-    unknown = {"name": "", "timezone": "Mars/Base", "week": "ann@example.org"}
+    unknown = {"name": "", "timezone": "Mars/Base", "confirmed_week": "ann@example.org"}
     for _ in range(2):
         assert guest.post(path, read_form(guest.get(path)) | unknown).status_code == 302
 

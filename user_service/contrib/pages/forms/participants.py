@@ -22,6 +22,15 @@ class NameTakenByUser(NameTaken):
         self.page_message = message % {"name": name}
 
 
+class NameTakenForOrganizer(NameTaken):
+    """The organizer responds for someone else, and can edit the participant who has this name."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
+        message = gettext("%(name)s has answered already. If this is someone else, add an initial.")
+        self.page_message = message % {"name": name}
+
+
 class ResponseForm(SerializerForm):
     """All fields of a response except the cells of the grid.
 
@@ -43,11 +52,16 @@ class ResponseForm(SerializerForm):
     before = forms.CharField(widget=forms.HiddenInput, required=False)  # the initial name
     shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the initially selected cells
     week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week
+    confirmed_week = forms.CharField(widget=forms.HiddenInput, required=False)  # replaces `week` after a confirmation
+    form_id = forms.CharField(widget=forms.HiddenInput, required=False)  # random, if the organizer adds a participant
 
-    conflict_fields = {NameTaken: "name", NameTakenByUser: "name"}
+    conflict_fields = {NameTaken: "name", NameTakenByUser: "name", NameTakenForOrganizer: "name"}
     offers_login = False  # after NameTakenByUser
+    is_confirming_week = False  # otherwise, `confirmation_prompt` is about a new name
 
     def clean(self) -> None:
+        if confirmed_week := self.cleaned_data.get("confirmed_week"):
+            self.cleaned_data["week"] = confirmed_week
         name = self.cleaned_data.get("name", "")
         if not name and self.cleaned_data.get("week"):
             return  # the name defaults to that of the user

@@ -246,7 +246,7 @@ def test_hours_that_an_organizer_saves_do_not_reveal_availability(
         organizer.post(f"{page}?person=Nick", read_form(organizer.get(f"{page}?person=Nick")) | wider).status_code
         == 302
     )
-    assert nick.post(page, read_form(nick.get(page)) | {"week": ann}).status_code == 302
+    assert nick.post(page, read_form(nick.get(page)) | {"confirmed_week": ann}).status_code == 302
     assert api_request("PATCH", event.path, {"end": "05:00"}, event.key).json()["people"][0]["unconfirmed"]
 
     assert free(query_event(api_request, event)) == ["08 02:30", "08 02:45"]

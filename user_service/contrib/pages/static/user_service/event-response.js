@@ -71,6 +71,7 @@ export function enableAutosave(form, afterSave) {
 
   const getCheckboxes = () => [...painter.querySelectorAll("[name=free]")];
   const hasMarkedHours = () => Boolean(form.querySelector("[name=free]:checked"));
+  const isAddingParticipant = () => Boolean(form.elements.form_id?.value) && !savedNameField.value;
   // A name is not submitted while it is being typed.
   const getNameToSave = () => (document.activeElement === nameField ? savedNameField.value : nameField.value.trim());
 
@@ -217,7 +218,7 @@ export function enableAutosave(form, afterSave) {
     const canSave = form.hasAttribute("data-unsaved") && scheduleSave();
     if (canSave) save();
     if (hadUnsavableChanges) saveDraft(savedNameField.value);
-    else if (canSave) saveDraft(savedNameField.value, Date.now());
+    else if (canSave && !isAddingParticipant()) saveDraft(savedNameField.value, Date.now()); // the next form is for someone else
   });
   // A manual submit waits for a pending autosave, which could otherwise arrive later and overwrite it.
   form.addEventListener("submit", (event) => {
@@ -235,7 +236,8 @@ export function enableAutosave(form, afterSave) {
   // hours into whole ones. A draft belongs to one participant and one time zone.
 
   function getDraftKey(participant = savedNameField.value) {
-    return `w2meet-answer ${location.pathname} ${form.elements.timezone.value} ${participant.toLowerCase()}`;
+    const kind = isAddingParticipant() ? "added" : "answer";
+    return `w2meet-${kind} ${location.pathname} ${form.elements.timezone.value} ${participant.toLowerCase()}`;
   }
 
   function saveDraft(participant, submittedAt = null) {
