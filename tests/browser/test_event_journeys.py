@@ -209,20 +209,21 @@ def test_event_of_ten_days_shows_one_week_at_a_time(
     assert ben.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
-def test_evening_past_midnight_is_one_column(
+def test_evening_past_midnight_continues_in_the_next_column(
     open_page: OpenPage, system: System, device: dict[str, Any], tmp_path: Path
 ) -> None:
     event = Event(system, title="Party", start="21:00", end="02:00")
     ben = Person(open_page(event.link, timezone_id=TIMEZONE, **device))
     grid = ben.page.locator("#answer table")
-    expect(grid.get_by_role("columnheader")).to_have_count(1)
-    expect(grid.get_by_role("rowheader")).to_have_text(["21:00", "22:00", "23:00", "00:00", "01:00"])
+    expect(grid.get_by_role("columnheader")).to_have_count(2)
+    expect(grid.get_by_role("rowheader")).to_have_text(["00:00", "01:00", "21:00", "22:00", "23:00"])
 
     ben.write("Your name", "Ben")
-    ben.drag(hour_cell(ben.page, "23:00"), hour_cell(ben.page, "00:00", DAY + timedelta(days=1)))
+    ben.tap(hour_cell(ben.page, "23:00"))
+    ben.tap(hour_cell(ben.page, "00:00", DAY + timedelta(days=1)))
     ben.save()
 
-    expect(ben.page.locator("#heatmap").get_by_role("rowheader").first).to_have_text("21:00")
+    expect(ben.page.locator("#heatmap").get_by_role("rowheader").first).to_have_text("00:00")
     organizer = Person(open_page(event.organizer_link, timezone_id=TIMEZONE, **device))
     choose_start(organizer.page, "23:30")
     organizer.tap(schedule_button(organizer.page))

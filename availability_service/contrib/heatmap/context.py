@@ -22,6 +22,7 @@ class Row(NamedTuple):
 
     hour: int
     cells: SafeString
+    follows_gap: bool  # the row above is not the previous hour
 
 
 class Table(NamedTuple):
@@ -70,7 +71,8 @@ def _build_table(days: grid.Days, visible_hours: range) -> Table:
             format_html_join("", "{}", ((_render_link(cell),) for cell in day if cell.start.hour == hour))
             for day in days
         )
-        rows.append(Row(hour, format_html_join("", "<td>{}</td>", ((links,) for links in links_by_day))))
+        cells = format_html_join("", "<td>{}</td>", ((links,) for links in links_by_day))
+        rows.append(Row(hour, cells, follows_gap=hour != hours[0] and hour - 1 not in hours))
     return Table([day[0].start for day in days], rows)
 
 

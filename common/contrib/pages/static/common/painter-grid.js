@@ -51,6 +51,7 @@ class Grid {
     this.table = table;
     this.hourRange = hourRange; // the hours that are not collapsed, such as [7, 22]
     this.hourLabels = rows.map((row) => row.cells[0].textContent.trim());
+    this.followsGap = rows.map((row) => row.classList.contains("after-gap"));
     this.checkboxes = rows.map((row) => [...row.cells].slice(1).map((cell) => cell.querySelector("input")));
     this.visibleColumns = this.checkboxes[0].map((_, column) => column);
     this.readCheckboxes();
@@ -118,6 +119,7 @@ class Grid {
       const time = formatQuarter(this.hourLabels[hour], firstQuarter);
       const startsHour = hour !== previousHour;
       row.className = startsHour ? "hour" : "part";
+      row.classList.toggle("after-gap", startsHour && this.followsGap[hour]);
       row.append(createHeaderCell(startsHour ? time : `:${15 * (firstQuarter % 4)}`, time, "row"));
       previousHour = hour;
       this.cells.push(this.checkboxes[hour].map((checkbox, column) => {

@@ -169,6 +169,7 @@ function initPainter(root) {
     clickableHeader.firstChild.append(...header.childNodes);
     header.replaceWith(clickableHeader);
   }
+  root.style.overflow = "visible"; // headers cannot stick inside a scroll container, and paging makes it unnecessary
   const container = root.closest("details") ?? root; // a collapsed grid has no width
   const pager = new WeekPager(table, days, container, (columns) => {
     markSeen(columns);

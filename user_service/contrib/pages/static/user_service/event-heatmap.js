@@ -1,6 +1,6 @@
 // The event's heat map: how many participants are available in each hour, and who.
 
-import { DAY_MILLISECONDS, createElement, sortNames, toIsoDate } from "../common/elements.js";
+import { createElement, sortNames } from "../common/elements.js";
 import { showOthersCounts } from "./event-response.js";
 import { addIfNeededNames, renderParticipantTable, toEpochMinutes } from "./event-table.js";
 
@@ -25,22 +25,21 @@ function formatHourAttendance({ available, ifNeeded = [], partly = [], missing }
 }
 
 /**
- * Arranges hours in columns that start at `firstHour`, so that an evening continues after midnight.
+ * Arranges hours in one column for each calendar day.
  *
  * `columns` maps each date to its hours by row key. `rows` maps each row key, in order, to the hour that labels the row.
- * A row key counts hours from `firstHour`. An hour that repeats at the end of daylight saving time adds 0.5.
+ * A row key is the hour of the day. An hour that repeats at the end of daylight saving time adds 0.5.
  */
-function layOutHours(days, firstHour) {
+function layOutHours(days) {
   const columns = new Map();
   const rows = new Map();
   const getMinutes = ({ start }) => start.slice(14, 16);
   for (const hour of days.flatMap(({ hours }) => hours)) {
     const hourOfDay = Number(hour.start.slice(11, 13)); // in the page's time zone
-    const date = toIsoDate(Date.parse(hour.start.slice(0, 10)) - (hourOfDay < firstHour ? DAY_MILLISECONDS : 0));
+    const date = hour.start.slice(0, 10);
     if (!columns.has(date)) columns.set(date, new Map());
     const column = columns.get(date);
-    const offset = (hourOfDay + 24 - firstHour) % 24;
-    const rowKey = column.has(offset) ? offset + 0.5 : offset;
+    const rowKey = column.has(hourOfDay) ? hourOfDay + 0.5 : hourOfDay;
     column.set(rowKey, hour);
     // An event may start at half past, so the earliest start labels the row.
     if (!rows.has(rowKey) || getMinutes(hour) < getMinutes(rows.get(rowKey))) rows.set(rowKey, hour);
@@ -59,7 +58,7 @@ function formatDate(date, options) {
 
 /** Returns the nodes for a heat map from availability-service. `groupData` is the dataset of #group. */
 export async function renderHeatmap(heatmap, groupData, { formatTimeRange, formatSlot }) {
-  const { firstHour, isWeekly, isAboutDays: isAllDay, hasUnsure: hasIfNeeded } = groupData;
+  const { isWeekly, isAboutDays: isAllDay, hasUnsure: hasIfNeeded } = groupData;
   if (isAllDay) heatmap.days = mergeHours(heatmap.days);
   const allHours = heatmap.days.flatMap(({ hours }) => hours);
   if (hasIfNeeded) await addIfNeededNames(heatmap, allHours);
@@ -91,7 +90,7 @@ export async function renderHeatmap(heatmap, groupData, { formatTimeRange, forma
     return Number.isInteger(rowKey) ? hour : interpolate(gettext("%(hour)s again"), { hour });
   }
 
-  const { columns, rows } = layOutHours(heatmap.days, Number(firstHour));
+  const { columns, rows } = layOutHours(heatmap.days);
   const days = [...columns].map(([date, hours]) => {
     const weekday = formatDate(date, { weekday: "short" });
     const dayAndMonth = formatDate(date, { day: "numeric", month: "short" });
@@ -102,9 +101,10 @@ export async function renderHeatmap(heatmap, groupData, { formatTimeRange, forma
     if (!isWeekly) header.append(createElement("br"), dayAndMonth);
     return header;
   });
-  const tableRows = [...rows].map(([rowKey, hour]) => {
+  const tableRows = [...rows].map(([rowKey, hour], index) => {
     const header = createElement("th", { scope: "row", textContent: formatRowLabel(rowKey, hour) });
-    return createElement("tr", {}, header, ...days.map(() => createElement("td")));
+    const followsGap = index > 0 && !rows.has(Math.ceil(rowKey) - 1);
+    return createElement("tr", { className: followsGap ? "after-gap" : "" }, header, ...days.map(() => createElement("td")));
   });
   const tableHead = createElement("thead", {}, createElement("tr", {}, createElement("td"), ...headers));
   const table = createElement("table", { className: "heat" }, tableHead, createElement("tbody", {}, ...tableRows));
