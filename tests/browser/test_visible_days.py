@@ -111,3 +111,14 @@ def test_headings_stay_visible_while_scrolling(open_page: OpenPage, system: Syst
 
     expect(page.locator(f"{grid} tbody tr").first).not_to_be_in_viewport()
     expect(page.locator(f"{grid} thead th").first).to_be_in_viewport(ratio=0.9)
+
+
+@pytest.mark.parametrize("selector", ["#answer td[tabindex]", "#heatmap td button"])
+def test_arrow_keys_reach_the_hours_of_both_days(open_page: OpenPage, system: System, selector: str) -> None:
+    page = open_with_both_grids(open_page, system, PARTY)
+    page.locator(selector).first.focus()
+
+    page.keyboard.press("ArrowLeft")
+    assert read_positions(page.locator(":focus")) == [("Tue 8 Jan", 20)]
+    page.keyboard.press("ArrowRight")
+    assert read_positions(page.locator(":focus")) == [("Wed 9 Jan", 1)]

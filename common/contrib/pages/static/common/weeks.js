@@ -41,6 +41,20 @@ function setTabStop(table, element) {
   if (element) element.tabIndex = 0;
 }
 
+const getFocusable = (cell) => (cell?.matches("[tabindex]") ? cell : cell?.querySelector("button"));
+
+/**
+ * Returns the focusable cell of a column that is nearest to `row`, because days can have different hours. It searches
+ * above (`rowStep` -1), below (1), or in the same section of the table (0).
+ */
+function findNearestCell(table, row, column, rowStep) {
+  const rows = rowStep
+    ? [...table.rows].filter(({ rowIndex }) => Math.sign(rowIndex - row) === rowStep)
+    : [...table.rows[row].parentElement.rows];
+  rows.sort((a, b) => Math.abs(a.rowIndex - row) - Math.abs(b.rowIndex - row));
+  return rows.map(({ cells }) => cells[column]).find(getFocusable);
+}
+
 /**
  * Adds paging by buttons and swipes to a table, and navigation by arrow keys. `days` has a `name` for each column, and a
  * `date` unless the column is a weekday. `container` limits the width. `onPageChange` receives the visible columns.
@@ -97,11 +111,12 @@ class WeekPager {
     event.preventDefault();
     const [rowStep, columnStep] = ARROW_STEPS[event.key];
     const cell = event.target.closest("td, th");
-    const nextCell = table.rows[cell.parentElement.rowIndex + rowStep]?.cells[cell.cellIndex + columnStep];
-    if (nextCell?.hidden) this.turnPage(columnStep);
-    const focusable = nextCell?.matches("[tabindex]") ? nextCell : nextCell?.querySelector("button");
-    focusable?.focus();
-    if (focusable && event.shiftKey) this.onShiftArrow(cell, nextCell);
+    const [row, column] = [cell.parentElement.rowIndex, cell.cellIndex + columnStep];
+    if (table.rows[row].cells[column]?.hidden) this.turnPage(columnStep);
+    const nextCell = findNearestCell(table, row, column, rowStep);
+    if (!nextCell) return;
+    getFocusable(nextCell).focus();
+    if (event.shiftKey && cell.isConnected) this.onShiftArrow(cell, nextCell); // turning the page may replace the cells
   }
 
   listenToSwipes(table) {
