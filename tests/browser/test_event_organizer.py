@@ -379,8 +379,8 @@ def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: Sys
         requests.put(f"{system.users}/users/{night}/overrides/{day}", json={"intervals": []}, timeout=30)
     assert requests.put(f"{event.api}/people/Owl", json={"email": night}, timeout=30).ok
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    expect(page.locator("#best b")).to_have_text(["Sundays, between 20:00 and 02:00"])
-    choose_start(page, "00:30")
+    expect(page.locator("#best b")).to_have_text(["Sundays, between 20:00 and Monday, 02:00"])
+    choose_start(page, "Mon .+, 00:30")
 
     schedule_button(page).click()
 

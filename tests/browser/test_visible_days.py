@@ -1,6 +1,8 @@
 """A column is a calendar day: what the grids and menus show is the time that is stored."""
 
-from datetime import time, timedelta
+import re
+from datetime import datetime, time, timedelta
+from zoneinfo import ZoneInfo
 
 import pytest
 import requests
@@ -8,7 +10,7 @@ from hypothesis import HealthCheck, Phase, example, given, settings
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser import PHONE, OpenPage
-from tests.support.event_page import Event, open_heatmap, save
+from tests.support.event_page import Event, choose_start, open_heatmap, save, schedule_button
 from tests.support.polls_abroad import BERLIN, LOS_ANGELES, TUESDAY_TO_THURSDAY, PollAbroad, polls_abroad
 from tests.support.servers import System
 
@@ -122,3 +124,29 @@ def test_arrow_keys_reach_the_hours_of_both_days(open_page: OpenPage, system: Sy
     assert read_positions(page.locator(":focus")) == [("Tue 8 Jan", 20)]
     page.keyboard.press("ArrowRight")
     assert read_positions(page.locator(":focus")) == [("Wed 9 Jan", 1)]
+
+
+def test_start_after_midnight_names_its_day(open_page: OpenPage, system: System) -> None:
+    event = Event(system, **PollAbroad(LOS_ANGELES).fields)
+    event.respond("Ann", "08:00", "20:00", TUESDAY)
+    page = open_page(event.organizer_link, timezone_id=LOS_ANGELES)
+    expect(page.locator("#best b")).to_have_text("Mon 7 Jan, between 23:00 and Tue 8 Jan, 11:00")
+
+    choose_start(page, "Tue 8 Jan, 09:00")
+    schedule_button(page).click()
+
+    expect(page.locator(".agreed")).to_contain_text("Tue 8 Jan, 09:00 to 10:00")
+    start = datetime.fromisoformat(requests.get(event.api, timeout=30).json()["slot"]["start"])
+    assert start == datetime(2030, 1, 8, 9, tzinfo=ZoneInfo(LOS_ANGELES))
+
+
+def test_find_a_time_names_the_day_of_a_start_after_midnight(open_page: OpenPage, system: System, ann: str) -> None:
+    """The same menu moves a meeting."""
+    query = f"attendees={ann.rpartition('/')[2]}&duration=60&start=2030-01-06&timezone=America/Anchorage"
+    page = open_page(f"{system.suggestions}/find?{query}", timezone_id="America/Anchorage")
+    suggestion = page.locator(".meetings li").first
+    expect(suggestion.locator("h2")).to_have_text("Sun 6 Jan, between 23:00 and Mon 7 Jan, 02:00")
+
+    suggestion.get_by_role("combobox").select_option(label="Mon 7 Jan, 01:00")
+
+    expect(suggestion.get_by_role("link")).to_have_attribute("href", re.compile("start=2030-01-07T01"))

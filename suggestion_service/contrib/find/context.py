@@ -134,22 +134,22 @@ def _build_range(
     start, end, present = time_range
     nearby = (start - DST_MARGIN_MINUTES, start, end, end + DST_MARGIN_MINUTES)
     show_offset = len({to_datetime(minute, tz).utcoffset() for minute in nearby}) > 1
+    first_day = to_local(start, tz).date()
 
     def format_minute(minute: int) -> str:
         time = to_datetime(minute, tz)
-        text = format_time_of_day(time)
+        text = format_time_of_day(time) if time.date() == first_day else format_day_and_time(time)
         return f"{text} ({time:%Z})" if show_offset else text  # a range could otherwise go "from 02:00 to 02:00"
 
-    first_day, last_day = format_day(to_local(start, tz)), format_day(to_local(end, tz))
     all_starts = range(start, end - criteria.duration + 1, _compute_step(criteria))
     starts, selected_start = _choose_starts(form, all_starts, criteria.duration, best=start)
     selected_end = selected_start + criteria.duration
     schedule = {"start": format_rfc3339(selected_start, tz), "end": format_rfc3339(selected_end, tz)}
     attendees = common_time.attendee_index.to_emails(present)
     return {
-        "day": first_day,
+        "day": format_day(first_day),
         "start": format_minute(start),
-        "end": format_minute(end) if last_day == first_day else f"{last_day}, {format_minute(end)}",
+        "end": format_minute(end),
         "has_spare_time": end - start > criteria.duration,
         "iso_start": format_rfc3339(start, tz),
         "iso_end": format_rfc3339(end, tz),

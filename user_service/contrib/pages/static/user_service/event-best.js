@@ -27,7 +27,7 @@ export function buildSuggestionsUrl(baseUrl) {
 }
 
 /** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
-function renderStartOptions({ start, end, available, skipped }, minutes, getTimeFormatter) {
+function renderStartOptions({ start, end, available, skipped }, minutes, { getTimeFormatter, formatDayPrefix }) {
   const firstStart = Date.parse(start);
   const lastEnd = Date.parse(end);
   const formatTime = getTimeFormatter(firstStart, lastEnd);
@@ -38,7 +38,8 @@ function renderStartOptions({ start, end, available, skipped }, minutes, getTime
     const slot = [time, time + duration].map((timestamp) => new Date(timestamp).toISOString());
     // If a series starts after midnight, its skipped dates move to the next day too.
     const skippedDates = skipped?.filter((date) => date > start).map((date) => toIsoDate(Date.parse(date) + time - midnight));
-    const label = interpolate(gettext("%(start)s to %(end)s"), { start: formatTime(time), end: formatTime(time + duration) });
+    const startLabel = formatDayPrefix(firstStart, time) + formatTime(time);
+    const label = interpolate(gettext("%(start)s to %(end)s"), { start: startLabel, end: formatTime(time + duration) });
     const value = [...slot, ...(skippedDates ?? available)].join("/");
     const isSelected = selectedStarts.has(slot[0]);
     options.push(new Option(label, value, isSelected, isSelected));
@@ -104,7 +105,7 @@ function formatMeetingDetails(suggestion, hasQuorum) {
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
 export async function renderSuggestions(result, groupData, formatters) {
   const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
-  const { getTimeFormatter, formatEventDay, formatSlot, formatWeeklySlot } = formatters;
+  const { formatEventDay, formatSlot, formatWeeklySlot } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;
   const participants = [...attendees, ...optionalAttendees];
   // Show the best suggestion, and all others that suit at least half of the participants. Times that suit only one
@@ -127,7 +128,7 @@ export async function renderSuggestions(result, groupData, formatters) {
     }
     const item = createElement("li", { className: suggestion.missing?.length === 0 ? "complete" : "" }, description);
     if (canSchedule) {
-      const options = renderStartOptions(suggestion, isAllDay ? 0 : duration, getTimeFormatter);
+      const options = renderStartOptions(suggestion, isAllDay ? 0 : duration, formatters);
       item.append(renderScheduleActions(options, title, index === 0 && !isAlone));
     }
     return item;

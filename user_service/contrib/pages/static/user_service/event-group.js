@@ -26,11 +26,17 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
   const formatWeekday = createFormatter({ weekday: "long" });
   const formatTime = createFormatter({ timeStyle: "short" });
   const formatTimeWithZone = (time) => `${formatTime(time)} ${getTransition(time).abbreviation}`;
+  const isSameDay = (first, second) => formatDay(first) === formatDay(second);
   const isWholeDay = (start, end) => isAllDay || (end - start >= DAY_MILLISECONDS && toLocal(start) % DAY_MILLISECONDS === 0);
 
   /** Returns the formatter for times within an interval. It names the zone if the offset changes in between. */
   function getTimeFormatter(start, end) {
     return getTransition(start).offset === getTransition(end).offset ? formatTime : formatTimeWithZone;
+  }
+
+  /** Returns the day to put before `time`, unless that is on the same day as `start`. */
+  function formatDayPrefix(start, time) {
+    return isSameDay(start, time) ? "" : `${formatDay(time)}, `;
   }
 
   /** Formats a slot. If it is longer than the meeting's `minutes`, it is the range from which a start is chosen. */
@@ -39,7 +45,7 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     if (isWholeDay(start, end)) return formatDay(start);
     const formatBound = getTimeFormatter(start, end);
     const formatWithDay = (time) => `${formatDay(time)}, ${formatBound(time)}`;
-    const endLabel = end - start >= DAY_MILLISECONDS ? formatWithDay(end) : formatBound(end);
+    const endLabel = isSameDay(start, end - 1) ? formatBound(end) : formatWithDay(end);
     if (end - start > minutes * MINUTE_MILLISECONDS) {
       return interpolate(gettext("%(day)s, between %(start)s and %(end)s"), { day: formatDay(start), start: formatBound(start), end: endLabel });
     }
@@ -49,7 +55,8 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
   function formatWeeklySlot(slot, minutes) {
     const [start, end] = [slot.start, slot.end].map(Date.parse);
     if (isWholeDay(start, end)) return formatWeekday(start);
-    const values = { weekday: formatWeekday(start), start: formatTime(start), end: formatTime(end) };
+    const endLabel = isSameDay(start, end - 1) ? formatTime(end) : `${formatWeekday(end)}, ${formatTime(end)}`;
+    const values = { weekday: formatWeekday(start), start: formatTime(start), end: endLabel };
     const isRange = end - start > minutes * MINUTE_MILLISECONDS;
     return interpolate(isRange ? gettext("%(weekday)ss, between %(start)s and %(end)s") : gettext("%(weekday)ss, %(start)s to %(end)s"), values);
   }
@@ -67,7 +74,7 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return formatDay(wallTime - transition.offset);
   }
 
-  return { getTimeFormatter, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay };
+  return { getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay };
 }
 
 /** Fills the element with this id, if the page has it, with what `render` returns for the JSON at its `data-source`. */
