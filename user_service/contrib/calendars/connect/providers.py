@@ -37,15 +37,16 @@ def get_oauth_app(kind: str) -> OAuthApp:
             f"{PROVIDER_NAMES[kind]} is not available here. The operator has to register W2Meet there, and set "
             f"{prefix}_CLIENT_ID and {prefix}_CLIENT_SECRET."
         )
-    if kind == CalendarKind.GOOGLE:
-        return _build_google_app(client_id, client_secret)
-    return _build_microsoft_app(client_id, client_secret)
+    builders = {CalendarKind.GOOGLE: _build_google_app, CalendarKind.MICROSOFT: _build_microsoft_app}
+    return builders[CalendarKind(kind)](client_id, client_secret)
 
 
 def _get_client_credentials(kind: str) -> tuple[str, str]:
-    if kind == CalendarKind.GOOGLE:
-        return settings.GOOGLE_CLIENT_ID, settings.GOOGLE_CLIENT_SECRET
-    return settings.MICROSOFT_CLIENT_ID, settings.MICROSOFT_CLIENT_SECRET
+    credentials = {
+        CalendarKind.GOOGLE: (settings.GOOGLE_CLIENT_ID, settings.GOOGLE_CLIENT_SECRET),
+        CalendarKind.MICROSOFT: (settings.MICROSOFT_CLIENT_ID, settings.MICROSOFT_CLIENT_SECRET),
+    }
+    return credentials[CalendarKind(kind)]
 
 
 def _build_google_app(client_id: str, client_secret: str) -> OAuthApp:

@@ -88,7 +88,8 @@ def fetch_account(
     epoch. Errors are returned, not raised, so that refreshed tokens are not lost.
     """
     client = AccountClient(app, credentials, now, DEADLINE_SECONDS)
-    fetch_busy_times = _fetch_google if app.kind == CalendarKind.GOOGLE else _fetch_microsoft
+    fetchers = {CalendarKind.GOOGLE: _fetch_google, CalendarKind.MICROSOFT: _fetch_microsoft}
+    fetch_busy_times = fetchers[CalendarKind(app.kind)]
     try:
         fetched = fetch_busy_times(client, previous_busy, options)
     except AccountAccessError as exc:
